@@ -21,6 +21,7 @@ const shared = {
   platform: "node",
   target: "node20.19",
   legalComments: "none",
+  loader: { ".sh": "text" },
   // Half of what a short verb takes is reading its own code.
   minify: true,
   logLevel: "warning",

@@ -100,7 +100,7 @@ export default defineConfig({
           execArgv: [...ROOMY, ...NATIVE.execArgv],
           setupFiles: SEED,
           include: ["test/**/*.test.ts"],
-          exclude: ["test/fleet/**", "test/browser/**", "test/embedded/**", ...LAWS, ...SHELL],
+          exclude: ["test/fleet/**", "test/slow/**", "test/browser/**", "test/embedded/**", ...LAWS, ...SHELL],
           // Some are interrupted at every boundary, or have ten thousand nodes.
           testTimeout: 120_000,
           hookTimeout: 60_000,
@@ -155,6 +155,19 @@ export default defineConfig({
           include: ["test/browser/**/*.test.ts"],
           testTimeout: 60_000,
           hookTimeout: 60_000,
+        },
+      },
+      {
+        test: {
+          ...NATIVE,
+          name: "slow",
+          setupFiles: SEED,
+          include: ["test/slow/**/*.test.ts"],
+          testTimeout: 600_000,
+          // A first run downloads packages and builds node images.
+          hookTimeout: 1_200_000,
+          isolate: false,
+          maxWorkers: 3,
         },
       },
       // No part of `npm test`: `npm run bench`.

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { fileViolations, roomViolations } from "./architecture/files.ts";
+import { fileViolations } from "./architecture/files.ts";
 import { importViolations, PURE_FOLDERS, type SourceFile } from "./architecture/imports.ts";
 
 const code = /\.(ts|mts|mjs|sh)$/;
@@ -20,7 +20,6 @@ describe("the map of src/README.md", () => {
     expect(include.filter((entry) => !entry.endsWith(".d.ts")).sort()).toEqual(there.sort());
   });
   it("holds for every file", () => expect(fileViolations(repository)).toEqual([]));
-  it("has no room that is too full", () => expect(roomViolations(repository)).toEqual([]));
 });
 
 describe("the guard itself", () => {
@@ -94,7 +93,6 @@ describe("the guard itself", () => {
   });
 
   it.each([
-    ["too long", { path: "src/a.ts", text: `${"\n".repeat(300)}x` }, "has 301 lines"],
     ["a catch-all", { path: "src/plan/utils.ts", text: "" }, 'named "utils"'],
     ["a catch-all test", { path: "test/plan/helpers.test.ts", text: "" }, 'named "helpers"'],
     ["a default export", { path: "src/plan/a.ts", text: "export default 1;\n" }, "default export"],

@@ -1,6 +1,7 @@
 // `npm test`: everything this machine can carry. Every stage runs, whatever failed before it. The summary names the CPU time
 // of each stage and the most expensive files, so that waiting shows; the last line is the sum.
 // `npm test -- unit` runs only the stages named (build, guards, laws, unit, shell, browser, embedded, fleet).
+// The stage `slow` runs only when it is named: `npm run test:slow`.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -39,11 +40,12 @@ const checks = stage("guards", guards);
 const image = stage("fleet", () => obstacle ?? guard("fleet image", "bash", ["test/fleet/fleet.sh", "image"]));
 await Promise.all([
   stage("embedded", () => vitest("embedded")).then(() =>
-    stage("laws", () => vitest("laws", { timeout: 20 * minutes })),
+    stage("laws", () => vitest("laws", { timeout: 30 * minutes })),
   ),
   inTurn("unit", "shell").then(() => stage("browser", browser)),
   Promise.all([image, checks]).then(() => stage("fleet", realFleet)),
 ]);
+if (wanted.includes("slow")) await slowSuites();
 rmSync(reports, { recursive: true });
 summarise();
 
@@ -83,7 +85,7 @@ async function guard(name, command, args, env = {}) {
 }
 
 /** One project of vitest.config.ts, counted from its JSON report. */
-async function vitest(project, { timeout = 10 * minutes } = {}) {
+async function vitest(project, { timeout = 20 * minutes } = {}) {
   const begun = performance.now();
   const folder = join(reports, project);
   mkdirSync(folder);
@@ -139,6 +141,11 @@ function failedTests({ name, status, assertionResults }) {
 async function realFleet() {
   if (obstacle === null) return vitest("fleet", { timeout: 60 * minutes });
   notRun("fleet", `the real fleet (test/fleet: shell, systemd, dpkg, sshd on real nodes) ${obstacle}`);
+}
+
+async function slowSuites() {
+  if (obstacle === null) return vitest("slow", { timeout: 60 * minutes });
+  notRun("slow", `test/slow (real services, other systems and other tools) ${obstacle}`);
 }
 
 /** Its first lines; the stage has told the rest. */

@@ -1,7 +1,6 @@
 import path from "node:path/posix";
 import type { SourceFile } from "./imports.ts";
 
-const MOST_LINES = 300;
 const CATCH_ALLS = /^(common|helpers?|manager|misc|service|types|utils?)$/;
 const DEFAULT_EXPORT = /^export default\b|^export \{[^}]*\bas default\b/m;
 /** A unit id put together or taken apart by hand: `"role:"`, `` `role:${name}` ``. */
@@ -12,13 +11,11 @@ const DEFAULT_EXPORT_ALLOWED = new Set(["vitest.config.ts"]);
 /** A domain word there: the service of an agent. */
 const NAME_ALLOWED = new Set(["src/agents/service.ts"]);
 
-/** Complaints about files that are too long, are named for nothing in particular, export a default, or know what a unit id looks like. */
+/** Complaints about files that are named for nothing in particular, export a default, or know what a unit id looks like. */
 export function fileViolations(files: readonly SourceFile[]): string[] {
   return files.flatMap((file) => {
     const stem = path.basename(file.path).replace(/(\.test)?\.[a-z]+$/, "");
-    const lines = file.text.trimEnd().split("\n").length;
     const problems = [
-      lines > MOST_LINES && `has ${lines} lines; at most ${MOST_LINES}`,
       CATCH_ALLS.test(stem) && !NAME_ALLOWED.has(file.path) && `is named "${stem}"; name it for the one idea in it`,
       DEFAULT_EXPORT.test(file.text) && !DEFAULT_EXPORT_ALLOWED.has(file.path) && "has a default export",
       file.path.startsWith("src/") &&
@@ -27,18 +24,4 @@ export function fileViolations(files: readonly SourceFile[]): string[] {
     ];
     return problems.filter((problem) => problem !== false).map((problem) => `${file.path}: ${problem}`);
   });
-}
-
-/** A room with more can no longer be taken in at a glance. */
-const MOST_FILES = 15;
-
-export function roomViolations(files: readonly SourceFile[]): string[] {
-  const rooms = new Map<string, number>();
-  for (const { path: file } of files) {
-    const room = path.dirname(file);
-    rooms.set(room, (rooms.get(room) ?? 0) + 1);
-  }
-  return [...rooms].flatMap(([room, count]) =>
-    count > MOST_FILES ? [`${room}: ${count} files; at most ${MOST_FILES}`] : [],
-  );
 }

@@ -18,6 +18,12 @@ export async function load(url, context, next) {
   const isPackage = file.pathname.includes("/node_modules/");
   if (!isPackage && file.pathname.endsWith(".ts"))
     return { format: "module", source: await withoutTypes(readFileSync(file, "utf8")), shortCircuit: true };
+  if (file.pathname.endsWith(".sh"))
+    return {
+      format: "module",
+      source: `export default ${JSON.stringify(readFileSync(file, "utf8"))}`,
+      shortCircuit: true,
+    };
   // GitHub's packages import JSON without saying so, which Node refuses.
   if (isPackage && file.pathname.endsWith(".json") && context.importAttributes.type === undefined)
     return { format: "module", source: `export default ${readFileSync(file, "utf8")}`, shortCircuit: true };
