@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import pc from "picocolors";
 import { writeText } from "../adapters/system/streams.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../commands/result.ts";
-import { Trouble } from "../kit/expected-error.ts";
+import { Refused, Trouble } from "../kit/expected-error.ts";
 import type { Paint } from "../render/text/colour.ts";
 import { PLAIN } from "../render/text/colour.ts";
 import { visibleJson } from "../render/text/printable.ts";
@@ -28,7 +28,8 @@ export function answerFailure(error: unknown, json: boolean): void {
   if (process.env.ROLLCALL_DEBUG !== undefined) writeText(process.stderr, `${inspect(error)}\n`);
   const fault = { code: "internal-error", message: message.split("\n")[0] ?? "", hint };
   const known = error instanceof Trouble ? { code: error.code, message, hint: error.hint } : refusedFile(error);
-  const result = refused(known ?? fault, EXIT.internal);
+  const result =
+    error instanceof Refused ? refused(error.refusal, EXIT.refused) : refused(known ?? fault, EXIT.internal);
   process.exitCode = result.exitCode;
   if (json) process.stdout.write(`${jsonOf(result)}\n`);
   else writeText(process.stderr, result.text(terminalPaint(process.stderr)));

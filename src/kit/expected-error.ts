@@ -13,3 +13,13 @@ export class Trouble extends Error {
     this.hint = hint;
   }
 }
+
+/** Stops a command before it has changed anything, from a layer that cannot return a refusal. The exit code is 2. */
+export class Refused extends Error {
+  readonly refusal: { readonly code: string; readonly message: string; readonly hint: string };
+
+  constructor(refusal: Refused["refusal"]) {
+    super(refusal.message);
+    this.refusal = refusal;
+  }
+}

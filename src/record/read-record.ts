@@ -1,8 +1,11 @@
 import { compareText } from "../kit/compare-text.ts";
+import { parseJson } from "../kit/parse-json.ts";
 import { markerId, type Proof } from "../model/record/marker.ts";
 import {
+  formatOnlySchema,
   type Heartbeat,
   heartbeatSchema,
+  heartbeatsEnvelopeSchema,
   type NodeReport,
   type NodeState,
   nodeReportSchema,
@@ -17,6 +20,7 @@ import {
   nodeReportPath,
   nodeStatePath,
 } from "../model/record/observed-layout.ts";
+import { newerBecause } from "../model/record/stored-format.ts";
 import { name as nodeName } from "../model/scalar.ts";
 import type { ObservedFiles } from "../ports.ts";
 import type { ObservedRecord } from "./observed-record.ts";
@@ -184,31 +188,23 @@ function heartbeatsOf(text: string | undefined): {
   readonly damaged: readonly Damage[];
 } {
   const heartbeats = new Map<string, Heartbeat>();
-  const file = readBy(text, ANY_HEARTBEATS);
-  if ("message" in file) return { heartbeats, damaged: [{ path: HEARTBEATS, message: file.message }] };
+  const file = readBy(text, heartbeatsEnvelopeSchema);
+  if ("message" in file) return { heartbeats, damaged: [{ path: HEARTBEATS, ...file }] };
   const damaged: Damage[] = [];
   for (const [node, written] of Object.entries(file.value.nodes)) {
-    const heartbeat = heartbeatSchema.safeParse(written);
+    const heartbeat = checked(written, heartbeatSchema);
     if (!nodeName.safeParse(node).success) damaged.push({ path: HEARTBEATS, message: `${node} is not a node name` });
-    else if (heartbeat.success) heartbeats.set(node, heartbeat.data);
-    else damaged.push({ path: HEARTBEATS, message: `${node}: ${faultOf(heartbeat.error)}` });
+    else if ("value" in heartbeat) heartbeats.set(node, heartbeat.value);
+    else damaged.push({ path: HEARTBEATS, ...heartbeat, message: `${node}: ${heartbeat.message}` });
   }
   return { heartbeats, damaged };
 }
-
-const ANY_HEARTBEATS: Schema<{ readonly nodes: object }> = {
-  safeParse: (value) => {
-    const nodes =
-      typeof value === "object" && value !== null && "v" in value && value.v === 1 && "nodes" in value && value.nodes;
-    if (typeof nodes === "object" && nodes !== null) return { success: true, data: { nodes } };
-    return { success: false, error: { issues: [{ path: [], message: "it is not version 1 of the heartbeats file" }] } };
-  },
-};
 
 function readReconciled(observed: ObservedFiles, { damaged, before }: Reading): Reconciled | null {
   if (!observed.paths.includes(FLEET_RECORD)) return null;
   const read = madeOf(before, FLEET_RECORD, observed.read(FLEET_RECORD), (text) => readBy(text, reconciledSchema));
   if ("value" in read) return read.value;
+  if ("value" in readBy(observed.read(FLEET_RECORD), formatOnlySchema)) return null;
   damaged.push({ path: FLEET_RECORD, ...read });
   return null;
 }
@@ -216,24 +212,14 @@ function readReconciled(observed: ObservedFiles, { damaged, before }: Reading): 
 type Read<Value> = { readonly value: Value } | Omit<Damage, "path">;
 
 function readBy<Value>(text: string | undefined, schema: Schema<Value>): Read<Value> {
-  let written: unknown;
-  try {
-    written = JSON.parse(text ?? "");
-  } catch {
-    return { message: text === undefined ? "it cannot be read" : "it is not JSON" };
-  }
-  const parsed = schema.safeParse(written);
-  if (parsed.success) return { value: parsed.data };
-  const version = versionOf(written);
-  if (version <= VERSION) return { message: faultOf(parsed.error) };
-  return { message: `it is of version ${version}, this rollcall reads version ${VERSION}`, newer: true };
+  const written = parseJson(text);
+  if (written === undefined) return { message: text === undefined ? "it cannot be read" : "it is not JSON" };
+  return checked(written, schema);
 }
 
-/** Of all files of the record. */
-const VERSION = 1;
-
-function versionOf(written: unknown): number {
-  return typeof written === "object" && written !== null && "v" in written && typeof written.v === "number"
-    ? written.v
-    : 0;
+function checked<Value>(written: unknown, schema: Schema<Value>): Read<Value> {
+  const parsed = schema.safeParse(written);
+  if (parsed.success) return { value: parsed.data };
+  const newer = newerBecause(written, parsed.error.issues);
+  return newer === null ? { message: faultOf(parsed.error) } : { message: newer, newer: true };
 }

@@ -1,4 +1,6 @@
+import { parseJson } from "../kit/parse-json.ts";
 import { type RolloutEvent, rolloutEventSchema } from "../model/record/rollout-event.ts";
+import { newerBecause } from "../model/record/stored-format.ts";
 import { unitId } from "../model/scalar.ts";
 import { rolloutId } from "../model/unit.ts";
 import type { ObservedFiles } from "../ports.ts";
@@ -26,7 +28,7 @@ export function readSegments(
     logs.set(id, log);
     const segment = madeOf(before, path, observed.read(path), (text) => segmentOf(text, id));
     for (const event of segment.events) log.push(event);
-    for (const message of segment.faults) damaged.push({ path, message });
+    for (const fault of segment.faults) damaged.push({ path, ...fault });
   }
   for (const log of logs.values()) log.sort((a, b) => a.seq - b.seq);
   return logs;
@@ -39,34 +41,37 @@ export function rolloutOfSegment(path: string): string | null {
   return digest12 === undefined || !unitId.safeParse(unit).success ? null : rolloutId(unit, digest12);
 }
 
+type Fault = Omit<ObservedRecord["damaged"][number], "path">;
+
 interface Segment {
   readonly events: readonly RolloutEvent[];
-  readonly faults: readonly string[];
+  readonly faults: readonly Fault[];
 }
 
 function segmentOf(text: string | undefined, id: string): Segment {
-  if (text === undefined) return { events: [], faults: ["it cannot be read"] };
+  if (text === undefined) return { events: [], faults: [{ message: "it cannot be read" }] };
   const lines = text.split("\n");
   const read = (lines.at(-1) === "" ? lines.slice(0, -1) : lines).map((line) => readEvent(line, id));
   return {
-    events: read.filter((one) => typeof one !== "string"),
-    faults: read.flatMap((one, index) => (typeof one === "string" ? [`line ${index + 1}: ${one}`] : [])),
+    events: read.filter((one) => "event" in one),
+    faults: read.flatMap((one, index) =>
+      "event" in one ? [] : { ...one, message: `line ${index + 1}: ${one.message}` },
+    ),
   };
 }
 
-/** The event, or what is wrong with its line. */
-function readEvent(line: string, id: string): RolloutEvent | string {
-  let written: unknown;
-  try {
-    written = JSON.parse(line);
-  } catch {
-    return "it is not JSON";
-  }
+/** The event, or what is wrong with its line. Only a declared newer format stops the whole fleet; any other fault blocks one unit. */
+function readEvent(line: string, id: string): RolloutEvent | Fault {
+  const written = parseJson(line);
+  if (written === undefined) return { message: "it is not JSON" };
+  const newer = newerBecause(written);
+  if (newer !== null) return { message: newer, newer: true };
   const parsed = rolloutEventSchema.safeParse(written);
-  if (!parsed.success) return faultOf(parsed.error);
+  if (!parsed.success) return { message: faultOf(parsed.error) };
   // The schema adds what all events share, which its type cannot say.
-  const event = parsed.data as RolloutEvent;
+  const event = parsed.data as RolloutEvent & { v?: number };
+  if ("v" in event) delete event.v;
   if (event.event === "created" && rolloutId(event.unit, event.digest) !== id)
-    return "it contains the start of another rollout";
+    return { message: "it contains the start of another rollout" };
   return event;
 }

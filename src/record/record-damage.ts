@@ -14,16 +14,16 @@ export interface LogDamage {
 }
 
 /**
- * Rollouts whose event log cannot be read as a whole, by id: what is missing may be that somebody paused or canceled them. The
- * first file and line is named.
+ * The first unreadable event of each unit, by unit id. It may be a pause, which also blocks later versions, so it blocks the whole
+ * unit and not only its own rollout.
  */
 export function damagedLogs({ damaged }: ObservedRecord, branch: string): ReadonlyMap<string, LogDamage> {
   const logs = new Map<string, LogDamage>();
   for (const { path, message } of damaged) {
-    const id = rolloutOfSegment(path);
-    if (id === null || logs.has(id)) continue;
-    const detail = `its log is unreadable: ${path} ${message}; restore it on ${branch}, or merge another change of the unit`;
-    logs.set(id, { detail, hint: `git log -p ${branch} -- ${path}` });
+    const [unit] = rolloutOfSegment(path)?.split("@") ?? [];
+    if (unit === undefined || logs.has(unit)) continue;
+    const detail = `its log is unreadable: ${path} ${message}; update rollcall if a newer one wrote it, or restore it on ${branch}`;
+    logs.set(unit, { detail, hint: `git log -p ${branch} -- ${path}` });
   }
   return logs;
 }
@@ -39,8 +39,7 @@ export function isStateDamaged(node: string, { states, damaged }: ObservedRecord
 export function damageHint(path: string, branch: string): string {
   const mend = `restore it with a commit on ${branch} (history: git log -p ${branch} -- ${path})`;
   if (path === FLEET_RECORD) return `no run starts until this file is restored: ${mend}`;
-  if (rolloutOfSegment(path) !== null)
-    return `${mend}, or merge another change of the unit, which starts a new rollout`;
+  if (rolloutOfSegment(path) !== null) return `update rollcall if a newer one wrote it, or ${mend}`;
   if (/\/state\.json$/.test(path)) return "the next run verifies everything on this node again";
   return "it is ignored; the next run writes a new one";
 }

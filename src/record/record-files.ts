@@ -2,6 +2,7 @@ import { stableJson } from "../kit/stable-json.ts";
 import type { Heartbeat, NodeReport, NodeState, Reconciled } from "../model/record/node-record.ts";
 import { nodeOfFile } from "../model/record/observed-layout.ts";
 import type { RolloutEvent } from "../model/record/rollout-event.ts";
+import { formatNeededBy } from "../model/record/stored-format.ts";
 import type { ObservedFiles } from "../ports.ts";
 import { recordedItems } from "./recorded-items.ts";
 
@@ -11,27 +12,33 @@ import { recordedItems } from "./recorded-items.ts";
  */
 export function nodeStateText(state: NodeState): string {
   const markers = [...state.markers].sort((a, b) => (a.unit < b.unit ? -1 : a.unit > b.unit ? 1 : 0));
-  return `${stableJson({ ...state, markers }, 1)}\n`;
+  return `${stableJson({ ...state, markers, v: formatNeededBy("state", state) }, 1)}\n`;
 }
 
 export function nodeReportText(report: NodeReport): string {
-  return `${stableJson({ ...report, items: recordedItems(report.items) }, 1)}\n`;
+  return `${stableJson({ ...report, items: recordedItems(report.items), v: formatNeededBy("report", report) }, 1)}\n`;
 }
 
 /** A line for each node. */
 export function heartbeatsText(heartbeats: ReadonlyMap<string, Heartbeat>): string {
   const nodes = [...heartbeats].sort(([a], [b]) => (a < b ? -1 : 1));
   const lines = nodes.map(([node, heartbeat]) => `${JSON.stringify(node)}:${stableJson(heartbeat)}`);
-  return `{"nodes":{\n${lines.join(",\n")}\n},"v":1}\n`;
+  const format = nodes.reduce((highest, [, one]) => Math.max(highest, formatNeededBy("heartbeat", one)), 1);
+  return `{"nodes":{\n${lines.join(",\n")}\n},"v":${format}}\n`;
 }
 
 export function reconciledText(reconciled: Reconciled): string {
-  return `${stableJson(reconciled, 1)}\n`;
+  return `${stableJson({ ...reconciled, v: formatNeededBy("fleet", reconciled) }, 1)}\n`;
 }
 
 /** Lines of a segment; appending the lines of later events gives the segment with both. */
 export function eventLines(events: readonly RolloutEvent[]): string {
-  return events.map((event) => `${stableJson(event)}\n`).join("");
+  return events.map(eventLine).join("");
+}
+
+function eventLine(event: RolloutEvent): string {
+  const format = formatNeededBy("event", event);
+  return `${stableJson(format === 1 ? event : { ...event, v: format })}\n`;
 }
 
 /** Paths of what is recorded of nodes that left the roster: it goes with them (DESIGN §3). */

@@ -1,3 +1,4 @@
+import { parseJson } from "../kit/parse-json.ts";
 import {
   OWNED_LIMIT,
   type OwnedChange,
@@ -5,6 +6,8 @@ import {
   type OwnedResource,
   ownedResourceSchema,
 } from "../model/node/owned-resource.ts";
+import { newerBecause } from "../model/record/stored-format.ts";
+import { declareFormat } from "./node-format.ts";
 import { quote } from "./text.ts";
 
 /**
@@ -17,8 +20,8 @@ const OWNER = "owner ";
 /** Characters; longer ones are not ours. */
 const LINE_LIMIT = 131_072;
 
-export function ownedLine({ role, type, id, removal, on_release }: OwnedResource): string {
-  const json = JSON.stringify({ role, type, id, removal, on_release });
+export function ownedLine({ role, type, id, removal, on_release, ...rest }: OwnedResource): string {
+  const json = JSON.stringify({ role, type, id, removal, on_release, ...rest });
   const ascii = json.replace(
     /[\u007f-\uffff]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
@@ -43,6 +46,16 @@ export function parseOwned(lines: readonly string[], fleet?: string): OwnedFact 
   return { resources: [...resources.values()], rejected };
 }
 
+/** Describes the first entry that a newer build wrote. Rewriting the file would drop it. */
+export function newerOwned(lines: readonly string[]): string | undefined {
+  for (const line of lines.filter((one) => one.startsWith(WORD) && one.length <= LINE_LIMIT).slice(0, OWNED_LIMIT)) {
+    const entry = parseJson(line.slice(WORD.length));
+    const reason = newerBecause(entry, ownedResourceSchema.safeParse(entry).error?.issues);
+    if (reason !== null) return `owned: ${reason}`;
+  }
+  return undefined;
+}
+
 /** Nodes that are alike say the same: it is checked once, and has one value. So much that no node can fill the memory with it. */
 const known = new Map<string, OwnedResource>();
 const KNOWN_LINES = 10_000;
@@ -57,11 +70,7 @@ function parseLine(text: string): OwnedResource | null {
 }
 
 function checkedLine(text: string): OwnedResource | null {
-  try {
-    return ownedResourceSchema.safeParse(JSON.parse(text)).data ?? null;
-  } catch {
-    return null;
-  }
+  return ownedResourceSchema.safeParse(parseJson(text)).data ?? null;
 }
 
 /**
@@ -85,7 +94,7 @@ rc_store owned "$1" && rc_owned=$1
 umask 022
 }
 rc_own_before() {
-rc_own ${quote(change.before.map(ownedLine).join("\n"))}
+${declareFormat(change)}rc_own ${quote(change.before.map(ownedLine).join("\n"))}
 }
 rc_own_after() {
 rc_own "$(

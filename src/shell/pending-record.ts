@@ -1,3 +1,4 @@
+import { parseJson } from "../kit/parse-json.ts";
 import type { PendingRecord } from "../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../model/node/node-question.ts";
 
@@ -34,10 +35,18 @@ export function parsePending(lines: readonly string[]): ReadonlyMap<string, Pend
   return records;
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+/** Describes a pending action with a field or a kind that this build does not know, and would overwrite. */
+export function newerPending(lines: readonly string[]): string | undefined {
+  const isNewer = lines.slice(0, PENDING_LIMIT).some((line) => {
+    const {
+      unit,
+      user: _user,
+      because: _because,
+      how,
+      ...unknown
+    } = Object(parseJson(line)) as Record<string, unknown>;
+    if (typeof unit !== "string" || typeof how !== "string") return false;
+    return Object.keys(unknown).length > 0 || (how !== "restart" && how !== "reload");
+  });
+  return isNewer ? "pending: this rollcall does not know one of the pending actions" : undefined;
 }

@@ -2,6 +2,7 @@
  * What rollcall keeps on a node (DESIGN §7), 0700 and root's. Scripts say `$rc_state` for it and never the path, so that
  * tests can run them elsewhere.
  *
+ *     format            the version of all these files; absent in format 1 (node-format.ts)
  *     fence             `<epoch> <run_id>` of the newest run that claimed the node, and the fleet that it obeys (fence.ts)
  *     fence-lock        held while the fence is compared and swapped
  *     lock              held by the run that is at work, as long as it is

@@ -208,6 +208,9 @@ rc_read_fence
 if [ -s "$rc_state/at-work" ] && command -v flock >/dev/null 2>&1; then
 flock -s -n 9 9<"$rc_state/lock" || [ $? -ne 1 ] || echo busy
 fi
+rc_line=''
+{ read -r rc_line <"$rc_state/format"; } 2>/dev/null
+[ -z "$rc_line" ] || printf 'format %s\n' "$rc_line"
 for rc_file in "$rc_state"/undo/*/state; do
 { IFS= read -r rc_line <"$rc_file"; } 2>/dev/null || continue
 rc_file=${rc_file%/state}

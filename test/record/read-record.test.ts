@@ -69,7 +69,7 @@ describe("the record", () => {
 
   it.each<[string, string, string, string]>([
     ["no JSON", nodeStatePath("web-01"), "{", "it is not JSON"],
-    ["another version", nodeStatePath("web-01"), nodeStateText({ ...STATE, v: 2 as 1 }), "it is of version 2"],
+    ["another version", nodeStatePath("web-01"), JSON.stringify({ ...STATE, v: 3 }), "it is of version 3"],
     ["a key more", nodeStatePath("web-01"), nodeStateText({ ...STATE, more: 1 } as typeof STATE), "more"],
     ["another node", nodeStatePath("web-02"), nodeStateText(STATE), "it belongs to web-01"],
     ["another folder", "nodes/zz/web-01/state.json", nodeStateText(STATE), "it belongs to web-01"],
@@ -113,7 +113,7 @@ describe("the record", () => {
   it("tells a file that a newer rollcall wrote from one that is broken", () => {
     const path = nodeStatePath("web-01");
     const newer = JSON.stringify({ ...STATE, v: 99, proofs: [] });
-    const message = "it is of version 99, this rollcall reads version 1";
+    const message = "it is of version 99, this rollcall reads up to version 2";
     expect(readRecord(observedFiles({ [path]: newer }), NONE).damaged).toEqual([{ path, message, newer: true }]);
   });
 
@@ -130,7 +130,7 @@ describe("the record", () => {
     const record = readRecord(NONE, observedFiles({ [HEARTBEATS]: text }));
     expect([...record.heartbeats.keys()]).toEqual(["web-01"]);
     expect(record.damaged.map(({ message }) => message.slice(0, 5))).toEqual(["../x ", "db-02"]);
-    const older = readRecord(NONE, observedFiles({ [HEARTBEATS]: text.replace('"v":1', '"v":2') }));
+    const older = readRecord(NONE, observedFiles({ [HEARTBEATS]: text.replace('"v":1', '"v":3') }));
     expect([older.heartbeats.size, older.damaged.length]).toEqual([0, 1]);
   });
 

@@ -28,7 +28,7 @@ describe("a damaged log of a rollout", () => {
     expect(one.next("role:edge")).toEqual({
       kind: "stopped",
       state: "running",
-      detail: `its log is unreadable: ${path} ${SAID}; restore it on observed, or merge another change of the unit`,
+      detail: `its log is unreadable: ${path} ${SAID}; update rollcall if a newer one wrote it, or restore it on observed`,
       hint: `git log -p observed -- ${path}`,
     });
     const plan = one.planOf("role:edge");
@@ -47,13 +47,13 @@ describe("a damaged log of a rollout", () => {
     expect(one.next("role:edge")).toMatchObject({ kind: "stopped", hint: `git log -p observed -- ${path}` });
   });
 
-  it("matters neither where all is proved nor to the rollout of another digest", () => {
+  it("blocks later versions of the unit, because the unreadable event may be a pause", () => {
     const one = fleet(three);
     one.run();
     damagedLog(one);
     expect(one.next("role:edge")).toEqual({ kind: "nothing" });
     one.state = stateOf(three, { edge: { resources: [{ type: "file", path: "/etc/edge", content: "two\n" }] } });
-    expect(one.next("role:edge")).toMatchObject({ kind: "start" });
+    expect(one.next("role:edge")).toMatchObject({ kind: "stopped" });
   });
 
   it("is not the unreadable one: a unit whose log says nothing at all does not begin anew over it", () => {

@@ -1,5 +1,8 @@
 import { Trouble } from "../../kit/expected-error.ts";
+import { branchFormat, newerFileAmong, withBranchFormat } from "../../model/record/format-guard.ts";
+import type { LockRecord } from "../../model/record/lock-record.ts";
 import { readWith } from "../../model/record/observed-layout.ts";
+import { UPDATE_HINT } from "../../model/record/stored-format.ts";
 import type { RecordCommits } from "../../ports/earlier-runs.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
@@ -160,9 +163,11 @@ async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Pr
   const own = wish.lock === null ? null : await renewalOf(wish.lock, tips.lock, isLast);
   const isLost = own !== null && "lost" in own;
   if (isLost && !isLast) return { kind: "lock-lost", by: own.lost };
-  const lock = isLost ? null : own;
   const files = await believed(ports, wish.target, tips);
-  const writes = newsIn(files, wish.edit(files));
+  const writes = writesOf(wish, files);
+  const newer = newerFileAmong(files, writes.keys());
+  if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
+  const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
   const isOutdone = (files.foreign ?? []).length > 0;
   const isDue = isOutdone || (await signed.wantsSignature(files.commit));
   if (writes.size === 0 && !isDue && !(await losesHistory(folder, wish, files.commit)))
@@ -184,7 +189,25 @@ async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Pr
   return { kind: "recorded", files: parts[wish.target].advance(files.commit, commit, writes) };
 }
 
-async function renewalOf(lock: HeldLock, tip: string | null, isLast: boolean) {
+function writesOf({ target, edit }: Wish, files: ObservedFiles): ObservedWrites {
+  return newsIn(files, target === "live" ? edit(files) : withBranchFormat(files, edit(files)));
+}
+
+interface Renewal {
+  readonly held: GitHeldLock;
+  readonly record: LockRecord;
+}
+
+/** The lock declares the format too, because older builds check nothing else before `apply --allow-unmerged`. */
+function withFormat(renewal: Renewal | null, format: number): Renewal | null {
+  return renewal === null ? null : { ...renewal, record: { ...renewal.record, v: Math.max(renewal.record.v, format) } };
+}
+
+async function renewalOf(
+  lock: HeldLock,
+  tip: string | null,
+  isLast: boolean,
+): Promise<Renewal | { readonly lost: string }> {
   if (!(lock instanceof GitHeldLock)) throw new Error("the lock is not of this store");
   const own = await lock.renewal(tip);
   return "lost" in own ? own : { held: lock, record: isLast ? free(own.record) : own.record };
@@ -240,7 +263,8 @@ async function lockFrom(ports: StorePorts, request: LockRequest, tips: Tips, see
   const dead = seen.kind === "record" && isKnownDead(seen.record.process);
   const freedom = freedomOf(seen, request, now, dead);
   if (freedom.kind === "refused") return freedom;
-  const record = newLock(request, epochOf(seen) + 1, now, freedom.tookOver);
+  const v = seen.kind === "record" ? seen.record.v : 1;
+  const record = { ...newLock(request, epochOf(seen) + 1, now, freedom.tookOver), v };
   const built = await buildCommits(folder, [lockCommit(record, now)]);
   if (built.kind === "failed") return built;
   const [commit = ""] = built.ids;

@@ -26,7 +26,7 @@ export function freedomOf(
       kind: "refused",
       code: "lock-damaged",
       message: "the fleet lock holds a record that this rollcall cannot read",
-      hint: `use the newest rollcall everywhere; or: ${TAKE_OVER}`,
+      hint: `update rollcall everywhere; or: ${TAKE_OVER}`,
     };
   }
   const { record } = seen;

@@ -4,6 +4,7 @@ import { applyRecorded, type RecordedApply } from "../../engine/run/apply-record
 import type { RefusedApply } from "../../engine/run/apply-turns.ts";
 import { Ledger } from "../../engine/run/run-record.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
+import { newerRecord } from "../../plan/fleet/merge-fence.ts";
 import { withoutSetAside } from "../../plan/status/set-aside.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { DesiredFiles, HeldLock, ObservedStore, Repository } from "../../ports.ts";
@@ -86,7 +87,9 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   });
   // What reconcile refuses to carry out, an apply does not either: it would take the fleet back by another door.
   const stale =
-    commit === null ? null : (await fenced(repository, { state: fleet.state, commit, files }, ledger.record)).refusal;
+    commit === null
+      ? newerRecord(ledger.record, fleet.state.fleet.observedBranch)
+      : (await fenced(repository, { state: fleet.state, commit, files }, ledger.record)).refusal;
   if (stale !== null) return refused(stale, EXIT.refused);
   const trust = { files, trusted: files, verifier: apply.signatures, now: clock.now(), record: ledger.record };
   const state = await withTrustedParcels(fleet.state, { ...trust, named: selection.unit });

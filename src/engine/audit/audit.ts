@@ -1,9 +1,10 @@
 import { addressesOf } from "../../desired/node-address.ts";
-import { Trouble } from "../../kit/expected-error.ts";
+import { Refused, Trouble } from "../../kit/expected-error.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { LockHolder } from "../../model/record/lock-record.ts";
 import type { Heartbeat, NodeReport } from "../../model/record/node-record.ts";
+import { newerRecord } from "../../plan/fleet/merge-fence.ts";
 import { type SilentNode, silentNodes } from "../../plan/fleet/silent-nodes.ts";
 import { standingPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type NodeAtWork, nodesAtWork } from "../../plan/rollout/nodes-at-work.ts";
@@ -49,6 +50,8 @@ export interface AuditResult extends AuditFindings {
  */
 export async function audit(all: readonly NodeWork[], run: RunContext, scope: AuditScope): Promise<AuditResult> {
   const { record, observed, trouble, holder } = await recordOf(scope);
+  const newer = newerRecord(record, scope.state.fleet.observedBranch);
+  if (newer !== null) throw new Refused(newer);
   const busy = new Map(nodesAtWork(record, holder, run.clock.now()).map((one) => [one.node, one]));
   // What is half changed is neither drift nor silence.
   const works = all.filter(({ node }) => !busy.has(node.name));

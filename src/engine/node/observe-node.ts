@@ -7,6 +7,7 @@ import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.
 import { type OwnedReading, releasedItems, releaseQuestions } from "../../plan/drift/released.ts";
 import { adoptCommand, authorityStanding, fleetName } from "../../plan/status/authority.ts";
 import type { Observation } from "../../ports.ts";
+import { STATE_FOLDER } from "../../shell/state-folder.ts";
 import { restartsBeside } from "./dependent-restarts.ts";
 import { itemWithoutSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";
@@ -63,7 +64,7 @@ async function observeAll(work: NodeWork, run: RunContext): Promise<Observation>
 export function accepted(work: NodeWork, observation: Observation): Observation {
   if (observation.kind === "failure") return observation;
   const { node, fleet } = work;
-  const { identity, authority } = observation.facts;
+  const { identity, authority, newerState } = observation.facts;
   const refused = (outcome: OutcomeCode, message: string): Observation => ({ kind: "failure", outcome, message });
   if (node.machineId !== null && node.machineId !== identity.machineId) {
     return refused(
@@ -71,6 +72,7 @@ export function accepted(work: NodeWork, observation: Observation): Observation 
       `machine_id is ${node.machineId.slice(0, 12)}… in the roster, ${identity.machineId?.slice(0, 12) ?? "missing"}… on the node: wrong address, or reinstalled. If reinstalled, update machine_id`,
     );
   }
+  if (newerState !== undefined) return refused("unsupported-node", `${STATE_FOLDER}/${newerState}; update rollcall`);
   const standing = authorityStanding(node, fleet, authority);
   if (authority === null || standing === "own") return observation;
   if (standing === "foreign") {

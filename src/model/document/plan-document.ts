@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { RESOURCE_TYPES, SEVERITIES, VERBS } from "../node/drift-item.ts";
+import { SEVERITIES, storedTypeName, VERBS } from "../node/drift-item.ts";
 import { NODE_OSES } from "../node/node.ts";
 import { SKIP_REASONS, STRATEGY_NAMES, waveReasonsSchema } from "../record/rollout-event.ts";
 import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
@@ -91,7 +91,7 @@ const item = z.strictObject({
   role: name,
   /** What it is on the node, `file:/etc/motd`: never an id, which its author chose. */
   resource: z.string().min(1).max(4200),
-  type: z.enum(RESOURCE_TYPES),
+  type: storedTypeName,
   kind: z.enum(ITEM_KINDS),
   verb: z.enum(VERBS),
   /** As in a drift item, without the reasons. */

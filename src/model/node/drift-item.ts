@@ -24,6 +24,15 @@ export const RESOURCE_TYPES = [
 ] as const;
 export type ResourceTypeName = (typeof RESOURCE_TYPES)[number];
 
+/**
+ * The published schemas accept any type name, so a new resource type changes none of them. A build that reads a name which it does not
+ * know treats the document as one from a newer build.
+ */
+export const storedTypeName = z
+  .string()
+  .regex(/^[a-z][a-z0-9_]*$/)
+  .pipe(z.enum(RESOURCE_TYPES));
+
 export const SEVERITIES = ["drift", "warn", "error"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
@@ -34,7 +43,7 @@ export type Severity = (typeof SEVERITIES)[number];
 export const driftItemSchema = z.looseObject({
   host: z.string(),
   role: z.string(),
-  resource: z.looseObject({ type: z.enum(RESOURCE_TYPES), id: z.string() }),
+  resource: z.looseObject({ type: storedTypeName, id: z.string() }),
   declared: z.unknown().refine((value) => value !== undefined),
   observed: z.unknown().refine((value) => value !== undefined),
   action_to_apply: z.looseObject({ verb: z.enum(VERBS), params: z.record(z.string(), z.unknown()).optional() }),

@@ -33,6 +33,8 @@ export interface NodeFacts {
   readonly undone: ReadonlyMap<string, UndoRecord>;
   /** The record of what the fleet that the node obeys created on it. */
   readonly owned: OwnedFact;
+  /** Names a state file that a newer rollcall wrote, and what gives it away. Such a node is never changed. */
+  readonly newerState?: string;
 }
 
 export type CheckFact =

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { name, unitId } from "../scalar.ts";
-import { RESOURCE_TYPES, type ResourceTypeName } from "./drift-item.ts";
+import { type ResourceTypeName, storedTypeName } from "./drift-item.ts";
 
 export const ON_RELEASE = ["keep", "remove"] as const;
 export type OnRelease = (typeof ON_RELEASE)[number];
@@ -42,7 +42,7 @@ export const OWNED_LIMIT = 10_000;
 
 export const ownedResourceSchema = z.strictObject({
   role: z.union([name, unitId]),
-  type: z.enum(RESOURCE_TYPES),
+  type: storedTypeName,
   id: z
     .string()
     .max(4200)

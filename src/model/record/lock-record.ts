@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { count, label, moment, words } from "../recorded-scalar.ts";
+import { formatVersion } from "./stored-format.ts";
 
 /**
  * The process that holds the lock, as only its own machine can judge it: a number means a process only within one boot
@@ -19,7 +20,7 @@ export type LockProcess = z.output<typeof lockProcessSchema>;
  * the fencing token on nodes. Times are the holder's clock's; a holder that is taken over from notices by the ref itself.
  */
 export const lockRecordSchema = z.strictObject({
-  v: z.literal(1),
+  v: formatVersion,
   epoch: z.int().min(1),
   /** null: free. */
   holder: label.nullable(),

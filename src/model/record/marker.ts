@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { RESOURCE_TYPES } from "../node/drift-item.ts";
+import { storedTypeName } from "../node/drift-item.ts";
 import { ON_RELEASE } from "../node/owned-resource.ts";
 import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
 import { unitId } from "../scalar.ts";
@@ -37,7 +37,7 @@ const proofSchema = z.strictObject({
   /** Of a role: its resources then, so that a plan can say what leaves (DESIGN §3.2). */
   resources: z.array(
     z.strictObject({
-      type: z.enum(RESOURCE_TYPES),
+      type: storedTypeName,
       id: z.string().min(1).max(4200),
       /** What taking it away would be; null: it cannot be. See `OwnedResource`. */
       removal: z.record(z.string().max(64), z.string().max(4200)).nullable(),

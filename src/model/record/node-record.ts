@@ -5,10 +5,11 @@ import { digest, label, moment, words } from "../recorded-scalar.ts";
 import { name, unitId } from "../scalar.ts";
 import { markerSchema, nodeAddress } from "./marker.ts";
 import { mergedPullRequest } from "./rollout-event.ts";
+import { formatVersion } from "./stored-format.ts";
 
 /** `nodes/<ab>/<name>/state.json` on `observed` (DESIGN §4): what the node proved. Changes only when its meaning does. */
 export const nodeStateSchema = z.strictObject({
-  v: z.literal(1),
+  v: formatVersion,
   node: name,
   machine_id: digest.nullable(),
   /** What it was called before: a rename that is taken back leaves no alias. */
@@ -24,7 +25,7 @@ export type NodeState = z.output<typeof nodeStateSchema>;
  * anew each run, so it would be news each time).
  */
 export const nodeReportSchema = z.strictObject({
-  v: z.literal(1),
+  v: formatVersion,
   node: name,
   machine_id: digest.nullable(),
   /** Where it answered. */
@@ -56,9 +57,17 @@ export const heartbeatSchema = z.strictObject({
 });
 export type Heartbeat = z.output<typeof heartbeatSchema>;
 
+export const heartbeatsSchema = z.strictObject({ v: formatVersion, nodes: z.record(z.string(), heartbeatSchema) });
+
+/** The same file with unchecked entries, so that one corrupt heartbeat does not hide the others. */
+export const heartbeatsEnvelopeSchema = heartbeatsSchema.extend({ nodes: z.record(z.string(), z.unknown()) });
+
+/** `fleet.json` before the first reconcile, when it only declares the format of the branch. */
+export const formatOnlySchema = z.strictObject({ v: formatVersion.min(2) });
+
 /** `fleet.json` on `observed`: what was last reconciled (DESIGN §3.1). Set when a run starts. */
 export const reconciledSchema = z.strictObject({
-  v: z.literal(1),
+  v: formatVersion,
   generation: z.int().min(1),
   commit: z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/),
   /** Secrets that the last run did not have: what names them waits. */

@@ -3,6 +3,7 @@ import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
 import { name, unitId } from "../scalar.ts";
 import { GRADES, nodeAddress } from "./marker.ts";
+import { formatVersion } from "./stored-format.ts";
 
 /** What an operator may tell a rollout (DESIGN §2, §3.4). */
 export const SIGNALS = ["pause", "resume", "cancel", "force", "skip", "rollback", "retry", "approve-canary"] as const;
@@ -47,6 +48,8 @@ export const mergedPullRequest = z.strictObject({
 });
 
 const shared = {
+  /** The stored format. It is omitted in format 1. */
+  v: formatVersion.optional(),
   /** Position in the rollout's history over all runs, from 1: given when the event is recorded. */
   seq: z.int().min(1),
   /** By the recorder's clock: for people; never for order. */

@@ -1,6 +1,7 @@
 import { bumpCommand, generationIn, STALE_GENERATION } from "../../desired/generation-fence.ts";
 import type { Reconciled } from "../../model/record/node-record.ts";
 import { FLEET_RECORD } from "../../model/record/observed-layout.ts";
+import { UPDATE_HINT } from "../../model/record/stored-format.ts";
 import type { Lineage } from "../../ports.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import { damageHint } from "../../record/record-damage.ts";
@@ -17,18 +18,20 @@ export interface MergeRefusal {
   readonly hint: string;
 }
 
+/** Refuses observed state of which a newer rollcall wrote any part. */
+export function newerRecord({ damaged }: Pick<ObservedRecord, "damaged">, branch: string): MergeRefusal | null {
+  const newer = damaged.find((file) => file.newer === true);
+  if (newer === undefined) return null;
+  return { code: "record-newer", message: `${newer.path} on ${branch}: ${newer.message}`, hint: UPDATE_HINT };
+}
+
 /**
  * Whether what was last reconciled cannot be read, so that nobody can tell whether a merge is stale (DESIGN §3.1); or a newer
  * rollcall keeps this record, whose proofs an older one would write over.
  */
 export function fenceDamage({ damaged }: Pick<ObservedRecord, "damaged">, branch: string): MergeRefusal | null {
-  const newer = damaged.find((file) => file.newer === true);
-  if (newer !== undefined)
-    return {
-      code: "record-newer",
-      message: `${newer.path} on ${branch}: ${newer.message}`,
-      hint: "update rollcall everywhere it writes this record",
-    };
+  const newer = newerRecord({ damaged }, branch);
+  if (newer !== null) return newer;
   const damage = damaged.find(({ path }) => path === FLEET_RECORD);
   if (damage === undefined) return null;
   return {

@@ -1,6 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Marker } from "../../model/record/marker.ts";
-import { rolloutId } from "../../model/unit.ts";
 import { type ObservedRecord, recordOfNow } from "../../record/observed-record.ts";
 import { damagedLogs, type LogDamage } from "../../record/record-damage.ts";
 import type { Kin } from "../../strategies/contract.ts";
@@ -76,7 +75,7 @@ interface Context extends Pick<StatusContext, "nodes" | "record" | "now" | "igno
   readonly rollouts: ReadonlyMap<string, readonly Rollout[]>;
   /** By unit, of the version that is declared. */
   readonly current: ReadonlyMap<string, Rollout>;
-  /** By rollout id. */
+  /** By unit. */
   readonly damaged: ReadonlyMap<string, LogDamage>;
   readonly blocked: BlockedUnits;
   /** By group: the component that the others wait for. */
@@ -89,11 +88,10 @@ interface Context extends Pick<StatusContext, "nodes" | "record" | "now" | "igno
 function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()): UnitPlan {
   const { options, blocked } = context;
   const own = context.rollouts.get(declared.id) ?? [];
-  const id = rolloutId(declared.id, declared.digest);
   const rollout = context.current.get(declared.id) ?? null;
   const unit = takenBackUnit(declared, rollout, context.record);
   const held = holderOf(own);
-  const damage = context.damaged.get(id) ?? null;
+  const damage = context.damaged.get(declared.id) ?? null;
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   const open = openVisitsOf(rollout, context);
   const proofs = proofsOf(unit, context, context.seen);

@@ -1,16 +1,17 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { parseAuthority, parseFence, READ_FENCE } from "../fence.ts";
+import { newerNodeFormat, PRINT_FORMAT } from "../node-format.ts";
 import { parseOutcome, runRecord } from "../outcome-file.ts";
-import { parseOwned } from "../owned-record.ts";
-import { parsePending } from "../pending-record.ts";
+import { newerOwned, parseOwned } from "../owned-record.ts";
+import { newerPending, parsePending } from "../pending-record.ts";
 import { latin1Bytes } from "../text.ts";
 import { PRINT_UNDO_RECORDS, parseUndoRecords } from "../undo/undo-folder.ts";
 
 /** The part of {@link NodeFacts} that is asked of every node. */
 export type IdentityFacts = Pick<
   NodeFacts,
-  "identity" | "pending" | "fence" | "authority" | "busy" | "lastRun" | "undone" | "owned"
+  "identity" | "pending" | "fence" | "authority" | "busy" | "lastRun" | "undone" | "owned" | "newerState"
 >;
 
 /** Sections of the answer. */
@@ -44,6 +45,7 @@ rc_read_fence
 if [ -s "$rc_state/at-work" ] && command -v flock >/dev/null 2>&1; then
 flock -s -n 9 9<"$rc_state/lock" || [ $? -ne 1 ] || echo busy
 fi
+${PRINT_FORMAT}
 ${PRINT_UNDO_RECORDS}
 rc_section ${PENDING}
 for rc_file in "$rc_state"/pending/*; do
@@ -66,6 +68,13 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
   const values = (key: string) =>
     lines.filter((line) => line.startsWith(`${key} `)).map((line) => line.slice(key.length + 1));
   const authority = parseAuthority(values("authority")[0] ?? "");
+  const pending = (sections.get(PENDING) ?? "").split("\n");
+  const leftBehind = (sections.get(LEFT_BEHIND) ?? "").split("\n").slice(0, -1);
+  const owned = parseOwned(leftBehind, authority?.fleet);
+  const newerState =
+    newerNodeFormat(values("format")[0]) ??
+    newerPending(pending) ??
+    (owned.rejected > 0 ? newerOwned(leftBehind) : undefined);
   return {
     identity: {
       machineId: machineId(values("machine-id"), values("machine-id-rest")),
@@ -79,9 +88,10 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
     authority,
     busy: lines.includes("busy"),
     undone: parseUndoRecords(values("undo")),
-    pending: parsePending((sections.get(PENDING) ?? "").split("\n")),
+    pending: parsePending(pending),
     lastRun: runRecord(parseOutcome(sections.get(LEFT_BEHIND) ?? "")),
-    owned: parseOwned((sections.get(LEFT_BEHIND) ?? "").split("\n").slice(0, -1), authority?.fleet),
+    owned,
+    ...(newerState !== undefined && { newerState }),
   };
 }
 

@@ -1,0 +1,52 @@
+import type * as z from "zod";
+import { parseJson } from "../../kit/parse-json.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import { heartbeatsSchema, nodeReportSchema, nodeStateSchema, reconciledSchema } from "./node-record.ts";
+import { FLEET_RECORD, HEARTBEATS, nodeOfFile } from "./observed-layout.ts";
+import { declaredFormat, newerBecause } from "./stored-format.ts";
+
+interface Files {
+  read(path: string): string | undefined;
+}
+
+/** New text by path. A null deletes the file. */
+type Writes = ReadonlyMap<string, string | null>;
+
+/** Describes the first file of a newer build that forbids writing to `paths`, or returns null. */
+export function newerFileAmong(files: Files, paths: Iterable<string>): string | null {
+  for (const path of new Set([FLEET_RECORD, ...paths])) {
+    const schema = schemaOf(path);
+    const document = schema === null ? undefined : parseJson(files.read(path));
+    if (document === undefined) continue;
+    const reason = newerBecause(document, schema?.safeParse(document).error?.issues);
+    if (reason !== null) return `${path}: ${reason}`;
+  }
+  return null;
+}
+
+function schemaOf(path: string): z.ZodType | null {
+  if (path === FLEET_RECORD) return reconciledSchema;
+  if (path === HEARTBEATS) return heartbeatsSchema;
+  if (nodeOfFile(path) === undefined) return null;
+  return path.startsWith("nodes/") && path.endsWith("/state.json") ? nodeStateSchema : nodeReportSchema;
+}
+
+/** The format of the observed branch after `writes`: the highest that was ever written to it. */
+export function branchFormat(files: Files, writes: Writes): number {
+  let format = declaredFormat(parseJson(files.read(FLEET_RECORD)));
+  for (const [path, text] of writes) {
+    if (text === null || !/"v": ?(?!1\b)/.test(text)) continue;
+    for (const document of path.endsWith(".jsonl") ? text.split("\n") : [text])
+      format = Math.max(format, declaredFormat(parseJson(document)));
+  }
+  return format;
+}
+
+/** Declares the branch's format in fleet.json. Older builds check that file before a run, but skip events that they cannot read. */
+export function withBranchFormat(files: Files, writes: Writes): Writes {
+  const format = branchFormat(files, writes);
+  const fleet = parseJson(writes.get(FLEET_RECORD) ?? files.read(FLEET_RECORD) ?? "{}");
+  // A corrupt fleet.json already stops every build, and has to stay until somebody restores it.
+  if (typeof fleet !== "object" || declaredFormat(fleet) === format) return writes;
+  return new Map([...writes, [FLEET_RECORD, `${stableJson({ ...fleet, v: format }, 1)}\n`]]);
+}

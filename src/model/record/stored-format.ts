@@ -1,0 +1,48 @@
+import * as z from "zod";
+import { FORMAT_1 } from "./format-1.ts";
+
+/** The newest stored format that this build reads and writes, in git and on nodes. */
+export const NEWEST_FORMAT = 2;
+
+/** The `v` field of a stored document. */
+export const formatVersion = z.int().min(1).max(NEWEST_FORMAT);
+
+export const UPDATE_HINT = "update rollcall everywhere it writes this record";
+
+/** The oldest format that can hold the document. Writing that one keeps older builds working until the fleet uses a newer feature. */
+export function formatNeededBy(kind: keyof typeof FORMAT_1, document: object): number {
+  const fits = (value: unknown): boolean => FORMAT_1[kind].safeParse(value).success;
+  // A key whose value is undefined is never written, so it must not count.
+  return fits(document) || fits(JSON.parse(JSON.stringify(document))) ? 1 : NEWEST_FORMAT;
+}
+
+/** The format that a document declares. Format 1 has no `v` in events and in the files on nodes. */
+export function declaredFormat(document: unknown): number {
+  const isMarked = typeof document === "object" && document !== null && "v" in document;
+  return isMarked && typeof document.v === "number" ? document.v : 1;
+}
+
+interface SchemaIssue {
+  readonly code?: string;
+  readonly path: readonly PropertyKey[];
+  readonly keys?: readonly string[];
+}
+
+/**
+ * Why a document must come from a newer build, or null if it is valid or merely corrupt. It is newer if it says so, or if unknown keys
+ * and values are its only `issues`.
+ */
+export function newerBecause(document: unknown, issues: readonly SchemaIssue[] = []): string | null {
+  const format = declaredFormat(document);
+  if (format > NEWEST_FORMAT) return `it is of version ${format}, this rollcall reads up to version ${NEWEST_FORMAT}`;
+  const isUnknown = ({ code, path }: SchemaIssue): boolean =>
+    code === "unrecognized_keys" || (code === "invalid_value" && typeof valueAt(document, path) === "string");
+  const [first] = issues;
+  if (first === undefined || !issues.every(isUnknown)) return null;
+  const field = [...first.path, ...(first.keys ?? []).slice(0, 1)].map(String).join(".").slice(0, 100);
+  return `this rollcall does not know the ${first.keys === undefined ? "value of" : "field"} ${field}`;
+}
+
+function valueAt(document: unknown, path: readonly PropertyKey[]): unknown {
+  return path.reduce((value, key) => (value as Record<PropertyKey, unknown> | undefined)?.[key], document);
+}
