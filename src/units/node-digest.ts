@@ -1,6 +1,7 @@
 import { knownDigests, type RoleDigests } from "../desired/checked-files.ts";
 import type { Node, Role } from "../desired/desired-state.ts";
 import { roleMadeOf } from "../desired/load-desired.ts";
+import { digestedRecord } from "../desired/roles/digest-form.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import type { Follows } from "../ports/checked-files.ts";
@@ -69,7 +70,7 @@ function remember(role: Role, scope: TemplateScope): Remembered {
     // How bytes were written down makes no difference once they are known. What binding makes of the record alone, an
     // environment file's text, is said by the record already.
     const ships = resource.content !== null;
-    const said = stableJson({ ...resource.record, ...WORDS, ...(ships ? SAID_BY_CONTENT : {}) });
+    const said = stableJson({ ...digestedRecord(resource.record), ...WORDS, ...(ships ? SAID_BY_CONTENT : {}) });
     if (!ships) return [said];
     const reading = new ReadScope(scope);
     const sha256 = renderedDigest(resource, reading);

@@ -1,5 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { roleSchema } from "../schema/role.ts";
+import { digestedRecord, digestForm } from "./digest-form.ts";
 import type { RoleFile } from "./read-role.ts";
 
 /**
@@ -20,5 +22,9 @@ function digested({ resources, complete: _complete, ...manifest }: RoleFile) {
     content !== null && "source" in record ? [{ source: record.source, sha256: content.sha256 }] : [],
   );
   files.sort((a, b) => (String(a.source) < String(b.source) ? -1 : 1));
-  return { ...manifest, resources: resources.map(({ declared: { record, only } }) => ({ ...record, only })), files };
+  return {
+    ...digestForm("role", roleSchema, manifest),
+    resources: resources.map(({ declared: { record, only } }) => ({ ...digestedRecord(record), only })),
+    files,
+  };
 }

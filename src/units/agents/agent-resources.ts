@@ -64,7 +64,10 @@ function fleetId({ identity }: Fleet): string {
 }
 
 /** Names what an agent was started with. Whether it is to run is no part of it. */
-function projectionOf({ enabled, desiredState, ...asked }: Agent): string {
+function projectionOf({ name, user, class: agentClass, runtime, provider, model, launch, env }: Agent): string {
+  // The fields are listed because a new one with a default would restart every agent after an upgrade of rollcall.
+  const { command, restart } = launch;
+  const asked = { name, user, class: agentClass, runtime, provider, model, launch: { command, restart }, env };
   return sha256Hex(stableJson(asked)).slice(0, 12);
 }
 
