@@ -123,7 +123,7 @@ async function readAll(
  * visit for that role would find, were it the only one.
  */
 function byUnit(
-  { entries }: ObservedNode,
+  { entries, facts }: ObservedNode,
   alone: (role: string) => readonly DriftEntry[],
   expected: readonly ExpectedVisit[],
   contents: Awaited<ReturnType<typeof readContents>>,
@@ -138,7 +138,7 @@ function byUnit(
     const again = visit.filter((entry) => entry.role.name === role && restarted.has(keyOf(entry))).flatMap(onceMore);
     for (const entry of beside) restarted.add(keyOf(entry));
     const items = [...own, ...again, ...beside].map((entry) =>
-      plannedItem(entry, { basis: "live", declaredBefore: true }, contents.get(keyOf(entry)) ?? null),
+      plannedItem(entry, { basis: "live", declaredBefore: true, facts }, contents.get(keyOf(entry)) ?? null),
     );
     found.set(unit, items);
   }

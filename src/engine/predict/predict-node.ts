@@ -148,7 +148,7 @@ function enforced(work: NodeWork): NodeWork {
 }
 
 function itemsOf(
-  { entries, work }: ObservedNode,
+  { entries, work, facts }: ObservedNode,
   role: string,
   known: Known,
   contents: Awaited<ReturnType<typeof imaginedContents>>,
@@ -164,14 +164,14 @@ function itemsOf(
         seen && ground?.halfway !== true ? "audit" : ground === undefined && !isOther ? "unknown" : "desired";
       const declaredBefore = claimsOf(entry.resource).some((claim) => known.claimed.has(claim));
       const content = contents.get(contentKey(entry.role.name, entry.resource.record.id)) ?? null;
-      return plannedItem(entry, { basis, declaredBefore }, content);
+      return plannedItem(entry, { basis, declaredBefore, facts }, content);
     });
   const shown = new Set(entries.map(({ item }) => itemKey(item)));
   const unseen = work.roles.flatMap((own) =>
     own.resources.flatMap((resource) => {
       const key = declaredKey(own.name, resource);
       const item = shown.has(key) ? undefined : drift.get(key);
-      return item === undefined ? [] : itemFromReport(item, resource, ground?.halfway === true);
+      return item === undefined ? [] : itemFromReport(item, resource, ground?.halfway === true, facts);
     }),
   );
   return [...items, ...unseen];

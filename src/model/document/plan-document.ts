@@ -106,6 +106,8 @@ const item = z.strictObject({
   why: words,
   /** It may cut the way in, so that the node takes it back unless a new connection confirms it. */
   guarded: z.boolean(),
+  /** Why this item prevents the rollback of a failed change, such as "runs a command". Absent if it does not. */
+  irreversible: words.optional(),
   /** Of what writes or removes a file that people may see; null: there is nothing to show. */
   content: contentSchema.nullable(),
 });
@@ -191,6 +193,8 @@ const plannedUnit = z.strictObject({
     tier: z.enum(["declared", "command", "none"]),
     /** What becomes of a node where it fails. */
     on_failure: words,
+    /** Whether a node on which the change fails is rolled back without an operator. */
+    automatic: z.boolean().optional(),
   }),
   /** For those who decide. */
   notes: z.array(words),

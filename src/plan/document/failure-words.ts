@@ -27,10 +27,23 @@ function plainWords(unit: Told, next: UnitNext, items: readonly PlannedItem[]): 
 
 /** null: all of it can be taken back. */
 function lastingWords(unit: Told, next: UnitNext, items: readonly PlannedItem[]): string | null {
-  if (!unit.repeats) return unit.rollback === null ? "it names no rollback" : null;
-  if (next.kind === "start" && next.because === "heal") return "it repairs what was changed there";
-  const command = items.find(({ type }) => type === "command");
-  if (command !== undefined) return `${command.resource} runs a command`;
-  const removed = items.find(({ reasons }) => reasons.includes("released"));
-  return removed === undefined ? null : `${removed.resource} is removed`;
+  if (!unit.repeats && unit.rollback === null) return "it names no rollback";
+  if (unit.repeats && next.kind === "start" && next.because === "heal") return "it repairs what was changed there";
+  const item = items.find(({ irreversible }) => irreversible !== undefined);
+  return item === undefined ? null : `${item.resource} ${item.irreversible}`;
+}
+
+export function rollsBackAutomatically(
+  unit: Told,
+  next: UnitNext,
+  groups: readonly Pick<PlannedGroup, "items">[],
+): boolean {
+  return (
+    unit.onFailure === "rollback" &&
+    lastingWords(
+      unit,
+      next,
+      groups.flatMap(({ items }) => items),
+    ) === null
+  );
 }

@@ -1,9 +1,10 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { RecordedItem } from "../../record/recorded-items.ts";
 import type { Declared, Finding } from "../../resources/contract.ts";
 import { mayCutOff } from "../drift/way-in.ts";
-import { itemKind, readAndDiffered } from "./planned-item.ts";
+import { irreversibility, itemKind, readAndDiffered } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
 
@@ -12,6 +13,7 @@ export function itemFromReport(
   { role, resource, declared, action_to_apply, severity }: RecordedItem,
   now: Declared,
   halfway: boolean,
+  facts: NodeFacts,
 ): PlannedItem {
   const { reasons: written, ...params } = action_to_apply.params ?? {};
   const reasons = Array.isArray(written) ? written.map(String).filter((reason) => reason !== "") : [];
@@ -29,6 +31,8 @@ export function itemFromReport(
     basis: halfway ? "desired" : "audit",
     why: finding.verb === "noop" ? "cannot be applied as declared" : halfway ? LEFT : readAndDiffered(resource.type),
     guarded: mayCutOff(now),
+    // The report may be about an earlier declaration, and a resource that is now absent has no content to write.
+    ...(finding.verb === "run" || finding.verb === "remove" ? irreversibility({ resource: now, finding }, facts) : {}),
     content: null,
   };
 }

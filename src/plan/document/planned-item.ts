@@ -1,16 +1,19 @@
 import type { Basis, ItemKind, PlannedContent, PlannedItem } from "../../model/document/plan-document.ts";
 import type { ResourceTypeName } from "../../model/node/drift-item.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { IMAGINED_VERSION } from "../../model/node/simulated-machine.ts";
 import type { Finding } from "../../resources/contract.ts";
 import { DUE_REASONS } from "../../resources/due-restart.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { DriftEntry } from "../drift/drift.ts";
+import { whyIrreversible } from "../drift/way-back.ts";
 import { mayCutOff } from "../drift/way-in.ts";
 
 /** What is known of the node that an item is about. */
 export interface ItemGround {
   readonly basis: Basis;
+  readonly facts: NodeFacts;
   /** Something that the node proved says what this resource is about. */
   readonly declaredBefore: boolean;
 }
@@ -37,8 +40,20 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
     basis,
     why: guess ?? whyOf(entry, ground),
     guarded: finding.verb !== "noop" && mayCutOff(resource),
+    ...irreversibility(entry, ground.facts),
     content,
   };
+}
+
+/** Asks the rollback planner, so that the plan cannot promise more than a run does. */
+export function irreversibility(
+  { resource, finding, release }: Pick<DriftEntry, "resource" | "finding" | "release">,
+  facts: NodeFacts,
+): Pick<PlannedItem, "irreversible"> {
+  if (finding.verb === "noop") return {};
+  if (release !== undefined) return { irreversible: "is removed" };
+  const irreversible = whyIrreversible(resourceType(resource.record.type).actions(resource, finding, facts), facts);
+  return irreversible === null ? {} : { irreversible };
 }
 
 /** Why nobody can tell whether there is anything to do at all; null: there is. */

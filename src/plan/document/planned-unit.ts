@@ -10,7 +10,7 @@ import { escapesOf, type UnitNext, type UnitPlan } from "../fleet/fleet-plan.ts"
 import { hoursOf } from "../fleet/next-round.ts";
 import { blastRadius, type HealthyByClass, wavesWithRestarts } from "./blast-radius.ts";
 import { expectedDuration } from "./expected-duration.ts";
-import { failureWords } from "./failure-words.ts";
+import { failureWords, rollsBackAutomatically } from "./failure-words.ts";
 import { unreadFiles } from "./unread-files.ts";
 
 /** What all units of one plan share. */
@@ -60,7 +60,11 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     pending: pendingOf(plan, attempted),
     after: context.order.filter((one) => before.has(one) && !isBeside(one)),
     blast_radius: { ...blastRadius(waves, groups, context.healthy), reboots: unit.reboot !== "never" },
-    rollback: { ...rollbackOf(unit), on_failure: failureWords(unit, next, groups) },
+    rollback: {
+      ...rollbackOf(unit),
+      on_failure: failureWords(unit, next, groups),
+      automatic: rollsBackAutomatically(unit, next, groups),
+    },
     notes: [
       ...unit.notes,
       ...unreadFiles(unit.id, context.state, groups),

@@ -3,6 +3,7 @@ import type { NodeEffect, Step, UndoEffect, WayBack } from "../../model/node/nod
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import type { Marker } from "../../model/record/marker.ts";
+import type { Action } from "../../resources/contract.ts";
 import { accountOf } from "../../resources/user/accounts.ts";
 import type { Unit } from "../../units/contract.ts";
 import { LEAVING } from "./steps.ts";
@@ -48,7 +49,11 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): Undoing {
       else found.push(...back.map((one) => ({ ...one, step })));
     }
   }
-  const ordered = PHASES.flatMap((phase) => found.filter((one) => one.phase === phase));
+  const ordered = PHASES.flatMap((phase) => {
+    const latestFirst = found.filter((one) => one.phase === phase);
+    // A service may need those declared above it, so services come back in declared order.
+    return phase === "service" ? latestFirst.toReversed() : latestFirst;
+  });
   const once = groupBy(ordered, ({ effect }) => JSON.stringify(effect));
   return {
     effects: [...once.values()].flatMap((same) =>
@@ -59,7 +64,13 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): Undoing {
   };
 }
 
-/** A text says why there is none. */
+/** Why a change with these actions cannot be rolled back, as the predicate of a sentence; null if it can. */
+export function whyIrreversible(actions: readonly Action[], facts: NodeFacts): string | null {
+  const effects = actions.flatMap((action) => (action.undo === null ? action.effects : []));
+  return effects.map((effect) => inverse(effect, facts)).find((back) => typeof back === "string") ?? null;
+}
+
+/** A text says why there is none. There is no default case, so that the compiler demands an answer for each operation. */
 function inverse(effect: NodeEffect, facts: NodeFacts): readonly Back[] | string {
   switch (effect.do) {
     case "write-file":
@@ -101,13 +112,37 @@ function inverse(effect: NodeEffect, facts: NodeFacts): readonly Back[] | string
     case "check-config":
       return [];
     case "run-command":
-      return "it runs a command";
-    case "run-step":
-      return "it has no rollback";
+      return "runs a command";
+    case "remove-account":
+      return "removes an account";
     case "reboot":
-      return "a reboot";
-    default:
-      return "it names no way back";
+      return "reboots the node";
+    // The actions of parcels and upgrades declare their own rollback.
+    case "run-step":
+    case "keep-backup":
+    case "fetch-program":
+    case "stage-file":
+    case "stage-backup":
+    case "check-program":
+    case "stop-service":
+    case "place-staged":
+    case "drop-staged":
+    case "watch-service":
+    case "undo-start":
+    case "undo-stop":
+    case "undo-files":
+    case "keep-container":
+    case "fetch-image":
+    case "make-container":
+    case "stop-container":
+    case "swap-container":
+    case "start-container":
+    case "watch-container":
+    case "drop-container":
+    case "undo-container-start":
+    case "undo-container-swap":
+    case "undo-container-stop":
+      return "declares no rollback";
   }
 }
 
@@ -123,7 +158,7 @@ function directoryBefore(path: string, facts: NodeFacts): UndoEffect {
 
 function accountBefore(name: string, facts: NodeFacts): readonly Back[] | string {
   const was = accountOf(name, facts);
-  if (was === undefined) return "nobody knows what the account was like";
+  if (was === undefined) return "changes an account that could not be read";
   if (was === null) return [{ phase: "gone", effect: { do: "remove-account", name } }];
   const { home, shell, groups } = was;
   const effect = { do: "set-account", name, system: false, home, shell, groups, needsHome: false } as const;

@@ -1,0 +1,16 @@
+import { expect, it } from "vitest";
+import { reviewed, SETTLED } from "./planned.ts";
+
+it.each([
+  ["{ type: file, path: /srv/f, content: two }", null],
+  ["{ type: user, name: ana }", null],
+  ["{ type: package, name: nginx }", null],
+  ["{ type: user, name: leaver, state: absent }", "because user:leaver "],
+  ["{ type: command, run: touch /srv/x, creates: /srv/x }", "because command:/srv/x runs a command"],
+])("the plan says whether %s is rolled back", async (resource, reason) => {
+  const role = `${SETTLED["host-roles/web.yaml"].replace("version: 1", "version: 2")}  - ${resource}\n`;
+  const { document } = await reviewed({ "host-roles/web.yaml": role });
+  const { rollback } = document.units.find(({ unit }) => unit === "role:web");
+  expect(rollback.automatic).toBe(reason === null);
+  if (reason !== null) expect(rollback.on_failure).toContain(reason);
+});
