@@ -25,9 +25,10 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 it("finds nothing to do on a fleet that c8a4ab4a applied", () => {
   const { markers } = JSON.parse(git("show", "observed:nodes/67/n1/state.json"));
   expect(markers).toHaveLength(7);
-  const expected = markers.map(({ unit, proved }) => [unit, proved.unit_digest, "nothing", []]);
-  const planned = rollcall("plan").units.map(({ unit, digest, next, pending }) => [unit, digest, next.kind, pending]);
-  expect(planned.sort()).toEqual(expected.sort());
+  expect(rollcall("plan")).toMatchObject({ units: [] });
+  const expected = markers.map(({ unit, proved }) => [unit, proved.unit_digest, 0]);
+  const shown = rollcall("board").units.map(({ unit, digest, pending }) => [unit, digest, pending.length]);
+  expect(shown.sort()).toEqual(expected.sort());
 });
 
 it("hashes a later key only when it differs from its default", () => {
