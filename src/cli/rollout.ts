@@ -74,14 +74,14 @@ function addReconcile(program: Command, run: Run): void {
 }
 
 const WORDS: Readonly<Record<Word["say"], string>> = {
-  start: "restart a canceled rollout with all nodes that are due",
+  start: "start a manual parcel, or restart a canceled rollout with all nodes that are due",
   pause: "start no further wave until resume",
   resume: "continue a paused rollout; failed nodes wait for retry",
   cancel: "start no further wave until start; applied changes stay",
   force: "parcels only: continue without verification; needs --reason",
   skip: "parcels only: continue without these nodes; needs --reason",
   rollback: "upgrades only: put the version before back on every node",
-  "approve-canary": "breaking upgrades only: the other nodes may follow the canary",
+  "approve-canary": "let the next nodes follow a claimed canary, or that of a breaking upgrade",
   retry: "retry the failed nodes, or the nodes named",
 };
 

@@ -4,8 +4,8 @@ export interface History {
   commit(ref: string): Promise<{ readonly id: string; readonly firstParent: string | null } | undefined>;
   /** The newest commit of `head`'s first-parent line that was there at that moment; null: there was none. */
   before(head: string, moment: Date): Promise<string | null>;
-  /** The newest commit on HEAD's first-parent line that changed a file at or under one of these paths; null: none did. */
-  newestChange(paths: readonly string[]): Promise<string | null>;
+  /** The newest commit on the first-parent line of `head` (HEAD by default) that changed a file at or under one of these paths; null: none did. */
+  newestChange(paths: readonly string[], head?: string): Promise<string | null>;
   /** Commits of `head`'s first-parent line, after `since`, that changed desired files: newest first, at most `most`, full ids. */
   changes(since: string, head: string, most: number): Promise<readonly string[]>;
   /** Whether `head` changed something at or under these paths since it left the line of `since`; also true where that cannot be told. */

@@ -7,6 +7,7 @@ import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { HOLDER } from "../model/node/terminals.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
+import type { DesiredFiles } from "../ports.ts";
 import { agentResources, declaredFor, holderResources, type Written } from "./agents/agent-resources.ts";
 import type { Assignment, Conduct, Declaration, Unit, UnitKind, UnitTarget } from "./contract.ts";
 import { KEPT_STATE } from "./kept-state.ts";
@@ -22,10 +23,8 @@ export const AGENTS: UnitKind = {
   base: HOLDER,
   earlier: {
     files: filesOfAgent,
-    digest(name, files) {
-      const { state } = loadDesired(files);
-      return (state && groupsOf(state).get(name)?.digest) ?? null;
-    },
+    digest: digestIn,
+    content: digestIn,
     nodes: (name, files) => nodesIn(filesOfAgent(name, files)),
     restored(name, then, now) {
       const writes = restoredAgents(name, then, now);
@@ -43,6 +42,11 @@ export const AGENTS: UnitKind = {
     });
   },
 };
+
+function digestIn(name: string, files: DesiredFiles): string | null {
+  const { state } = loadDesired(files);
+  return (state && groupsOf(state).get(name)?.digest) ?? null;
+}
 
 /** All of one name, with the digest that names the unit's rollout: of what is asked, whoever has it, so that a node that joins begins none. */
 interface Group {

@@ -30,6 +30,8 @@ export interface EarlierState {
   files(name: string, files: DesiredFiles): readonly string[];
   /** Unit digest; null: it is not declared, or not validly. */
   digest(name: string, files: DesiredFiles): string | null;
+  /** The same without its version number, so that a revert has the digest of what it restored. */
+  content(name: string, files: DesiredFiles): string | null;
   /** Names of nodes that declare it. */
   nodes(name: string, files: DesiredFiles): readonly string[];
   /** Where `then` does not have it, no node has it any more. */

@@ -2,7 +2,7 @@ import type { DesiredState, Fleet, Node, Role } from "../desired/desired-state.t
 import { readDraft, readRoleEntry } from "../desired/draft.ts";
 import { restoredRole, retiredWith, withoutRole } from "../desired/edit/revert-role.ts";
 import { roleFilesFolder, roleManifest } from "../desired/layout.ts";
-import { roleDigest } from "../desired/roles/role-digest.ts";
+import { roleContentDigest, roleDigest } from "../desired/roles/role-digest.ts";
 import { BASE_ROLE, roleNamesOf, rolesOf } from "../desired/roles/roles-of.ts";
 import { isAskedOf } from "../desired/selectors.ts";
 import { sha256Hex } from "../kit/digest.ts";
@@ -20,6 +20,10 @@ const EARLIER_ROLE: EarlierState = {
   digest(name, files) {
     const role = readRoleEntry(files, name).value?.value;
     return role === undefined ? null : roleDigest(role);
+  },
+  content(name, files) {
+    const role = readRoleEntry(files, name).value?.value;
+    return role === undefined ? null : roleContentDigest(role);
   },
   nodes: (name, files) => readDraft(files).nodes.flatMap(({ stem, value }) => (value.roles.includes(name) ? stem : [])),
   restored(name, then, now) {

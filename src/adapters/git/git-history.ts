@@ -16,8 +16,8 @@ export function gitHistory(folder: string): History {
       return { id, firstParent: (await parentsOf(root, id))[0] ?? null };
     },
     before: (head, moment) => newestBefore(root, head, moment),
-    async newestChange(paths) {
-      return (await askGit(root, "rev-list", "--first-parent", "--max-count=1", "HEAD", "--", ...paths)) || null;
+    async newestChange(paths, head = "HEAD") {
+      return (await askGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...paths)) || null;
     },
     async changes(since, head, most) {
       const range = ["--first-parent", `--max-count=${most}`, `${since}..${head}`, "--", ...DESIRED_FOLDERS];

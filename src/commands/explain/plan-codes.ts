@@ -47,6 +47,8 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   "waits-for-secret": "The last run did not have a secret that the unit names. Set it for the next run.",
   "proof-lost":
     "It was applied, and changed on the node since. rollcall check NODE shows how, rollcall apply NODE mends it.",
+  "not-repeated":
+    "The parcel ran before the node's name or address changed. Run it here with rollcall apply --unit, or decline it.",
   "other-machine": "Another machine stands at the node's address now, and has nothing yet.",
   unfinished: "A run ended in the middle. The next one goes on.",
   unread: "The node was not read since it or what is asked of it changed. The next run reads it.",

@@ -98,6 +98,8 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "remote-unauthorized":
     "The remote rejected the credentials. In a workflow the job needs permissions: contents: write.",
   "remote-unreachable": "The remote does not answer. Try again when it does; rollcall check works without it.",
+  "revert-ambiguous":
+    "The history allows more than one reading of what to restore. Revert the named commits: rollcall revert COMMIT.",
   "revert-conflict": "Later changes touch the same lines. Revert by hand, then rollcall generation bump.",
   "shallow-clone": "The clone lacks history that is needed. git fetch --unshallow; in a workflow: fetch-depth: 0.",
   "still-declared": "The machine is still in the roster, so the next run would come back to it. Remove it there first.",

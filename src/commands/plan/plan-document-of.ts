@@ -2,6 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { judgeDraft, loadDesired } from "../../desired/load-desired.ts";
+import { addressOf } from "../../desired/node-address.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { sourceOf, withoutMachines } from "../../engine/predict/known-state.ts";
 import { olderCommits, planItems, visitsOf } from "../../engine/predict/plan-items.ts";
@@ -166,7 +167,8 @@ async function planned(
   const plan = planAsRun(state, record, now);
   const visits = visitsOf(plan);
   const former = formerNames(state.nodes, (name) => record.states.has(name));
-  const known = withoutMachines(recordOfNow(record, state.nodes), replaced);
+  const current = recordOfNow(record, state.nodes);
+  const known = withoutMachines(current, new Set([...replaced, ...movedNodes(state, current)]));
   const head = sourceOf(state);
   const sources = [...(base.side === null ? [] : [sourceOfThen(base.side.state, former)]), head];
   for (const commit of olderCommits(visits, sources, known).slice(0, MOST_COMMITS)) {
@@ -192,6 +194,15 @@ async function planned(
     asked: live === null ? null : asked,
   });
   return { document, input };
+}
+
+/** Until a node is read at its new address, any machine may answer there, unless the roster pins the one that is known. */
+function movedNodes({ nodes }: DesiredState, { reports }: ObservedRecord): readonly string[] {
+  return nodes.flatMap((node) => {
+    const report = reports.get(node.name);
+    if (report === undefined || report.address === addressOf(node)) return [];
+    return node.machineId !== null && node.machineId === report.machine_id ? [] : [node.name];
+  });
 }
 
 function replacedMachines(trust: PlanDocument["trust"]): ReadonlySet<string> {

@@ -272,11 +272,8 @@ function mendedHere(refusal: Refusal, standing: RepositoryStanding, isRaised: bo
 function reconcileExit({ stopped, units, silent, outcomes }: ReconcileResult): number {
   if (stopped !== null || units.some(({ standing }) => OPEN.has(standing))) return EXIT.failed;
   if (outcomes.some(({ outcome }) => WRONG_MACHINE.has(outcome))) return EXIT.failed;
-  // They answered, and no later run changes it.
-  if (units.some(({ standing, applied }) => standing === "not-qualified" && applied === 0)) return EXIT.failed;
-  const isAway = ({ standing, applied }: ReconciledUnit) =>
-    standing === "silent" || (AWAY.has(standing) && applied === 0);
-  if (silent.length === 0 && !units.some(isAway)) return EXIT.ok;
+  if (units.some(({ standing, applied }) => NOT_REACHED.has(standing) && applied === 0)) return EXIT.failed;
+  if (silent.length === 0 && !units.some(({ standing }) => standing === "silent")) return EXIT.ok;
   return units.some(({ applied }) => applied > 0) ? EXIT.notObserved : EXIT.failed;
 }
 
@@ -289,7 +286,13 @@ const OPEN: ReadonlySet<ReconciledUnit["standing"]> = new Set([
   "failed",
 ]);
 
-const AWAY: ReadonlySet<ReconciledUnit["standing"]> = new Set(["down", "unsupported"]);
+/** A unit in one of these standings fails the run if no node has it, however well other units did. */
+const NOT_REACHED: ReadonlySet<ReconciledUnit["standing"]> = new Set([
+  "silent",
+  "down",
+  "unsupported",
+  "not-qualified",
+]);
 
 /** Something answered, and it is not the node or not this fleet's: that is no silence. */
 const WRONG_MACHINE = new Set(["foreign-fleet", "identity-mismatch", "duplicate-machine", "host-key-changed"]);

@@ -1,4 +1,5 @@
 import type { NewRolloutEvent, Signal } from "../../model/record/rollout-event.ts";
+import { rolloutId } from "../../model/unit.ts";
 import { signalAnswer } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { holderOf } from "../../plan/rollout/holder.ts";
@@ -56,7 +57,8 @@ export async function runRolloutSignal(ports: RolloutPorts, word: Word): Promise
       const taker = takerOf(word, named, rolloutsOf(files, named.unit), view.wanted);
       heard = asLogged(word, taker, view);
       const oneWay = whyOneWay(word, named, view);
-      verdict = oneWay ? { kind: "refused", refusal: oneWay } : verdictOn(heard, taker, view.wanted, named.unit);
+      verdict = oneWay ? { kind: "refused", refusal: oneWay } : verdictOn(heard, taker, view, named.unit);
+      if (verdict.kind === "start-early") return said(files, verdict, heard, ports.clock.now());
       return verdict.kind === "say" ? said(files, verdict.rollout, heard, ports.clock.now()) : new Map();
     },
     { message: `chore(rollout): ${word.say} ${named.unit}`, lock: null },
@@ -102,6 +104,8 @@ const HOLDS: ReadonlySet<Word["say"]> = new Set(["pause", "cancel", "resume", "s
 
 type Verdict =
   | { readonly kind: "say"; readonly rollout: Rollout }
+  /** A manual parcel is started before any run has created its rollout. */
+  | { readonly kind: "start-early"; readonly unit: string; readonly digest: string }
   /** It is so already, or happens by itself. */
   | { readonly kind: "needless"; readonly id: string; readonly message: string }
   | { readonly kind: "refused"; readonly refusal: Refusal };
@@ -109,15 +113,21 @@ type Verdict =
 function verdictOn(
   word: Word,
   rollout: Rollout | Refusal | null,
-  wanted: RolloutView["wanted"],
+  { wanted, units }: RolloutView,
   unit: string,
 ): Verdict {
   if (rollout !== null && isRefusal(rollout)) return { kind: "refused", refusal: rollout };
+  const declared = units.get(unit);
+  if (word.say === "start" && declared?.startsByHand === true) {
+    if (rollout === null) return { kind: "start-early", unit, digest: declared.digest };
+    if (rollout.hold !== null && rollout.wave === 0 && rollout.round === 1) return { kind: "say", rollout };
+  }
   if (word.say === "start") return verdictOnStart(rollout, wanted, unit);
   const answer = signalAnswer(rollout, {
     signal: word.say,
     nodes: word.nodes,
     acceptAlreadyTrue: word.acceptAlreadyTrue,
+    mayBeClaimed: declared?.provable === false,
   });
   if (answer.allowed && rollout !== null) return { kind: "say", rollout };
   if (answer.allowed) return { kind: "refused", refusal: noRollout(unit) };
@@ -145,7 +155,12 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
   return { kind: "needless", id, message };
 }
 
-function said(files: ObservedFiles, { unit, digest }: Rollout, word: Word, now: Date): ObservedWrites {
+function said(
+  files: ObservedFiles,
+  { unit, digest }: Pick<Rollout, "unit" | "digest">,
+  word: Word,
+  now: Date,
+): ObservedWrites {
   return appendEvents(files, unit, digest, word.runId, [eventOf(word, now)]);
 }
 
@@ -163,6 +178,15 @@ function answerOf(word: Word, verdict: Verdict, record: RecordAnswer, wanted: Ro
   }
   if (record.kind === "lock-lost") throw new Error("a signal takes no lock and cannot lose one");
   if (verdict.kind === "refused") return refused(verdict.refusal, EXIT.refused);
+  if (verdict.kind === "start-early") {
+    const id = rolloutId(verdict.unit, verdict.digest);
+    const message = "started; the next run applies it";
+    return {
+      exitCode: EXIT.ok,
+      document: { recorded: true, id, signal: word.say, message },
+      text: () => `${id}: ${message}\n`,
+    };
+  }
   if (verdict.kind === "needless") {
     const { id, message } = verdict;
     return {

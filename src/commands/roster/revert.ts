@@ -1,5 +1,6 @@
 import { readDraft } from "../../desired/draft.ts";
 import type { EditOutcome, Wish } from "../../desired/edit/guarded-edit.ts";
+import { overlay } from "../../desired/edit/overlay.ts";
 import { raiseVersions } from "../../desired/edit/raise-versions.ts";
 import { type RevertConflict, undoing } from "../../desired/edit/revert-commit.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
@@ -7,16 +8,16 @@ import { problemOf } from "../../desired/problem-at.ts";
 import { parseUnit, rolloutId, unitId } from "../../model/unit.ts";
 import { lastCompletedBefore } from "../../plan/rollout/last-completed.ts";
 import type { DesiredFiles, FileWrite } from "../../ports.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
 import { readRecord } from "../../record/read-record.ts";
 import { renderRevert } from "../../render/repository/revert.ts";
-import type { EarlierState } from "../../units/contract.ts";
 import { kindOf } from "../../units/kinds.ts";
 import type { Ports } from "../ports.ts";
 import { validity } from "../repository/validate.ts";
 import { type CommandResult, EXIT, meant, type Refusal, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 import { withReplaced } from "./replaced-roles.ts";
+import type { Ambiguity, RevertedUnit } from "./revert-ambiguity.ts";
+import { doubtfulReplacement, doubtfulVersion } from "./revert-ambiguity.ts";
 
 type RevertPorts = Pick<Ports, "repository" | "history" | "editor" | "store">;
 
@@ -116,7 +117,8 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   if ((await ports.repository.standing()).head === null) return { ...NO_HISTORY, exitCode: EXIT.failed };
   const { observed, live } = await ports.store(readDraft(now).fleet?.value.observedBranch ?? "observed").read();
   const record = readRecord(observed, live);
-  const source = await sourceOf(ports, now, { unit, name, earlier, record });
+  const reverted = { unit, name, earlier, record };
+  const source = await sourceOf(ports, now, reverted);
   if ("code" in source) return source;
   const then = source.isFirst ? NO_FILES : await ports.repository.at(source.commit);
   if (then === undefined) return shallow(source.commit);
@@ -125,21 +127,34 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   if (source.isFirst) return { ...restored, from: source };
   const having = (files: DesiredFiles) => earlier.nodes(name, files);
   const taking = { now, writes: restored.writes, having, record, since: source.commit, before: then };
-  return { ...restored, writes: await withReplaced(taking, ports), from: source };
+  const writes = await withReplaced(taking, ports);
+  const after = overlay(now, writes);
+  const staying = new Set(having(after));
+  const losing = new Set(having(now).filter((node) => !staying.has(node)));
+  const roles = new Map(
+    readDraft(after).nodes.flatMap(({ stem, value }) => (losing.has(stem) ? [[stem, value.roles] as const] : [])),
+  );
+  const doubt =
+    (await doubtfulVersion(reverted, { now, then, commit: source.commit }, ports)) ??
+    (await doubtfulReplacement(reverted, roles, ports));
+  return doubt === null ? { ...restored, writes, from: source } : ambiguous(doubt);
 }
 
-interface Reverted {
-  readonly unit: string;
-  readonly name: string;
-  readonly earlier: EarlierState;
-  readonly record: ObservedRecord;
+function ambiguous({ why, commits }: Ambiguity): Refused {
+  const ids = commits.map((commit) => commit.slice(0, 12));
+  return {
+    code: "revert-ambiguous",
+    message: `${why}; see ${ids.join(" and ")}`,
+    hint: `nothing was written; name each commit to undo, newest first: ${ids.map((id) => `rollcall revert ${id}`).join("; ")}`,
+    exitCode: EXIT.failed,
+  };
 }
 
 /** The record knows what worked; where it says nothing, history knows what there was before. */
 async function sourceOf(
   ports: RevertPorts,
   now: DesiredFiles,
-  { unit, name, earlier, record }: Reverted,
+  { unit, name, earlier, record }: RevertedUnit,
 ): Promise<Source | Refused> {
   const completed = lastCompletedBefore(record.rollouts, unit, earlier.digest(name, now));
   if (completed !== null) {

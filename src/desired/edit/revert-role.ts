@@ -51,9 +51,13 @@ export function withRoles(
 
 /** Of a role and of those that it required: names that have no manifest any more, what is required first. */
 export function retiredWith(name: string, then: DesiredFiles, now: DesiredFiles): readonly string[] {
-  if (now.read(roleManifest(name)) !== undefined) return [];
-  const requires = readRoleEntry(then, name).value?.value.requires ?? [];
-  return [...new Set([...requires.flatMap((one) => retiredWith(one, then, now)), name])];
+  const seen = new Set<string>();
+  const visit = (role: string): readonly string[] => {
+    if (seen.has(role) || now.read(roleManifest(role)) !== undefined) return [];
+    seen.add(role);
+    return [...(readRoleEntry(then, role).value?.value.requires ?? []).flatMap(visit), role];
+  };
+  return visit(name);
 }
 
 function isOf(path: string, name: string): boolean {

@@ -29,7 +29,9 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
   const nodes = nextNodes(plan);
   for (const node of nodes) visited.add(visitKey(unit.id, node));
   const number = knownWave(next, rollout) ?? formWaves(plan, context);
-  if (unit.startsByHand && rollout === null) {
+  const isStarted = (): boolean =>
+    ledger.record.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
+  if (unit.startsByHand && rollout === null && !isStarted()) {
     const signal = { event: "signal", signal: "pause", reason: "start: manual" } as const;
     ledger.append(unit.id, unit.digest, { ...signal, nodes: [], accept_already_true: false });
     stopCheck.recorded(await ledger.flush(`chore(rollout): ${id}: waits for somebody to start it`));

@@ -4,7 +4,7 @@ import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { StartingPlan } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { planFleet, visitKey } from "../../plan/fleet/planner.ts";
+import { finishedParcels, planFleet, visitKey } from "../../plan/fleet/planner.ts";
 import { type ReconciledUnit, unfinishedNodes, unitAfter } from "../../plan/fleet/unit-after.ts";
 import { groupsTakenBack } from "../../plan/groups/groups.ts";
 import { wordsHeard } from "../../plan/rollout/holder.ts";
@@ -92,6 +92,7 @@ class Reconciliation {
   readonly #silent = new Set<string>();
   /** Whether this run says that it began what main asks for. */
   #marks = false;
+  #finished: ReadonlySet<string> = new Set();
   #planned: { readonly of: string; readonly plan: FleetPlan } | null = null;
 
   constructor(request: ReconcileRequest, run: RunContext) {
@@ -110,6 +111,7 @@ class Reconciliation {
     // Nobody looks again at what a merge changed once it is marked: a run that ends before leaves both to the next one.
     const hasLooked = done === undefined ? await this.#look(lookFirst) : lookFirst.length === 0;
     this.#marks = marksReconciled && hasLooked;
+    if (state.parcels.size > 0) this.#finished = finishedParcels(this.#plan());
     const before = ledger.revision;
     if (this.#marks) this.#markReconciled(reviews);
     if (commit !== null) {
@@ -252,7 +254,10 @@ class Reconciliation {
     // Of a large fleet it takes a second, and a run asks several times while nothing happens.
     const of = [ledger.revision, visited.size, Math.floor(now.getTime() / 1000)].join(" ");
     if (this.#planned?.of !== of)
-      this.#planned = { of, plan: planFleet(state, ledger.record, now, { ...options, missingSecrets, visited }) };
+      this.#planned = {
+        of,
+        plan: planFleet(state, ledger.record, now, { ...options, missingSecrets, visited, finished: this.#finished }),
+      };
     return this.#planned.plan;
   }
 

@@ -62,11 +62,11 @@ function isLeaving({ next, unit }: UnitPlan): boolean {
   return unit.repeats && next.kind === "start" && next.targets.some(({ action }) => action === "release");
 }
 
-/** Of units that are kept and not in there, by node. */
+/** Pending units by node. Parcels count too, because one may have to save what a leaving role deletes. */
 function pendingByNode(plans: readonly UnitPlan[]): ReadonlyMap<string, readonly PendingUnit[]> {
   const pending = new Map<string, PendingUnit[]>();
   for (const { unit, cells } of plans) {
-    if (!unit.repeats || !unit.enforced) continue;
+    if (unit.reversible || !unit.enforced) continue;
     for (const [index, target] of unit.targets.entries())
       if (cells[index]?.state === "pending") addTo(pending, target.node, { unit, target });
   }

@@ -62,7 +62,7 @@ export function dueTarget(
 ): DueTarget | undefined {
   if (cell.state !== "pending" || skipReasonOf(cell) !== null) return undefined;
   if (target.action === "converge" && (rollout?.takenBack ?? null) !== null) return undefined;
-  if (proof.kind === "lost" && !heal && target.action === "converge") return undefined;
+  if ((proof.kind === "lost" || proof.kind === "elsewhere") && !heal && target.action === "converge") return undefined;
   const { node, action, digest, class: ofClass, os } = target;
   const marker = proof.kind === "unfinished" ? proof.marker : null;
   const isSame = marker?.digest === digest;

@@ -27,6 +27,8 @@ export interface PlanOptions {
   readonly units?: ReadonlySet<string>;
   /** `visitKey` of what this run has visited already: the next run does it again. */
   readonly visited?: ReadonlySet<string>;
+  /** `visitKey` of parcel targets that were finished when the run began. Its plan did not show them, so they wait for the next run. */
+  readonly finished?: ReadonlySet<string>;
   /** Secrets that this run does not have; left out: as the last run recorded it. */
   readonly missingSecrets?: ReadonlySet<string>;
   /** Without waves and gates: an operator applies what was never merged. */

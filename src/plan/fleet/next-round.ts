@@ -1,10 +1,11 @@
 import { opensAt } from "../../kit/hours.ts";
+import { some } from "../../kit/text.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { HoldReason, Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { backWords, failureWords } from "../rollout/fold-rollout.ts";
-import { wayOn } from "../rollout/fold-rollout-signal.ts";
+import { wayOn, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import type { Failure, Rollout } from "../rollout/rollout.ts";
 import { waysOut } from "../rollout/taken-back.ts";
 import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
@@ -30,7 +31,8 @@ export interface Standing extends Pick<UnitPlan, "unit" | "cells" | "rollout" | 
 type Start = Extract<UnitNext, { kind: "start" }>;
 
 /** What comes next of a unit (DESIGN §3.4): derived anew each time from signals, proofs and failures. Pure. */
-export function nextOf(standing: Standing): UnitNext {
+export function nextOf(given: Standing): UnitNext {
+  const standing = withApprovedClaims(given);
   const { unit, rollout, held, visited } = standing;
   if (!unit.enforced) return { kind: "observe" };
   const due = standing.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
@@ -49,7 +51,7 @@ export function nextOf(standing: Standing): UnitNext {
   const able = due
     .filter((one) => !failures.has(one) && !one.candidate.away && !visited.has(one.candidate.node))
     .filter(({ isOwn, because }) => hold === null || (hold === "unproved" && isOwn && because !== "leaving"));
-  if (able.length > 0) return unapproved(standing) ?? startInHours(standing, due, able);
+  if (able.length > 0) return claimedCanary(standing) ?? unapproved(standing) ?? startInHours(standing, due, able);
   if (rollout !== null && failures.size > 0) {
     const words = [...failures.values()].slice(0, 3).map(failureWords).join("; ");
     const detail =
@@ -57,11 +59,22 @@ export function nextOf(standing: Standing): UnitNext {
     return stopped(rollout, detail, standing.remedies([...failures.keys()]));
   }
   if (rollout !== null && hold !== null) {
-    const names = silent.map(({ candidate: { node } }) => node).join(", ");
+    const cutOff = silent.filter(({ isOpen }) => isOpen);
+    // Nodes that were unreachable before anything was sent to them say nothing about the change.
+    if (cutOff.length === 0) return waitingForUnreachable(standing, due, silent);
+    const names = cutOff.map(({ candidate: { node } }) => node).join(", ");
     const detail = `${names} has not answered since the change started, which may have cut it off`;
     return stopped(rollout, detail, standing.remedies(silent));
   }
   return settled(standing);
+}
+
+function waitingForUnreachable(standing: Standing, due: readonly DueTarget[], silent: readonly DueTarget[]): UnitNext {
+  if (due.length === silent.length) return settled(standing);
+  const names = silent.map(({ candidate }) => candidate.node);
+  const detail = `${some(names)} did not answer and was not changed; that exceeds failure_threshold, so the other nodes wait`;
+  const hint = `rollcall rollout skip ${standing.unit.id} ${names.join(" ")} --reason "…"`;
+  return { kind: "stopped", state: "paused", detail, hint };
 }
 
 /** Whatever share of nodes may fail: a person looks before another one gets what nobody knows to be well. */
@@ -93,6 +106,31 @@ function startInHours(standing: Standing, due: readonly DueTarget[], able: reado
   const now = opens === null ? able : able.filter(({ isOpen }) => isOpen);
   if (opens === null || now.length > 0) return start(standing, due, now);
   return { kind: "out-of-hours", opens, nodes: able.map(({ candidate: { node } }) => node) };
+}
+
+/** Claims that an operator approved stand in for verified canaries when waves are formed. They still never count as applied. */
+function withApprovedClaims(standing: Standing): Standing {
+  const { unit, rollout } = standing;
+  if (unit.provable || rollout === null) return standing;
+  const accepted = unit.strategy === "safe" ? rollout.succeeded.keys() : rollout.approvedNodes;
+  return { ...standing, proved: kinOf(unit, [...accepted]) };
+}
+
+/** A node that has left the roster since still counts: removing the canary must not open the next wave. */
+function kinOf({ targets }: Unit, names: readonly string[]): readonly Kin[] {
+  const byName = new Map(targets.map((target) => [target.node, target]));
+  return names.map((node) => byName.get(node) ?? { node, class: "", os: "" });
+}
+
+/** A canary that is only claimed blocks the next wave wherever a failed one would, until a person has checked it. */
+function claimedCanary({ unit, rollout, proved, due, atOnce }: Standing): UnitNext | null {
+  if (unit.provable || rollout === null || rollout.forced || atOnce) return null;
+  if (due.every(({ candidate }) => rollout.succeeded.has(candidate.node))) return null;
+  const claimed = [...rollout.succeeded.keys()].filter((node) => !rollout.approvedNodes.has(node));
+  if (strategy(unit.strategy).holds(kinOf(unit, claimed), proved, unit.policy) !== "unproved") return null;
+  const detail = `the canary ${some(claimed)} is only claimed, because the parcel cannot be verified; check it by hand before the next wave`;
+  const commands = [`rollcall rollout approve-canary ${unit.id}`, withdrawCommand(unit.id)];
+  return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
 }
 
 /** A state that the old version cannot read any more is worth a look by a person. */
@@ -203,8 +241,8 @@ function stopped({ state }: Rollout, detail: string, commands: readonly string[]
 /** Where their silence may hold others, those whom the change may have cut off are asked before these. */
 function openFirst(waves: Start["waves"], now: readonly DueTarget[], standing: Standing): Start["waves"] {
   const open = now.filter(({ isOpen }) => isOpen);
-  if (standing.proved.length === 0 || standing.rollout?.forced === true || holdOf(open, standing) === null)
-    return waves;
+  const hasCanaryWave = standing.proved.length === 0 && standing.unit.strategy !== "safe";
+  if (hasCanaryWave || standing.rollout?.forced === true || holdOf(open, standing) === null) return waves;
   const names = new Set(open.map(({ candidate: { node } }) => node));
   const first = waves.flat().filter((node) => names.has(node));
   return [first, ...waves.map((wave) => wave.filter((node) => !names.has(node)))].filter((wave) => wave.length > 0);

@@ -94,7 +94,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const damage = context.damaged.get(declared.id) ?? null;
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   const open = openVisitsOf(rollout, context);
-  const proofs = proofsOf(unit, context, context.seen);
+  const proofs = proofsOf(unit, { ...context, rollout }, context.seen);
   const cells = cellsOf(unit, { ...statusContext(context), rollout, open, held, damage, missing }, proofs);
   const all = dueOf(unit, { cells, proofs }, { rollout, open }, context);
   const waiting = new Map(
@@ -120,7 +120,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   });
   const next = inItsTurn(unit, afterWaiting(unit, waiting, stoppedBy(damage, alone, rollout)), context);
   const asked = options.nodes === undefined ? null : askedOf(next, options.nodes, due);
-  const moved = unit.repeats ? [] : unit.targets.filter((_, index) => proofs[index]?.kind === "unread");
+  const moved = unit.repeats ? [] : unit.targets.filter((_, index) => needsCheck(proofs[index]));
   const unread = new Set([
     ...unreadOn(unit, cells, context),
     ...movedSince(open, context),
@@ -148,6 +148,17 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     },
     supersedes: supersededOf(unit, own, rollout),
   };
+}
+
+function needsCheck(proof: ProofStanding | undefined): boolean {
+  return proof?.kind === "unread" || (proof?.kind === "elsewhere" && proof.isUnread);
+}
+
+/** The value for `PlanOptions.finished`. */
+export function finishedParcels({ units }: FleetPlan): ReadonlySet<string> {
+  const cells = units.flatMap((plan) => (plan.unit.repeats ? [] : plan.cells));
+  const finished = cells.filter((cell) => cell.state !== "pending" || cell.reason === "proof-lost");
+  return new Set(finished.map(({ unit, node }) => visitKey(unit, node)));
 }
 
 function requiringOf({ id, repeats }: Unit, due: readonly DueTarget[], { record }: Context): ReadonlySet<string> {
@@ -262,6 +273,7 @@ function dueOf(
   const due = unit.targets.flatMap((target, index) => {
     const cell = cells[index];
     if (cell?.state !== "pending") return [];
+    if (!isAsked && target.action === "converge" && options.finished?.has(visitKey(unit.id, target.node))) return [];
     const isNamed = options.nodes?.has(target.node) === true;
     // What was never merged goes there, whoever else would come first.
     if (options.atOnce === true && options.nodes !== undefined && !isNamed) return [];

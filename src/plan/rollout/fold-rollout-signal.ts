@@ -45,9 +45,9 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
     const done = nodes.find((node) => rollout.nodes.get(node)?.state === "succeeded");
     return done === undefined ? null : refuse("wrong-node-state", `${done} already has it`, nodesHint(rollout));
   },
-  force: (rollout) => {
+  force: (rollout, wanted) => {
     if (isKept(rollout.unit)) return refuse("parcels-only", "only parcels have a gate to force", nextSignal(rollout));
-    return rollout.forced || rollout.failures.size === 0
+    return rollout.forced || (rollout.failures.size === 0 && !hasUnapprovedClaim(rollout, wanted))
       ? refuse("no-gate", "no gate holds it back", nextSignal(rollout))
       : null;
   },
@@ -56,13 +56,18 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
       return refuse("revert-instead", "it is rolled back through git", `rollcall revert ${rollout.unit}`);
     return rollout.takenBack === null ? null : wrongState(rollout, "rollback");
   },
-  "approve-canary": (rollout) => {
+  "approve-canary": (rollout, wanted) => {
+    if (hasUnapprovedClaim(rollout, wanted)) return null;
     if (rollout.strategy !== "canary") return refuse("no-gate", "it has no canary to approve", nextSignal(rollout));
     if (rollout.approved) return refuse("no-gate", "its canary is approved already", nextSignal(rollout));
     const isDone = [...rollout.nodes.values()].some(({ state }) => state === "succeeded");
     return isDone ? null : refuse("canary-not-done", "its canary has not succeeded yet", nextSignal(rollout));
   },
 };
+
+function hasUnapprovedClaim({ succeeded, approvedNodes }: Rollout, { mayBeClaimed }: WantedSignal): boolean {
+  return mayBeClaimed === true && succeeded.size > approvedNodes.size;
+}
 
 /** Who failed, or may have been cut off. */
 export function namesToRetry({ failures, openVisits }: Pick<Rollout, "failures" | "openVisits">): readonly string[] {
@@ -104,6 +109,7 @@ export function applySignal(draft: Draft, event: SignalEvent): void {
       return;
     case "approve-canary":
       draft.approved = true;
+      draft.approvedNodes = new Set(draft.succeeded.keys());
       return;
     case "rollback":
       Object.assign(draft, { hold: null, takenBack: { by: actor, at, reason: reason ?? "" } });

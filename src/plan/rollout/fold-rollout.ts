@@ -1,6 +1,7 @@
 import { hasEnded, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/record/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
+import { isKept } from "../../units/kinds.ts";
 import { applySignal, namesToRetry, needsReason, signalAnswer } from "./fold-rollout-signal.ts";
 import type { Failure, Rollout, RolloutNode, RolloutState } from "./rollout.ts";
 import type { Draft } from "./rollout-draft.ts";
@@ -49,15 +50,7 @@ function withWaves(event: Created, before: Draft | null): Draft | null {
   for (const target of targets) digests.set(target.node, target.digest);
   return {
     ...{ id: rolloutId(unit, digest), unit, digest, round, generation, commit, strategy, waves, reasons, targets },
-    hold: before?.hold ?? null,
-    forced: before?.forced ?? false,
-    acceptsAlreadyTrue: before?.acceptsAlreadyTrue ?? false,
-    approved: before?.approved ?? false,
-    takenBack: before?.takenBack ?? null,
-    skipped: before?.skipped ?? new Set(),
-    failures: before?.failures ?? new Map(),
-    openVisits: before?.openVisits ?? new Map(),
-    begun: before?.begun ?? new Map(),
+    ...carriedOver(before),
     due: new Set(),
     state: "pending",
     reason: null,
@@ -75,6 +68,37 @@ function withWaves(event: Created, before: Draft | null): Draft | null {
   };
 }
 
+type CarriedOver = Pick<
+  Draft,
+  | "hold"
+  | "forced"
+  | "acceptsAlreadyTrue"
+  | "approved"
+  | "succeeded"
+  | "approvedNodes"
+  | "takenBack"
+  | "skipped"
+  | "failures"
+  | "openVisits"
+  | "begun"
+>;
+
+function carriedOver(before: Draft | null): CarriedOver {
+  return {
+    hold: before?.hold ?? null,
+    forced: before?.forced ?? false,
+    acceptsAlreadyTrue: before?.acceptsAlreadyTrue ?? false,
+    approved: before?.approved ?? false,
+    succeeded: before?.succeeded ?? new Map(),
+    approvedNodes: before?.approvedNodes ?? new Set(),
+    takenBack: before?.takenBack ?? null,
+    skipped: before?.skipped ?? new Set(),
+    failures: before?.failures ?? new Map(),
+    openVisits: before?.openVisits ?? new Map(),
+    begun: before?.begun ?? new Map(),
+  };
+}
+
 function untouched(node: string, wave: number): RolloutNode {
   return { node, state: "pending", wave, attempts: 0, grade: null, outcome: null, message: "", at: null };
 }
@@ -82,7 +106,14 @@ function untouched(node: string, wave: number): RolloutNode {
 function advance(draft: Draft, event: Exclude<RolloutEvent, Created | { event: "drift-found" }>): void {
   switch (event.event) {
     case "signal": {
-      const wanted = { signal: event.signal, nodes: event.nodes, acceptAlreadyTrue: event.accept_already_true };
+      // The log does not say whether a parcel is verifiable. The command checked that before it wrote the signal.
+      const mayBeClaimed = !isKept(draft.unit);
+      const wanted = {
+        signal: event.signal,
+        nodes: event.nodes,
+        acceptAlreadyTrue: event.accept_already_true,
+        mayBeClaimed,
+      };
       const answer = signalAnswer({ ...draft, ...standingOf(draft, draft.supersededBy) }, wanted);
       const isMute = needsReason(wanted) && (event.reason ?? "").trim() === "";
       const why = answer.allowed ? (isMute ? "it needs a reason" : null) : answer.message;
@@ -147,6 +178,7 @@ function mended(draft: Draft, node: string, address: string | null): void {
   for (const [name, failure] of draft.failures)
     if (name === node || (address !== null && failure.address === address)) draft.failures.delete(name);
   draft.due.delete(node);
+  draft.succeeded.set(node, address);
 }
 
 /** A later run that is not answered either does not know what became of an open visit. */

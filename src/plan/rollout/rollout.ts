@@ -23,6 +23,10 @@ export interface Rollout extends RolloutHistory {
   readonly acceptsAlreadyTrue: boolean;
   /** `approve-canary`: the nodes after the canary may follow. */
   readonly approved: boolean;
+  /** Every node that finished in any round, with its address at the time; null if it needed no change. */
+  readonly succeeded: ReadonlyMap<string, string | null>;
+  /** The nodes that had finished when an operator last sent `approve-canary`. */
+  readonly approvedNodes: ReadonlySet<string>;
   /** `rollback`: its nodes are to have what was there before, until `start`; null: nobody asked for that. */
   readonly takenBack: { readonly by: string; readonly at: string; readonly reason: string } | null;
   /** `skip`: left out until `start`, or `retry` with their names. */
@@ -114,4 +118,6 @@ export interface WantedSignal {
   readonly signal: Signal;
   readonly nodes: readonly string[];
   readonly acceptAlreadyTrue: boolean;
+  /** False or absent for units that a machine verifies, whose canaries never wait as claimed. */
+  readonly mayBeClaimed?: boolean;
 }

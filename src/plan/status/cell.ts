@@ -61,6 +61,8 @@ export const PENDING_REASONS = [
   "proof-lost",
   /** Another machine stands where this was applied. */
   "other-machine",
+  /** The parcel ran before the node's name or address changed, and only an explicit `apply` runs it again. */
+  "not-repeated",
   /** A visit left it halfway. */
   "unfinished",
   /** It was not read since its address or what is asked of it changed and changed back. */

@@ -143,6 +143,16 @@ function unproved(behind: Behind): PendingCause | null {
       return lost(behind, proof.items, next.hint, of);
     case "other-machine":
       return otherMachine(behind, proof.known, of);
+    case "elsewhere": {
+      if (proof.isUnread) return of("unread", null, `its address changed; ${proof.why}`);
+      const detail = `${proof.why}, and is never repeated automatically; apply it by name, or decline it for this node`;
+      return {
+        reason: "not-repeated",
+        since: null,
+        detail,
+        hint: `rollcall apply --unit ${unit.id} ${behind.node.name}`,
+      };
+    }
     case "overtaken": {
       const detail = `${proof.by.unit} was applied there after it`;
       return { reason: "not-qualified", since: proof.by.at, detail, hint: withdrawCommand(unit.id) };

@@ -23,6 +23,8 @@ export type ProofStanding =
   | { readonly kind: "other-machine"; readonly marker: Marker; readonly known: string | null }
   /** Nothing says that it changed, and nothing says that it is still so: a look settles it. */
   | { readonly kind: "unread"; readonly marker: Marker; readonly why: string }
+  /** A parcel ran under this name or at this address before. `isUnread`: a check may still find that it is the same machine. */
+  | { readonly kind: "elsewhere"; readonly why: string; readonly isUnread: boolean }
   /** It was applied, and another one that changes the very same was after it. */
   | { readonly kind: "overtaken"; readonly marker: Marker; readonly by: Marker }
   /** A secret has another value than the node was given. */

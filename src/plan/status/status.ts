@@ -8,6 +8,7 @@ import { downStanding } from "./down-verdict.ts";
 import type { Ignores } from "./ignored-drift.ts";
 import { pendingCause } from "./pending-cause.ts";
 import { comparedItems, type ProofStanding, proofOn, type SeenNode, seenNode } from "./proof-standing.ts";
+import { withRunsElsewhere } from "./ran-elsewhere.ts";
 import { causeOfSilence } from "./reachability.ts";
 
 /** What the states of a unit's targets follow from, beside the unit itself. */
@@ -37,13 +38,14 @@ const NO_PROOF = { kind: "none" } as const;
 /** What the targets of a unit have proved, in their order. */
 export function proofsOf(
   unit: Unit,
-  context: Pick<StatusContext, "nodes" | "record" | "ignores">,
+  context: Pick<StatusContext, "nodes" | "record" | "ignores" | "rollout">,
   seen: ReadonlyMap<string, SeenNode> = seenNodes(context),
 ): readonly ProofStanding[] {
-  return unit.targets.map(({ node: name, digest }) => {
+  const proofs = unit.targets.map(({ node: name, digest }) => {
     const node = seen.get(name);
     return node === undefined ? NO_PROOF : proofOn(unit, digest, node, context);
   });
+  return withRunsElsewhere(unit, proofs, context.rollout, context);
 }
 
 export function seenNodes({ nodes, record }: Pick<StatusContext, "nodes" | "record">): ReadonlyMap<string, SeenNode> {

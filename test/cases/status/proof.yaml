@@ -107,3 +107,8 @@
   heal: true
   report: { items: [{ id: "file:/etc/edge" }] }
   cell: { state: pending, reason: proof-lost, hint: rollcall reconcile }
+- name: a parcel ran at another address, and another machine answers at this one
+  repeats: false
+  marker: { address: "192.0.2.9:22" }
+  report: { machine_id: "b" }
+  cell: { state: pending, reason: not-repeated, hint: "rollcall apply --unit role:edge web-01" }

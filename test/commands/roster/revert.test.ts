@@ -283,3 +283,45 @@ function completedRollout(of: { digest: string; generation: number; commit: stri
   const lines = bodies.map((body, index) => `${JSON.stringify({ ...body, seq: index + 1 })}\n`);
   return { [segmentPath("role:web", of.digest, "run-1")]: lines.join("") };
 }
+
+describe("revert UNIT refuses and names the commits", () => {
+  const manifests = (...names: string[]) =>
+    Object.fromEntries(
+      names.map((name) => [
+        `host-roles/${name}.yaml`,
+        roleText(1, name).replace("role: web", `role: ${name}`).replace("/site", `/${name}`),
+      ]),
+    );
+  const roles = (list: string) => ({ "roster/nodes/a.yaml": node("a", `roles: [${list}]\n`) });
+
+  it.each([
+    ["two roles replaced one", "role:x", [{ ...manifests("x", "y"), ...roles("x, y") }], [0]],
+    [
+      "one role replaced two",
+      "role:x",
+      [
+        { ...manifests("y"), ...roles("web, y") },
+        { ...manifests("x"), ...roles("x") },
+      ],
+      [1],
+    ],
+    ["the old role left in an earlier commit", "role:x", [roles(""), { ...manifests("x"), ...roles("x") }], [0, 1]],
+    [
+      "it would undo a revert",
+      "role:web",
+      [{ "host-roles/web.yaml": roleText(2, "bad") }, { "host-roles/web.yaml": roleText(3, "one") }],
+      [0, 1],
+    ],
+  ])("when %s", async (_when, unit, changes, named) => {
+    const fleet = repository();
+    const commits = changes.map((files, index) =>
+      fleet.commit({ ...files, "roster/fleet.yaml": fleetText(index + 2) }),
+    );
+    const result = await revert(fleet, unit, fleet.generation());
+    expect(result).toMatchObject({ exitCode: 1, document: { error: { code: "revert-ambiguous" } } });
+    for (const index of named) expect(result.text(PLAIN)).toContain(commits[index].slice(0, 12));
+    expect(fleet.git("status", "--porcelain")).toBe("");
+    for (const index of named.toReversed())
+      expect(await revert(fleet, commits[index], fleet.generation())).toMatchObject({ exitCode: 0 });
+  });
+});

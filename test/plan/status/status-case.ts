@@ -42,6 +42,7 @@ const over = z.record(z.string(), z.unknown());
 export const statusCase = z.strictObject({
   name: z.string(),
   provable: z.boolean().default(true),
+  repeats: z.boolean().default(true),
   enforced: z.boolean().default(true),
   by_hand: z.string().optional(),
   refusal: z.strictObject({ detail: z.string(), hint: z.string() }).optional(),
@@ -83,9 +84,9 @@ export const statusCase = z.strictObject({
 });
 export type StatusCase = z.output<typeof statusCase>;
 
-type UnitCase = Pick<StatusCase, "provable" | "enforced" | "release" | "by_hand" | "refusal">;
+type UnitCase = Pick<StatusCase, "provable" | "repeats" | "enforced" | "release" | "by_hand" | "refusal">;
 
-export function unitOf({ provable, enforced, release, by_hand, refusal }: UnitCase): Unit {
+export function unitOf({ provable, repeats = true, enforced, release, by_hand, refusal }: UnitCase): Unit {
   return {
     ...KEPT_STATE,
     confirmWaitMs: 180_000,
@@ -102,6 +103,7 @@ export function unitOf({ provable, enforced, release, by_hand, refusal }: UnitCa
     policy: { canary: null, concurrent: false, failureThreshold: 0.2 },
     pace: { parallel: 10, interrupts: false, hours: null },
     provable,
+    repeats,
     byHand: by_hand ?? null,
     refusal: refusal ?? null,
     targets: [

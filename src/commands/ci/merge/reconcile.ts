@@ -38,7 +38,7 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   const accept = (options.acceptEscalation ?? "").trim() || null;
   const report = new MergeReport({ run, reporter, notifications, reviews: ports, clock, redact, accept });
   const jobs = new WaveJobs(ports, options);
-  const result = await orSaid(report, () =>
+  const ended = await orSaid(report, () =>
     runReconcile(
       {
         repository: ports.repository,
@@ -56,6 +56,7 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
       { ...options, ...jobs.options },
     ),
   );
+  const result = onlyClaimed(report).length > 0 ? { ...ended, exitCode: EXIT.failed } : ended;
   await keepDocuments(run, report, result, redact);
   const refusal = refusalIn(result);
   const next = await jobs.next(report.result);
@@ -75,6 +76,14 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
     document: { ...(result.document as object), review: reviewOf(report), not_told: untold },
     text: (paint) => textOf(result, untold, paint),
   };
+}
+
+/** Units that this run executed and that no node verified. Later runs leave them alone and are green again. */
+function onlyClaimed({ result }: MergeReport): readonly string[] {
+  const executed = new Set(result?.outcomes.map(({ unit }) => unit));
+  return (result?.units ?? []).flatMap(({ unit, standing, applied }) =>
+    standing === "claimed" && applied === 0 && executed.has(unit) ? [unit] : [],
+  );
 }
 
 /** A broken machine or remote ends the run in main.ts; what was known until then is in the summary. */
@@ -140,6 +149,8 @@ function lastWords(report: MergeReport, { exitCode }: CommandResult, refusal: Re
       todo,
     };
   const open = units.filter((unit) => !isSettled(unit)).map(({ unit }) => unit);
+  const nowhere = units.filter(({ applied, targets }) => applied === 0 && targets > 0).map(({ unit }) => unit);
+  if (open.length === 0 && nowhere.length > 0) return { standing: `applied on no node: ${nowhere.join(", ")}`, todo };
   return { standing: `not finished: ${open.join(", ")}`, todo };
 }
 

@@ -1,0 +1,122 @@
+import { readDraft } from "../../desired/draft.ts";
+import { nodeFile } from "../../desired/layout.ts";
+import { rolloutId } from "../../model/unit.ts";
+import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
+import type { DesiredFiles } from "../../ports.ts";
+import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { EarlierState } from "../../units/contract.ts";
+import type { Ports } from "../ports.ts";
+
+type HistoryPorts = Pick<Ports, "repository" | "history">;
+
+/** Why `revert UNIT` cannot know what to restore, and the commits to choose from, newest first. */
+export interface Ambiguity {
+  readonly why: string;
+  readonly commits: readonly string[];
+}
+
+interface Change {
+  readonly commit: string;
+  readonly before: DesiredFiles;
+  readonly after: DesiredFiles;
+}
+
+/** How many changes of the same files are inspected. */
+const DEPTH = 12;
+
+async function* changesOf(
+  paths: readonly string[],
+  head: string,
+  { repository, history }: HistoryPorts,
+): AsyncGenerator<Change> {
+  let from = head;
+  for (let count = 0; count < DEPTH && paths.length > 0; count++) {
+    const commit = await history.newestChange(paths, from);
+    const parent = commit === null ? null : ((await history.commit(commit))?.firstParent ?? null);
+    if (commit === null || parent === null) return;
+    const [before, after] = [await repository.at(parent), await repository.at(commit)];
+    if (before === undefined || after === undefined) return;
+    yield { commit, before, after };
+    from = parent;
+  }
+}
+
+export interface RevertedUnit {
+  readonly unit: string;
+  readonly name: string;
+  readonly earlier: EarlierState;
+  readonly record: ObservedRecord;
+}
+
+/** Refuses to restore a version that was itself reverted, or one that has only ever failed. */
+export async function doubtfulVersion(
+  { unit, name, earlier, record }: RevertedUnit,
+  { now, then, commit }: { readonly now: DesiredFiles; readonly then: DesiredFiles; readonly commit: string },
+  ports: HistoryPorts,
+): Promise<Ambiguity | null> {
+  const digest = earlier.digest(name, then);
+  const [current, restored] = [earlier.content(name, now), earlier.content(name, then)];
+  if (digest === null || current === null || current === restored) return null;
+  const paths = earlier.files(name, now);
+  const newest = (await ports.history.newestChange(paths)) ?? commit;
+  const rollout = foldRollout(record.rollouts.get(rolloutId(unit, digest)) ?? []);
+  for await (const change of changesOf(paths, commit, ports)) {
+    const previous = earlier.content(name, change.before);
+    if (previous === restored) continue;
+    const commits = [newest, change.commit];
+    if (rollout !== null && rollout.failures.size > 0 && rollout.succeeded.size === 0)
+      return { why: `the previous version of ${unit} failed too`, commits };
+    if (previous === current)
+      return {
+        why: `${unit} has already been reverted, and another revert would bring the reverted version back`,
+        commits,
+      };
+  }
+  return null;
+}
+
+/**
+ * Checks the nodes that would lose the unit. Only a swap of one role for the unit in a single commit says what belongs there instead.
+ * `restored` has the roles that the revert would give back, by node.
+ */
+export async function doubtfulReplacement(
+  { unit, name, earlier }: RevertedUnit,
+  restored: ReadonlyMap<string, readonly string[]>,
+  ports: HistoryPorts,
+): Promise<Ambiguity | null> {
+  const open = new Set(restored.keys());
+  const broughtBy = new Map<string, string>();
+  const rolesIn = (files: DesiredFiles): ReadonlyMap<string, readonly string[]> =>
+    new Map(readDraft(files).nodes.map(({ stem, value }) => [stem, value.roles]));
+  for await (const { commit, before, after } of changesOf([...open].map(nodeFile), "HEAD", ports)) {
+    const [had, has, hadUnit] = [rolesIn(before), rolesIn(after), new Set(earlier.nodes(name, before))];
+    for (const node of [...open].filter((one) => !hadUnit.has(one))) {
+      const lost = without(had.get(node), has.get(node));
+      const gained = without(has.get(node), had.get(node)).filter((role) => `role:${role}` !== unit);
+      const brought = broughtBy.get(node);
+      const why =
+        brought === undefined ? unclearSwap(lost, gained) : earlierRemoval(without(lost, restored.get(node)), gained);
+      if (why !== null)
+        return { why: `${node} got ${unit} ${why}`, commits: [...new Set([brought ?? commit, commit])] };
+      if (lost.length + gained.length > 0) open.delete(node);
+      broughtBy.set(node, brought ?? commit);
+    }
+    if (open.size === 0) break;
+  }
+  return null;
+}
+
+function without(all: readonly string[] = [], others: readonly string[] = []): readonly string[] {
+  return all.filter((one) => !others.includes(one));
+}
+
+function unclearSwap(lost: readonly string[], gained: readonly string[]): string | null {
+  if (lost.length === 0 || lost.length + gained.length === 1) return null;
+  const added = gained.length === 0 ? "" : `added ${gained.join(", ")} and `;
+  return `in a commit that also ${added}removed ${lost.join(", ")}, so it is unclear what it replaced`;
+}
+
+function earlierRemoval(lost: readonly string[], gained: readonly string[]): string | null {
+  if (lost.length === 0 || gained.length > 0) return null;
+  return `after an earlier commit removed ${lost.join(", ")}, and would be left with neither`;
+}

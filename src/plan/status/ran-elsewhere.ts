@@ -1,0 +1,45 @@
+import type { Node } from "../../desired/desired-state.ts";
+import { addressOf } from "../../desired/node-address.ts";
+import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { Rollout } from "../rollout/rollout.ts";
+import type { ProofStanding } from "./proof-standing.ts";
+
+interface Known {
+  readonly nodes: ReadonlyMap<string, Node>;
+  readonly record: Pick<ObservedRecord, "states">;
+}
+
+/**
+ * A parcel's targets are frozen as names, but a name can come to mean another machine. This marks the targets where the parcel has already
+ * run under that name or at that address, so that no run repeats it unasked. Upgrades follow their profile to any machine.
+ */
+export function withRunsElsewhere(
+  unit: Unit,
+  proofs: readonly ProofStanding[],
+  rollout: Rollout | null,
+  { nodes, record }: Known,
+): readonly ProofStanding[] {
+  if (unit.repeats || unit.reversible || proofs.every(({ kind }) => kind === "valid")) return proofs;
+  const addressByName = new Map(rollout?.succeeded);
+  const nameByAddress = new Map<string, string>();
+  for (const { node, markers, formerly = [] } of record.states.values()) {
+    const marker = markers.find((one) => one.unit === unit.id && one.result === "converged");
+    if (marker === undefined) continue;
+    nameByAddress.set(marker.address, node);
+    for (const name of [node, ...formerly]) addressByName.set(name, marker.address);
+  }
+  return proofs.map((proof, index): ProofStanding => {
+    const node = nodes.get(unit.targets[index]?.node ?? "");
+    if (node === undefined || (proof.kind !== "none" && proof.kind !== "unread" && proof.kind !== "other-machine"))
+      return proof;
+    const address = addressOf(node);
+    const before = proof.kind === "none" ? (addressByName.get(node.name) ?? address) : proof.marker.address;
+    if (before !== address)
+      return { kind: "elsewhere", why: `it already ran for this name at ${before}`, isUnread: proof.kind === "unread" };
+    const other = proof.kind === "none" ? nameByAddress.get(address) : undefined;
+    return other === undefined
+      ? proof
+      : { kind: "elsewhere", why: `it already ran at this address, for ${other}`, isUnread: false };
+  });
+}
