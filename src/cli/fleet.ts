@@ -26,7 +26,7 @@ import { fleetIdIn } from "../desired/fleet-id.ts";
 import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { recordSigners } from "../desired/record-signers.ts";
 import { withMaskedFailures, withoutSecrets } from "../engine/node/masked.ts";
-import { Trouble } from "../kit/expected-error.ts";
+import { Refused, Trouble } from "../kit/expected-error.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { Secrets } from "../ports/secrets.ts";
 import type { Repository } from "../ports.ts";
@@ -156,6 +156,7 @@ export function fleetAround(folder: string, build?: string): Fleet {
 /** Nobody has looked through the cause for secrets. */
 function withoutCause(error: unknown, secrets: Secrets): Error {
   const message = secrets.redact(error instanceof Error ? error.message : String(error));
+  if (error instanceof Refused) return new Refused({ ...error.refusal, message });
   return error instanceof Trouble ? new Trouble(message, { code: error.code, hint: error.hint }) : new Error(message);
 }
 

@@ -2,6 +2,7 @@ import { inspect } from "node:util";
 import pc from "picocolors";
 import { writeText } from "../adapters/system/streams.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../commands/result.ts";
+import { DISK_FULL, DISK_FULL_HINT } from "../kit/disk-full.ts";
 import { Refused, Trouble } from "../kit/expected-error.ts";
 import type { Paint } from "../render/text/colour.ts";
 import { PLAIN } from "../render/text/colour.ts";
@@ -38,9 +39,11 @@ export function answerFailure(error: unknown, json: boolean): void {
 /** What the account may not do with a file, or the disk has no room for; null: something else is wrong. */
 function refusedFile(error: unknown): Refusal | null {
   const { code = "", path, syscall, message } = error as NodeJS.ErrnoException;
-  if (path === undefined || !["EACCES", "EPERM", "EROFS", "ENOSPC", "EDQUOT"].includes(code)) return null;
+  if (DISK_FULL.test(message))
+    return { code: "disk-full", message: `the disk is full: ${message}`, hint: DISK_FULL_HINT };
+  if (path === undefined || !["EACCES", "EPERM", "EROFS"].includes(code)) return null;
   const why = message.replace(/^[A-Z]+: /, "").replace(/, .*$/s, "");
-  const hint = "run it as a user who may do that there, or make room on the disk";
+  const hint = "run it as a user who may do that there";
   return { code: "file-refused", message: `the system refused to ${syscall} ${path}: ${why}`, hint };
 }
 

@@ -100,9 +100,10 @@ export function addWorkflows(program: Command, run: Run): void {
 function writerInto(folder: string | undefined): ((file: string, text: string) => Promise<void>) | null {
   if (folder === undefined) return null;
   return async (file, text) => {
-    const { mkdir, writeFile } = await import("node:fs/promises");
+    const { mkdir } = await import("node:fs/promises");
+    const { writeWhole } = await import("../adapters/files/atomic-write.ts");
     await mkdir(dirname(`${folder}/${file}`), { recursive: true });
-    await writeFile(`${folder}/${file}`, text);
+    await writeWhole(`${folder}/${file}`, text);
   };
 }
 

@@ -21,7 +21,7 @@ export async function underLock(
   const answer = await store.lock({ ...wish, leaseMs: LEASE_MS });
   if (answer.kind === "refused") {
     const { code, message, hint } = answer;
-    return refused({ code, message, hint }, EXIT.refused);
+    return refused({ code, message, hint }, code === "disk-full" ? EXIT.internal : EXIT.refused);
   }
   try {
     return await work(answer.lock, answer.tookOver);

@@ -1,4 +1,5 @@
-import type { FileContent } from "../model/file-content.ts";
+import { type FileContent, headOf } from "../model/file-content.ts";
+import { FILE_LIMIT } from "./limits.ts";
 import type { ProblemText } from "./problem-at.ts";
 
 /** What tools put into git in place of a file; with them, a checkout has the file and the repository has this. */
@@ -17,7 +18,7 @@ export function standInProblem(path: string, content: FileContent): ProblemText 
 }
 
 function beginsWith(content: FileContent, text: string): boolean {
-  if (content.size < text.length) return false;
-  const bytes = content.bytes();
+  if (content.size < text.length || content.size > FILE_LIMIT) return false;
+  const bytes = headOf(content, text.length);
   return Array.from(text).every((character, at) => bytes[at] === character.charCodeAt(0));
 }

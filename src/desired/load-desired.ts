@@ -7,6 +7,7 @@ import { alone, type RoleFile, type RoleManifest } from "./roles/read-role.ts";
 import { roleDigest } from "./roles/role-digest.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
 import { RULES } from "./rules/index.ts";
+import { limits } from "./rules/limits.ts";
 import { type NodeFile, withDefaults } from "./schema/node.ts";
 
 export interface LoadedDesired {
@@ -24,7 +25,9 @@ export function loadDesired(files: DesiredFiles): LoadedDesired {
 }
 
 export function judgeDraft(draft: Draft): LoadedDesired {
-  const diagnostics = sortDiagnostics([...draft.diagnostics, ...RULES.flatMap((rule) => rule(draft))]);
+  const exceeded = limits(draft);
+  const found = exceeded.length > 0 ? exceeded : RULES.flatMap((rule) => rule(draft));
+  const diagnostics = sortDiagnostics([...draft.diagnostics, ...found]);
   const generation = draft.fleet?.value.generation ?? null;
   return { state: hasErrors(diagnostics) ? null : assemble(draft), generation, diagnostics };
 }

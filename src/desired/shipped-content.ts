@@ -38,6 +38,10 @@ function fromSource(source: string, role: string, files: DesiredFiles): Shipped 
   }
   const content = files.read(folder + source);
   if (content !== undefined) return { content, problem: standInProblem(folder + source, content) };
+  if (files.paths.some((path) => path.startsWith(`${folder}${source}/`))) {
+    const message = `${folder}${source} is a directory, and this resource ships one file`;
+    return { content: null, problem: { code: "source-missing", message, hint: "Name a file inside it." } };
+  }
   const message = `there is no file ${folder}${source}`;
   return { content: null, problem: { code: "source-missing", message, hint: "Add the file, or fix its name." } };
 }

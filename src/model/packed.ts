@@ -1,12 +1,12 @@
 import { binaryText, bytesOf } from "../kit/base64.ts";
-import type { FileContent } from "./file-content.ts";
+import { isFileContent } from "./file-content.ts";
 import { byteContent } from "./text-content.ts";
 
 /** Plain values, maps and file contents as one JSON text, for another process of the same rollcall. */
 export function packed(value: unknown): string {
   return JSON.stringify(value, (_key, inner: unknown) => {
     if (inner instanceof Map) return { $map: [...inner] };
-    if (isContent(inner)) return { $bytes: btoa(binaryText(inner.bytes())) };
+    if (isFileContent(inner)) return { $bytes: btoa(binaryText(inner.bytes())) };
     return isLikeOurs(inner) ? { $object: Object.entries(inner) } : inner;
   });
 }
@@ -26,8 +26,4 @@ export function unpacked(text: string): unknown {
     if ("$object" in inner) return Object.fromEntries(inner.$object as [string, unknown][]);
     return "$bytes" in inner ? byteContent(bytesOf(inner.$bytes as string) ?? new Uint8Array()) : inner;
   });
-}
-
-function isContent(value: unknown): value is FileContent {
-  return typeof value === "object" && value !== null && "bytes" in value && typeof value.bytes === "function";
 }

@@ -1,4 +1,5 @@
 import { FLEET_RECORD, nodeStatePath } from "../model/record/observed-layout.ts";
+import { quote } from "../shell/text.ts";
 import type { ObservedRecord } from "./observed-record.ts";
 import { rolloutOfSegment } from "./read-segments.ts";
 
@@ -23,7 +24,7 @@ export function damagedLogs({ damaged }: ObservedRecord, branch: string): Readon
     const [unit] = rolloutOfSegment(path)?.split("@") ?? [];
     if (unit === undefined || logs.has(unit)) continue;
     const detail = `its log is unreadable: ${path} ${message}; update rollcall if a newer one wrote it, or restore it on ${branch}`;
-    logs.set(unit, { detail, hint: `git log -p ${branch} -- ${path}` });
+    logs.set(unit, { detail, hint: `git log -p ${quote(branch)} -- ${quote(path)}` });
   }
   return logs;
 }
@@ -37,7 +38,7 @@ export function isStateDamaged(node: string, { states, damaged }: ObservedRecord
 
 /** What becomes of it, or what to do about it. `branch`: the observed branch. */
 export function damageHint(path: string, branch: string): string {
-  const mend = `restore it with a commit on ${branch} (history: git log -p ${branch} -- ${path})`;
+  const mend = `restore it with a commit on ${branch} (history: git log -p ${quote(branch)} -- ${quote(path)})`;
   if (path === FLEET_RECORD) return `no run starts until this file is restored: ${mend}`;
   if (rolloutOfSegment(path) !== null) return `update rollcall if a newer one wrote it, or ${mend}`;
   if (/\/state\.json$/.test(path)) return "the next run verifies everything on this node again";

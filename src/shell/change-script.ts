@@ -1,5 +1,6 @@
 import type { ChangeRequest } from "../model/node/node-effect.ts";
 import type { NodeFence } from "../model/node/node-facts.ts";
+import DISK_SPACE from "./disk-space.sh";
 import { claimFence, parseFence, READ_FENCE } from "./fence.ts";
 import { effectLibrary } from "./library.ts";
 import { parseOutcome, progressOf, READ_PROGRESS, type RunOutcome } from "./outcome-file.ts";
@@ -22,6 +23,7 @@ export type Verdict =
   | { readonly kind: "fenced"; readonly by: NodeFence | null }
   | { readonly kind: "busy" }
   | { readonly kind: "missing"; readonly programs: string }
+  | { readonly kind: "full" }
   | { readonly kind: "unwritable" };
 
 /**
@@ -40,18 +42,21 @@ rc_observe() {
 ${observation}
 }
 rc_leave() { rc_section ${VERDICT}; printf '%s\\n' "$*"; rc_end 0; }
+${DISK_SPACE}
+rc_unwritable() { rc_disk_full "$rc_state" 64 && rc_leave full; rc_leave unwritable; }
 exec 3>&1
 rc_missing=''
 for rc_program in ${PROGRAMS.join(" ")}; do
 command -v "$rc_program" >/dev/null 2>&1 || rc_missing="$rc_missing $rc_program"
 done
 [ -z "$rc_missing" ] || rc_leave missing "$rc_missing"
-[ -d "$rc_state" ] || (umask 077; mkdir -p "$rc_state") || rc_leave unwritable
+[ -d "$rc_state" ] || (umask 077; mkdir -p "$rc_state") || rc_unwritable
 ${claimFence({ epoch, runId: request.runId }, seen, authority)}
 case $rc_claim in
 claimed) ;;
 stale) rc_observe; rc_read_fence; rc_leave stale "$rc_fence" ;;
 fenced) rc_read_fence; rc_leave fenced "$rc_fence" ;;
+unwritable) rc_unwritable ;;
 *) rc_leave "$rc_claim" ;;
 esac
 exec 9>>"$rc_state/lock"
@@ -101,6 +106,7 @@ export function parseVerdict(sections: ReadonlyMap<string, string>): Verdict | u
     case "missing":
       return { kind: word, programs: rest.replaceAll(" ", ", ") };
     case "busy":
+    case "full":
     case "unwritable":
       return { kind: word };
     default:

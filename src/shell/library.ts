@@ -11,7 +11,9 @@ export const WORDS_KEPT = 2000;
 const STORE = `rc_store() {
 rc_to=$rc_state/$1
 [ -d "\${rc_to%/*}" ] || mkdir -p -- "\${rc_to%/*}" || return 1
-printf '%s\\n' "$2" >"$rc_to.new" && sync "$rc_to.new" && mv -f -- "$rc_to.new" "$rc_to"
+printf '%s\\n' "$2" >"$rc_to.new" && sync "$rc_to.new" && mv -f -- "$rc_to.new" "$rc_to" && return
+rm -f -- "$rc_to.new"
+return 1
 }`;
 
 /**

@@ -10,6 +10,7 @@
  *     runs/<id>/outcome what became of each step, line by line (outcome-file.ts)
  *     runs/<id>/log     output of the step at work
  *     staged            private folders beside files that are being written (functions/folders.ts)
+ *     uploads/<sha256>  large files on their way to their place (upload.ts)
  *     owned             what rollcall created here, a resource a line (owned-record.ts)
  *     undo/<unit>/      how the last visit for a unit is taken back (undo/undo-folder.ts)
  *     pending/<unit>    restarts and reloads that are due (pending-record.ts)

@@ -3,7 +3,14 @@ import { expect, it } from "vitest";
 
 /** The packages and source files that Node loads before `entry` runs its first line. */
 async function loadedBy(entry: string): Promise<string> {
-  const options = { bundle: true, splitting: true, format: "esm", platform: "node", packages: "external" } as const;
+  const options = {
+    bundle: true,
+    splitting: true,
+    format: "esm",
+    platform: "node",
+    packages: "external",
+    loader: { ".sh": "text" },
+  } as const;
   const { metafile } = await build({ ...options, entryPoints: [entry], outdir: "out", write: false, metafile: true });
   const loaded = new Set<string>();
   const load = (path: string): void => {

@@ -48,7 +48,9 @@ rc_timeout=20
 rc_store() {
 rc_to=$rc_state/$1
 [ -d "${rc_to%/*}" ] || mkdir -p -- "${rc_to%/*}" || return 1
-printf '%s\n' "$2" >"$rc_to.new" && sync "$rc_to.new" && mv -f -- "$rc_to.new" "$rc_to"
+printf '%s\n' "$2" >"$rc_to.new" && sync "$rc_to.new" && mv -f -- "$rc_to.new" "$rc_to" && return
+rm -f -- "$rc_to.new"
+return 1
 }
 rc_clock() { rc_now=; { read -r rc_now rc_rest </proc/uptime; } 2>/dev/null; rc_now=${rc_now%%.*}; }
 rc_timed() {
@@ -232,13 +234,22 @@ esac
 [ $# -eq 0 ] || cat "$@"
 }
 rc_leave() { rc_section verdict; printf '%s\n' "$*"; rc_end 0; }
+# Succeeds if the file system of the directory $1 has less than $2 KiB free, or no free inode.
+rc_disk_full() {
+  [ -d "$1" ] || set -- "${1%/*}/" "$2"
+  set -- "$2" $(stat -f -c '%a %S %c %d' -- "$1" 2>/dev/null)
+  [ $# = 5 ] || return 1
+  [ $(($2 * $3 / 1024)) -lt "$1" ] || { [ "$4" != 0 ] && [ "$5" = 0 ]; }
+}
+
+rc_unwritable() { rc_disk_full "$rc_state" 64 && rc_leave full; rc_leave unwritable; }
 exec 3>&1
 rc_missing=''
 for rc_program in flock timeout sync mkdir mv rm ls tail sleep; do
 command -v "$rc_program" >/dev/null 2>&1 || rc_missing="$rc_missing $rc_program"
 done
 [ -z "$rc_missing" ] || rc_leave missing "$rc_missing"
-[ -d "$rc_state" ] || (umask 077; mkdir -p "$rc_state") || rc_leave unwritable
+[ -d "$rc_state" ] || (umask 077; mkdir -p "$rc_state") || rc_unwritable
 rc_run=run-2 rc_epoch=8
 rc_seen='7 run-1'
 rc_claim=$(
@@ -255,6 +266,7 @@ case $rc_claim in
 claimed) ;;
 stale) rc_observe; rc_read_fence; rc_leave stale "$rc_fence" ;;
 fenced) rc_read_fence; rc_leave fenced "$rc_fence" ;;
+unwritable) rc_unwritable ;;
 *) rc_leave "$rc_claim" ;;
 esac
 exec 9>>"$rc_state/lock"

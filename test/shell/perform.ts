@@ -1,6 +1,8 @@
+import { mkdirSync, writeFileSync } from "node:fs";
 import type { NodeEffect } from "../../src/model/node/node-effect.ts";
 import { effectFunctions, renderEffect } from "../../src/shell/effects/index.ts";
 import { effectLibrary } from "../../src/shell/library.ts";
+import { uploadsOf } from "../../src/shell/upload.ts";
 import { answerOf } from "./real-shells.ts";
 
 /** Runs effects on this machine as a step does, up to the first that fails. Gives `done`, or the code and what it says. */
@@ -21,6 +23,11 @@ rc_log=$rc_state/log
 rc_status=$?
 rc_section result
 printf '%s %s %s\\n' "$rc_status" "$rc_code" "$rc_detail"`;
+  // The transport uploads large content before it sends the script.
+  for (const content of uploadsOf(all, body)) {
+    mkdirSync(`${folder}/state/uploads`, { recursive: true });
+    writeFileSync(`${folder}/state/uploads/${content.sha256}`, content.bytes());
+  }
   const { frame, stderr } = await answerOf(shell, body, `${folder}/state`);
   if (frame.status !== 0) throw new Error(stderr);
   const [status = "", ...words] = (frame.sections.get("result") ?? "").trim().split(" ");

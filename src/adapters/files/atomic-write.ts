@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { DISK_FULL, DISK_FULL_HINT } from "../../kit/disk-full.ts";
 import { Trouble } from "../../kit/expected-error.ts";
 
 /** A name beside a file, for what is renamed onto it: the same folder, so that the rename is one step. */
@@ -21,6 +22,12 @@ export async function writeWhole(path: string, text: string): Promise<void> {
     await rename(staged, path);
   } catch (error) {
     await rm(staged, { force: true });
+    if (DISK_FULL.test(String(error)))
+      throw new Trouble(`${path} cannot be written: the disk is full`, {
+        code: "disk-full",
+        hint: DISK_FULL_HINT,
+        cause: error,
+      });
     const hint = "name a file in a folder that is there and can be written to";
     throw new Trouble(`${path} cannot be written: ${(error as Error).message}`, {
       code: "file-unwritable",

@@ -67,6 +67,8 @@ async function writeAll(
   } catch (error) {
     for (const { target, old } of done.reverse())
       await (old === null ? rm(target, { force: true }) : rename(old, target));
+    // A file that failed while it was staged is not in the list yet.
+    await removeLeftovers(root);
     throw error;
   } finally {
     for (const { fresh, old } of staged) {

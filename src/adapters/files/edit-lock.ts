@@ -36,8 +36,8 @@ export async function takeEditLock(root: string, patience: number): Promise<{ re
     token: randomBytes(8).toString("hex"),
   };
   const ticket = `${path}.${own.token}`;
-  await writeFile(ticket, JSON.stringify(own), { flag: "wx" });
   try {
+    await writeFile(ticket, JSON.stringify(own), { flag: "wx" });
     for (const end = performance.now() + patience; ; ) {
       if (await linked(ticket, path)) return { release: () => release(path, own) };
       const holder = await holderOf(path);

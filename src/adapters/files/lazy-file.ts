@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import type { FileContent } from "../../model/file-content.ts";
+import { hexDigest, readRange } from "./read-range.ts";
 
 /** Bytes; larger files are read again when they are needed again. */
 const KEEP_LIMIT = 1024 * 1024;
@@ -10,6 +11,7 @@ export class LazyFile implements FileContent {
   readonly path: string;
   #kept: Uint8Array | undefined;
   #digest: string | undefined;
+  #size: number | undefined;
 
   constructor(path: string) {
     this.path = path;
@@ -21,14 +23,25 @@ export class LazyFile implements FileContent {
   }
 
   get sha256(): string {
-    this.#digest ??= createHash("sha256").update(this.bytes()).digest("hex");
+    this.#digest ??= hexDigest(createHash("sha256"), this);
     return this.#digest;
   }
 
   /** Asked before the bytes are, so that a huge file is refused without being read. */
   get size(): number {
-    this.#kept ??= readSmall(this.path);
-    return this.#kept?.length ?? statSync(this.path).size;
+    if (this.#size === undefined) this.#kept ??= readSmall(this.path);
+    this.#size = this.#kept?.length ?? this.#size ?? statSync(this.path).size;
+    return this.#size;
+  }
+
+  range(offset: number, length: number): Uint8Array {
+    if (this.size <= KEEP_LIMIT) return this.bytes().subarray(offset, offset + length);
+    const file = openSync(this.path, "r");
+    try {
+      return readRange(file, offset, length);
+    } finally {
+      closeSync(file);
+    }
   }
 
   bytes(): Uint8Array {

@@ -1,7 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
 import type { FileContent } from "../../model/file-content.ts";
+import { hexDigest } from "../files/read-range.ts";
 import { gitEnvironment } from "./git-environment.ts";
+import { largeBlob } from "./large-blob.ts";
 import { firstAnswer, readerOf } from "./open-reader.ts";
 
 /** A file, link or submodule of a commit. */
@@ -101,6 +103,7 @@ export async function readBlobs(
   const later = laterBlobs(folder, new Map([...sizes].filter(([id]) => read.get(id) === undefined)));
   return new Map(
     [...sizes].map(([id, size]) => {
+      if (size > GROUP) return [id, largeBlob(folder, id, size)];
       const bytes = read.get(id);
       return [id, contentOf(size, bytes === undefined ? () => later(id) : () => bytes)];
     }),
@@ -123,15 +126,18 @@ const hashed = new WeakMap<FileContent, string>();
 
 /** As git would name it, where it names others like `example`. */
 export function idOf(content: FileContent, example: string): string {
-  const id = hashed.get(content) ?? blobId(content.bytes(), example.length);
+  const id = hashed.get(content) ?? hexDigest(blobHash(content.size, example.length), content);
   hashed.set(content, id);
   return id;
 }
 
 /** As git names these bytes, where its ids have so many digits. */
 export function blobId(bytes: Uint8Array, digits: number): string {
-  const hash = createHash(digits === 64 ? "sha256" : "sha1");
-  return hash.update(`blob ${bytes.length}\0`).update(bytes).digest("hex");
+  return blobHash(bytes.length, digits).update(bytes).digest("hex");
+}
+
+function blobHash(size: number, digits: number): Hash {
+  return createHash(digits === 64 ? "sha256" : "sha1").update(`blob ${size}\0`);
 }
 
 /** Bytes of blobs that one process reads together. */

@@ -1,6 +1,8 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
+import { DISK_FULL, DISK_FULL_HINT } from "../../kit/disk-full.ts";
 import { Trouble } from "../../kit/expected-error.ts";
+import { quote } from "../../shell/text.ts";
 import { gitProcessEnvironment } from "./git-environment.ts";
 
 /** How one git process ended. What it printed is not masked yet. */
@@ -72,9 +74,15 @@ export async function demandGit(
 ): Promise<Buffer> {
   const { code, out, err } = await runGit(folder, words, options);
   if (code === 0 || (code === 1 && err === "")) return out;
-  throw new Trouble(gitWords(err) || `git ${words[0]} ended with ${code}`, {
+  throw gitTrouble(folder, err.trim() || `git ${words[0]} ended with ${code}`);
+}
+
+export function gitTrouble(folder: string, complaint: string): Trouble {
+  const message = gitWords(complaint);
+  if (DISK_FULL.test(complaint)) return new Trouble(message, { code: "disk-full", hint: DISK_FULL_HINT });
+  return new Trouble(message, {
     code: "git-failed",
-    hint: `run git -C ${folder} status and fix what it reports`,
+    hint: `run git -C ${quote(folder)} status and fix what it reports`,
   });
 }
 
@@ -87,7 +95,13 @@ export function gitWords(complaint: string): string {
   const telling = [/^remote: (error|fatal): /, /^remote: /, /^(fatal|error): /].flatMap(
     (kind) => lines.find((line) => kind.test(line)) ?? [],
   );
-  return (telling[0] ?? lines[0] ?? "").replace(/^remote: /, "").slice(0, 400);
+  const first = telling[0] ?? lines[0] ?? "";
+  // A line that ends in a colon has its cause on the next one.
+  const cause = first.endsWith(":") ? (lines[lines.indexOf(first) + 1] ?? "") : "";
+  return `${first} ${cause}`
+    .trim()
+    .replace(/^remote: /, "")
+    .slice(0, 400);
 }
 
 /** Addresses of remotes may carry a name and a token: `https://x:token@host/…`. */

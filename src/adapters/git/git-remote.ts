@@ -1,7 +1,9 @@
+import { DISK_FULL } from "../../kit/disk-full.ts";
 import { gitProcessEnvironment } from "./git-environment.ts";
 import { isHere } from "./git-objects.ts";
 import { askGit, type GitAnswer, gitWords } from "./git-process.ts";
 import { settingOf } from "./git-settings.ts";
+import { retryOutage } from "./remote-outage.ts";
 
 /** The one remote that counts (DESIGN §4); without it the refs live in the local repository. */
 export const REMOTE = "origin";
@@ -40,11 +42,31 @@ interface ConversationOptions {
   readonly settings?: readonly string[];
 }
 
-/** A git command that speaks with the remote. */
-export async function converse(
+/**
+ * Runs a git command that talks to the remote, and retries it during an outage. Repeating a push is safe, because a ref that has already
+ * moved is either up to date or fails its lease.
+ */
+export function converse(
   folder: string,
   words: readonly string[],
-  { limit = CONVERSATION_LIMIT, settings = [] }: ConversationOptions = {},
+  options: ConversationOptions = {},
+): Promise<GitAnswer> {
+  return retryOutage(folder, () => converseOnce(folder, words, options), outageIn);
+}
+
+/** These also keep git from reaching the remote, but waiting does not fix them. */
+const PERMANENT = /certificate|host key verification|returned error: 4(?!08|29)/i;
+
+function outageIn(answer: GitAnswer): string | null {
+  if (answer.code === 0 || PERMANENT.test(answer.err)) return null;
+  const { code, message } = refusalOf(answer);
+  return code === "remote-unreachable" ? message : null;
+}
+
+async function converseOnce(
+  folder: string,
+  words: readonly string[],
+  { limit = CONVERSATION_LIMIT, settings = [] }: ConversationOptions,
 ): Promise<GitAnswer> {
   const { simpleGit } = await import("simple-git");
   const environment = gitProcessEnvironment();
@@ -98,7 +120,7 @@ export async function fetchTip(folder: string, refspecs: readonly string[], tip:
 const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly hint: string }[] = [
   {
     code: "disk-full",
-    says: /no space left on device|disk quota exceeded/i,
+    says: DISK_FULL,
     hint: "free disk space for this repository, or on the remote if the error comes from there",
   },
   {
@@ -123,7 +145,7 @@ const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly h
   },
   {
     code: "remote-unreachable",
-    says: /could not (resolve|connect|read from remote)|couldn't connect|failed to connect|connection (refused|reset|timed out|closed)|unable to access|timed out|returned error: [45]\d\d|RPC failed|hung up|early EOF|no route to host/i,
+    says: /could not (resolve|connect|read from remote)|couldn't connect|(failed|unable) to connect|unable to look up|connection (refused|reset|timed out|closed)|unable to access|timed out|returned error: [45]\d\d|RPC failed|hung up|early EOF|no route to host/i,
     hint: "try again when the remote can be reached",
   },
 ];

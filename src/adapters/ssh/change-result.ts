@@ -32,17 +32,25 @@ export function changeResult(
       );
     case "missing":
       return failure("unsupported-node", `${verdict.programs} is missing on the node; rollcall needs it`);
+    case "full":
     case "unwritable":
-      return failure(
-        "unsupported-node",
-        `${STATE_FOLDER} cannot be written${said}; rollcall needs root (become: sudo) and free disk space`,
-      );
+      return stateFolderFailure(verdict.kind === "full", said);
     default:
       return failure(
         "unknown",
         "the node did not report the result of the steps; run rollcall check, then apply again",
       );
   }
+}
+
+/** The node answered, but could not write to its state directory. */
+export function stateFolderFailure(isFull: boolean, said: string): NodeFailure {
+  return isFull
+    ? failure("failed", `disk-full: the file system of ${STATE_FOLDER} has no room; nothing was changed`)
+    : failure(
+        "unsupported-node",
+        `${STATE_FOLDER} cannot be written${said}; rollcall needs root (become: sudo) and free disk space`,
+      );
 }
 
 /** Every step has a result: one that the node does not speak of was not begun. */

@@ -1,3 +1,5 @@
+import { chunksOf, type FileContent } from "../../model/file-content.ts";
+import { textContent } from "../../model/text-content.ts";
 import { type Frame, frameReader } from "../../shell/framing.ts";
 import type { Reply } from "../../shell/reply.ts";
 import type { Link, Output, Session, Unopened } from "./link.ts";
@@ -6,6 +8,8 @@ export interface Conversation {
   /** For the login shell (reply.ts: loginCommand). */
   readonly command: string;
   readonly script: string;
+  /** Sent on stdin after the script, once the script has started. */
+  readonly upload?: FileContent;
   readonly boundary: string;
   readonly openTimeoutMs: number;
   /** Without a byte either way for so long, the node counts as silent; noise before the answer begins does not count. */
@@ -21,9 +25,6 @@ export interface Conversation {
 const STDERR_KEPT = 8 * 1024;
 /** Longer timers fire at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
-/** Bytes handed to the link at a time, so that keepalives do not queue behind a whole script. */
-const PIECE = 64 * 1024;
-
 /** Sends one script and takes its answer. Settles once; whatever comes later is ignored. */
 export async function converse(link: Link, talk: Conversation): Promise<Reply | Unopened> {
   const answer = answerTo(talk);
@@ -32,8 +33,12 @@ export async function converse(link: Link, talk: Conversation): Promise<Reply | 
 }
 
 function exchange(link: Link, session: Session, talk: Conversation, answer: Answer): Promise<Reply> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     let waiting = true;
+    let begin = (): void => {};
+    const begun = new Promise<void>((started) => {
+      begin = started;
+    });
     const settle = (end: Reply["end"]): void => {
       if (!waiting) return;
       waiting = false;
@@ -51,25 +56,42 @@ function exchange(link: Link, session: Session, talk: Conversation, answer: Answ
     link.once("close", lost);
     answer.whenHeard((progress) => {
       if (progress === "complete" || progress === "overflow") settle(progress);
-      else if (progress === "begun") timer.refresh();
+      else if (progress === "begun") {
+        timer.refresh();
+        begin();
+      }
     });
     // Of a link that is lost its own event comes first.
     void session.ended.then(() => settle("exited"));
-    send(session, Buffer.from(talk.script), () => {
-      timer.refresh();
+    const goOn = (): boolean => {
+      if (waiting) timer.refresh();
       return waiting;
+    };
+    send(session, talk, begun, goOn).catch((error: unknown) => {
+      reject(error);
+      settle("lost");
     });
   });
 }
 
-/** Writes piece by piece as the node takes it; `goOn` hears of each. */
-function send(session: Session, script: Buffer, goOn: () => boolean): void {
-  const next = (from: number): void => {
-    if (!goOn()) return;
-    if (from >= script.length) session.endInput();
-    else session.write(script.subarray(from, from + PIECE), () => next(from + PIECE));
+/** Writes in chunks as the node takes them, so that memory stays bounded and keepalives do not queue behind a whole file. */
+async function send(
+  session: Session,
+  { script, upload }: Conversation,
+  begun: Promise<void>,
+  goOn: () => boolean,
+): Promise<void> {
+  const write = async (content: FileContent): Promise<void> => {
+    for (const chunk of chunksOf(content)) {
+      if (!goOn()) return;
+      await new Promise<void>((taken) =>
+        session.write(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length), taken),
+      );
+    }
   };
-  next(0);
+  await write(textContent(script));
+  if (upload !== undefined) await begun.then(() => write(upload));
+  if (goOn()) session.endInput();
 }
 
 type Progress = "noise" | "begun" | "complete" | "overflow";

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import { Trouble } from "../../kit/expected-error.ts";
+import type { FileContent } from "../../model/file-content.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import { CHECK_SECONDS, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
@@ -10,7 +11,8 @@ import { parseVerdict } from "../../shell/change-script.ts";
 import { lastWords, loginCommand, type Reply, replyFailure } from "../../shell/reply.ts";
 import { changeScript, confirmScript, factsFrom, longestAnswer, observeScript } from "../../shell/requests.ts";
 import { longestStepSeconds, stepsPerProgress } from "../../shell/runner.ts";
-import { changeResult } from "./change-result.ts";
+import { removeUploadsScript, UPLOAD_SECTION, uploadScript, uploadsOf } from "../../shell/upload.ts";
+import { changeResult, stateFolderFailure } from "./change-result.ts";
 import { isFailure } from "./connect-failure.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
@@ -74,7 +76,9 @@ async function askReadOnly(
     mostBytes: longestAnswer(questions),
   };
   const talk = { boundary, script: scriptOf({ boundary }), ...limits, onStep: () => {} };
-  const reply = await ask(pool, target, talk, anew);
+  const reply = await withUploads(pool, target, uploadsOf(questions.payloads, talk.script), () =>
+    ask(pool, target, talk, anew),
+  );
   if ("kind" in reply) return reply;
   const failure = replyFailure(reply, target.become, false);
   return failure === undefined ? { sections: reply.frame.sections } : { kind: "failure", ...failure };
@@ -124,7 +128,9 @@ async function change(
     longestMs: target.visitTimeoutMs + (request.healthWait?.ms ?? 0),
     mostBytes: longestAnswer(request.questions, request.steps.length),
   };
-  const reply = await ask(pool, target, { boundary, script, ...limits, onStep });
+  const reply = await withUploads(pool, target, uploadsOf(request, script), () =>
+    ask(pool, target, { boundary, script, ...limits, onStep }),
+  );
   if ("kind" in reply) return reply;
   const failure = replyFailure(reply, target.become, true);
   if (failure !== undefined) return { kind: "failure", ...failure };
@@ -137,6 +143,40 @@ async function confirm(pool: ConnectionPool, target: NodeTarget, visit: Confirme
   const answer = await askReadOnly(pool, target, NO_QUESTIONS, scriptOf, visit.anew);
   if ("kind" in answer) return answer;
   return { kind: answer.sections.get("confirm")?.trim() === "confirmed" ? "confirmed" : "late" };
+}
+
+/** Uploads large files before the script that reads them, and removes them afterwards unless the script may still be running. */
+async function withUploads(
+  pool: ConnectionPool,
+  target: NodeTarget,
+  contents: readonly FileContent[],
+  run: () => Promise<Reply | NodeFailure>,
+): Promise<Reply | NodeFailure> {
+  if (contents.length === 0) return run();
+  let failure: NodeFailure | null = null;
+  for (const content of contents) failure ??= await upload(pool, target, content);
+  const reply = failure ?? (await run());
+  const hasEnded = "kind" in reply ? reply.outcome === "failed" : reply.end === "complete";
+  if (hasEnded) await askReadOnly(pool, target, NO_QUESTIONS, (setting) => removeUploadsScript(contents, setting));
+  return reply;
+}
+
+async function upload(pool: ConnectionPool, target: NodeTarget, content: FileContent): Promise<NodeFailure | null> {
+  const boundary = newBoundary();
+  const reply = await ask(pool, target, {
+    boundary,
+    script: uploadScript(content, { boundary }),
+    upload: content,
+    idleTimeoutMs: target.stepTimeoutMs,
+    longestMs: target.visitTimeoutMs,
+    mostBytes: longestAnswer(NO_QUESTIONS),
+    onStep: () => {},
+  });
+  if ("kind" in reply) return reply;
+  const failure = replyFailure(reply, target.become, false);
+  if (failure !== undefined) return { kind: "failure", ...failure, message: `an upload failed: ${failure.message}` };
+  const result = reply.frame.sections.get(UPLOAD_SECTION)?.trim();
+  return result === "received" ? null : stateFolderFailure(result === "full", lastWords(reply));
 }
 
 /** One round trip. A connection that had died while it was idle is replaced: nothing had been sent on it. `anew`: one of its own. */

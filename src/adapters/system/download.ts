@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Download } from "../../ports/download.ts";
 
-/** It travels inside of a script, and is in memory three times meanwhile. */
+/** The download is held in memory until the run ends. */
 const MOST_BYTES = 150 * 1024 * 1024;
 const WITHIN_MS = 10 * 60_000;
 

@@ -16,6 +16,7 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "invalid-name": "Names have a-z 0-9 . _ - and begin with a letter or digit.",
   "invalid-value": "The value is not one of those that the key allows; the message says which.",
   "jump-cycle": "Jump hosts lead in a circle. Reach one of them directly.",
+  "limit-exceeded": "A file, role or node is larger than rollcall supports. The message names the limit.",
   "misleading-id": "An id names another thing than its resource is, which would mislead reviewers. Leave it out.",
   "missing-file": "A file that rollcall needs is not there.",
   "missing-key": "A key that is required is not there.",

@@ -87,7 +87,7 @@ function comparison(content: ComparableContent, reading: Reading, labels?: SideL
 
 function compare(content: ComparableContent, { texts, whyNot }: Reading, labels?: SideLabels): ContentComparison {
   const { path, declared, onNode, hidden } = content;
-  const after = declared?.bytes() ?? null;
+  const after = declared === null || declared.size > TEXT_LIMIT ? null : declared.bytes();
   if (hidden !== null && (declared?.size ?? 0) <= TEXT_LIMIT)
     return compareContents({ path, onNode: null, declared: after, hidden }, labels);
   if (isTooLarge(content)) {

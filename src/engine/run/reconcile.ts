@@ -207,7 +207,7 @@ class Reconciliation {
   async #carryOut(plans: readonly StartingPlan[], context: RolloutRun): Promise<"ended" | "silent" | "handed-out"> {
     const { shards } = this.#request;
     const [first] = plans;
-    if (shards === undefined || first === undefined || !isForOthers(first, shards.size))
+    if (shards === undefined || first === undefined || !isForOthers(first, shards.size, context.state))
       return (await runWaves(plans, context)) ? "ended" : "silent";
     const wave = await handOut(first, shards.size, context);
     if (wave === null) return "ended";

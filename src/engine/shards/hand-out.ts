@@ -1,5 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
+import { contentsIn } from "../../model/file-content.ts";
 import type { StartingPlan } from "../../plan/fleet/attempts.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { UnitTarget } from "../../units/contract.ts";
@@ -34,10 +35,16 @@ export function sizeOf({ unit, shards }: HandedWave) {
 }
 
 /** Whether other processes carry out this wave. They could not tell each other that somebody was seen without the unit before it. */
-export function isForOthers({ unit, next, asked, proved }: StartingPlan, size: number): boolean {
+export function isForOthers({ unit, next, asked, proved }: StartingPlan, size: number, state: DesiredState): boolean {
   if (asked !== null || (unit.mustFailFirst && proved.length === 0)) return false;
-  return (next.waves[0]?.length ?? 0) > size;
+  if ((next.waves[0]?.length ?? 0) <= size) return false;
+  return (
+    contentsIn([state.roles, state.parcels]).reduce((sum, content) => sum + content.size, 0) <= SHARD_CONTENT_LIMIT
+  );
 }
+
+/** A shard carries every shipped file in one JSON text. With more bytes than this, the wave runs in this job, which streams them. */
+const SHARD_CONTENT_LIMIT = 64 * 1024 * 1024;
 
 /** Records that the wave begins, and gives its parts of about `size` nodes each; null: nothing begins. */
 export async function handOut(plan: StartingPlan, size: number, context: RolloutRun): Promise<HandedWave | null> {

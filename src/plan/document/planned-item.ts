@@ -130,6 +130,7 @@ function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefo
         ? "the last applied version is no longer in git; will be overwritten"
         : "not applied here; shown as if nothing exists yet";
     case "desired":
+      if (verb === "run" && finding.severity === "warn") return "runs whenever its role changes (idempotent: false)";
       return declaredBefore ? "declaration changed" : "newly declared; replaces whatever exists";
   }
 }

@@ -10,12 +10,15 @@ import { number, when } from "./words.ts";
 const MOST_ROWS = 60;
 
 /** What differed when nodes were last read, each difference once with all its nodes, the most common first. */
-export function differences({ nodes }: PageView): Html {
+export function differences({ nodes, asideReason }: PageView): Html {
   const items = nodes.flatMap(({ node, items: own }) =>
     own.map((item) => {
       const reasons = item.action_to_apply.params?.reasons;
       const why = Array.isArray(reasons) ? reasons.join(", ") : "";
-      return { node, item, unit: unitOfItem(item), name: itemName(item), verb: item.action_to_apply.verb, why };
+      const unit = unitOfItem(item);
+      const aside = asideReason({ node, unit, item });
+      const verb = aside === null ? item.action_to_apply.verb : `nothing (${aside})`;
+      return { node, item, unit, name: itemName(item), verb, why };
     }),
   );
   if (items.length === 0) return NOTHING;

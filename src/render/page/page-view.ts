@@ -4,7 +4,9 @@ import type { RolloutEvent } from "../../model/record/rollout-event.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../plan/rollout/rollout.ts";
 import { silenceHint } from "../../plan/status/authority.ts";
+import { ignoredDrift } from "../../plan/status/ignored-drift.ts";
 import { type NodeStanding, nodeStandings } from "../../plan/status/node-standing.ts";
+import { type AsideReason, type Finding, setAside } from "../../plan/status/set-aside.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 
 /** All that the page shows, as plain data, so that secrets can be masked in it before there is markup. */
@@ -15,6 +17,8 @@ export interface PageView {
   /** The board's silent nodes, each with the command that asks it again. */
   readonly silent: Board["silent"];
   readonly nodes: readonly NodeStanding[];
+  /** Why `apply` leaves a difference alone, or null if it would fix it. */
+  readonly asideReason: (finding: Finding) => AsideReason | null;
   /** Newest first. */
   readonly rollouts: readonly RolloutView[];
 }
@@ -52,7 +56,13 @@ export function pageView(state: DesiredState, record: ObservedRecord, board: Boa
   const hints = new Map(
     state.nodes.map((node) => [node.name, silenceHint(node, record.heartbeats.get(node.name), patience)]),
   );
+  const nodes = new Map(state.nodes.map((node) => [node.name, node]));
+  const rules = { state, ignores: ignoredDrift(state.fleet.drift.ignore, now) };
   return {
+    asideReason: (finding) => {
+      const node = nodes.get(finding.node);
+      return node === undefined ? null : (setAside(finding, node, rules)?.why ?? null);
+    },
     at: now.toISOString(),
     board,
     silent: board.silent.map((one) => ({ ...one, hint: hints.get(one.node) ?? one.hint })),

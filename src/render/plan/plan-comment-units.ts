@@ -2,7 +2,8 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { PlanDocument, PlannedUnit } from "../../model/document/plan-document.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { markdownCode } from "../text/markdown-text.ts";
+import { fenced, markdownCode } from "../text/markdown-text.ts";
+import { visible } from "../text/printable.ts";
 import { bounded, countOf } from "./plan-comment-decisions.ts";
 import type { Detail } from "./plan-comment-frame.ts";
 import { groupBlocks } from "./plan-comment-items.ts";
@@ -109,12 +110,21 @@ function waveFacts(unit: PlannedUnit, detail: Detail): [string, string][] {
   facts.push(["Blast radius", radiusLine(unit, detail)]);
   facts.push([
     "Rollback",
-    `${rollback.tier === "none" ? "none: " : ""}${markdownCode(cut(rollback.how, detail.characters))}`,
+    `${rollback.tier === "none" ? "none: " : ""}${commandCode(cut(rollback.how, detail.characters))}`,
   ]);
   facts.push(["If it fails", `${sentence(rollback.on_failure, detail)}.`]);
   for (const note of unit.notes.slice(0, MOST_NOTES)) facts.push(["Note", `${sentence(note, detail)}.`]);
   facts.push(["Duration", durationLine(unit.duration)]);
   return facts;
+}
+
+/** Several lines need a code block inside the list item. Joined into one, they would be a different command. */
+function commandCode(command: string): string {
+  const lines = command.trimEnd().split("\n");
+  if (lines.length === 1) return markdownCode(command.trimEnd());
+  return fenced(lines.map(visible), "sh")
+    .map((line) => `\n  ${line}`)
+    .join("");
 }
 
 /** `web-01` (canary) → `desk-01` (second canary) → `web-02 … web-09` (8 nodes). */

@@ -12,12 +12,26 @@ export function clipped(text: string, width: number): string {
 /** One text as lines of at most `width` code points, broken between words; a longer word has a line of its own. */
 export function broken(text: string, width: number): readonly string[] {
   const lines: string[] = [];
-  for (const word of text.split(" ")) {
+  for (const word of wordsOf(text)) {
     const last = lines.at(-1);
     if (last !== undefined && length(last) + 1 + length(word) <= width) lines[lines.length - 1] = `${last} ${word}`;
     else lines.push(word);
   }
   return lines;
+}
+
+/** A command that a message offers after a colon. It ends with its clause. */
+const COMMAND =
+  /(?:^|(?<=:) )((?:rollcall|git|gh|sh|sudo|ssh|ssh-keygen|ssh-keyscan|systemctl|journalctl) (?:"[^"]*"|'[^']*'|[^;])*;?) ?/;
+
+/** A command counts as one word, so that it stays on one line and can be pasted. */
+function wordsOf(text: string): readonly string[] {
+  const parts = text.split(COMMAND);
+  if (parts.length === 1) return text.split(" ");
+  return parts.flatMap((part, index) => {
+    if (part === "") return [];
+    return index % 2 === 1 ? [part] : part.split(" ");
+  });
 }
 
 /** As `columns`, but the last cell goes on below itself where the page ends. The lines of each row. */

@@ -1,3 +1,4 @@
+import { headOf, INLINE_LIMIT } from "../../model/file-content.ts";
 import type { Declared, Problem, ResourceRecord } from "../contract.ts";
 import { error, pathProblems } from "../paths/path-problems.ts";
 
@@ -10,7 +11,11 @@ interface FileDeclaration extends ResourceRecord {
 
 /** What the schema of a file cannot say (DESIGN §3.2). */
 export function fileProblems({ record, content }: Declared<FileDeclaration>): readonly Problem[] {
-  return [...contentProblems(record), ...pathProblems(record.path), ...textProblems(content?.bytes() ?? null)];
+  return [
+    ...contentProblems(record),
+    ...pathProblems(record.path),
+    ...textProblems(content === null ? null : headOf(content, INLINE_LIMIT)),
+  ];
 }
 
 function contentProblems({ state, content, source }: FileDeclaration): readonly Problem[] {

@@ -1,9 +1,9 @@
-import { sha256Hex } from "../../kit/digest.ts";
 import { UNWATCHED } from "../../model/upgrade-effect.ts";
 import type { EffectBlock } from "../block.ts";
 import { chosen } from "../functions/chosen-artifact.ts";
 import { runVersionCommand } from "../functions/version-command.ts";
-import { base64, quote, seconds } from "../text.ts";
+import { quote, seconds } from "../text.ts";
+import { printContent } from "../upload.ts";
 
 /** In a backup, by the whole path: two configs may share a name. */
 function copyOf(path: string): string {
@@ -76,13 +76,13 @@ rc_fail wrong-program "it says: $(printf '%s' "$rc_up_said" | head -n 1); declar
 }
 
 export const stageFile: EffectBlock<"stage-file"> = ({ path, content }) => {
-  const end = `RC_${sha256Hex(path).slice(0, 16)}`;
   return `rc_up_alone ${quote(path)} || return 1
 rm -f -- "$rc_up_new" "$rc_up_gone"
 { ! rc_up_sum "$rc_up_real" || [ "$rc_up_said" != ${content.sha256} ]; } 2>/dev/null || return 0
-rc_up_begin && base64 -d >"$rc_up_new" <<'${end}' || { rc_fail write-failed; return 1; }
-${base64(content.bytes())}
-${end}
+rc_up_content() {
+${printContent(content)}
+}
+rc_up_begin && rc_up_content >"$rc_up_new" || { rc_fail write-failed; return 1; }
 rc_up_sum "$rc_up_new" && [ "$rc_up_said" = ${content.sha256} ] || { rc_fail content-mismatch; return 1; }
 rc_up_like 0644 && sync "$rc_up_new" || rc_fail write-failed`;
 };

@@ -1,7 +1,8 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { EffectBlock } from "../block.ts";
-import { base64, quote } from "../text.ts";
+import { quote } from "../text.ts";
+import { printContent } from "../upload.ts";
 import { notKept } from "./files.ts";
 
 /** A new file in the old one's place, whatever differs: whoever reads sees all of the old one or all of the new one (DESIGN §3.2). */
@@ -23,8 +24,7 @@ const WORD_LIMIT = 65_536;
 function contentFunction(content: FileContent): string {
   const text = content.size > WORD_LIMIT ? null : plainText(content.bytes());
   // A document, since a command substitution would eat the last newlines (pitfalls 36, 39).
-  const print =
-    text === null ? `base64 -d <<'RC_CONTENT'\n${base64(content.bytes())}\nRC_CONTENT` : `printf %s ${quote(text)}`;
+  const print = text === null ? printContent(content) : `printf %s ${quote(text)}`;
   return `rc_text_${content.sha256}() {\n${print}\n}`;
 }
 

@@ -1,0 +1,53 @@
+import { spawnSync } from "node:child_process";
+import { createHash, randomUUID } from "node:crypto";
+import { closeSync, openSync, unlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { FileContent } from "../../model/file-content.ts";
+import { hexDigest, readRange } from "../files/read-range.ts";
+import { gitProcessEnvironment } from "./git-environment.ts";
+import { gitTrouble } from "./git-process.ts";
+
+/** Without these, git itself loads a packed blob into memory before it prints it. */
+const STREAMING = ["core.bigFileThreshold=1m", "core.packedGitWindowSize=8m", "core.packedGitLimit=32m"];
+
+/** By repository and id. Several commits usually share a blob, which is then extracted and hashed once. */
+const blobs = new Map<string, FileContent>();
+
+/** A blob that is too large for memory. It is extracted to a temporary file when it is first read. */
+export function largeBlob(folder: string, id: string, size: number): FileContent {
+  let descriptor: number | undefined;
+  let digest: string | undefined;
+  const range = (offset: number, length: number): Uint8Array => {
+    descriptor ??= extract(folder, id);
+    return readRange(descriptor, offset, length);
+  };
+  const key = `${id} ${folder}`;
+  const content: FileContent = blobs.get(key) ?? {
+    get sha256(): string {
+      digest ??= hexDigest(createHash("sha256"), content);
+      return digest;
+    },
+    size,
+    range,
+    bytes: () => range(0, size),
+  };
+  blobs.set(key, content);
+  return content;
+}
+
+/** The file is unlinked at once, so it disappears however the process ends. */
+function extract(folder: string, id: string): number {
+  const path = join(tmpdir(), `rollcall-${randomUUID()}`);
+  const descriptor = openSync(path, "wx+", 0o600);
+  unlinkSync(path);
+  const words = [...STREAMING.flatMap((setting) => ["-c", setting]), "--no-replace-objects", "cat-file", "blob", id];
+  const { status, stderr } = spawnSync("git", words, {
+    cwd: folder,
+    env: gitProcessEnvironment(),
+    stdio: ["ignore", descriptor, "pipe"],
+  });
+  if (status === 0) return descriptor;
+  closeSync(descriptor);
+  throw gitTrouble(folder, `cannot extract a large file to ${tmpdir()}: ${stderr}`);
+}

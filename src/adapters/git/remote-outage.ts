@@ -1,0 +1,41 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { writeText } from "../system/streams.ts";
+import { askGit } from "./git-process.ts";
+
+const DEFAULT_SECONDS = 60;
+const FIRST_PAUSE_MS = 250;
+const LONGEST_PAUSE_MS = 5000;
+
+/** When each repository stops waiting for its remote. All git commands share the deadline, so one outage costs one minute in total. */
+const deadlines = new Map<string, number>();
+
+/** Repeats `attempt` until `outageIn` finds no outage in its answer, or the time is up. */
+export async function retryOutage<Answer>(
+  folder: string,
+  attempt: () => Promise<Answer>,
+  outageIn: (answer: Answer) => string | null,
+): Promise<Answer> {
+  for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MS)) {
+    const started = performance.now();
+    const answer = await attempt();
+    const cause = outageIn(answer);
+    if (cause === null) {
+      deadlines.delete(folder);
+      return answer;
+    }
+    const deadline = deadlines.get(folder) ?? started + 1000 * (await retrySeconds(folder));
+    deadlines.set(folder, deadline);
+    const left = deadline - performance.now();
+    if (left <= 0) return answer;
+    if (pause === FIRST_PAUSE_MS)
+      writeText(
+        process.stderr,
+        `the git remote is unreachable, retrying for ${Math.ceil(left / 1000)} s: ${cause.replace(/\p{C}/gu, "")}\n`,
+      );
+    await delay(Math.min(pause, left));
+  }
+}
+
+async function retrySeconds(folder: string): Promise<number> {
+  return Number((await askGit(folder, "config", "--type=int", "rollcall.remoteRetrySeconds")) ?? DEFAULT_SECONDS);
+}

@@ -1,0 +1,67 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { contentsIn, type FileContent, INLINE_LIMIT } from "../../model/file-content.ts";
+import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
+import type { Declared } from "../../resources/contract.ts";
+import type { Draft, Entry } from "../draft.ts";
+import { FILE_LIMIT, MEMORY_LIMIT, MIB } from "../limits.ts";
+import { problemOf } from "../problem-at.ts";
+import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
+
+/** Limits of size and count. This rule reads no content, and runs before the rules that do. */
+export const limits: Rule = (draft) => [
+  ...oversizedFiles(draft),
+  ...draft.roles.flatMap((role) =>
+    tooMuchInMemory(
+      role,
+      role.value.resources.flatMap(({ declared }) => unstreamed(declared)),
+    ),
+  ),
+  ...draft.parcels.flatMap((parcel) =>
+    tooMuchInMemory(
+      parcel,
+      contentsIn(parcel.value).filter(({ size }) => size <= INLINE_LIMIT),
+    ),
+  ),
+  ...crowdedNodes(draft),
+];
+
+function oversizedFiles({ files }: Draft): readonly Diagnostic[] {
+  return files.paths.flatMap((path) => {
+    if (!/^(host-roles|parcels)\/[^/]+\/[^/]+\//.test(path)) return [];
+    const size = files.read(path)?.size ?? 0;
+    const limit = /^parcels\/[^/]+\/templates\//.test(path) ? MEMORY_LIMIT : FILE_LIMIT;
+    if (size <= limit) return [];
+    return problemOf(path, {
+      code: "limit-exceeded",
+      message: `the file has ${Math.ceil(size / MIB)} MiB, and the limit is ${limit / MIB} MiB`,
+      hint: "Keep it outside git, and let the node download it or install it as a package.",
+    });
+  });
+}
+
+function unstreamed({ record, content }: Declared): readonly FileContent[] {
+  const isPlainFile = record.type === "file" && !("template" in record && record.template === true);
+  return content === null || (isPlainFile && content.size > INLINE_LIMIT) ? [] : [content];
+}
+
+function tooMuchInMemory(entry: Entry<unknown>, contents: readonly FileContent[]): readonly Diagnostic[] {
+  const size = [...new Set(contents)].reduce((sum, content) => sum + content.size, 0);
+  if (size <= MEMORY_LIMIT) return [];
+  const message = `its templates, unit files and small files have ${Math.ceil(size / MIB)} MiB, and the limit is ${MEMORY_LIMIT / MIB} MiB`;
+  return [at(entry, [], { code: "limit-exceeded", message, hint: "Ship them as one archive, or split them up." })];
+}
+
+/** A node lists only so many resources as created by rollcall, and would forget the rest. */
+function crowdedNodes(draft: Draft): readonly Diagnostic[] {
+  if (draft.roles.reduce((sum, role) => sum + role.value.resources.length, 0) <= OWNED_LIMIT) return [];
+  const counts = new Map<Entry<unknown>, number>();
+  for (const role of draft.roles)
+    for (const { declared } of role.value.resources)
+      for (const node of meetOn([declared, declared], nodesByRole(draft).get(role.stem) ?? [], draft))
+        counts.set(node, (counts.get(node) ?? 0) + 1);
+  return [...counts].flatMap(([node, count]) => {
+    if (count <= OWNED_LIMIT) return [];
+    const message = `its roles declare ${count} resources, and the limit is ${OWNED_LIMIT} for one node`;
+    return at(node, [], { code: "limit-exceeded", message, hint: "Ship many files as one archive or package." });
+  });
+}

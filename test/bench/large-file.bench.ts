@@ -1,0 +1,44 @@
+import { execFile } from "node:child_process";
+import { createHash, randomBytes } from "node:crypto";
+import { promisify } from "node:util";
+import { expect, onTestFinished, test } from "vitest";
+import { FleetRepository, MAIN } from "../fleet/command-line.ts";
+import { startFleet } from "../fleet/fleet.ts";
+import type { FleetNode } from "../fleet/fleet-node.ts";
+
+const MEGABYTES = Number(process.env.ROLLCALL_BENCH_MB ?? 100);
+const ROLE = "role: big\nversion: 1\ndescription: Big.\nresources:\n  - { type: file, path: /srv/big, source: big }\n";
+
+/** Prints the highest sum of resident KiB over all processes of the node, sampled until /run/done exists. */
+const SAMPLE_NODE = `until [ -e /run/done ]; do
+  cat /proc/[0-9]*/status 2>/dev/null | awk '/^VmRSS/ { sum += $2 } END { print sum }'
+  sleep 0.05
+done | sort -n | tail -n 1`;
+
+test(`memory that shipping a ${MEGABYTES} MB file takes`, { timeout: 900_000 }, async () => {
+  const fleet = await startFleet({ id: "large-file-bench", nodes: 1, light: true });
+  const repository = new FleetRepository(fleet);
+  onTestFinished(async () => {
+    repository.remove();
+    await fleet.stop();
+  });
+  const node = fleet.nodes[0] as FleetNode;
+  const content = randomBytes(MEGABYTES * 1_000_000);
+  repository.writeFleet({ big: ROLE });
+  repository.write({ "host-roles/big/files/big": content });
+  // A clone has the file in a pack, not as a loose object.
+  repository.git("config", "core.bigFileThreshold", "1m");
+  repository.commit();
+  repository.git("config", "--unset", "core.bigFileThreshold");
+
+  const sampled = node.exec(SAMPLE_NODE, { timeoutMs: 900_000 });
+  const env = { ...process.env, ROLLCALL_SSH_KEY_FILE: fleet.keyFile };
+  for (const command of ["validate", "plan", "reconcile", "board"]) {
+    const words = ["-f", "%M KiB, %e s", process.execPath, MAIN, "-C", repository.folder, command];
+    const { stderr } = await promisify(execFile)("/usr/bin/time", words, { env });
+    console.log(`${command}: ${stderr.trim().split("\n").at(-1)}`);
+  }
+  await node.exec("touch /run/done");
+  console.log(`node: ${(await sampled).stdout.trim()} KiB`);
+  expect((await node.exec("sha256sum </srv/big")).stdout).toContain(createHash("sha256").update(content).digest("hex"));
+});
