@@ -66,6 +66,8 @@ function addKey(program: Command, run: Run): void {
         if ("message" in renewed) return unusableKey(renewed.message);
         const [added = ""] = renewed;
         const rotation = { added: `${added} rollcall`, removed: old.filter((key) => key !== added).map(blobOf) };
+        if (old.includes(added) && rotation.removed.length === 0)
+          return unusableKey(`${file} is the same key that rollcall uses now; create a new one with ssh-keygen`);
         const { holder } = await fleet.caller();
         // An agent's other keys would open the nodes too, and hide whether the old one does.
         return fleet.overNodes(

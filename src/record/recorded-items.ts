@@ -51,3 +51,20 @@ const LONGEST_NAME = 100;
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
+
+/** Differences that release 0.1.0 did not detect. */
+const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
+  "key-files",
+  "key-permissions",
+  "account-locked",
+  "invalid-key",
+  "no-key-file",
+]);
+
+/** Upgrading rollcall must not change a node, so `drift.heal` leaves such drift to a commit or an explicit apply. */
+export function needsExplicitApply(items: readonly RecordedItem[]): boolean {
+  return items.some(
+    ({ action_to_apply: { params } }) =>
+      Array.isArray(params?.reasons) && params.reasons.some((reason) => NEWLY_DETECTED.has(reason)),
+  );
+}

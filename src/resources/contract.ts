@@ -140,6 +140,10 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   secretRefs?(record: R): readonly string[];
   /** Who may do what by it, one line each: a change of it is shown in full, among what is trusted. */
   grants?(record: R): readonly string[];
+  /** Whether applying this record takes away a grant that it does not list. */
+  revokes?(record: R, grant: string): boolean;
+  /** Whether someone can log in through it. Such a resource is reported after it is no longer declared, until it is gone. */
+  admitsLogin?(record: R, facts: NodeFacts): boolean;
   /** Path of the file that it writes, whose content people are shown as git has it: a secret by its reference. */
   shownPath?(record: R): string;
   /** Every text of it that a shell of the node may run, for who reviews it. */

@@ -49,13 +49,16 @@ const OF_UNIT = 32 * 1024;
 const OF_NAME = 4 * 4 * 4;
 
 /** Bytes of the longest honest answer to these questions, after so many steps. */
-export function longestAnswer({ packages, paths, units, texts, checks }: NodeQuestions, steps = 0): number {
+export function longestAnswer(
+  { packages, paths, units, texts, checks, probes = [] }: NodeQuestions,
+  steps = 0,
+): number {
   const names = [...packages, ...paths.map(({ path }) => path), ...units.map(({ name }) => name), ...texts];
   return (
     ALWAYS +
     names.reduce((sum, name) => sum + name.length * OF_NAME + OF_ONE, 0) +
     units.length * OF_UNIT +
-    texts.length * TEXT_LIMIT +
+    (texts.length + probes.length) * TEXT_LIMIT +
     checks.length * (2 * OUTPUT_LIMIT + OF_ONE) +
     steps * (WORDS_KEPT * 2 + OF_ONE)
   );

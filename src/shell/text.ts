@@ -8,6 +8,11 @@ export function quote(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
+/** Several shell words, each quoted. */
+export function words(...all: readonly string[]): string {
+  return all.map(quote).join(" ");
+}
+
 /** The folder of an absolute path: `/etc/a` → `/etc`, `/a` → `/`. */
 export function folderOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/")) || "/";

@@ -34,8 +34,8 @@ describe("the loop, over SSH, on embedded nodes", () => {
 
   it.each(cases.map((one) => [one.name, one] as const))("%s", async (_name, one) => {
     expect(itemsOf(first, one.node)).toEqual(one.check);
-    expect(outcomes(applied)[one.node]).toBe(one.outcome ?? "converged");
     const message = applied.outcomes.find(({ node }) => node === one.node)?.message;
+    expect(outcomes(applied)[one.node], message).toBe(one.outcome ?? "converged");
     expect(message).toContain(one.says ?? "");
     expect(itemsOf(last, one.node)).toEqual(one.left ?? []);
     if (one.then === undefined) return;

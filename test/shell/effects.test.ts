@@ -109,6 +109,9 @@ describe.each(SHELLS)("packages, in %s %s", (...shell) => {
   const said = (folder: string): string => (existsSync(`${folder}/said`) ? readFileSync(`${folder}/said`, "utf8") : "");
   const tools = (folder: string, more: Readonly<Record<string, string>> = {}) =>
     fakeTools(folder, {
+      // These hide the apt locks and sources of the machine that runs the test.
+      stat: "exit 1",
+      find: "exit 1",
       dpkg: "echo amd64",
       "dpkg-query": "exit 1",
       "apt-cache": "exit 100",
@@ -140,7 +143,9 @@ UCF_FORCE_CONFFOLD=1
 
   it("what no source offers is looked for once more with fresh lists, then named", () =>
     inFolder(async (folder) => {
-      const missing = tools(folder, { "apt-get": `for a; do :; done; echo "$a" >>${folder}/said; [ "$a" = update ]` });
+      const missing = tools(folder, {
+        "apt-get": `for a; do [ "$a" != -s ] || exit 100; done; echo "$a" >>${folder}/said; [ "$a" = update ]`,
+      });
       const effect = { do: "install-package", name: "nothing", version: "1", repair: false } as const;
       expect(await perform(shell, folder, effect, missing)).toBe(
         "package-unknown no source of the node offers nothing in version 1",
@@ -158,7 +163,7 @@ UCF_FORCE_CONFFOLD=1
       expect(await perform(shell, folder, effect, needed)).toBe(
         "would-remove-others removing demo-tool would also change: demo-depends +demo-other",
       );
-      expect(said(folder)).toContain(" -s remove demo-tool\n");
+      expect(said(folder)).toContain(" -s install demo-tool-\n");
       expect(said(folder).split("\n").length).toBe(2);
     }));
 });

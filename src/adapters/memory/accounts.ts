@@ -12,7 +12,8 @@ export function setAccount(node: MemoryNode, effect: EffectOf<"set-account">): E
   node.groups.add(name);
   node.accounts.set(name, {
     shell: shell ?? known?.shell ?? (system ? "/usr/sbin/nologin" : "/bin/bash"),
-    groups: groups ?? known?.groups ?? [],
+    uid: effect.uid ?? known?.uid,
+    groups: [...new Set([...(groups ?? []), ...(groups === null || effect.appends ? (known?.groups ?? []) : [])])],
   });
   if (isNew && needsHome) putFolders(node, folder);
   return null;
@@ -30,7 +31,7 @@ export function accountFile(node: MemoryNode, path: string): string | undefined 
   if (path === "/etc/passwd") {
     const rows = [...node.users].map(([name, home], index) => {
       const shell = node.accounts.get(name)?.shell ?? "/bin/bash";
-      return `${name}:x:${index}:${numbers.get(name) ?? 0}::${home}:${shell}\n`;
+      return `${name}:x:${node.accounts.get(name)?.uid ?? index}:${numbers.get(name) ?? 0}::${home}:${shell}\n`;
     });
     return rows.join("");
   }

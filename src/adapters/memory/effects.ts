@@ -3,7 +3,7 @@ import { unitKey } from "../../model/node/node-question.ts";
 import { removeAccount, setAccount } from "./accounts.ts";
 import { makeDirectory, putFile, removeDirectory, removeFile, writeFile } from "./files/file-effects.ts";
 import type { EffectOf, EffectResult, MemoryNode } from "./memory-node.ts";
-import { installPackage, removePackage } from "./packages/packages.ts";
+import { changePackages, installPackage, removePackage } from "./packages/packages.ts";
 import {
   disableUnit,
   enableUnit,
@@ -64,6 +64,8 @@ const INTERPRETERS: Interpreters = {
   "remove-file": (node, { path }) => removeFile(node, path),
   "remove-directory": (node, { path }) => removeDirectory(node, path),
   "set-account": setAccount,
+  "load-config": () => null,
+  "change-packages": changePackages,
   "remove-account": removeAccount,
   "reload-daemon": (node, { user }) => reloadDaemon(node, user),
   "enable-unit": (node, { unit, anew }) => enableUnit(node, unit, anew),
@@ -120,6 +122,7 @@ const INTERPRETERS: Interpreters = {
 const PROGRAMS = new Set<NodeEffect["do"]>([
   "install-package",
   "remove-package",
+  "change-packages",
   "reload-daemon",
   "enable-unit",
   "disable-unit",

@@ -25,7 +25,10 @@ export class MemoryNode {
   readonly users = new Map<string, string>([["root", "/root"]]);
   readonly groups = new Set<string>(["root"]);
   /** Login → what was said of its account; others have a shell and no further group. */
-  readonly accounts = new Map<string, { readonly shell: string; readonly groups: readonly string[] }>();
+  readonly accounts = new Map<
+    string,
+    { readonly uid?: number | undefined; readonly shell: string; readonly groups: readonly string[] }
+  >();
   /** Users whose own service manager runs without a session. */
   readonly lingering = new Set<string>();
   /** dpkg's status, keyed by `name:architecture`. */

@@ -38,7 +38,7 @@ async function withRetries<Kind extends Link>(
   const deadline = performance.now() + target.connectTimeoutMs;
   for (let attempt = 0; ; attempt++) {
     const result = await connectOnce(target, bastion, Math.max(1, deadline - performance.now()));
-    if (!isFailure(result) || !result.mayRetry || attempt === RETRIES) return result;
+    if (!isFailure(result) || !result.mayRetry || attempt === RETRIES || target.connectsOnce) return result;
     const wait = (0.5 + Math.random()) * 300 * 2 ** attempt;
     if (performance.now() + wait >= deadline) return result;
     await pause(wait);

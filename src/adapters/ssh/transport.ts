@@ -4,9 +4,11 @@ import { Trouble } from "../../kit/expected-error.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { ChangeRequest } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { CHECK_SECONDS, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
 import type { ConfirmedVisit } from "../../model/node/undone.ts";
 import type { ChangeResult, Confirmation, NodeFailure, Observation, Patience, Transport } from "../../ports.ts";
+import { BOOT_SECONDS, BOOTING, bootScript } from "../../shell/boot.ts";
 import { parseVerdict } from "../../shell/change-script.ts";
 import { lastWords, loginCommand, type Reply, replyFailure } from "../../shell/reply.ts";
 import { changeScript, confirmScript, factsFrom, longestAnswer, observeScript } from "../../shell/requests.ts";
@@ -29,12 +31,13 @@ export async function sshTransport(options: ConnectionOptions): Promise<Transpor
   if (opened.kind === "trouble") return withoutKeys(opened.message);
   const { pool, knownHosts } = opened;
   const once = untilLate();
+  const confirmPaced = pacedConfirmations(pool);
   return {
     observe: (target, questions, patience) =>
       once(target, () =>
         patience === undefined ? observe(pool, target, questions) : patiently(pool, target, questions, patience),
       ),
-    confirm: (target, visit) => once(target, () => confirm(pool, target, visit)),
+    confirm: (target, visit) => once(target, () => confirmPaced(target, visit)),
     change: (target, request, onStep) => once(target, () => change(pool, target, request, onStep)),
     isSameHost: (one, other) =>
       shareKey(identityOf(knownHosts, one.address, one.port), identityOf(knownHosts, other.address, other.port)),
@@ -85,7 +88,15 @@ async function askReadOnly(
 }
 
 const BOOT_MS = 600_000;
-const BETWEEN_TRIES_MS = 1000;
+/** Polls over an open connection cost nothing. */
+const POLL_MS = 1000;
+/**
+ * `ufw limit` rejects the sixth connection within 30 seconds, and each rejected attempt extends the ban. These pauses
+ * allow four attempts in that time, which leaves one for the confirmation.
+ */
+const FIRST_RECONNECT_MS = 4000;
+const RECONNECT_MS = 10_000;
+const RATE_LIMIT = { connections: 5, windowMs: 31_000 };
 /** A machine that goes down in the middle of an answer says nothing more. */
 const BOOT_SILENCE_MS = 5000;
 
@@ -97,22 +108,71 @@ async function patiently(
 ): Promise<Observation> {
   const longestMs = patience.until === "booted" ? BOOT_MS : patience.withinMs;
   const end = performance.now() + longestMs;
-  const impatient = { ...target, stepTimeoutMs: Math.min(BOOT_SILENCE_MS, target.stepTimeoutMs) };
-  for (;;) {
-    await setTimeout(BETWEEN_TRIES_MS);
+  const stepTimeoutMs = Math.min(BOOT_SILENCE_MS, target.stepTimeoutMs);
+  const impatient: NodeTarget = { ...target, stepTimeoutMs, connectsOnce: true };
+  const failures: NodeFailure[] = [];
+  for (let pauseMs = POLL_MS; ; ) {
+    await setTimeout(Math.min(pauseMs, Math.max(POLL_MS, end - performance.now())));
     const observation = await observe(pool, impatient, NO_QUESTIONS);
-    const isBack =
-      observation.kind === "observed" &&
-      (patience.until === "booted"
-        ? observation.facts.identity.bootId !== patience.bootId
-        : ![...observation.facts.undone.values()].some(({ state }) => state === "armed" || state === "undoing"));
-    if (isBack) return observe(pool, target, questions);
-    // Another machine answers there: that does not pass.
-    if (observation.kind === "failure" && observation.outcome.startsWith("host-key-")) return observation;
-    if (performance.now() < end) continue;
-    const message = `not back within ${Math.ceil(longestMs / 60_000)} minutes`;
-    return observation.kind === "failure" ? observation : { kind: "failure", outcome: "timed-out", message };
+    if (observation.kind === "observed") {
+      if (isBack(observation.facts, patience)) return observeAfterBoot(pool, target, questions);
+      pauseMs = POLL_MS;
+    } else {
+      // Another machine answers there: that does not pass.
+      if (observation.outcome.startsWith("host-key-")) return observation;
+      pauseMs = failures.push(observation) === 1 ? FIRST_RECONNECT_MS : RECONNECT_MS;
+    }
+    if (performance.now() >= end) return waitFailure(observation, failures, longestMs);
   }
+}
+
+function isBack({ identity, undone }: NodeFacts, patience: Patience): boolean {
+  if (patience.until === "booted") return identity.bootId !== patience.bootId;
+  return ![...undone.values()].some(({ state }) => state === "armed" || state === "undoing");
+}
+
+/** sshd drops clients whose logins keep failing, which would hide the cause. */
+function waitFailure(last: Observation, failures: readonly NodeFailure[], waitedMs: number): NodeFailure {
+  if (last.kind === "observed")
+    return {
+      kind: "failure",
+      outcome: "timed-out",
+      message: `not back within ${Math.ceil(waitedMs / 60_000)} minutes`,
+    };
+  if (last.outcome !== "unreachable") return last;
+  return failures.findLast(({ outcome }) => outcome === "auth-failed") ?? last;
+}
+
+/** sshd answers long before other services have started. A boot that never finishes is judged as it is. */
+async function observeAfterBoot(
+  pool: ConnectionPool,
+  target: NodeTarget,
+  questions: NodeQuestions,
+): Promise<Observation> {
+  const end = performance.now() + BOOT_SECONDS * 1000;
+  while (performance.now() < end) {
+    const answer = await askReadOnly(pool, { ...target, connectsOnce: true }, NO_QUESTIONS, bootScript);
+    if (!("kind" in answer) && !answer.sections.has(BOOTING)) break;
+    await setTimeout("kind" in answer ? RECONNECT_MS : POLL_MS);
+  }
+  return observe(pool, target, questions);
+}
+
+/** Several confirmations in a row can trip a firewall's rate limit. That is no lockout, so the limit is waited out. */
+function pacedConfirmations(pool: ConnectionPool): Transport["confirm"] {
+  const connected = new Map<string, readonly number[]>();
+  return async (target, visit) => {
+    const now = performance.now();
+    const recent = (connected.get(target.name) ?? []).filter((at) => now - at < RATE_LIMIT.windowMs);
+    const answer = await confirm(pool, target, visit);
+    if (!visit.anew) return answer;
+    if (answer.kind !== "failure") connected.set(target.name, [...recent, now]);
+    // The run's main connection counts too.
+    const mayBeLimited = recent.length + 1 >= RATE_LIMIT.connections;
+    if (answer.kind !== "failure" || answer.outcome !== "unreachable" || !mayBeLimited) return answer;
+    await setTimeout(RATE_LIMIT.windowMs);
+    return confirm(pool, target, visit);
+  };
 }
 
 async function change(

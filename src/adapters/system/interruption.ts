@@ -8,6 +8,7 @@ export async function untilInterrupted<Answer>(work: (interrupted: () => boolean
   let asked = false;
   const onSignal = (): void => {
     asked = true;
+    process.stderr.write("Stopping once the running changes and reboots have finished. Interrupt again to stop now.\n");
     forget();
   };
   const forget = (): void => {

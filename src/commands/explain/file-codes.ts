@@ -57,6 +57,7 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "unknown-role": "There is no role of this name under host-roles/.",
   "unknown-unit": "There is no such unit. They are written role:NAME or parcel:ID; rollcall board lists them.",
   "unquoted-mode": 'Quote file modes, as in mode: "0644".',
+  "not-loaded": "A network setting is written, but nothing loads it, so no new connection can confirm it.",
   "unused-file": "No resource ships this file.",
   "unused-role": "No node has this role. Add it: rollcall node set NAME roles+=ROLE.",
   "wrong-type": "The key wants another kind of value: text, a list, or a map.",

@@ -7,6 +7,7 @@ export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
   canary: "The first node of the rollout tells less than it could; the line says why.",
   claim: "Somebody says that a unit is in place on a node, and nothing proves it.",
   "damaged-record": "A file of the record cannot be read. The hint says how to repair it.",
+  "login-stays": "An account that is no longer declared can still log in, or a removed one still has processes.",
   decline: "A node is left out of a unit, with a reason.",
   destructive: "The merge would remove something that the reviewed plan did not remove.",
   down: "Runs skip the node until it answers its recheck.",

@@ -55,8 +55,4 @@ const trustedAuthority = (publicKey: string) => `  - type: file
     content: |
       TrustedUserCAKeys /etc/ssh/fleet_authority.pub
       RevokedKeys /etc/ssh/fleet_revoked
-  - type: systemd_unit
-    name: ssh.service
-    state: started
-    reload_on: ["file:/etc/ssh/sshd_config.d/50-fleet-authority.conf"]
 `;

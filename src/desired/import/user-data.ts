@@ -14,13 +14,15 @@ export interface FirstBoot extends Pick<Node, "name" | "user" | "become"> {
  */
 export function userData({ name, user, become, opens, hostKey }: FirstBoot): string {
   const login = { name: user, ssh_authorized_keys: opens };
-  const account = { ...login, shell: "/bin/sh", lock_passwd: true };
+  const account = { ...login, primary_group: user, shell: "/bin/sh", lock_passwd: true };
   const users = ["default", user === "root" ? login : become === "none" ? account : { ...account, sudo: SUDO }];
   const part = (why: string, keys: object) => `\n# ${why}\n${stringify(keys, { lineWidth: 0 })}`;
   return [
     HEAD.replace("NODE", name),
     part("Who may log in: the controller, by its key.", {
       hostname: name,
+      // useradd refuses to create a group that exists, such as Debian's "operator". cloud-init skips one.
+      groups: [user],
       users,
       ...(user === "root" ? { disable_root: false } : {}),
     }),

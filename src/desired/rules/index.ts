@@ -14,6 +14,7 @@ import { resourceIds } from "./resource-ids.ts";
 import { listedSecrets, resourceProblems } from "./resource-problems.ts";
 import type { Rule } from "./rule.ts";
 import { templates } from "./templates.ts";
+import { unloadedNetwork } from "./unloaded-network.ts";
 import { unusedFiles } from "./unused-files.ts";
 
 /** What must hold across files (DESIGN §3.2); a new rule is one file and one line here. */
@@ -34,6 +35,7 @@ export const RULES: readonly Rule[] = [
   knownSelectors,
   conflicts,
   templates,
+  unloadedNetwork,
   unusedFiles,
   drafts,
   registeredUpgrades,

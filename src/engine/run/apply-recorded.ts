@@ -68,7 +68,7 @@ export async function applyRecorded(
   const asked = new Set(request.nodes);
   const planWith = (wanted: PlanOptions): FleetPlan =>
     planFleet(state, ledger.record, run.clock.now(), { ...wanted, missingSecrets: missing });
-  const all: PlanOptions = { heal: true, atOnce: commit === null };
+  const all: PlanOptions = { heal: true, isExplicit: true, atOnce: commit === null };
   const everywhere = units === null ? all : { ...all, units };
   const options = asked.size === state.nodes.length ? everywhere : { ...everywhere, nodes: asked };
   const visits = new Visits({ state, secrets, record: ledger.record, now: run.clock.now() });

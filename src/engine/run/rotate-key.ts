@@ -1,8 +1,11 @@
 import { inParallel } from "../../kit/in-parallel.ts";
+import { formatAuthorizedKey, parseAuthorizedKey } from "../../kit/ssh/authorized-key.ts";
 import type { Step } from "../../model/node/node-effect.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
-import { textContent } from "../../model/text-content.ts";
 import { ACCOUNT_FILES, accountOf } from "../../resources/user/accounts.ts";
+import { writeKeyFile } from "../../resources/user/authorized-keys.ts";
+import type { KeyFile, Login } from "../../resources/user/login.ts";
+import { defaultKeyFile, loginOf, loginQuestion } from "../../resources/user/login.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { plainChange } from "../visit/plain-change.ts";
@@ -47,7 +50,7 @@ export async function rotateKey(
   return inParallel(works, runs.new.parallel, (work) => withoutOldKey(work, rotation, runs));
 }
 
-async function withNewKey(work: NodeWork, { added }: KeyRotation, runs: KeyRuns): Promise<RotatedNode> {
+async function withNewKey(work: NodeWork, rotation: KeyRotation, runs: KeyRuns): Promise<RotatedNode> {
   const { name } = work.node;
   const opens = async () => runs.new.transport.observe(work.target, NO_QUESTIONS);
   const finished = (answer: Awaited<ReturnType<typeof opens>>): RotatedNode => {
@@ -57,8 +60,22 @@ async function withNewKey(work: NodeWork, { added }: KeyRotation, runs: KeyRuns)
   };
   const before = await opens();
   if (before.kind === "observed") return finished(before);
-  const problem = await edited(work, runs.old, (lines) => [...lines, added]);
+  const problem = await edited(work, runs.old, (lines, file, login) => {
+    const old = [...login.own, ...login.shared].flatMap(({ keys }) => keys ?? []);
+    const added = file === login.own[0] ? newLines(old, rotation) : [];
+    return [...lines, ...added.filter((line) => !lines.includes(line))];
+  });
   return problem === null ? finished(await opens()) : { node: name, state: "failed", message: problem };
+}
+
+/** The new key inherits the restrictions of each line that lists an old one. */
+function newLines(lines: readonly string[], { added, removed }: KeyRotation): readonly string[] {
+  const key = parseAuthorizedKey(added);
+  const old = lines.flatMap((line) => parseAuthorizedKey(line) ?? []).filter(({ base64 }) => removed.includes(base64));
+  if (key === null || old.length === 0) return [added];
+  const dropped = key.options.includes("cert-authority") ? /^cert-authority$/i : /^(cert-authority$|principals=)/i;
+  const inherited = old.map(({ options }) => [...key.options, ...options.filter((option) => !dropped.test(option))]);
+  return [...new Set(inherited.map((options) => formatAuthorizedKey({ ...key, options })))];
 }
 
 async function withoutOldKey(work: NodeWork, { removed }: KeyRotation, runs: KeyRuns): Promise<RotatedNode> {
@@ -80,39 +97,37 @@ async function stillOpen({ target }: NodeWork, { transport, runId }: RunContext)
 async function edited(
   { target }: NodeWork,
   run: RunContext,
-  edit: (lines: readonly string[]) => readonly string[],
+  edit: (lines: readonly string[], file: KeyFile, login: Login) => readonly string[],
 ): Promise<string | null> {
+  const name = target.user;
   const accounts = await run.transport.observe(target, { ...NO_QUESTIONS, texts: [...ACCOUNT_FILES] });
   if (accounts.kind === "failure") return accounts.message;
-  const account = accountOf(target.user, accounts.facts);
-  if (account === undefined || account === null) return `${target.user} is no account of the machine itself`;
-  const path = `${account.home}/.ssh/authorized_keys`;
-  const questions = { ...NO_QUESTIONS, texts: [path], paths: [{ path, hash: false, entries: false }] };
-  const seen = await run.transport.observe(target, questions);
+  const account = accountOf(name, accounts.facts);
+  if (account === undefined || account === null) return `${name} is no account of the machine itself`;
+  const holder = { name, home: account.home };
+  const path = defaultKeyFile(holder);
+  const seen = await run.transport.observe(target, {
+    ...NO_QUESTIONS,
+    texts: [path],
+    paths: [{ path, hash: false, entries: false }],
+    probes: [loginQuestion(holder)],
+  });
   if (seen.kind === "failure") return seen.message;
-  const bytes = seen.facts.texts.get(path) ?? null;
+  const login = loginOf(holder, seen.facts);
+  if (login.own.length === 0) return `sshd reads no key file that belongs to ${name} alone; see AuthorizedKeysFile`;
   // A link, or more than is read: what nobody has seen is not written over.
-  if (bytes === null && seen.facts.paths.get(path)?.found !== null) return `${path} is no small regular file`;
-  const lines = new TextDecoder()
-    .decode(bytes ?? new Uint8Array())
-    .split("\n")
-    .filter((line) => line !== "");
-  const wanted = edit(lines);
-  if (wanted.length === lines.length) return null;
-  const owned = { owner: target.user, group: account.group };
-  const step: Step = {
-    ...{ role: "key", resource: `file:${path}`, needs: [] },
-    effects: [
-      { do: "make-directory", path: `${account.home}/.ssh`, mode: "0700", ...owned },
-      {
-        do: "write-file",
-        path,
-        content: textContent(wanted.map((line) => `${line}\n`).join("")),
-        mode: "0600",
-        ...owned,
-      },
-    ],
-  };
+  const unread = login.own.find(({ keys }) => keys === null);
+  if (unread !== undefined) return `${unread.path} is no small regular file`;
+  const effects = login.own.flatMap((file) => {
+    const text = new TextDecoder().decode(seen.facts.texts.get(file.path) ?? new Uint8Array());
+    const lines = text.split("\n").filter((line) => line !== "");
+    const wanted = edit(lines, file, login).map((line) => `${line}\n`);
+    return wanted.length === lines.length
+      ? []
+      : writeKeyFile(holder, account.group, file.path, wanted.join(""), seen.facts);
+  });
+  if (effects.length === 0) return null;
+  const step: Step = { role: "key", resource: `user:${name}`, needs: [], effects };
   const result = await plainChange(target, seen.facts, { steps: [step] }, run);
   if ("kind" in result) return result.message;
   const [done] = result;

@@ -13,8 +13,9 @@ import type { StepText } from "./step.ts";
 export type NodeEffect =
   | UpgradeEffect
   | ContainerEffect
-  | { readonly do: "install-package"; readonly name: string; readonly version: string | null; readonly repair: boolean }
-  | { readonly do: "remove-package"; readonly name: string }
+  | PackageChange
+  /** One transaction. `reverts`: it rolls one back, including the dependencies that changed with it. */
+  | { readonly do: "change-packages"; readonly changes: readonly PackageChange[]; readonly reverts: boolean }
   | {
       readonly do: "write-file";
       readonly path: string;
@@ -48,6 +49,11 @@ export type NodeEffect =
       readonly shell: string | null;
       readonly groups: readonly string[] | null;
       readonly needsHome: boolean;
+      readonly uid?: number;
+      /** Keeps memberships that `groups` does not list. */
+      readonly appends?: true;
+      /** Neither value matches any password, but sshd without PAM refuses even keys for `!`. */
+      readonly password?: "*" | "!";
     }
   | { readonly do: "remove-account"; readonly name: string }
   | { readonly do: "reload-daemon"; readonly user: string | null }
@@ -68,6 +74,8 @@ export type NodeEffect =
   /** A file that was written, by the check of the program that reads it and decides who gets in. */
   | { readonly do: "check-config"; readonly program: "sshd" | "sudo" | "nft"; readonly path: string }
   | { readonly do: "run-command"; readonly run: string; readonly creates: string | null }
+  /** Puts the files of sshd or a firewall in force. */
+  | { readonly do: "load-config"; readonly service: string; readonly reverts: boolean }
   | { readonly do: "reboot" }
   | {
       readonly do: "run-step";
@@ -81,6 +89,16 @@ export type NodeEffect =
       /** What `check` says afterwards. */
       readonly passes: boolean;
     };
+
+export type PackageChange =
+  | {
+      readonly do: "install-package";
+      readonly name: string;
+      readonly version: string | null;
+      readonly repair: boolean;
+      readonly recommends?: boolean;
+    }
+  | { readonly do: "remove-package"; readonly name: string };
 
 /** One action of a drift item. A failed step ends its role on this node, and the roles that require it. */
 export interface Step {

@@ -1,5 +1,6 @@
 import type { MachineSurvey } from "./machine-survey.ts";
 import type { OwnedFact } from "./owned-resource.ts";
+import type { ProbeAnswers } from "./probe.ts";
 import type { Terminals } from "./terminals.ts";
 import type { UndoRecord } from "./undone.ts";
 
@@ -20,6 +21,7 @@ export interface NodeFacts {
   readonly terminals: Terminals | null;
   /** Only when it was asked for. */
   readonly survey?: MachineSurvey;
+  readonly probes?: ProbeAnswers;
   /** Pending-restart records left on the node, keyed by `unitKey` (DESIGN §3.2). */
   readonly pending: ReadonlyMap<string, PendingRecord>;
   readonly fence: NodeFence | null;

@@ -1,3 +1,5 @@
+import type { ProbeQuestion } from "./probe.ts";
+import { probeKey } from "./probe.ts";
 import type { Payload, StepText } from "./step.ts";
 
 /**
@@ -20,6 +22,7 @@ export interface NodeQuestions {
   readonly payloads: readonly Payload[];
   /** What people have made of the machine: asked once, when it is taken in. */
   readonly survey?: true;
+  readonly probes?: readonly ProbeQuestion[];
 }
 
 export interface CheckQuestion {
@@ -71,7 +74,9 @@ export function mergeQuestions(parts: readonly NodeQuestions[]): NodeQuestions {
     });
   }
   const units = new Map(parts.flatMap((part) => part.units).map((unit) => [unitKey(unit), unit]));
+  const probes = new Map(parts.flatMap((part) => part.probes ?? []).map((one) => [probeKey(one), one]));
   return {
+    ...(probes.size === 0 ? {} : { probes: [...probes.values()] }),
     packages: [...new Set(parts.flatMap((part) => part.packages))],
     paths: [...paths.values()],
     units: [...units.values()],

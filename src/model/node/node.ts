@@ -11,6 +11,8 @@ export interface NodeTarget {
   /** The node through which this one is reached. */
   readonly jump: NodeTarget | null;
   readonly connectTimeoutMs: number;
+  /** A refused connection is not retried, because the caller paces its own attempts. */
+  readonly connectsOnce?: true;
   readonly stepTimeoutMs: number;
   /** The longest that it may hold a place in a run (DESIGN §7). */
   readonly visitTimeoutMs: number;

@@ -1,6 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { addTo } from "../../kit/group-by.ts";
+import { some } from "../../kit/text.ts";
 import type {
   PlanDocument,
   PlanFinding,
@@ -15,6 +16,7 @@ import { attemptsOf, sharedVisits, startingPlans } from "../fleet/attempts.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { downStanding } from "../status/down-verdict.ts";
 import { silenceOf } from "../status/reachability.ts";
+import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
 import { nodeDurations } from "./expected-duration.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
@@ -52,7 +54,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     observed: { commit: record.commit, at: newestAnswer(record) },
     live: source.asked !== null,
     blocks: [...source.blocks],
-    warnings: [...source.warnings],
+    warnings: [...source.warnings, ...loginWarnings(source)],
     trust: [...source.trust],
     decisions: planDecisions(units, leavingNodes(source)),
     counts: countsOf(units, state),
@@ -60,6 +62,21 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     units,
     nodes,
   };
+}
+
+/** Every plan repeats the logins that outlived their declaration, until they are gone or declared again. */
+function loginWarnings({ record, state }: PlanSource): readonly PlanFinding[] {
+  const reports = state.nodes.flatMap(({ name }) => record.reports.get(name) ?? []);
+  const removed = reports.map(({ items }) => ({
+    items: items.filter(({ declared }) => (declared as { readonly state?: unknown } | null)?.state === "absent"),
+  }));
+  return unmanagedLogins(removed).map(({ account, text, nodes }) => ({
+    code: "login-stays",
+    message: `${account} on ${some(nodes)}, as last observed: ${text}`,
+    hint: "rollcall audit reads the nodes again.",
+    file: null,
+    line: null,
+  }));
 }
 
 /** What the record or the base knows of and the roster does not have any more. */

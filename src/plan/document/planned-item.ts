@@ -6,9 +6,10 @@ import { IMAGINED_VERSION } from "../../model/node/simulated-machine.ts";
 import type { Finding } from "../../resources/contract.ts";
 import { DUE_REASONS } from "../../resources/due-restart.ts";
 import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { whyIrreversible } from "../drift/way-back.ts";
-import { mayCutOff } from "../drift/way-in.ts";
+import { mayCutOff, serviceLoading } from "../drift/way-in.ts";
 
 /** What is known of the node that an item is about. */
 export interface ItemGround {
@@ -38,7 +39,7 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
     severity: finding.severity,
     reasons: [...finding.reasons],
     basis,
-    why: guess ?? whyOf(entry, ground),
+    why: `${guess ?? whyOf(entry, ground)}${loadingWords(entry)}`,
     guarded: finding.verb !== "noop" && mayCutOff(resource),
     ...irreversibility(entry, ground.facts),
     content,
@@ -54,6 +55,11 @@ export function irreversibility(
   if (release !== undefined) return { irreversible: "is removed" };
   const irreversible = whyIrreversible(resourceType(resource.record.type).actions(resource, finding, facts), facts);
   return irreversible === null ? {} : { irreversible };
+}
+
+function loadingWords({ resource, finding }: DriftEntry): string {
+  const service = finding.verb === "noop" ? undefined : serviceLoading(declaredPath(resource) ?? "");
+  return service === undefined ? "" : `; ${service} loads it at once`;
 }
 
 /** Why nobody can tell whether there is anything to do at all; null: there is. */
@@ -115,6 +121,7 @@ export function readAndDiffered(type: ResourceTypeName): string {
 /** One line, the same for nodes that are alike. */
 function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefore }: ItemGround): string {
   const { params, verb } = finding;
+  if (typeof params.login === "string") return params.login;
   if (release !== undefined) return releasedWhy(finding);
   if (verb === "noop") return "cannot be applied as declared";
   if (verb === "upgrade" && typeof params.reason === "string") return params.reason;

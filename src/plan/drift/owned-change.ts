@@ -5,7 +5,7 @@ import { resourceType } from "../../resources/index.ts";
 import type { Conduct } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import type { ReleaseDrift } from "./release-drift.ts";
-import { type OwnedReading, ownedResource } from "./released.ts";
+import { isWatchedLogin, type OwnedReading, ownedResource, watchedLogin } from "./released.ts";
 
 type After = OwnedChange["after"];
 
@@ -54,12 +54,17 @@ function declaredEntries(plan: OwnedPlan, stepOf: ReadonlyMap<string | OwnedReso
       const own = ownedResource(resource, role);
       const before = known.get(keyOf(resource));
       if (own === null) return [];
-      if (before !== undefined) return [{ resource: inScope ? own : before, only: null }];
-      if (!inScope || resourceType(resource.record.type).stands(resource, plan.facts)) return [];
-      const step = stepOf.get(keyOf(resource));
-      return step === undefined ? [] : [{ resource: own, only: { step, done: true } }];
+      if (before !== undefined) return [{ resource: inScope && !isWatchedLogin(before) ? own : before, only: null }];
+      return inScope ? newEntry(resource, own, stepOf.get(keyOf(resource)), plan.facts) : [];
     });
   });
+}
+
+function newEntry(resource: Declared, own: OwnedResource, step: number | undefined, facts: NodeFacts): After {
+  if (!resourceType(resource.record.type).stands(resource, facts))
+    return step === undefined ? [] : [{ resource: own, only: { step, done: true } }];
+  const watched = watchedLogin(resource, own, facts);
+  return watched === null ? [] : [{ resource: watched, only: null }];
 }
 
 function keyOf({ role, record }: Declared): string {

@@ -52,13 +52,21 @@ export function releaseDrift(
     const changing = changingOf.get(owned.role) ?? new Set<string>();
     changingOf.set(owned.role, changing);
     const finding = gone === null ? left([], fated) : judge(gone, fated, scope, facts, changing);
-    if (finding === null || (fated !== "observe" && (fated === "keep" || gone === null))) settled.push(owned);
+    if (isSettled(finding, gone, fated)) settled.push(owned);
     if (finding === null) continue;
     entries.push(entryOf(entry, finding, scope, facts, at));
     if (finding.verb !== "noop" && gone !== null) for (const claim of claimsOf(gone)) changing.add(claim);
   }
   return { entries, settled };
 }
+
+/** A login stays in the node's record, and so in every report, until it is gone. */
+function isSettled(finding: Finding | null, gone: Declared | null, fated: Fate): boolean {
+  if (finding === null) return true;
+  return fated !== "observe" && (fated === "keep" || gone === null) && finding.params.login === undefined;
+}
+
+const LOGIN_STAYS = "no longer declared, but it can still log in; declare it with state: absent to remove it";
 
 function judge(
   gone: Declared,
@@ -69,7 +77,10 @@ function judge(
 ): Finding | null {
   const found = difference(gone, scope, facts, changing);
   if (found === null) return null;
-  return fated === "remove" && REMOVALS.has(found.verb) ? removed(found) : left(found.reasons, fated);
+  if (fated === "remove" && REMOVALS.has(found.verb)) return removed(found);
+  const kept = left(found.reasons, fated);
+  const login = resourceType(gone.record.type).admitsLogin?.(gone.record, facts) ? LOGIN_STAYS : found.params.login;
+  return login === undefined ? kept : { ...kept, params: { ...kept.params, login } };
 }
 
 function entryOf(

@@ -92,6 +92,24 @@ export function ownedResource({ record }: Declared, role: Pick<Conduct, "name" |
   return owned;
 }
 
+const WATCHED = "login:";
+
+/**
+ * The entry for a login that rollcall manages but did not create. It has no removal, so no release of rollcall ever
+ * deletes the account. It only makes the login known once it is no longer declared.
+ */
+export function watchedLogin({ record }: Declared, own: OwnedResource, facts: NodeFacts): OwnedResource | null {
+  const type = resourceType(record.type);
+  const name = own.removal?.name;
+  if (name === undefined || !type.grants?.(record).length || !type.admitsLogin?.(record, facts)) return null;
+  return { ...own, id: `${WATCHED}${name}`, removal: null, on_release: "keep" };
+}
+
+export function isWatchedLogin({ id, type, removal, on_release }: OwnedResource): boolean {
+  const isMarked = removal === null && on_release === "keep" && id.startsWith(WATCHED);
+  return isMarked && resourceType(type).admitsLogin !== undefined;
+}
+
 /** One value for one record, so that what it says is understood once. */
 const owning = new WeakMap<ResourceRecord, OwnedResource>();
 const understood = new WeakMap<OwnedResource, OwnedEntry | null>();
@@ -131,9 +149,10 @@ function understand(owned: OwnedResource): OwnedEntry | null {
 }
 
 function read(owned: OwnedResource): OwnedEntry | null {
-  if (owned.removal === null) return { owned, gone: null };
+  const removal = isWatchedLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
+  if (removal === null) return { owned, gone: null };
   const type = resourceType(owned.type);
-  const record = type.schema.safeParse({ ...owned.removal, type: owned.type, id: owned.id }).data;
+  const record = type.schema.safeParse({ ...removal, type: owned.type, id: owned.id }).data;
   if (record === undefined || type.removal(record) !== null) return null;
   const gone = { role: owned.role, record, content: null };
   return type.problems(gone, []).some(({ severity }) => severity === "error") ? null : { owned, gone };

@@ -8,8 +8,9 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 import { withDaemonReloads } from "./daemon-reload.ts";
 import type { DriftEntry } from "./drift.ts";
+import { withPackageTransactions } from "./package-transactions.ts";
 import { blockedRoles, isGuarding, requirementsOf } from "./requirements.ts";
-import { checksOf, mayCutOff } from "./way-in.ts";
+import { checksOf, mayCutOff, withConfigLoads } from "./way-in.ts";
 
 /** Before the name of a role, in steps that let go of what it left. */
 export const LEAVING = "released:";
@@ -34,7 +35,7 @@ export function stepsFor(entries: readonly DriftEntry[], roles: readonly Conduct
     steps.push(...stepsOf(entry, roles, facts, notes));
     lastOf.set(entry, steps.length - 1);
   }
-  return { steps: withDaemonReloads(steps, facts), lastOf };
+  return { steps: withDaemonReloads(withConfigLoads(withPackageTransactions(steps)), facts), lastOf };
 }
 
 /** Of neighbours that are independent first what each has first, so that sixty of them cost little more than one: files, then services. */

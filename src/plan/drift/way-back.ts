@@ -1,5 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
-import type { NodeEffect, Step, UndoEffect, WayBack } from "../../model/node/node-effect.ts";
+import type { NodeEffect, PackageChange, Step, UndoEffect, WayBack } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import type { Marker } from "../../model/record/marker.ts";
@@ -80,10 +80,14 @@ function inverse(effect: NodeEffect, facts: NodeFacts): readonly Back[] | string
     case "remove-directory":
       return [{ phase: "path", effect: directoryBefore(effect.path, facts) }];
     case "set-account":
-      return accountBefore(effect.name, facts);
+      return accountBefore(effect, facts);
     case "install-package":
     case "remove-package":
-      return [{ phase: "package", effect: packageBefore(effect.name, facts) }];
+      return packagesBefore([effect], facts);
+    case "change-packages":
+      return packagesBefore(effect.changes, facts);
+    case "load-config":
+      return [{ phase: "service", effect: { ...effect, reverts: true } }];
     case "reload-daemon":
       return [{ phase: "daemon", effect }];
     case "enable-unit":
@@ -156,17 +160,39 @@ function directoryBefore(path: string, facts: NodeFacts): UndoEffect {
   return { do: "make-directory", path, mode, owner, group };
 }
 
-function accountBefore(name: string, facts: NodeFacts): readonly Back[] | string {
+function accountBefore(
+  { name, uid, password }: Extract<NodeEffect, { do: "set-account" }>,
+  facts: NodeFacts,
+): readonly Back[] | string {
   const was = accountOf(name, facts);
   if (was === undefined) return "changes an account that could not be read";
   if (was === null) return [{ phase: "gone", effect: { do: "remove-account", name } }];
   const { home, shell, groups } = was;
-  const effect = { do: "set-account", name, system: false, home, shell, groups, needsHome: false } as const;
+  const effect = {
+    do: "set-account",
+    name,
+    system: false,
+    home,
+    shell,
+    groups,
+    needsHome: false,
+    ...(uid === undefined ? {} : { uid: was.uid }),
+    ...(password === undefined ? {} : { password: "!" as const }),
+  } as const;
   return [{ phase: "account", effect }];
 }
 
-function packageBefore(name: string, facts: NodeFacts): UndoEffect {
-  const was = facts.packages.get(name)?.instances.find(({ status, native }) => native && status === "installed");
+function packagesBefore(done: readonly PackageChange[], facts: NodeFacts): readonly Back[] {
+  const changes = done.map(({ name }) => packageBefore(name, facts));
+  return [{ phase: "package", effect: { do: "change-packages", changes, reverts: true } }];
+}
+
+function packageBefore(name: string, facts: NodeFacts): PackageChange {
+  const [plain = name, named] = name.split(":");
+  const was = (facts.packages.get(name) ?? facts.packages.get(plain))?.instances.find(
+    ({ status, native, architecture }) =>
+      status === "installed" && (named === undefined ? native : [named, "all"].includes(architecture)),
+  );
   if (was === undefined) return { do: "remove-package", name };
   return { do: "install-package", name, version: was.version, repair: false };
 }

@@ -1,5 +1,6 @@
 import type { SkipReason } from "../../model/record/rollout-event.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
+import { needsExplicitApply } from "../../record/recorded-items.ts";
 import type { Candidate } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
@@ -42,6 +43,7 @@ export interface TargetFacts {
 export interface DueOptions {
   readonly rollout: Rollout | null;
   readonly heal: boolean;
+  readonly isExplicit: boolean;
   readonly open: OpenVisits;
   /** Node digests that some node has proved. */
   readonly provenDigests: ReadonlySet<string>;
@@ -58,11 +60,12 @@ export function dueTarget(
   target: UnitTarget,
   cell: Cell,
   { proof, away, observedAt, silent, unseen }: TargetFacts,
-  { rollout, open, heal, provenDigests, isNamed }: DueOptions,
+  { rollout, open, heal, isExplicit, provenDigests, isNamed }: DueOptions,
 ): DueTarget | undefined {
   if (cell.state !== "pending" || skipReasonOf(cell) !== null) return undefined;
   if (target.action === "converge" && (rollout?.takenBack ?? null) !== null) return undefined;
-  if ((proof.kind === "lost" || proof.kind === "elsewhere") && !heal && target.action === "converge") return undefined;
+  const heals = heal && (isExplicit || proof.kind !== "lost" || !needsExplicitApply(proof.items));
+  if ((proof.kind === "lost" || proof.kind === "elsewhere") && !heals && target.action === "converge") return undefined;
   const { node, action, digest, class: ofClass, os } = target;
   const marker = proof.kind === "unfinished" ? proof.marker : null;
   const isSame = marker?.digest === digest;

@@ -21,6 +21,8 @@ export interface FleetPlan {
 export interface PlanOptions {
   /** What changed on nodes is repaired: `drift.heal` for a reconcile, always for an apply (DESIGN §3.2). */
   readonly heal: boolean;
+  /** An operator asked for this run with `apply`. */
+  readonly isExplicit?: true;
   /** Only these nodes may be visited, and only when their turn has come; left out: all. */
   readonly nodes?: ReadonlySet<string>;
   /** Only these units; left out: all. */

@@ -269,7 +269,13 @@ function dueOf(
   // What changed on a node that was not asked for is not repaired because another one was.
   const isAsked = unit.repeats || options.units?.has(unit.id) === true;
   const provenDigests = digestsProved(unit, context.record);
-  const known: DueOptions = { ...begun, heal: options.heal && isAsked, provenDigests, isNamed: false };
+  const known: DueOptions = {
+    ...begun,
+    heal: options.heal && isAsked,
+    isExplicit: options.isExplicit === true,
+    provenDigests,
+    isNamed: false,
+  };
   const due = unit.targets.flatMap((target, index) => {
     const cell = cells[index];
     if (cell?.state !== "pending") return [];

@@ -1,4 +1,5 @@
 import type { RecordedItem } from "../../record/recorded-items.ts";
+import { needsExplicitApply } from "../../record/recorded-items.ts";
 import { backWords } from "../rollout/fold-rollout.ts";
 import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { waysOut } from "../rollout/taken-back.ts";
@@ -187,7 +188,10 @@ function lost(
   const verb = items.every(isBeyondApply) ? "check" : apply;
   // An apply does nothing either while somebody holds the unit.
   const isHeld = held !== null && verb === apply;
-  const hint = (heal && unit.repeats) || isSkipped || isHeld ? next : `rollcall ${verb} ${node.name}`;
+  const hint =
+    (heal && unit.repeats && !needsExplicitApply(items)) || isSkipped || isHeld
+      ? next
+      : `rollcall ${verb} ${node.name}`;
   // The shell in which that is typed may lack what scheduled runs have.
   const isAsked = hint.startsWith("rollcall apply ") && unit.secrets.length > 0;
   const needs = isAsked ? `the apply needs ${unit.secrets.join(", ")}` : "";

@@ -8,7 +8,15 @@ import { TRUST_CODES, type TrustChange } from "../../model/document/trust-change
 import type { DesiredFiles } from "../../ports.ts";
 import { hostKeyFacts, type NodesByHost, nodesByHost } from "./host-keys.ts";
 import { signerFacts } from "./signers.ts";
-import { connectionFacts, fleetFacts, grantFacts, secretFacts, statementFacts, type TrustFact } from "./trust-facts.ts";
+import {
+  connectionFacts,
+  fleetFacts,
+  grantFacts,
+  keptGrantFacts,
+  secretFacts,
+  statementFacts,
+  type TrustFact,
+} from "./trust-facts.ts";
 
 /** One side of a change: what is declared, and the files beside it that say whom to believe. */
 export interface TrustSource {
@@ -30,7 +38,8 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
     [...formerNames(head.state.nodes, (name) => known.has(name))].map(([now, then]) => [then, now]),
   );
   const before = trustedIn(base === null ? fleetFacts(NO_FLEET) : factsOf(base, hosts, same), renamed);
-  const after = trustedIn(factsOf(head, hosts, same), renamed);
+  const kept = base === null ? [] : keptGrantFacts(base.state, head.state);
+  const after = trustedIn([...factsOf(head, hosts, same), ...kept], renamed);
   const places = new Set([...before.keys(), ...after.keys()]);
   const changes = [...places].flatMap((place): Changed[] => {
     const [was, is] = [before.get(place), after.get(place)];

@@ -1,4 +1,5 @@
 import type { DesiredState, Fleet, Node } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
 import type { TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -98,6 +99,30 @@ export function grantFacts(state: DesiredState): readonly TrustFact[] {
         ...{ code: "account" as const, node: null, subject: `${resourceName(record, record)} (${name})`, value },
       })),
     ),
+  );
+}
+
+/** Grants that `head` no longer declares and that nothing takes away: they stay in force on the nodes. */
+export function keptGrantFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
+  const records = [...declarationsOf(head).values()].flatMap(({ resources }) => resources.map(({ record }) => record));
+  const declared = groupBy(records, (record) => resourceName(record, record));
+  return [...declarationsOf(base).values()].flatMap(({ name, resources, onRelease }) =>
+    resources.flatMap(({ record }) => {
+      const type = resourceType(record.type);
+      const account = resourceName(record, record);
+      const now = declared.get(account) ?? [];
+      const unless = now.length === 0 && onRelease === "remove" ? " unless rollcall created the account" : "";
+      return (type.grants?.(record) ?? [])
+        .filter((grant) => !now.some((one) => type.revokes?.(one, grant) || type.grants?.(one).includes(grant)))
+        .map(
+          (grant): TrustFact => ({
+            code: "account",
+            node: null,
+            subject: `${account} (${name})`,
+            value: `${grant} (unmanaged: stays on the nodes${unless})`,
+          }),
+        );
+    }),
   );
 }
 

@@ -1,6 +1,7 @@
-import { plural } from "../../kit/text.ts";
+import { plural, some } from "../../kit/text.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import type { Finding } from "../../plan/status/set-aside.ts";
+import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { awayNodes, silentWords } from "../board/board-view.ts";
 import { cut } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
@@ -112,6 +113,12 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
       intentional,
       detail,
       finding,
+    ),
+    ...section(
+      "Logins that differ from the repository",
+      unmanagedLogins(view.reports),
+      detail,
+      (login) => `${markdownCode(login.account)} on ${markdownCode(some(login.nodes))}: ${text(login.text)}`,
     ),
     ...section(
       "Not responding",

@@ -8,6 +8,7 @@ import type { SilentNode } from "../../plan/fleet/silent-nodes.ts";
 import type { NodeAtWork } from "../../plan/rollout/nodes-at-work.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
 import type { Finding } from "../../plan/status/set-aside.ts";
+import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { silentWords } from "../board/board-view.ts";
 import type { FleetView } from "../run/fleet-result.ts";
 import { some } from "../run/fleet-result.ts";
@@ -62,6 +63,12 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     ),
     ...(view.aside.length === 0 ? [] : [[...asideLines(view.aside, paint), ""]]),
     section(paint.yellow("secrets not compared (missing in this run)"), view.reports.flatMap(secretless), same, paint),
+    section(
+      paint.yellow("logins that differ from the repository"),
+      unmanagedLogins(view.reports),
+      ({ nodes, account, text }) => [some(nodes), visible(account), visible(text)],
+      paint,
+    ),
     section(paint.red("not responding"), view.silence, silenceRow, paint),
     section(paint.dim("being changed by a run, not checked"), view.atWork, ({ node, unit }) => [node, unit], paint),
     section(paint.yellow("marked down"), view.verdicts, verdictRow, paint),

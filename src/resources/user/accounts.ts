@@ -28,6 +28,11 @@ export function accountOf(name: string, { texts }: Pick<NodeFacts, "texts">): Ac
   };
 }
 
+export function sharesHome(name: string, facts: Pick<NodeFacts, "texts">): boolean {
+  const home = accountOf(name, facts)?.home;
+  return (rowsOf(facts.texts.get("/etc/passwd") ?? null) ?? []).some((row) => row[0] !== name && row[5] === home);
+}
+
 function rowsOf(bytes: Uint8Array | null): readonly (readonly string[])[] | null {
   if (bytes === null) return null;
   const lines = new TextDecoder().decode(bytes).split("\n");

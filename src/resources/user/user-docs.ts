@@ -2,6 +2,7 @@ import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
 
 const PARAMS = {
+  uid: "as declared",
   home: "as declared",
   shell: "as declared",
   groups: "as declared",
@@ -13,16 +14,67 @@ export const USER_DOCS: ResourceDocs = {
   name: deploy
   groups: [adm]
   authorized_keys:
-    - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHk0bXBsZWtleW9ubHlmb3JkZW1vbnN0cmF0aW9u ana@laptop`,
+    - ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHk0bXBsZWtleW9ubHlmb3JkZW1vbnN0cmF0aW9uMTIz ana@laptop`,
   verbs: [
     { verb: "install", does: "creates the account, without a password", params: PARAMS },
     { verb: "write", does: "changes what differs; files in its home stay where they are", params: PARAMS },
-    { verb: "remove", does: "removes the account; its home folder stays", params: {} },
+    {
+      verb: "remove",
+      does: "closes the login, then removes the account and its keys, even while it has processes; its directory in /home is kept for root alone",
+      params: {},
+    },
   ],
   reasons: [
     { codes: ["missing"], severity: "drift", means: "there is no such account" },
-    { codes: ["home", "shell", "groups"], severity: "drift", means: "it differs" },
+    { codes: ["uid", "home", "shell", "groups"], severity: "drift", means: "it differs" },
     { codes: ["authorized_keys"], severity: "drift", means: "other keys may log in than those declared" },
+    {
+      codes: ["key-files"],
+      severity: "drift",
+      means:
+        "another file that sshd reads for this account, such as authorized_keys2, has different keys; the first file is rewritten and the others are removed",
+    },
+    {
+      codes: ["key-permissions"],
+      severity: "drift",
+      means: "sshd ignores the key file, because others can write to it or its directory",
+    },
+    {
+      codes: ["account-locked"],
+      severity: "drift",
+      means: "the account never had a password, which sshd without PAM treats as locked",
+    },
+    {
+      codes: ["other-credentials"],
+      severity: "warn",
+      means: "sshd also accepts a shared key file, an AuthorizedKeysCommand, certificates or a password",
+    },
+    {
+      codes: ["login-refused"],
+      severity: "warn",
+      means: "the declared keys are in place, but sshd refuses the account",
+    },
+    {
+      codes: ["processes-remain"],
+      severity: "warn",
+      means: "the account is removed, but processes with its uid still run",
+    },
+    { codes: ["invalid-key"], severity: "error", means: "a declared public key is truncated or damaged" },
+    {
+      codes: ["no-key-file"],
+      severity: "error",
+      means: "AuthorizedKeysFile names no file that belongs to this account alone",
+    },
+    {
+      codes: ["own-account"],
+      severity: "error",
+      means: "rollcall logs in as this account; change the node's user before removing it",
+    },
+    {
+      codes: ["link-in-the-way"],
+      severity: "error",
+      means: "the path is a symbolic link, which rollcall neither follows nor replaces",
+    },
     { codes: ["exists"], severity: "drift", means: "it exists, but absent is declared" },
     {
       codes: ["home-elsewhere"],

@@ -1,14 +1,19 @@
 import * as z from "zod";
+import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
-import { absolutePath, account, boolean } from "../../model/scalar.ts";
-import { textContent } from "../../model/text-content.ts";
+import { absolutePath, account, boolean, positiveInteger } from "../../model/scalar.ts";
+import { folderOf } from "../../shell/text.ts";
 import type { Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
-import { onlyFor, presence, resourceId } from "../resource-id.ts";
+import { confirm, onlyFor, presence, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
-import { ACCOUNT_FILES, type Account, accountOf, keysIn } from "./accounts.ts";
+import { ACCOUNT_FILES, type Account, accountOf, sharesHome } from "./accounts.ts";
+import { differingKeyFiles, isSameSet, keyEffects, keyObstacle } from "./authorized-keys.ts";
+import type { Login } from "./login.ts";
+import { defaultHome, defaultKeyFile, loginOf, loginQuestion, otherCredentials, refusals } from "./login.ts";
 import { USER_DOCS } from "./user-docs.ts";
 
 export interface UserRecord {
@@ -16,6 +21,8 @@ export interface UserRecord {
   readonly id: string;
   readonly name: string;
   readonly system: boolean;
+  readonly uid?: number | undefined;
+  readonly append?: boolean | undefined;
   /** Left out, as the next three: not ours to say. */
   readonly home?: string | undefined;
   readonly shell?: string | undefined;
@@ -27,22 +34,29 @@ export interface UserRecord {
 const publicKey = z
   .string()
   .regex(
-    /^(?!#)([^\r\n]* )?(ssh|ecdsa|sk-ssh|sk-ecdsa)-[\w@.-]+ [A-Za-z0-9+/]{16,}={0,3}( [^\r\n]*)?$/,
+    /^(?!#)([^\r\n]* )?(ssh|ecdsa|sk-ssh|sk-ecdsa)-[\w@.-]+ [A-Za-z0-9+/]{16,}={0,3}( [^\r\n]*)?\n?$/,
     "must be a public key as ssh-keygen writes it, options before it allowed",
-  );
+  )
+  .overwrite((key) => key.replace(/\n$/, ""));
 
 const schema = z
   .strictObject({
     type: z.literal("user"),
     id: resourceId,
+    confirm,
     only: onlyFor,
     name: account.describe("Login name. A new account gets a group of the same name."),
     system: boolean
       .prefault("false")
       .describe("A new account is one of a service: low number, no login shell, no home folder."),
+    uid: positiveInteger
+      .refine((uid) => uid < 2 ** 32 - 1, "must be below 4294967295")
+      .optional()
+      .describe("Numeric user id. By default a new account gets one that no removed account had."),
     home: absolutePath.optional().describe("Home folder. Not managed when left out; files are not moved."),
     shell: absolutePath.optional().describe("Login shell. Not managed when left out."),
     groups: z.array(account).optional().describe("All its other groups; they must exist. Not managed when left out."),
+    append: boolean.optional().describe("true: add the account to `groups` and keep its other memberships."),
     authorized_keys: z
       .array(publicKey)
       .optional()
@@ -51,58 +65,74 @@ const schema = z
   })
   .transform((written): UserRecord => ({ ...written, id: written.id ?? `user:${written.name}` }));
 
-/** An account of the machine itself (DESIGN §3.2). */
+/** A local account. Accounts of a directory service are not managed. */
 export const user: ResourceType<UserRecord> = {
   type: "user",
-  summary: "A system or login account: its home, shell, groups and the keys that may log in as it.",
-  query: "the bytes of /etc/passwd, /etc/group and the declared authorized_keys",
+  summary: "A system or login account: its uid, home, shell, groups and the keys that may log in as it.",
+  query: "/etc/passwd, /etc/group, sshd's effective settings, and every key file that sshd reads for the account",
   docs: USER_DOCS,
   schema,
   problems,
   claims: (record) => [
     `user:${record.name}`,
-    ...(record.authorized_keys === undefined ? [] : [`path:${keysPath(record)}`]),
+    ...(record.authorized_keys === undefined ? [] : [`path:${defaultKeyFile(record)}`]),
   ],
   grants: ({ groups = [], authorized_keys = [] }) => [...groups.map((group) => `group ${group}`), ...authorized_keys],
+  revokes: ({ state, groups, append, authorized_keys }, grant) =>
+    state === "absent" ||
+    (grant.startsWith("group ") ? groups !== undefined && append !== true : authorized_keys !== undefined),
+  admitsLogin: (record, facts) => {
+    const account = accountOf(record.name, facts) ?? null;
+    if (account === null || record.name === "root") return false;
+    return (
+      !/\/(nologin|false)$/.test(account.shell) || loginOf(record, facts).own.some(({ keys }) => keys?.length !== 0)
+    );
+  },
   stands: ({ record }, facts) => (accountOf(record.name, facts) ?? null) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),
-  questions: (record) => {
-    const keys = record.authorized_keys === undefined ? [] : [keysPath(record)];
-    const folders = keys.map((path) => ({ path: folderOf(path), hash: false, entries: false }));
-    return { ...NO_QUESTIONS, texts: [...ACCOUNT_FILES, ...keys], paths: folders };
-  },
+  questions,
   observe,
   compare,
   actions: (resource, finding, facts) => singleAction(finding.verb, effects(resource, finding, facts)),
 };
 
-function homeOf({ name, home }: UserRecord): string {
-  return home ?? (name === "root" ? "/root" : `/home/${name}`);
-}
-
-function keysPath(record: UserRecord): string {
-  return `${homeOf(record)}/.ssh/authorized_keys`;
-}
-
-function folderOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/"));
+function questions(record: UserRecord): NodeQuestions {
+  if (record.authorized_keys === undefined && record.state === "present")
+    return { ...NO_QUESTIONS, texts: ACCOUNT_FILES };
+  const file = defaultKeyFile(record);
+  return {
+    ...NO_QUESTIONS,
+    texts: [...ACCOUNT_FILES, file],
+    paths: [defaultHome(record), folderOf(file), file].map((path) => ({ path, hash: false, entries: false })),
+    probes: [loginQuestion(record)],
+  };
 }
 
 function problems({ record }: Declared<UserRecord>): readonly Problem[] {
-  if (record.state === "present" || record.name !== "root") return [];
-  const hint = "to keep root out, declare authorized_keys: []";
-  return [{ code: "not-ours", severity: "error", key: "state", message: "root cannot be removed", hint }];
+  if (record.state === "absent" && record.name === "root") {
+    const hint = "to keep root out, declare authorized_keys: []";
+    return [{ code: "not-ours", severity: "error", key: "state", message: "root cannot be removed", hint }];
+  }
+  // An error would invalidate a whole fleet that an earlier release accepted. The comparison blocks this account alone.
+  return (record.authorized_keys ?? []).flatMap((key, index): Problem[] => {
+    if (isCompleteKey(key)) return [];
+    const message = "this public key is truncated or damaged, so the account cannot be applied";
+    const hint = "copy the whole line from the .pub file again";
+    return [{ code: "invalid-key", severity: "warning", key: `authorized_keys.${index}`, message, hint }];
+  });
 }
 
-/** Keys are public; only whole ones are shown, whatever the file holds. */
+/** Only lines that are public keys are reported, whatever else the files hold. */
 function observe({ record }: Declared<UserRecord>, facts: NodeFacts): Observed | null {
   const found = accountOf(record.name, facts);
   if (found === undefined) return { exists: null };
   if (found === null) return null;
-  const { home, shell, groups } = found;
-  const keys = keysIn(facts.texts.get(keysPath(record)) ?? null).filter((key) => publicKey.safeParse(key).success);
+  const { uid, home, shell, groups } = found;
+  const lines = loginOf(record, facts).own.flatMap(({ keys }) => keys ?? []);
+  const keys = lines.filter((key) => publicKey.safeParse(key).success);
   return {
     exists: true,
+    ...(record.uid === undefined ? {} : { uid }),
     home,
     shell,
     groups,
@@ -113,51 +143,96 @@ function observe({ record }: Declared<UserRecord>, facts: NodeFacts): Observed |
 function compare({ record }: Declared<UserRecord>, facts: NodeFacts): Finding | null {
   const found = accountOf(record.name, facts);
   if (found === undefined) return unsatisfiable("not-observed");
-  if (record.state === "absent") {
-    return found === null ? null : { verb: "remove", severity: "drift", reasons: ["exists"], params: {} };
+  const login = loginOf(record, facts);
+  if (record.state === "absent") return compareAbsent(found, login);
+  const obstacle = keyObstacle(record, login);
+  if (obstacle !== null) return obstacle;
+  const { uid, home, shell, groups, authorized_keys } = record;
+  if (found === null) {
+    const params = stated({ uid, home, shell, groups, authorized_keys });
+    return { verb: "install", severity: "drift", reasons: ["missing"], params };
   }
-  const { home, shell, groups, authorized_keys } = record;
-  const wanted = { home, shell, groups, authorized_keys };
-  if (found === null) return { verb: "install", severity: "drift", reasons: ["missing"], params: written(wanted) };
-  if (home === undefined && authorized_keys !== undefined && found.home !== homeOf(record))
+  if (home === undefined && authorized_keys !== undefined && found.home !== defaultHome(record))
     return unsatisfiable("home-elsewhere");
-  const keys = keysIn(facts.texts.get(keysPath(record)) ?? null);
-  const differing = {
-    ...(home === undefined || home === found.home ? {} : { home }),
-    ...(shell === undefined || shell === found.shell ? {} : { shell }),
-    ...(groups === undefined || isSameSet(groups, found.groups) ? {} : { groups }),
-    ...(authorized_keys === undefined || isSameSet(authorized_keys, keys) ? {} : { authorized_keys }),
-  };
-  const reasons = Object.keys(differing);
-  return reasons.length === 0 ? null : { verb: "write", severity: "drift", reasons, params: differing };
+  return difference(record, found, login, facts) ?? loginWarning(record, found, login, facts);
 }
 
-function written(params: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+function compareAbsent(found: Account | null, login: Login): Finding | null {
+  if (found !== null && login.is("controller", "yes")) return unsatisfiable("own-account");
+  if (found !== null) return { verb: "remove", severity: "drift", reasons: ["exists"], params: {} };
+  const [uid] = login.values("processes");
+  if (uid === undefined) return null;
+  const text = `removed, but its processes still run; end them on the node with: pkill -KILL -U ${Number(uid)}`;
+  return warning("processes-remain", text);
+}
+
+function difference(record: UserRecord, found: Account, login: Login, facts: NodeFacts): Finding | null {
+  const { uid, home, shell, groups, append, authorized_keys } = record;
+  const wantedGroups = [...(groups ?? []), ...(append === true ? found.groups : [])];
+  const differing = stated({
+    uid: uid === found.uid ? undefined : uid,
+    home: home === found.home ? undefined : home,
+    shell: shell === found.shell ? undefined : shell,
+    groups: isSameSet(wantedGroups, found.groups) ? undefined : groups,
+  });
+  const keys = new Set(differingKeyFiles(record, login, facts).map(({ reason }) => reason));
+  const isLocked = (authorized_keys ?? []).length > 0 && login.is("usepam", "no") && login.is("password", "unset");
+  const reasons = [...Object.keys(differing), ...keys, ...(isLocked ? ["account-locked"] : [])];
+  if (reasons.length === 0) return null;
+  const params = keys.size === 0 ? differing : { ...differing, authorized_keys };
+  return { verb: "write", severity: "drift", reasons, params };
+}
+
+/** Differences between the declared keys and the real logins that only a change of sshd's policy can remove. */
+function loginWarning(record: UserRecord, found: Account, login: Login, facts: NodeFacts): Finding | null {
+  const { name, authorized_keys: keys } = record;
+  if (keys === undefined) return null;
+  const refused = keys.length === 0 ? [] : refusals(name, found, login, facts);
+  const others = otherCredentials(name, keys, login);
+  const text = [
+    ...(refused.length === 0 ? [] : [`sshd refuses the declared keys: ${refused.join(", ")}`]),
+    ...(others.length === 0 ? [] : [`sshd also accepts ${others.join(", ")}`]),
+  ].join("; ");
+  return text === "" ? null : warning(refused.length > 0 ? "login-refused" : "other-credentials", text);
+}
+
+function warning(reason: string, login: string): Finding {
+  return { verb: "noop", severity: "warn", reasons: [reason], params: { login: login.slice(0, 500) } };
+}
+
+function stated(params: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(params).filter(([, value]) => value !== undefined));
 }
 
-function isSameSet(one: readonly string[], other: readonly string[]): boolean {
-  return [...new Set(one)].sort().join("\n") === [...new Set(other)].sort().join("\n");
-}
+const ACCOUNT_REASONS = ["missing", "uid", "home", "shell", "groups", "account-locked"];
 
 function effects({ record }: Declared<UserRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
-  const { name, system, home = null, shell = null, groups = null, authorized_keys } = record;
-  if (finding.verb === "remove") return [{ do: "remove-account", name }];
-  const found = accountOf(name, facts) ?? null;
-  const needsHome = !system || authorized_keys !== undefined;
-  const isOnlyKeys = finding.reasons.every((reason) => reason === "authorized_keys");
+  const { name, system, uid, home = null, shell = null, groups = null, append, authorized_keys } = record;
+  const login = loginOf(record, facts);
+  if (finding.verb === "remove") return [{ do: "remove-account", name }, ...keyRemovals(name, login, facts)];
+  const setAccount: NodeEffect = {
+    do: "set-account",
+    name,
+    system,
+    home,
+    shell,
+    groups,
+    needsHome: !system || authorized_keys !== undefined,
+    ...(uid === undefined ? {} : { uid }),
+    ...(append === true ? { appends: true } : {}),
+    ...(finding.reasons.includes("account-locked") ? { password: "*" } : {}),
+  };
   return [
-    ...(isOnlyKeys ? [] : [{ do: "set-account" as const, name, system, home, shell, groups, needsHome }]),
-    ...(finding.params.authorized_keys === undefined ? [] : keyEffects(record, found)),
+    ...(finding.reasons.some((reason) => ACCOUNT_REASONS.includes(reason)) ? [setAccount] : []),
+    ...keyEffects(record, accountOf(name, facts) ?? null, login, facts),
   ];
 }
 
-function keyEffects(record: UserRecord, found: Account | null): readonly NodeEffect[] {
-  const path = keysPath(record);
-  const owned = { owner: record.name, group: found?.group ?? record.name };
-  const content = textContent((record.authorized_keys ?? []).map((key) => `${key}\n`).join(""));
-  return [
-    { do: "make-directory", path: folderOf(path), mode: "0700", ...owned },
-    { do: "write-file", path, content, mode: "0600", ...owned },
-  ];
+/** Old keys must not open a later account of the same name. Files that another account may use are kept. */
+function keyRemovals(name: string, login: Login, facts: NodeFacts): readonly NodeEffect[] {
+  if (sharesHome(name, facts)) return [];
+  return login.own
+    .filter(({ found }) => found?.type === "file" || found?.type === "link")
+    .filter(({ path }) => facts.paths.get(folderOf(path))?.found?.type === "directory")
+    .map(({ path }) => ({ do: "remove-file", path }));
 }

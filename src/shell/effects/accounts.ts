@@ -1,24 +1,34 @@
 import type { EffectBlock } from "../block.ts";
-import { quote } from "../text.ts";
+import { quote, words } from "../text.ts";
 
-/** Made without a password, with a group of its name; what is null stays as it is, or as the node's own defaults have it. */
-export const setAccount: EffectBlock<"set-account"> = ({ name, system, home, shell, groups, needsHome }) => {
-  const given = [
-    ...(home === null ? [] : ["--home", quote(home)]),
-    ...(shell === null ? [] : ["--shell", quote(shell)]),
-    ...(groups === null ? [] : ["--groups", groups.length === 0 ? "''" : quote(groups.join(","))]),
-  ].join(" ");
-  const login = shell === null && system ? "--shell /usr/sbin/nologin" : shell === null ? "--shell /bin/bash" : "";
-  const made = `${system ? "--system " : ""}${needsHome ? "--create-home" : "--no-create-home"} --user-group`;
-  return `if grep -q ${quote(`^${name.replace(/[.$]/g, "\\$&")}:`)} /etc/passwd; then
-${given === "" ? "return 0" : `rc_timed usermod ${given} -- ${quote(name)}`}
+/** Creates or changes an account. A null value keeps the current one, or the node's default. */
+export const setAccount: EffectBlock<"set-account"> = (effect) => {
+  const { name, system, home, shell, groups, needsHome, uid, appends, password } = effect;
+  const number = uid === undefined ? "" : String(uid);
+  const directory = home ?? `/home/${name}`;
+  const common = [
+    ...(home === null ? [] : ["--home", home]),
+    ...(shell === null ? [] : ["--shell", shell]),
+    ...(groups === null ? [] : ["--groups", groups.join(",")]),
+  ];
+  const changed = [
+    ...common,
+    ...(appends === true && groups !== null ? ["--append"] : []),
+    ...(uid === undefined ? [] : ["--uid", number]),
+    ...(password === undefined ? [] : ["--password", password]),
+  ];
+  const created = [
+    ...common,
+    ...(system ? ["--system"] : []),
+    ...(shell === null ? ["--shell", system ? "/usr/sbin/nologin" : "/bin/bash"] : []),
+    needsHome ? "--create-home" : "--no-create-home",
+  ];
+  return `if rc_my_account ${quote(name)}; then
+${changed.length === 0 ? ":" : `rc_my_check_uid ${words(number, directory)} && rc_timed usermod ${words(...changed, "--", name)}`}
 else
-getent group -- ${quote(name)} >/dev/null && set -- --gid ${quote(name)} --no-user-group || set --
-rc_timed useradd ${made} ${login} ${given} "$@" -- ${quote(name)}
-fi || rc_fail command-failed`;
+rc_my_add_account ${words(name, number, directory, system ? "yes" : "", ...created)}
+fi && rc_my_reopen_home ${quote(name)}`;
 };
 
-/** Its home stays: it may hold what nobody else has. */
-export const removeAccount: EffectBlock<"remove-account"> = ({ name }) =>
-  `grep -q ${quote(`^${name.replace(/[.$]/g, "\\$&")}:`)} /etc/passwd || return 0
-rc_timed userdel -- ${quote(name)} || rc_fail command-failed`;
+/** The home directory is kept, because it may hold the only copy of something. */
+export const removeAccount: EffectBlock<"remove-account"> = ({ name }) => `rc_my_remove_account ${quote(name)}`;

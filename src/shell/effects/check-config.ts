@@ -16,3 +16,6 @@ rc_my_said=$(${check(path)} 2>&1) && return 0
 printf '%s\\n' "$rc_my_said"
 rc_fail config-refused "$(printf '%s' "$rc_my_said" | head -n 1)"`;
 };
+
+export const loadConfig: EffectBlock<"load-config"> = ({ service, reverts }) =>
+  service === "sshd" ? "rc_my_load_sshd" : `rc_my_load_firewall ${quote(service)} ${reverts ? "back" : "forward"}`;

@@ -1,16 +1,18 @@
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { EffectBlock } from "../block.ts";
+import ACCOUNT_FUNCTIONS from "../functions/accounts.sh";
 import { DEFINITION_FUNCTIONS } from "../functions/container-definition.ts";
 import { CONTAINER_FUNCTIONS, REPLACE_FUNCTIONS } from "../functions/containers.ts";
 import { FILE_FUNCTIONS } from "../functions/files.ts";
 import { FOLDER_FUNCTIONS } from "../functions/folders.ts";
+import LOAD_FUNCTIONS from "../functions/load-config.sh";
 import { PACKAGE_FUNCTIONS } from "../functions/packages.ts";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { PROGRAM_FUNCTIONS, UPGRADE_FUNCTIONS } from "../functions/upgrades.ts";
 import { contentFunctions, makeDirectory, writeFile } from "../functions/write-file.ts";
 import { removeAccount, setAccount } from "./accounts.ts";
-import { checkConfig } from "./check-config.ts";
+import { checkConfig, loadConfig } from "./check-config.ts";
 import {
   CONTAINER_WATCH_FUNCTIONS,
   dropContainer,
@@ -26,7 +28,7 @@ import {
   watchContainer,
 } from "./containers.ts";
 import { removeDirectory, removeFile } from "./files.ts";
-import { installPackage, removePackage } from "./packages.ts";
+import { changePackage, changePackages } from "./packages.ts";
 import { clearPending, notePending } from "./pending.ts";
 import { reboot } from "./reboot.ts";
 import { runCommand } from "./run-command.ts";
@@ -54,14 +56,16 @@ type Row<Do extends NodeEffect["do"]> = readonly [render: EffectBlock<Do>, ...fu
 
 /** Each effect as shell, with the functions that its body calls. */
 const EFFECTS: { readonly [Do in NodeEffect["do"]]: Row<Do> } = {
-  "install-package": [installPackage, PACKAGE_FUNCTIONS],
-  "remove-package": [removePackage, PACKAGE_FUNCTIONS],
+  "install-package": [changePackage, PACKAGE_FUNCTIONS],
+  "remove-package": [changePackage, PACKAGE_FUNCTIONS],
   "write-file": [writeFile, FILE_FUNCTIONS],
   "make-directory": [makeDirectory, FILE_FUNCTIONS],
   "remove-file": [removeFile, FILE_FUNCTIONS],
   "remove-directory": [removeDirectory, FILE_FUNCTIONS],
-  "set-account": [setAccount],
-  "remove-account": [removeAccount],
+  "set-account": [setAccount, ACCOUNT_FUNCTIONS],
+  "remove-account": [removeAccount, ACCOUNT_FUNCTIONS],
+  "load-config": [loadConfig, LOAD_FUNCTIONS],
+  "change-packages": [changePackages, PACKAGE_FUNCTIONS],
   "reload-daemon": [reloadDaemon, UNIT_FUNCTIONS],
   "enable-unit": [enableUnit, UNIT_FUNCTIONS],
   "disable-unit": [disableUnit, UNIT_FUNCTIONS],

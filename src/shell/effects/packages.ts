@@ -1,13 +1,16 @@
+import type { PackageChange } from "../../model/node/node-effect.ts";
 import type { EffectBlock } from "../block.ts";
-import { quote } from "../text.ts";
+import { packageWords } from "../functions/packages.ts";
+import { words } from "../text.ts";
 
-/**
- * Installs exactly what the reviewer saw: the version that is declared, older or newer, or what apt takes for the name. It
- * removes nothing else and lifts no hold; the lists are fetched again when a name or a version is not in them. Whether
- * recommended packages come along is the node's own setting (apt.conf).
- */
-export const installPackage: EffectBlock<"install-package"> = ({ name, version, repair }) =>
-  `rc_my_install ${quote(name)} ${quote(version ?? "")} ${quote(repair ? "repair" : "")}`;
+/** Does exactly what the reviewer saw, in one transaction. It removes nothing else and lifts no hold. */
+export const changePackages: EffectBlock<"change-packages"> = ({ changes, reverts }) => {
+  if (reverts) return `rc_my_revert_packages ${packageWords(changes)}`;
+  const installs = changes.filter((change) => change.do === "install-package");
+  const repair = installs.some((change) => change.repair) ? "repair" : "";
+  return `rc_my_change_packages ${words(repair, String(installs[0]?.recommends ?? ""))} ${packageWords(changes)}`;
+};
 
-/** Removes this one and keeps its conffiles; where others would go with it, or come for it, nothing is done. */
-export const removePackage: EffectBlock<"remove-package"> = ({ name }) => `rc_my_remove ${quote(name)}`;
+export function changePackage(change: PackageChange): string {
+  return changePackages({ do: "change-packages", changes: [change], reverts: false });
+}

@@ -3,16 +3,17 @@ import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { parseLogs, READ_LOGS } from "../services/service-logs.ts";
 import { parseChecks, renderChecks } from "./checks.ts";
 import { packages } from "./packages.ts";
-import { paths } from "./paths.ts";
+import { paths, STAT_ARGUMENTS } from "./paths.ts";
+import { parseProbes, renderProbes } from "./probes.ts";
 import { parseSurvey, SURVEY } from "./survey.ts";
 import { parseTerminals, renderTerminals } from "./terminals.ts";
-import { texts } from "./texts.ts";
+import { READ_ARGUMENTS, texts } from "./texts.ts";
 import { units } from "./units.ts";
 
 /** What the questions of resources are answered with; the rest of the facts is asked of every node. */
 export type AnsweredFacts = Pick<
   NodeFacts,
-  "packages" | "paths" | "units" | "texts" | "checks" | "survey" | "terminals"
+  "packages" | "paths" | "units" | "texts" | "checks" | "probes" | "survey" | "terminals"
 >;
 
 /** Sections of the answer. */
@@ -24,6 +25,18 @@ const TEXTS = "texts";
 const CHECKS = "checks";
 const TERMINALS = "terminals";
 const MACHINE = "machine";
+
+/** Reads the paths that probes discovered. */
+const READ_ALSO = `if [ -n "$rc_also" ]; then
+set --
+while IFS= read -r rc_path; do [ -z "$rc_path" ] || set -- "$@" "$rc_path"; done <<RC_ALSO
+$rc_also
+RC_ALSO
+rc_section probed-paths
+${STAT_ARGUMENTS}
+rc_section probed-texts
+${READ_ARGUMENTS}
+fi`;
 
 /** The questions as shell; a kind nobody asks costs nothing (DESIGN §3.2: a fixed number of processes). */
 export function renderQuestions(questions: NodeQuestions): string {
@@ -38,6 +51,7 @@ export function renderQuestions(questions: NodeQuestions): string {
     ask(LOGS, READ_LOGS);
   }
   if (questions.texts.length > 0) ask(TEXTS, texts.render(questions.texts));
+  if (questions.probes !== undefined) parts.push(renderProbes(questions.probes), READ_ALSO);
   if (questions.terminals) ask(TERMINALS, renderTerminals());
   if (questions.survey === true) ask(MACHINE, SURVEY);
   // Last: what people wrote may do anything, and all else is read by then.
@@ -47,6 +61,19 @@ export function renderQuestions(questions: NodeQuestions): string {
 
 /** What has no entry could not be asked: the node lacks the program, or another one goes by its name. */
 export function parseQuestions(sections: ReadonlyMap<string, string>, questions: NodeQuestions): AnsweredFacts {
+  const facts = parseBuiltIn(sections, questions);
+  if (questions.probes === undefined) return facts;
+  const { answers, discovered } = parseProbes(sections, questions.probes);
+  const stats = discovered.map((path) => ({ path, hash: false, entries: false }));
+  return {
+    ...facts,
+    probes: answers,
+    paths: new Map([...paths.parse(sections.get("probed-paths") ?? "", stats), ...facts.paths]),
+    texts: new Map([...texts.parse(sections.get("probed-texts") ?? "", discovered), ...facts.texts]),
+  };
+}
+
+function parseBuiltIn(sections: ReadonlyMap<string, string>, questions: NodeQuestions): AnsweredFacts {
   return {
     packages: packages.parse(sections.get(PACKAGES) ?? "", questions.packages),
     paths: paths.parse(sections.get(PATHS) ?? "", questions.paths),

@@ -28,6 +28,9 @@ const BATCH = 96 * 1024;
 
 const FORMAT = "%f:%s:%u:%g:%U:%G:%n\n%N";
 
+/** The C style keeps a target that contains a newline on one line. busybox ignores it. */
+export const STAT_ARGUMENTS = `echo stat\nQUOTING_STYLE=c stat -c '${FORMAT}' -- / "$@" 2>/dev/null`;
+
 /** Those to hash first, so that one number in the script tells them from the rest. */
 function inOrder(questions: readonly PathQuestion[]): readonly PathQuestion[] {
   return [...questions.filter(({ hash }) => hash), ...questions.filter(({ hash }) => !hash)];
@@ -60,13 +63,7 @@ esac`;
 function renderBatch(questions: readonly PathQuestion[]): string {
   const hashed = questions.filter(({ hash }) => hash).length;
   const directories = questions.flatMap(({ entries }, index) => (entries ? [`"\${${index + 1}}"`] : []));
-  const lines = [
-    `set -- ${questions.map(({ path }) => quote(path)).join(" ")}`,
-    "echo stat",
-    // The C style keeps a target with a newline in it on one line; busybox has no styles and ignores the wish.
-    `QUOTING_STYLE=c stat -c '${FORMAT}' -- / "$@" 2>/dev/null`,
-    READ_ACLS,
-  ];
+  const lines = [`set -- ${questions.map(({ path }) => quote(path)).join(" ")}`, STAT_ARGUMENTS, READ_ACLS];
   if (hashed > 0) {
     lines.push(
       "rc_number=0 rc_files=''",
@@ -113,7 +110,7 @@ function readBatches(section: string): Batch {
     else if (part === "empty" && line.startsWith("/")) batch.empty.add(line);
     // GNU find fails when one of its paths is not there; that one has no stat line either.
     else if (part === "empty" && /^find [01]$/.test(line)) batch.emptyKnown = true;
-    else if (part === "stat") last = readStat(line, last, batch);
+    else if (part === "stat" && line !== "") last = readStat(line, last, batch);
   }
   return batch;
 }

@@ -10,20 +10,22 @@ import { latin1Bytes, latin1Of, quote } from "../text.ts";
  *     bytes             then all of them, one after the other
  */
 export const texts: QuestionBlock<string, Uint8Array | null> = {
-  render: (paths) => `set --
-for rc_path in ${paths.map(quote).join(" ")}; do
+  render: (paths) => `set -- ${paths.map(quote).join(" ")}\n${READ_ARGUMENTS}`,
+  parse(section, paths) {
+    const found = readTexts(section);
+    return new Map(paths.map((path) => [path, found.get(latin1Of(path)) ?? null]));
+  },
+};
+
+export const READ_ARGUMENTS = `for rc_path in "$@"; do
+shift
 [ ! -f "$rc_path" ] || [ -L "$rc_path" ] || [ ! -r "$rc_path" ] || set -- "$@" "$rc_path"
 done
 if [ $# -gt 0 ]; then
 stat -c '%s:%n' -- "$@" 2>/dev/null
 echo bytes
 head -q -c ${TEXT_LIMIT + 1} -- "$@" 2>/dev/null
-fi`,
-  parse(section, paths) {
-    const found = readTexts(section);
-    return new Map(paths.map((path) => [path, found.get(latin1Of(path)) ?? null]));
-  },
-};
+fi`;
 
 /** Nothing when the bytes are not as many as the sizes say: a file changed in between, and all behind it would be wrong. */
 function readTexts(section: string): Map<string, Uint8Array> {

@@ -8,6 +8,7 @@ const RUNNING = "running";
 
 /** Packages and commands start services too. */
 const MAY_START = new Set<NodeEffect["do"]>([
+  "change-packages",
   "install-package",
   "reload-unit",
   "remove-package",

@@ -1,10 +1,15 @@
 import type { Guard } from "../../model/node/node-effect.ts";
 import type { ConfirmedVisit } from "../../model/node/undone.ts";
+import { BOOT_SECONDS, IS_BOOTING } from "../boot.ts";
 import { READ_FENCE } from "../fence.ts";
 import { effectLibrary } from "../library.ts";
 import { quote } from "../text.ts";
 import { guardName, undoStack } from "./undo-folder.ts";
 import { DROP_WAYS_BACK, TAKE_BACK } from "./undo-script.ts";
+
+/** The controller confirms only after the boot has finished, so that time does not count. */
+const PAUSE_WHILE_BOOTING = `if [ "$rc_booting" -gt 0 ] && ${IS_BOOTING}; then rc_booting=$((rc_booting - 1)); continue; fi
+rc_booting=0`;
 
 /** Sets `rc_word` and `rc_whose` to what `$rc_stack/state` says. */
 const READ_STATE = `rc_read_state() { rc_word='' rc_whose=''; { read -r rc_word rc_whose rc_rest <"$rc_stack/state"; } 2>/dev/null; }`;
@@ -14,11 +19,11 @@ const READ_STATE = `rc_read_state() { rc_word='' rc_whose=''; { read -r rc_word 
  * or dies; then it counts down without a clock, and goes back unless `state` has changed. After a boot it begins anew. Each change
  * of `state` happens under `lock`, so that a confirmation that comes too late is told so.
  */
-function guardScript(name: string, seconds: number): string {
+function guardScript(name: string, seconds: number, until: Guard["until"]): string {
   return `{ main() {
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 export PATH LC_ALL
-rc_state=$1 rc_stack=$2
+rc_state=$1 rc_stack=$2 rc_booting=${BOOT_SECONDS}
 cd /
 ${effectLibrary(10)}
 ${TAKE_BACK}
@@ -37,6 +42,7 @@ flock -u 7
 continue
 fi
 sleep 1 7>&- 8>&-
+${until === "confirm" ? PAUSE_WHILE_BOOTING : ""}
 rc_left=$((rc_left - 1))
 done
 flock 8
@@ -57,10 +63,10 @@ main "$@"; }`;
  * Part of `rc_prepare_undo`. Its file is replaced by a rename, since a shell that is at work reads on in one that is written over. The
  * unit file is for the next boot and needs no daemon-reload, which would take longer than all the rest.
  */
-export function armGuard(unit: string, { waitMs }: Guard): string {
+export function armGuard(unit: string, { waitMs, until }: Guard): string {
   const name = guardName(unit);
   return `cat >"$rc_stack/guard.new" <<'RC_GUARD' && mv -f -- "$rc_stack/guard.new" "$rc_stack/guard" || return 1
-${guardScript(name, Math.ceil(waitMs / 1000))}
+${guardScript(name, Math.ceil(waitMs / 1000), until)}
 RC_GUARD
 rc_store "undo/\${rc_stack##*/}/state" "armed $rc_run" || return 1
 if [ -d /run/systemd/system ]; then

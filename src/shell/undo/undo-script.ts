@@ -1,6 +1,7 @@
 import type { ChangeRequest, UndoEffect, WayBack } from "../../model/node/node-effect.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { effectFunctions, renderEffect } from "../effects/index.ts";
+import { packageWords } from "../functions/packages.ts";
 import { effectLibrary } from "../library.ts";
 import { restoreOwned } from "../owned-record.ts";
 import { quote } from "../text.ts";
@@ -17,9 +18,7 @@ export function undoScript({ unit, effects }: WayBack, request: ChangeRequest): 
   const bodies = all.map((effect, index) => `rc_undo_${index}() {\n${renderUndo(effect)}\n}`);
   const calls = effects.map(({ steps }, index) => `rc_back ${index} ${steps.join(" ")}`);
   const wanted = effects.flatMap(({ effect, steps }) =>
-    effect.do === "install-package" && effect.version !== null
-      ? [`rc_begun ${steps.join(" ")} && rc_need ${quote(effect.name)} ${quote(effect.version)}`]
-      : [],
+    effect.do === "change-packages" ? [`rc_begun ${steps.join(" ")} && rc_need ${packageWords(effect.changes)}`] : [],
   );
   return `{ main() {
 exec </dev/null
@@ -99,10 +98,7 @@ done
 return 1
 }
 rc_need() {
-[ "$(dpkg-query -W -f '\${Version}' "$1" 2>/dev/null)" != "$2" ] || return 0
-apt-cache show "$1=$2" >/dev/null 2>&1 && return 0
-echo "$1 $2 cannot be installed any more"
-exit 3
+rc_my_can_revert "$@" || exit 3
 }
 rc_back() {
 rc_number=$1

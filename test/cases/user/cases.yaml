@@ -25,7 +25,7 @@
   declared:
     type: user
     name: ana
-    authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAA ana@laptop"]
+    authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAQOWxzmZqNCOFnDqMYd4YhLYO67LBr5ZkSNVC8o6lt4 ana@laptop"]
   facts:
     texts:
       /etc/passwd: "ana:x:1000:100::/home/ana:/bin/sh\n"
@@ -39,11 +39,11 @@
     authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBBB eve"]
   finding:
     {
-      "write: authorized_keys": { authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAA ana@laptop"] },
+      "write: authorized_keys": { authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAQOWxzmZqNCOFnDqMYd4YhLYO67LBr5ZkSNVC8o6lt4 ana@laptop"] },
     }
   effects:
     - make-directory /home/ana/.ssh 0700 ana users
-    - write-file /home/ana/.ssh/authorized_keys "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAA ana@laptop\n" 0600 ana users
+    - write-file /home/ana/.ssh/authorized_keys "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAQOWxzmZqNCOFnDqMYd4YhLYO67LBr5ZkSNVC8o6lt4 ana@laptop\n" 0600 ana users
 - name: keys of an account whose home is elsewhere
   declared: { type: user, name: ana, authorized_keys: [] }
   facts: { texts: { /etc/passwd: "ana:x:1000:100::/srv/ana:/bin/sh\n", /etc/group: "users:x:100:\n" } }

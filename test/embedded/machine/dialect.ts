@@ -9,7 +9,7 @@ const MEANINGLESS: readonly RegExp[] = [
   // From then on `read` in a loop would read the first line of its file for ever.
   /^exec <\/dev\/null$/gm,
   // Files have no attributes here.
-  /^cp --attributes-only .*$/gm,
+  /^ *cp --attributes-only .*$/gm,
   // In a command substitution it would close the descriptors of the whole script.
   /^exec 3>&- 9>&-$/gm,
 ];
@@ -17,10 +17,10 @@ const MEANINGLESS: readonly RegExp[] = [
 /** Lines with patterns of `case`. */
 const CASE = /^.*(?:\bcase |;;).*$/gm;
 /** A pattern such as `Id=*`, which just-bash takes for an assignment. */
-const LIKE_ASSIGNMENT = /(^|\bin |\| |;; )([A-Za-z_]\w*=[\w-]*)(?=\*?(?: \||\)))/g;
+const LIKE_ASSIGNMENT = /(^ *|\bin |\| |;; )([A-Za-z_]\w*=[\w-]*)(?=\*?(?: \||\)))/g;
 
 /** A loop over the parameters, which just-bash would split at their spaces. */
-const FOR_PARAMETERS = /^for (\w+);? do$/gm;
+const FOR_PARAMETERS = /^ *for (\w+);? do$/gm;
 
 /** Where the file is empty, just-bash would hand over the function's own stdin instead. */
 const FROM_FILE = /\bsha256sum <("\$\w+")/g;

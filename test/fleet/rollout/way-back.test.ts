@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => fleet?.stop());
 
-const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHk0bXBsZWtleW9ubHlmb3JkZW1vbnN0cmF0aW9u ana@laptop";
+const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHk0bXBsZWtleW9ubHlmb3JkZW1vbnN0cmF0aW9uMTIz ana@laptop";
 let version = 0;
 function merge(resources: readonly object[]): void {
   version += 1;

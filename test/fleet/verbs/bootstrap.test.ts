@@ -30,7 +30,7 @@ const role = (name: string, path: string) =>
 
 it("a machine boots with the user-data, and an apply that waits for it does the rest", async () => {
   repository.write({
-    "roster/fleet.yaml": fleetFile().replace("user: ops", "user: fleet"),
+    "roster/fleet.yaml": fleetFile().replace("user: ops", "user: operator"),
     "host-roles/host.yaml": role("host", "/etc/base"),
     "host-roles/edge.yaml": role("edge", "/etc/edge"),
     "roster/known_hosts": `${node.address},old.example.org ${node.hostKey.type} ${node.hostKey.base64}\n`,

@@ -38,6 +38,15 @@ export function installPackage(node: MemoryNode, effect: EffectOf<"install-packa
   return unpackWithDependencies(node, wanted, new Set()) ?? configurePending(node);
 }
 
+/** A change that another one of the transaction makes possible is retried after it. */
+export function changePackages(node: MemoryNode, effect: EffectOf<"change-packages">): EffectResult {
+  const results = effect.changes.map((change) =>
+    change.do === "install-package" ? installPackage(node, change) : removePackage(node, change.name),
+  );
+  const changes = effect.changes.filter((_change, index) => results[index] !== null);
+  return changes.length === results.length ? (results[0] ?? null) : changePackages(node, { ...effect, changes });
+}
+
 export function removePackage(node: MemoryNode, name: string): EffectResult {
   const present = meant(node, name).filter((one) => one.status !== "config-files");
   if (present.length === 0) return null;

@@ -6,7 +6,7 @@
     - type: user
       name: ana
       groups: [adm]
-      authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAA ana@laptop"]
+      authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAQOWxzmZqNCOFnDqMYd4YhLYO67LBr5ZkSNVC8o6lt4 ana@laptop"]
     - { type: file, path: /etc/shop.conf, content: "", group: shop }
   before: ["user:shop: install missing", "user:ana: install missing", "file:/etc/shop.conf: write missing"]
   holds:
@@ -20,7 +20,7 @@
     - type: user
       name: ana
       groups: [adm]
-      authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAA ana@laptop"]
+      authorized_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAQOWxzmZqNCOFnDqMYd4YhLYO67LBr5ZkSNVC8o6lt4 ana@laptop"]
   before: ["user:ana: write groups authorized_keys"]
   holds: { "id -nG ana; grep -c . /home/ana/.ssh/authorized_keys": "ana adm\n1\n" }
 

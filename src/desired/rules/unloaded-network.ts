@@ -1,0 +1,30 @@
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { at, type Rule } from "./rule.ts";
+
+const NETWORK_FILE = /^\/etc\/(network\/interfaces|netplan\/|systemd\/network\/|NetworkManager\/|sysconfig\/network)/;
+
+/**
+ * rollcall loads changed settings of sshd and firewalls by itself. Reloading the network interrupts traffic, so a role
+ * has to ask for that.
+ */
+export const unloadedNetwork: Rule = ({ roles }) =>
+  roles.flatMap((entry) =>
+    entry.value.resources.flatMap(({ index, declared }) => {
+      const path = declaredPath(declared) ?? "";
+      if (!NETWORK_FILE.test(path) || declared.content === null) return [];
+      const triggers = entry.value.resources.flatMap((other) =>
+        listed(other.declared.record, "restart_on", "reload_on", "run_on"),
+      );
+      if (triggers.includes(declared.record.id) || listed(declared.record, "restarts", "reloads").length > 0) return [];
+      return at(entry, ["resources", index, "path"], {
+        code: "not-loaded",
+        severity: "warning",
+        message: `nothing loads ${path}, so a mistake in it would lock rollcall out at the next boot, without a rollback`,
+        hint: "List it under reload_on or restart_on of the network service.",
+      });
+    }),
+  );
+
+function listed(record: object, ...keys: readonly string[]): readonly unknown[] {
+  return Object.entries(record).flatMap(([key, value]) => (keys.includes(key) ? value : []));
+}

@@ -1,0 +1,44 @@
+import { binaryText, bytesOf } from "../base64.ts";
+
+/** One line of an authorized_keys file. */
+export interface AuthorizedKey {
+  readonly options: readonly string[];
+  readonly type: string;
+  readonly base64: string;
+  readonly comment: string;
+}
+
+const LINE = /^(?!#)(?:((?:[^\s"]|"(?:\\.|[^"\\])*")+)\s+)??((?:sk-)?(?:ssh|ecdsa)-[\w@.-]+)\s+(\S+)\s*(.*)$/;
+
+export function parseAuthorizedKey(line: string): AuthorizedKey | null {
+  const [, options = "", type, base64, comment = ""] = LINE.exec(line.trim()) ?? [];
+  if (type === undefined || base64 === undefined) return null;
+  return { options: options.match(/(?:[^,"]|"(?:\\.|[^"\\])*")+/g) ?? [], type, base64, comment };
+}
+
+export function formatAuthorizedKey({ options, type, base64, comment }: AuthorizedKey): string {
+  return [options.join(","), type, base64, comment].filter((part) => part !== "").join(" ");
+}
+
+/** How many length-prefixed fields the wire format has, including the type. */
+const FIELD_COUNTS: readonly (readonly [RegExp, number])[] = [
+  [/^(ssh-rsa|ecdsa-|sk-ssh-)/, 3],
+  [/^sk-ecdsa-/, 4],
+  [/^ssh-dss/, 5],
+];
+
+/** False for a key that is truncated, has trailing bytes, or is of another type than its line says. */
+export function isCompleteKey(line: string): boolean {
+  const key = parseAuthorizedKey(line);
+  let rest = key === null ? undefined : bytesOf(key.base64);
+  if (key === null || rest === undefined) return false;
+  const fields: string[] = [];
+  while (rest.length >= 4) {
+    const end: number = 4 + new DataView(rest.buffer, rest.byteOffset).getUint32(0);
+    if (end > rest.length) return false;
+    fields.push(binaryText(rest.subarray(4, end)));
+    rest = rest.subarray(end);
+  }
+  const expected = FIELD_COUNTS.find(([type]) => type.test(key.type))?.[1] ?? 2;
+  return rest.length === 0 && fields[0] === key.type && fields.length === expected;
+}

@@ -1,0 +1,39 @@
+import type { NodeEffect, PackageChange, Step } from "../../model/node/node-effect.ts";
+
+/**
+ * Joins the package changes of adjacent steps into one transaction, because packages that depend on each other's exact
+ * version can only move together. The first step runs it, with whatever the others do before their own change. Step
+ * numbers stay the same.
+ */
+export function withPackageTransactions(steps: readonly Step[]): readonly Step[] {
+  const groups: Step[][] = [];
+  for (const step of steps) {
+    const group = groups.at(-1);
+    if (group?.[0] !== undefined && canJoin(group[0], step)) group.push(step);
+    else groups.push([step]);
+  }
+  return groups.flatMap(joined);
+}
+
+function isPackageChange(effect: NodeEffect): effect is PackageChange {
+  return effect.do === "install-package" || effect.do === "remove-package";
+}
+
+/** Whether recommended packages are installed is an option of the whole transaction. */
+function canJoin(first: Step, next: Step): boolean {
+  const [one, other] = [first, next].map(({ effects }) => effects.find(isPackageChange));
+  const recommends = (change: PackageChange): unknown => ("recommends" in change ? change.recommends : undefined);
+  return first.role === next.role && one !== undefined && other !== undefined && recommends(one) === recommends(other);
+}
+
+function joined(group: readonly Step[]): readonly Step[] {
+  const changes = group.flatMap(({ effects }) => effects.filter(isPackageChange));
+  if (changes.length < 2) return group;
+  const before = group.flatMap(({ effects }) => effects.slice(0, effects.findIndex(isPackageChange)));
+  return group.map((step, index): Step => {
+    const after = step.effects.slice(step.effects.findLastIndex(isPackageChange) + 1);
+    if (index > 0) return { ...step, effects: after };
+    const effects: NodeEffect[] = [...before, { do: "change-packages", changes, reverts: false }, ...after];
+    return { ...step, action: `and ${changes.length - 1} more`, effects };
+  });
+}

@@ -1,0 +1,94 @@
+import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { textContent } from "../../model/text-content.ts";
+import { folderOf } from "../../shell/text.ts";
+import type { Finding } from "../contract.ts";
+import { notRegular, standsAt } from "../paths/path-comparison.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+import type { Account } from "./accounts.ts";
+import { defaultHome, defaultKeyFile, type KeyFile, type Login, violatesStrictModes } from "./login.ts";
+
+interface KeyHolder {
+  readonly name: string;
+  readonly home?: string | undefined;
+  readonly authorized_keys?: readonly string[] | undefined;
+}
+
+export function isSameSet(one: readonly string[], other: readonly string[]): boolean {
+  return [...new Set(one)].sort().join("\n") === [...new Set(other)].sort().join("\n");
+}
+
+/** Why the declared keys cannot be put in force. */
+export function keyObstacle({ authorized_keys: keys }: KeyHolder, login: Login): Finding | null {
+  if (keys === undefined) return null;
+  if (!keys.every(isCompleteKey)) return unsatisfiable("invalid-key");
+  if (login.own.length === 0 && keys.length > 0) return unsatisfiable("no-key-file");
+  const [first] = login.own;
+  const obstacle = first?.keys === null && first.found !== null ? notRegular(first.found) : null;
+  return obstacle === null ? null : { ...obstacle, reasons: [...obstacle.reasons, "key-files"] };
+}
+
+/** The key files that must change, each with the reason. */
+export function differingKeyFiles(
+  record: KeyHolder,
+  login: Login,
+  facts: NodeFacts,
+): readonly { readonly file: KeyFile; readonly reason: string }[] {
+  const declared = record.authorized_keys?.map((key) => key.trim());
+  if (declared === undefined) return [];
+  return login.own.flatMap((file, index) => {
+    const { path, keys } = file;
+    if (keys === null) return { file, reason: "key-files" };
+    if (index > 0) return keys.every((key) => declared.includes(key)) ? [] : { file, reason: "key-files" };
+    if (!isSameSet(declared, keys))
+      return { file, reason: path === defaultKeyFile(record) ? "authorized_keys" : "key-files" };
+    const isRefused = [...ownDirectory(record, path), path].some((one) =>
+      violatesStrictModes(record.name, one, login, facts),
+    );
+    return isRefused && keys.length > 0 ? { file, reason: "key-permissions" } : [];
+  });
+}
+
+/** The directory of a key file, if it is below the account's home. */
+function ownDirectory(record: KeyHolder, path: string): readonly string[] {
+  return folderOf(path).startsWith(`${defaultHome(record)}/`) ? [folderOf(path)] : [];
+}
+
+export function keyEffects(
+  record: KeyHolder,
+  account: Account | null,
+  login: Login,
+  facts: NodeFacts,
+): readonly NodeEffect[] {
+  const [first] = login.own;
+  if (record.authorized_keys === undefined || first === undefined) return [];
+  const differing = differingKeyFiles(record, login, facts).map(({ file }) => file);
+  const others = differing.filter((file) => file !== first);
+  const text = record.authorized_keys.map((key) => `${key}\n`).join("");
+  // useradd may copy keys from /etc/skel, so a new account always gets its file.
+  const isWritten = account === null || differing.includes(first);
+  return [
+    ...(isWritten ? writeKeyFile(record, account?.group ?? record.name, first.path, text, facts) : []),
+    ...others.map(({ path }): NodeEffect => ({ do: "remove-file", path })),
+  ];
+}
+
+/** A key file outside the home belongs to root, because such a location exists to keep users from adding keys. */
+export function writeKeyFile(
+  holder: KeyHolder,
+  group: string,
+  path: string,
+  text: string,
+  facts: NodeFacts,
+): readonly NodeEffect[] {
+  const isInHome = path.startsWith(`${defaultHome(holder)}/`);
+  const owned = isInHome ? { owner: holder.name, group } : { owner: "root", group: "root" };
+  const directories = isInHome ? ownDirectory(holder, path) : [folderOf(path)].filter((one) => !standsAt(one, facts));
+  return [
+    ...directories.map(
+      (one): NodeEffect => ({ do: "make-directory", path: one, mode: isInHome ? "0700" : "0755", ...owned }),
+    ),
+    { do: "write-file", path, content: textContent(text), mode: isInHome ? "0600" : "0644", ...owned },
+  ];
+}

@@ -1,0 +1,111 @@
+import { namePattern } from "../../kit/name-pattern.ts";
+import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
+import type { Probe, ProbeQuestion } from "../../model/node/probe.ts";
+import { answerTo } from "../../model/node/probe.ts";
+import { type Account, keysIn } from "./accounts.ts";
+import script from "./login.sh";
+
+const LOGIN: Probe = { name: "login", script };
+
+interface Named {
+  readonly name: string;
+  readonly uid?: number | undefined;
+  readonly home?: string | undefined;
+}
+
+export interface KeyFile {
+  readonly path: string;
+  readonly found: PathFact["found"];
+  /** Null if something is there that cannot be read: a link, a special file or a very large file. */
+  readonly keys: readonly string[] | null;
+}
+
+/** How sshd authenticates one account. */
+export interface Login {
+  /** The key files of this account alone, in sshd's order. Declared keys go into the first. */
+  readonly own: readonly KeyFile[];
+  /** Key files that sshd reads for other accounts too. rollcall never changes them for one account. */
+  readonly shared: readonly KeyFile[];
+  values(setting: string): readonly string[];
+  is(setting: string, value: string): boolean;
+}
+
+export function loginQuestion({ name, uid, home }: Named): ProbeQuestion {
+  return { probe: LOGIN, key: `${name}:${uid ?? ""}:${home ?? ""}` };
+}
+
+export function defaultHome({ name, home }: Named): string {
+  return home ?? (name === "root" ? "/root" : `/home/${name}`);
+}
+
+export function defaultKeyFile(account: Named): string {
+  return `${defaultHome(account)}/.ssh/authorized_keys`;
+}
+
+/** Assumes the default key file where sshd gave no answer. */
+export function loginOf(account: Named, facts: NodeFacts): Login {
+  const lines = answerTo(loginQuestion(account), facts);
+  const values = (setting: string): string[] =>
+    lines.flatMap((line) => (line.startsWith(`${setting} `) ? line.slice(setting.length + 1) : []));
+  const read = (path: string): KeyFile => {
+    const found = facts.paths.get(path)?.found ?? null;
+    const bytes = facts.texts.get(path) ?? null;
+    const isEmpty = found === null || [path, found.target].includes("/dev/null");
+    return { path, found, keys: bytes === null && !isEmpty ? null : keysIn(bytes) };
+  };
+  const own = values("strictmodes").length > 0 ? values("own") : [defaultKeyFile(account)];
+  return {
+    own: [...new Set(own)].map(read),
+    shared: values("shared").map(read),
+    values,
+    is: (setting, value) => values(setting).includes(value),
+  };
+}
+
+/** What admits people to the account besides its declared keys. */
+export function otherCredentials(name: string, declared: readonly string[], login: Login): readonly string[] {
+  const configured = (setting: string): string[] => login.values(setting).filter((value) => value !== "none");
+  const files = login.shared.filter(({ keys }) => keys === null || keys.some((key) => !declared.includes(key)));
+  const takesPassword =
+    login.is("passwordauthentication", "yes") && (name !== "root" || login.is("permitrootlogin", "yes"));
+  return [
+    ...files.map(({ path }) => `keys in ${path}`),
+    ...configured("authorizedkeyscommand").map((line) => `keys from AuthorizedKeysCommand ${line.split(" ")[0]}`),
+    ...configured("trustedusercakeys").map((path) => `certificates of the CAs in ${path}`),
+    ...(takesPassword && login.is("password", "set") ? ["its password"] : []),
+    ...login.values("unreadable").map((path) => `whatever ${path} allows, which could not be evaluated`),
+  ];
+}
+
+/** Why sshd refuses the declared keys although they are in place. */
+export function refusals(name: string, account: Account, login: Login, facts: NodeFacts): readonly string[] {
+  const groups = [account.group, ...account.groups];
+  const lists = (setting: string, names: readonly string[]): boolean =>
+    login.values(setting).some((entry) => {
+      // USER@HOST admits the user from somewhere, but does not deny the user everywhere.
+      const pattern = setting === "allowusers" ? entry.replace(/@.*/, "") : entry;
+      return names.some((one) => namePattern(pattern)(one));
+    });
+  const omits = (setting: string, names: readonly string[]): boolean =>
+    login.values(setting).length > 0 && !lists(setting, names);
+  const causes = {
+    "the account has expired": login.is("expired", "yes"),
+    "the account is locked": login.is("usepam", "no") && login.is("password", "locked"),
+    "PubkeyAuthentication is off": login.is("pubkeyauthentication", "no"),
+    "PermitRootLogin is off": account.uid === 0 && login.is("permitrootlogin", "no"),
+    "AllowUsers or AllowGroups omits it": omits("allowusers", [name]) || omits("allowgroups", groups),
+    "DenyUsers or DenyGroups lists it": lists("denyusers", [name]) || lists("denygroups", groups),
+    "others can write to its home directory":
+      login.own[0]?.path.startsWith(`${account.home}/`) === true &&
+      violatesStrictModes(name, account.home, login, facts),
+  };
+  return Object.entries(causes).flatMap(([cause, holds]) => (holds ? cause : []));
+}
+
+/** Debian's sshd tolerates write access for the user's private group. */
+export function violatesStrictModes(name: string, path: string, login: Login, facts: NodeFacts): boolean {
+  const found = facts.paths.get(path)?.found ?? null;
+  if (found === null || found.type === "link" || !login.is("strictmodes", "yes")) return false;
+  const forbidden = found.group === name ? 0o002 : 0o022;
+  return ![name, "root"].includes(found.owner) || (Number.parseInt(found.mode, 8) & forbidden) !== 0;
+}

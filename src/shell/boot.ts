@@ -1,0 +1,14 @@
+import { type ScriptSetting, wholeScript } from "./script.ts";
+
+/** How long a node may take to finish booting once sshd answers. */
+export const BOOT_SECONDS = 300;
+
+/** A shell condition that holds while systemd still has jobs of the boot queued. */
+export const IS_BOOTING = "systemctl is-system-running 2>/dev/null | grep -qE '^(initializing|starting)'";
+
+/** The section that the answer has while the node is booting. */
+export const BOOTING = "booting";
+
+export function bootScript(setting: ScriptSetting): string {
+  return wholeScript(`if ${IS_BOOTING}; then rc_section ${BOOTING}; fi`, setting);
+}

@@ -1,0 +1,116 @@
+# Waiting, repairing and retrying share the time of two programs, which is how long other runs wait for the node.
+rc_my_end=''
+rc_my_spend() {
+  rc_clock
+  [ -n "$rc_now" ] || return 0
+  [ -n "$rc_my_end" ] || rc_my_end=$((rc_now + 2 * rc_timeout)) rc_my_whole=$rc_timeout
+  rc_timeout=$((rc_my_end - rc_now))
+  if [ "$rc_timeout" -gt "$rc_my_whole" ]; then rc_timeout=$rc_my_whole; fi
+  if [ "$rc_timeout" -lt 1 ]; then rc_timeout=1; fi
+}
+
+# These are exported here because sudo would drop them.
+rc_my_unattended() {
+  export DEBIAN_FRONTEND=noninteractive DEBCONF_NONINTERACTIVE_SEEN=true NEEDRESTART_MODE=l UCF_FORCE_CONFFOLD=1
+  export APT_LISTCHANGES_FRONTEND=none APT_LISTBUGS_FRONTEND=none
+}
+
+# Runs apt-get without questions, keeping edited conffiles.
+rc_my_apt() {
+  rc_my_unattended
+  rc_my_spend
+  rc_my_patience=$((rc_timeout * 2 / 3))
+  set -- apt-get -q -y -o "DPkg::Lock::Timeout=$rc_my_patience" -o Dpkg::Options::=--force-confdef \
+    -o Dpkg::Options::=--force-confold -o Dpkg::Use-Pty=0 -o APT::Get::AutomaticRemove=false "$@"
+  case " $* " in *' -s '*) timeout "$rc_timeout" "$@" ;; *) rc_my_unlocked rc_timed "$@" ;; esac
+}
+
+# No shell tool can take these fcntl locks, so the kernel's list is read. Sets rc_my_lock.
+rc_my_locked() {
+  for rc_my_lock in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock; do
+    rc_my_inode=$(stat -c %i "$rc_my_lock" 2>/dev/null) || continue
+    while read -r rc_my_line; do
+      case "$rc_my_line " in *POSIX*":$rc_my_inode "* | *OFDLCK*":$rc_my_inode "*) return 0 ;; esac
+    done 2>/dev/null </proc/locks
+  done
+  return 1
+}
+
+rc_my_await_locks() {
+  rc_my_spend
+  rc_my_wait=$((rc_timeout * 2 / 3))
+  while rc_my_locked; do
+    if [ "$rc_my_wait" -le 0 ]; then
+      rc_fail dpkg-busy "another process still holds $rc_my_lock; retry when it has finished"
+      return 1
+    fi
+    rc_my_wait=$((rc_my_wait - 1))
+    sleep 1
+  done
+  rc_my_spend
+}
+
+# Runs a command once all locks are free, and again if another process took one first. apt itself waits only for dpkg's.
+rc_my_unlocked() {
+  rc_my_program=$1
+  shift
+  while rc_my_await_locks; do
+    "$rc_my_program" "$@" && return 0
+    [ -z "$rc_code" ] && rc_my_locked || return 1
+  done
+  return 1
+}
+
+rc_my_interrupted() {
+  for rc_my_journal_entry in /var/lib/dpkg/updates/[0-9]*; do
+    [ ! -e "$rc_my_journal_entry" ] || return 0
+  done
+  return 1
+}
+
+# An interrupted dpkg refuses everything until it is told to finish.
+rc_my_finish() {
+  rc_my_unattended
+  rc_my_await_locks || return 1
+  rc_timed dpkg --force-confdef --force-confold --configure -a
+  [ $? -ne 124 ]
+}
+
+rc_my_sources_digest() {
+  cat /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/dpkg/arch 2>/dev/null | sha256sum
+}
+
+# Whether the sources changed since the last refresh. Before rollcall's first refresh, timestamps decide.
+rc_my_sources_changed() {
+  if [ -e "$rc_state/apt-sources" ]; then
+    [ "$(cat "$rc_state/apt-sources")" != "$(rc_my_sources_digest)" ]
+  else
+    [ -n "$(find /etc/apt/sources.list /etc/apt/sources.list.d -newer /var/lib/apt/lists 2>/dev/null)" ]
+  fi
+}
+
+rc_my_fetch_lists() {
+  rc_my_said=$(timeout -k 10 "$((rc_timeout / 3 + 1))" apt-get -q -y -o APT::Update::Error-Mode=any \
+    -o Acquire::Retries=0 -o Acquire::http::Timeout=20 -o Acquire::https::Timeout=20 update 2>&1)
+}
+
+# Refreshes the package lists. On failure, rc_my_update_error has the reason.
+rc_my_update() {
+  rc_my_update_error=''
+  # A failed refresh also renews the timestamps, and must not make changed sources look fetched.
+  if rc_my_sources_changed; then rc_store apt-sources changed; fi
+  if rc_my_unlocked rc_my_fetch_lists; then
+    rc_store apt-sources "$(rc_my_sources_digest)"
+    return 0
+  fi
+  printf '%s\n' "$rc_my_said"
+  rc_my_said=$(printf '%s\n' "$rc_my_said" | grep '^E: ' | head -n 1)
+  rc_my_update_error="apt-get update failed: ${rc_my_said:-it timed out}"
+  return 1
+}
+
+rc_my_refresh() {
+  rc_my_update && return 0
+  [ -n "$rc_code" ] || rc_fail package-failed "$rc_my_update_error"
+  return 1
+}

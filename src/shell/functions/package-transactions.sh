@@ -1,0 +1,202 @@
+# A CHANGE is NAME, NAME=VERSION, or NAME- for a removal.
+
+# Sets rc_my_package, rc_my_pin and rc_my_removes.
+rc_my_parse_change() {
+  rc_my_package=${1%%=*} rc_my_pin='' rc_my_removes=''
+  if [ "$rc_my_package" != "$1" ]; then
+    rc_my_pin=${1#*=}
+  elif [ "${1%-}" != "$1" ]; then
+    rc_my_package=${1%-} rc_my_removes=yes
+  fi
+}
+
+rc_my_query() { dpkg-query -W -f='${Status}|${Version}|${Architecture}\n' "$1" 2>/dev/null; }
+rc_my_held() { rc_my_query "$1" | grep -q '^hold '; }
+rc_my_offered() { [ -n "$(apt-cache show --no-all-versions -- "$1" 2>/dev/null)" ]; }
+
+# Whether the node already is as CHANGE asks. A name without an architecture means the node's own.
+rc_my_satisfied() {
+  rc_my_parse_change "$1"
+  rc_my_native=${rc_my_native:-$(dpkg --print-architecture)}
+  rc_my_found=$(rc_my_query "$rc_my_package")
+  while IFS='|' read -r rc_my_status rc_my_version rc_my_arch; do
+    case $rc_my_status in '' | *' not-installed' | *' config-files') continue ;; esac
+    case $rc_my_package in *:*) ;; *) case $rc_my_arch in all | "$rc_my_native") ;; *) continue ;; esac ;; esac
+    [ -z "$rc_my_removes" ] || return 1
+    case $rc_my_status in *' ok installed') [ "${rc_my_pin:-$rc_my_version}" != "$rc_my_version" ] || return 0 ;; esac
+  done <<RC_FOUND
+$rc_my_found
+RC_FOUND
+  [ -n "$rc_my_removes" ]
+}
+
+# Sets rc_my_due to the changes that are still needed, and rc_my_coming and rc_my_going to their names.
+rc_my_select() {
+  rc_my_due='' rc_my_coming='' rc_my_going='' rc_my_pinned=''
+  for rc_my_change in "$@"; do
+    rc_my_satisfied "$rc_my_change" && continue
+    rc_my_due="$rc_my_due $rc_my_change" rc_my_pinned=$rc_my_pinned$rc_my_pin
+    if [ -n "$rc_my_removes" ]; then
+      rc_my_going="$rc_my_going $rc_my_package"
+    else
+      rc_my_coming="$rc_my_coming $rc_my_package"
+    fi
+  done
+}
+
+# Prints what apt would remove unasked, or install although only removals are asked for.
+rc_my_side_effects() {
+  rc_my_apt -s install ${rc_my_pinned:+--allow-downgrades} $rc_my_due | while read -r rc_my_verb rc_my_name _; do
+    if [ "$rc_my_verb" = Remv ]; then
+      case "$rc_my_going " in *" $rc_my_name "* | *" $rc_my_name:$rc_my_native "*) ;; *) printf ' %s' "$rc_my_name" ;; esac
+    elif [ "$rc_my_verb" = Inst ] && [ -z "$rc_my_coming" ]; then
+      printf ' +%s' "$rc_my_name"
+    fi
+  done
+}
+
+rc_my_refuse_side_effects() {
+  rc_my_more=$(rc_my_side_effects 2>/dev/null)
+  [ -n "$rc_my_more" ] || return 0
+  if [ -n "$rc_my_going" ]; then
+    rc_fail would-remove-others "removing$rc_my_going would also change:$rc_my_more"
+  else
+    rc_fail would-remove-others "installing$rc_my_coming would remove:$rc_my_more"
+  fi
+}
+
+rc_my_try_transaction() {
+  set -- --no-remove
+  if [ -n "$rc_my_going" ]; then
+    rc_my_refuse_side_effects || return 1
+    set --
+  fi
+  [ -z "$rc_my_recommends" ] || set -- "$@" -o "APT::Install-Recommends=$rc_my_recommends"
+  rc_my_apt install "$@" ${rc_my_pinned:+--allow-downgrades} ${rc_my_repair:+--reinstall} $rc_my_due
+}
+
+# Names the cause of a failed transaction, unless newer lists might help.
+rc_my_explain_failure() {
+  [ -z "$rc_code" ] || return 0
+  for rc_my_one in $rc_my_coming $rc_my_going; do
+    if rc_my_held "$rc_my_one"; then
+      rc_fail package-held "$rc_my_one is on hold; rollcall keeps the hold"
+      return 0
+    elif rc_my_query "$rc_my_one" | grep -qE ' (half-|unpacked)'; then
+      echo "dpkg could not configure $rc_my_one"
+      rc_fail package-failed
+      return 0
+    fi
+  done
+  ! rc_my_refuse_side_effects
+}
+
+rc_my_apt_transaction() {
+  if [ -n "$rc_my_repair" ] || rc_my_interrupted; then
+    rc_my_finish || return 1
+    rc_my_select "$@"
+    [ -n "$rc_my_due" ] || return 0
+  fi
+  if [ -n "$rc_my_coming" ] && rc_my_sources_changed; then rc_my_refresh || return 1; fi
+  rc_my_try_transaction && return 0
+  rc_my_explain_failure && return 1
+  rc_my_update || [ -z "$rc_code" ] || return 1
+  rc_my_try_transaction && return 0
+  rc_my_explain_failure && return 1
+  rc_my_explain_unknown "$@"
+}
+
+# An earlier package of the transaction may bring the source of an unknown one, so those are installed first.
+rc_my_explain_unknown() {
+  rc_my_first=''
+  for rc_my_one in $rc_my_due; do
+    rc_my_parse_change "$rc_my_one"
+    if [ -n "$rc_my_removes" ]; then continue; fi
+    if rc_my_offered "$rc_my_one"; then
+      rc_my_first="$rc_my_first $rc_my_one"
+      continue
+    fi
+    if [ -n "$rc_my_first" ] && [ -z "$rc_my_split" ]; then
+      rc_my_split=yes
+      rc_my_select $rc_my_first
+      rc_my_try_transaction || break
+      rc_my_select "$@"
+      rc_my_apt_transaction "$@"
+      return
+    fi
+    [ -z "$rc_my_update_error" ] || break
+    rc_fail package-unknown "no source of the node offers $rc_my_package${rc_my_pin:+ in version $rc_my_pin}"
+    return 1
+  done
+  rc_fail package-failed "$rc_my_update_error"
+}
+
+# Prints NAME=VERSION of every package that is at least partly installed.
+rc_my_inventory() {
+  dpkg-query -W -f='${db:Status-Status} ${binary:Package}=${Version}\n' | grep -vE '^(not-installed|config-files) ' | cut -d ' ' -f 2
+}
+
+# The inventories before and after a transaction are kept with its rollback, under the name of its first package.
+rc_my_locate_journal() {
+  rc_my_parse_change "$1"
+  rc_my_journal=${rc_attempt:+$rc_attempt/packages-$rc_my_package}
+}
+
+# REPAIR RECOMMENDS CHANGE...
+rc_my_change_packages() {
+  rc_my_repair=$1 rc_my_recommends=$2 rc_my_split=''
+  shift 2
+  rc_my_select "$@"
+  [ -n "$rc_my_due" ] || return 0
+  rc_my_locate_journal "$1"
+  if [ -n "$rc_my_journal" ]; then
+    rc_my_await_locks || return 1
+    rc_my_inventory >"$rc_my_journal.new" && sync "$rc_my_journal.new" && mv -f "$rc_my_journal.new" "$rc_my_journal.before"
+  fi
+  rc_my_apt_transaction "$@"
+  set -- $?
+  [ -z "$rc_my_journal" ] || rc_my_inventory >"$rc_my_journal.after"
+  return "$1"
+}
+
+# Prints the changes that undo a journalled transaction, except for versions that no source offers any more.
+rc_my_reverse_journal() {
+  [ -s "$rc_my_journal.before" ] && [ -s "$rc_my_journal.after" ] || return 0
+  grep -vxFf "$rc_my_journal.after" "$rc_my_journal.before" | while read -r rc_my_one; do
+    if rc_my_offered "$rc_my_one"; then echo "$rc_my_one"; fi
+  done
+  awk -F= 'NR == FNR { known[$1] = 1; next } !($1 in known) { print $1 "-" }' "$rc_my_journal.before" "$rc_my_journal.after"
+}
+
+rc_my_can_revert() {
+  for rc_my_one in "$@"; do
+    rc_my_satisfied "$rc_my_one" || [ -n "$rc_my_removes" ] || rc_my_offered "$rc_my_one" || {
+      echo "$rc_my_package $rc_my_pin cannot be installed any more"
+      return 1
+    }
+  done
+}
+
+# The lists are not refreshed here, because that could drop the old versions.
+rc_my_revert_packages() {
+  rc_my_repair='' rc_my_recommends=false
+  rc_my_locate_journal "$1"
+  if [ -s "$rc_my_journal.before" ] && [ ! -s "$rc_my_journal.after" ]; then rc_my_inventory >"$rc_my_journal.after"; fi
+  if rc_my_interrupted; then rc_my_finish || return 1; fi
+  rc_my_along=$(rc_my_reverse_journal)
+  rc_my_select "$@" $rc_my_along
+  [ -n "$rc_my_due" ] || return 0
+  # Naming a dependency makes apt mark it as manually installed.
+  rc_my_automatic=${rc_my_coming:+$(apt-mark showauto $rc_my_coming)}
+  if rc_my_try_transaction; then
+    [ -z "$rc_my_automatic" ] || apt-mark auto $rc_my_automatic
+    return 0
+  fi
+  # Something else needs the new dependencies by now, so only the declared packages go back.
+  rc_code='' rc_detail=''
+  rc_my_select "$@"
+  [ -n "$rc_my_due" ] || return 0
+  rc_my_try_transaction && return 0
+  rc_my_explain_failure || rc_fail package-failed
+  return 1
+}

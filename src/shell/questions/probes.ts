@@ -1,0 +1,36 @@
+import { addTo, groupBy } from "../../kit/group-by.ts";
+import type { ProbeAnswers } from "../../model/node/probe.ts";
+import { type ProbeQuestion, probeKey } from "../../model/node/probe.ts";
+import { quote, textOf } from "../text.ts";
+
+const FUNCTIONS = `rc_answer() { printf '%s %s\\t%s\\n' "$rc_probe" "$1" "$2"; }
+rc_read_also() {
+printf 'also\\t%s\\n' "$1"
+rc_also="$rc_also$1
+"
+}
+rc_also=''`;
+
+/** Runs each probe once, with all of its keys as arguments. */
+export function renderProbes(questions: readonly ProbeQuestion[]): string {
+  const calls = [...groupBy(questions, ({ probe }) => probe)].map(([{ name, script }, asked]) => {
+    const keys = asked.map(({ key }) => quote(key)).join(" ");
+    return `rc_run_probe() {\n${script}\n}\nrc_probe=${name}\nrc_run_probe ${keys} 2>/dev/null`;
+  });
+  return ["rc_section probes", FUNCTIONS, ...calls].join("\n");
+}
+
+export function parseProbes(
+  sections: ReadonlyMap<string, string>,
+  questions: readonly ProbeQuestion[],
+): { readonly answers: ProbeAnswers; readonly discovered: readonly string[] } {
+  const lines = new Map<string, string[]>();
+  for (const line of textOf(sections.get("probes") ?? "").split("\n")) {
+    const tab = line.indexOf("\t");
+    if (tab !== -1) addTo(lines, line.slice(0, tab), line.slice(tab + 1));
+  }
+  return {
+    answers: new Map(questions.map(probeKey).map((key) => [key, lines.get(key) ?? []])),
+    discovered: lines.get("also") ?? [],
+  };
+}

@@ -1,0 +1,144 @@
+import { execFileSync } from "node:child_process";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { RoleFleet } from "../role-fleet.ts";
+
+let host: RoleFleet;
+let good: string;
+
+beforeAll(async () => {
+  host = await RoleFleet.start("access");
+  good = await host.sh("cd /root; for key in good evil; do ssh-keygen -q -t ed25519 -N '' -f $key; done; cat good.pub");
+});
+afterAll(() => host?.fleet.stop());
+
+/** Asks sshd itself. */
+async function opens(key: string, name: string): Promise<boolean> {
+  const options = "-o BatchMode=yes -o StrictHostKeyChecking=no -o IdentitiesOnly=yes";
+  return (await host.node.exec(`ssh ${options} -i /root/${key} ${name}@127.0.0.1 true`)).code === 0;
+}
+const person = (name: string, more: object = {}): object => ({ type: "user", name, authorized_keys: [good], ...more });
+const absent = (name: string): object => ({ type: "user", name, state: "absent" });
+const sshd = (text: string): Promise<string> =>
+  host.sh(`printf '${text}\\n' >/etc/ssh/sshd_config.d/00.conf; systemctl reset-failed; systemctl restart ssh`);
+const SHARED = "/etc/ssh/fleet_authorized_keys";
+
+describe("declared keys are the ones that log in", () => {
+  it("with a second key file, which drift.heal leaves to an explicit apply", async () => {
+    await sshd(`AuthorizedKeysFile .ssh/authorized_keys .ssh/authorized_keys2 ${SHARED}`);
+    const { repository } = host.fleet;
+    repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}drift: { heal: true }\n` });
+    await host.applies([person("ana")]);
+    await host.sh("cp /root/evil.pub /home/ana/.ssh/authorized_keys2");
+    expect(await host.rollcall("audit")).toEqual({ code: 1, text: expect.stringContaining("key-files") });
+    await host.rollcall("reconcile");
+    expect(await opens("evil", "ana")).toBe(true);
+    expect(await host.rollcall("apply", "n1")).toMatchObject({ code: 0 });
+    expect([await opens("good", "ana"), await opens("evil", "ana")]).toEqual([true, false]);
+    expect((await host.rollcall("audit")).text).toContain(`user:ana sshd also accepts keys in ${SHARED}`);
+  });
+
+  it("with key files elsewhere for one user, without PAM, and with a group of the same name", async () => {
+    await host.sh("useradd -m old");
+    await sshd("UsePAM no\\nMatch User operator\\nAuthorizedKeysFile /etc/ssh/keys/%%u");
+    await host.sh("usermod -p '*' ops");
+    await host.applies([person("operator", { uid: "4321" }), person("old")]);
+    expect([await opens("good", "operator"), await opens("good", "old")]).toEqual([true, true]);
+    expect(await host.sh("id operator; ls /etc/ssh/keys")).toMatch(/^uid=4321\S+ gid=37.*\noperator$/);
+    await sshd("");
+  });
+
+  it("or the account is not applied: a linked key file, a truncated key", async () => {
+    await host.sh("cp /root/evil.pub /etc/evil; ln -sf /etc/evil /home/ana/.ssh/authorized_keys");
+    await host.fails([person("ana", { authorized_keys: [] })], "link-in-the-way");
+    await host.sh("rm /home/ana/.ssh/authorized_keys");
+    await host.fails([person("ana", { authorized_keys: [good.slice(0, 60)] })], "invalid-key");
+    expect((await host.rollcall("validate")).text).toContain("truncated");
+  });
+});
+
+describe("removing a person", () => {
+  it("is reported until it happens, also for an account that rollcall did not create", async () => {
+    await host.applies([person("ana"), person("old")]);
+    host.merge([]);
+    expect((await host.rollcall("plan", "--base", "HEAD~1")).text).toContain("unmanaged: stays on the nodes");
+    await host.applies([]);
+    await host.applies([{ type: "directory", path: "/srv/later" }], { on_release: "remove" });
+    for (const name of ["ana", "old"]) {
+      expect(await opens("good", name)).toBe(true);
+      expect((await host.rollcall("plan")).text).toContain(`user:${name} on n1`);
+      expect((await host.rollcall("audit")).text).toContain(`user:${name} no longer declared, but it can still log in`);
+    }
+  });
+
+  it("closes the login while processes run, and keeps the home from the next account", async () => {
+    await host.applies([person("cy")]);
+    const uid = await host.sh("id -u cy");
+    await host.sh("su cy -c 'umask 077; echo mine >~/private'; systemd-run -q -p Type=exec --uid cy -u cy sleep 999");
+    await host.applies([...["cy", "ana", "old", "operator"].map(absent), person("ben")]);
+    expect(await opens("good", "cy")).toBe(false);
+    expect(await host.sh("id -u ben")).not.toBe(uid);
+    const { text } = await host.rollcall("audit");
+    expect(text).toContain(`pkill -KILL -U ${uid}`);
+    expect(text).not.toContain("can still log in");
+    await host.sh("systemctl stop cy; getent group operator");
+    await host.fails([person("dan", { uid })], "owns the files of a removed account");
+    await host.applies([person("cy")]);
+    expect([await opens("good", "cy"), await host.sh("su cy -c 'cat ~/private'")]).toEqual([true, "mine"]);
+  });
+});
+
+describe("a lockout never counts as applied", () => {
+  it("by rollcall's own account", async () => {
+    await host.sh("usermod -aG staff ops; echo '%staff ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops");
+    await host.fails([{ type: "user", name: "ops", groups: ["adm"] }], "n1 rolled-back");
+    await host.fails([absent("ops")], "own-account");
+    expect(await host.node.ssh("sudo -n true")).toMatchObject({ code: 0 });
+  });
+
+  it("by a file that sshd would read only later", async () => {
+    const file = { type: "file", path: "/etc/ssh/sshd_config.d/allow.conf", content: "AllowUsers ana\n" };
+    await host.fails([file], "n1 rolled-back");
+    await sshd("");
+    expect(await host.node.ssh("true")).toMatchObject({ code: 0 });
+  });
+
+  it("by firewall rules that the next boot would load", async () => {
+    await host.sh("systemctl enable nftables");
+    const chain = "chain input { type filter hook input priority 0; tcp flags syn reject with tcp reset; }";
+    const content = `flush ruleset\ntable inet closed {\n${chain}\n}\n`;
+    await host.fails([{ type: "file", path: "/etc/nftables.conf", content }], "n1 rolled-back");
+    expect(await host.sh("nft list ruleset; dpkg --verify nftables")).toBe("");
+  });
+});
+
+it("a reboot behind a rate limit is judged after the boot has finished", async () => {
+  // This is the rule of `ufw limit`, with a counter instead of a ban.
+  await host.sh(`cat >/etc/nftables.conf <<END
+table inet limited {
+chain input { type filter hook input priority 0; tcp flags syn limit rate over 10/minute burst 5 packets counter; }
+}
+END
+mkdir /etc/systemd/system/ssh.service.d
+printf '[Service]\\nExecStartPre=/bin/sleep 4\\n' >/etc/systemd/system/ssh.service.d/late.conf; touch /run/quick /run/reboot-required`);
+  const unit = `[Service]\nExecStartPre=/bin/sh -c 'test -e /run/quick || sleep 20'\nExecStart=/bin/sleep 999\n[Install]\nWantedBy=multi-user.target\n`;
+  const resources = [
+    { type: "file", path: "/etc/systemd/system/late.service", content: unit, confirm: "true" },
+    { type: "systemd_unit", name: "late.service", state: "started", enabled: "true" },
+  ];
+  await host.applies(resources, { reboot: "if-needed" });
+  expect(await host.sh("test ! -e /run/quick && systemctl is-active late && nft list ruleset")).toContain(
+    "counter packets 0 ",
+  );
+}, 120_000);
+
+it("a rotated key keeps the restrictions of the old one", async () => {
+  const options = 'from="*,!192.0.2.1",no-agent-forwarding';
+  await host.sh(
+    `install -d -o ops /home/ops/.ssh; sed 's/^/${options} /' ${SHARED} >/home/ops/.ssh/authorized_keys; : >${SHARED}`,
+  );
+  const key = `${host.fleet.repository.folder}/.git/new-key`;
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
+  expect(await host.rollcall("key", "rotate", key)).toMatchObject({ code: 0 });
+  const [type, blob] = host.fleet.repository.read(".git/new-key.pub").split(" ");
+  expect(await host.sh("cat /home/ops/.ssh/authorized_keys")).toBe(`${options} ${type} ${blob} rollcall`);
+});
