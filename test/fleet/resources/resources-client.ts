@@ -5,6 +5,7 @@ import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-q
 import { parseVerdict } from "../../../src/shell/change-script.ts";
 import { frameReader } from "../../../src/shell/framing.ts";
 import { changeScript, factsFrom, observeScript } from "../../../src/shell/requests.ts";
+import { uploadsOf } from "../../../src/shell/upload.ts";
 import type { FleetNode } from "../fleet-node.ts";
 
 /** Sends the product's own scripts to a node without ssh, for what only a real node can judge: questions and effects. */
@@ -54,7 +55,13 @@ export class ResourcesClient {
       stepTimeoutMs: this.#stepTimeoutMs,
       healthWait: { ms: healthWaitMs, known: [] },
     };
-    const sections = await this.#sections(changeScript(request, { boundary }), boundary);
+    const script = changeScript(request, { boundary });
+    // The transport uploads large content before it sends the script.
+    for (const { sha256, bytes } of uploadsOf(request, script))
+      await this.#node.exec(`umask 077; mkdir -p /var/lib/rollcall/uploads; cat >/var/lib/rollcall/uploads/${sha256}`, {
+        stdin: bytes(),
+      });
+    const sections = await this.#sections(script, boundary);
     const verdict = parseVerdict(sections);
     if (verdict?.kind !== "ran") throw new Error(`the change did not run: ${JSON.stringify(verdict)}`);
     const facts = factsFrom(sections, questions);
