@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { Command } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
+import { deprecatedVariable } from "./deprecated.ts";
 import type { Fleet } from "./fleet.ts";
 import { BUDGET, duration, wholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
@@ -69,7 +70,10 @@ export function addCiVerbs(program: Command, run: Run): void {
           return runAsked(ports, asked, ports.overNodes);
         }
         const { runCiReconcile } = await import("../commands/ci/merge/reconcile.ts");
-        const { budget = null, acceptEscalation = null, takeOverLock: takeOver, mainRewritten: rewritten } = options;
+        const { budget = null, mainRewritten: rewritten } = options;
+        const acceptEscalation =
+          options.acceptEscalation ?? deprecatedVariable("ROLLCALL_ACCEPT_ESCALATION", "--accept-escalation") ?? null;
+        const takeOver = options.takeOverLock ?? deprecatedVariable("ROLLCALL_TAKE_OVER_LOCK", "--take-over-lock");
         const reasons = { takeOverLock: takeOver !== undefined, mainRewritten: rewritten !== undefined };
         const lock = { ...reasons, reason: takeOver ?? rewritten ?? null, ...(await fleet.caller()) };
         const wish = {

@@ -37,7 +37,7 @@ function verbsOf(command: Command, path: readonly string[]): readonly Verb[] {
   const own: Verb = {
     path,
     next: command.commands.map((sub) => ({ name: sub.name(), description: sub.description() })),
-    options: command.options.flatMap(({ long }) => long ?? []),
+    options: command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? []))),
     takesNodes: command.registeredArguments.some((argument) => /^(nodes|name)$/.test(argument.name())),
   };
   return [own, ...command.commands.flatMap((sub) => verbsOf(sub, [...path, sub.name()]))];

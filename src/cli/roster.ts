@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import type { NodeFlags } from "../commands/roster/node-edit.ts";
 import type { UnitWordFlags } from "../commands/roster/node-statements.ts";
 import { addAgentEdits } from "./agents.ts";
+import { addDeprecatedNodeFlags } from "./deprecated.ts";
 import type { Fleet } from "./fleet.ts";
 import { addLeave } from "./nodes.ts";
 import { AT, asOf, collect, GENERATION, wholeNumber } from "./options.ts";
@@ -113,7 +114,7 @@ function addReaders(node: Command, run: Run): void {
 }
 
 function addWriter(node: Command, run: Run, verb: "add" | "set", description: string): void {
-  node
+  const command = node
     .command(verb)
     .description(description)
     .argument("<name>")
@@ -138,6 +139,7 @@ function addWriter(node: Command, run: Run, verb: "add" | "set", description: st
         return verb === "add" ? runNodeAdd(editor, edit) : runNodeSet(editor, edit);
       }),
     );
+  addDeprecatedNodeFlags(command);
 }
 
 /** What people say of a node or of one unit on it (DESIGN §3, §5). */

@@ -20,6 +20,8 @@ export interface DesiredState {
 }
 
 export interface Fleet {
+  /** The roles that had `on_release: remove` when the fleet was migrated. */
+  readonly removeOnRelease?: readonly string[];
   readonly generation: number;
   /** Which fleet this is (DESIGN §3.7); null: it has no identity yet. */
   readonly identity: FleetIdentity | null;
@@ -85,6 +87,8 @@ export interface IgnoredDrift {
 }
 
 export interface Node extends Omit<NodeTarget, "jump" | "connectTimeoutMs" | "stepTimeoutMs" | "visitTimeoutMs"> {
+  /** Set by the deprecated keys `enabled` and `state`. Such a node is never contacted, and a retired one is no target either. */
+  readonly inactive?: "disabled" | "retired";
   readonly class: string;
   readonly jump: string | null;
   readonly aliases: readonly string[];

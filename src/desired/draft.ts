@@ -6,9 +6,10 @@ import type { Fleet } from "./desired-state.ts";
 import { FLEET_FILE, fileKind, roleManifest } from "./layout.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import { readParcel } from "./parcels/read-parcel.ts";
-import { problemOf } from "./problem-at.ts";
+import { problemAt, problemOf } from "./problem-at.ts";
 import { type RoleFile, readManifest, withShippedFiles } from "./roles/read-role.ts";
 import { type Checked, checkAgainst } from "./schema/check.ts";
+import { withFleetDeprecations, withNodeDeprecations } from "./schema/deprecated.ts";
 import { fleetSchema } from "./schema/fleet.ts";
 import { type NodeFile, nodeSchema } from "./schema/node.ts";
 import { type Profile, profileSchema } from "./schema/profile.ts";
@@ -60,7 +61,9 @@ export function readDraft(files: DesiredFiles): Draft {
   };
   const fleet = keep(readFleet(files));
   const nodes = entries("node", (path, name) =>
-    readOnce(files, path, name, (source) => checkAgainst(nodeSchema, source.value, source)),
+    readOnce(files, path, name, (source) =>
+      withNodeDeprecations(checkAgainst(nodeSchema, source.value, source), source),
+    ),
   );
   const profiles = entries("profile", (path, name) =>
     readOnce(files, path, name, (source) => checkAgainst(profileSchema, source.value, source)),
@@ -81,7 +84,16 @@ export function readDraft(files: DesiredFiles): Draft {
 /** The fleet's own file alone, whatever else is in the repository. */
 export function readFleet(files: DesiredFiles): Read<Fleet> {
   if (!files.paths.includes(FLEET_FILE)) return { value: null, diagnostics: [missingFleet()] };
-  return readFile(files, FLEET_FILE, "fleet", (source) => checkAgainst(fleetSchema, source.value, source));
+  return readFile(files, FLEET_FILE, "fleet", checkFleet);
+}
+
+function checkFleet(source: YamlSource): Checked<Fleet> {
+  const version = Number(source.value.version);
+  if (!Number.isInteger(version) || version <= 2)
+    return withFleetDeprecations(checkAgainst(fleetSchema, source.value, source), source);
+  const message = `the file is of version ${version}, and this rollcall reads version 2`;
+  const problem = { code: "invalid-value", message, hint: "To read it, update rollcall." };
+  return { value: null, diagnostics: [problemAt(source, ["version"], "value", problem)] };
 }
 
 /** One role of a repository; its value is null when there is none, or none that can be read. */

@@ -7,6 +7,7 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "conflicting-resources": "Two roles of one node want the same thing differently. Declare it in one of them.",
   "creates-missing": "A command has no creates:, so nobody can tell whether it has run. Name a path that it makes.",
   "cut-by-comment": "YAML takes ' #' for a comment, and the rest of the line was lost. Quote the line.",
+  deprecated: "An earlier release used this key or value. It is still accepted, and the hint names its replacement.",
   "duplicate-id": "Two resources of a role have one id. Give one another.",
   "duplicate-key": "A key stands twice, often left by a merge. Keep one.",
   "duplicate-machine-id": "Two nodes have one machine_id: a clone, or an old file of a renamed node.",

@@ -91,6 +91,7 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
     "This fleet signs its record, and no key here may. Set ROLLCALL_SIGNING_KEY_FILE to a key that roster/allowed_signers on main lists for git.",
   "record-left-behind":
     "The record is in this clone, and the remote did not take it. Push it with the printed command.",
+  "workflow-newer": "A newer rollcall wrote the workflow files. Update this one, or delete them to downgrade.",
   "record-newer": "A newer rollcall wrote the record. Update this one.",
   "record-not-kept":
     "rollcall observed compact has ended the history that --at reads, or this clone was cut. rollcall log still tells what happened.",

@@ -1,3 +1,4 @@
+import { isActive } from "../../engine/node/node-work.ts";
 import { Trouble } from "../../kit/expected-error.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
@@ -67,7 +68,7 @@ export async function runApply(
 /** A machine that still boots answers later. What keeps one from it in the end is told by the apply. */
 async function answering({ works, run }: ChosenFleet, withinMs: number): Promise<void> {
   run.progress.event({ kind: "begin", task: "wait", nodes: works.map(({ target }) => target.name) });
-  await inParallel(works, run.parallel, async ({ target }) => {
+  await inParallel(works.filter(isActive), run.parallel, async ({ target }) => {
     await run.transport.observe(target, NO_QUESTIONS, { until: "answered", withinMs });
   });
 }

@@ -1,4 +1,4 @@
-import type { NodeWork } from "../../engine/node/node-work.ts";
+import { isActive, type NodeWork } from "../../engine/node/node-work.ts";
 import { type KeyRotation, rotateKey } from "../../engine/run/rotate-key.ts";
 import { renderRotatedKey } from "../../render/run/rotated-key.ts";
 import type { OpenRun, Ports } from "../ports.ts";
@@ -18,7 +18,8 @@ export async function runRotateKey(
   rotation: KeyRotation,
   holder: string,
 ): Promise<CommandResult> {
-  return runOverNodes(ports, WHOLE_FLEET, EXIT.refused, async ({ works, run, state }) => {
+  return runOverNodes(ports, WHOLE_FLEET, EXIT.refused, async ({ works: all, run, state }) => {
+    const works = all.filter(isActive);
     const declared = declaredKeys(works);
     if (declared !== null) return refused(declared, EXIT.refused);
     const wish = { holder, runId: run.runId, takeOver: null };

@@ -1,7 +1,7 @@
 import type { History } from "../../ports/history.ts";
 import { renderWorkflows, type WorkflowChange } from "../../render/repository/workflows.ts";
 import type { WorkflowSetup } from "../../render/workflows/parts.ts";
-import { digestOf, isAsWritten, stamped, stampIn } from "../../render/workflows/stamp.ts";
+import { digestOf, isAsWritten, newerVersionIn, stamped, stampIn } from "../../render/workflows/stamp.ts";
 import { workflowTexts } from "../../render/workflows/workflow-files.ts";
 import { unitsOf } from "../../units/index.ts";
 import { loadState } from "../load-state.ts";
@@ -28,6 +28,8 @@ export async function runWorkflows(
 ): Promise<CommandResult> {
   const action = named ?? released;
   if (!/^[\w.-]+(\/[\w.-]+)+@[0-9a-f]{40}$/.test(action)) return noAction(action);
+  const newer = write && newerWorkflow(present, version);
+  if (newer !== null) return newer;
   const state = loadState(await repository.workingTree());
   if ("exitCode" in state) return state;
   const needsIdentity = unitsOf(state, { states: new Map(), reports: new Map() }).some(({ secrets }) =>
@@ -45,8 +47,7 @@ export async function runWorkflows(
     changes.push({ file, before, fresh, isOurs, ...own });
   }
   const stuck = changes.some(({ after }) => after === null);
-  if (write !== null && !stuck)
-    for (const { file, before, after } of changes) if (after !== null && after !== before) await write(file, after);
+  if (write !== null && !stuck) await writeChanged(changes, write);
   const again = `rollcall workflows --write${named === null ? "" : ` --action ${named}`}`;
   const asked = { write: write !== null, again };
   return {
@@ -88,6 +89,23 @@ function setupIn(text: string): WorkflowSetup | null {
   const [, size] = /^ +--shard-size\n +(\d+)$/m.exec(text) ?? [];
   const shardSize = size === undefined ? null : Number(size);
   return { controller: { kind: "released", action, version }, secrets, signer, shardSize };
+}
+
+async function writeChanged(changes: readonly WorkflowChange[], write: NonNullable<Options["write"]>): Promise<void> {
+  for (const { file, before, after } of changes) if (after !== null && after !== before) await write(file, after);
+}
+
+function newerWorkflow(present: readonly WorkflowFile[], version: string): CommandResult | null {
+  for (const { file, text } of present) {
+    const newer = newerVersionIn(text, version);
+    if (newer === null) continue;
+    const message = `${file} was written by rollcall ${newer}, and this is ${version}`;
+    return refused(
+      { code: "workflow-newer", message, hint: "update rollcall, or delete the workflow files to downgrade" },
+      EXIT.refused,
+    );
+  }
+  return null;
 }
 
 function noAction(action: string): CommandResult {

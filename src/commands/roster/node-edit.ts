@@ -69,6 +69,9 @@ export interface NodeFlags {
   readonly become?: string;
   readonly jump?: string;
   readonly machineId?: string;
+  readonly enabled?: string;
+  readonly state?: string;
+  readonly profile?: readonly string[];
   readonly role?: readonly string[];
   readonly alias?: readonly string[];
   /** `key=value` each. */
@@ -85,6 +88,8 @@ const SCALAR_FLAGS = [
   ["become", "become"],
   ["jump", "jump"],
   ["machineId", "machine_id"],
+  ["enabled", "enabled"],
+  ["state", "state"],
 ] as const satisfies readonly (readonly [keyof NodeFlags, string])[];
 
 export function wordsOf(flags: NodeFlags): readonly string[] {
@@ -93,6 +98,7 @@ export function wordsOf(flags: NodeFlags): readonly string[] {
     ...scalars,
     ...(flags.alias ?? []).map((item) => `aliases+=${item}`),
     ...(flags.role ?? []).map((item) => `roles+=${item}`),
+    ...(flags.profile ?? []).map((item) => `profiles+=${item}`),
     ...(flags.label ?? []).map((entry) => `labels.${entry}`),
     ...(flags.var ?? []).map((entry) => `vars.${entry}`),
   ];

@@ -18,6 +18,8 @@ export const NODE_KEY_ORDER = [
   "labels",
   "vars",
   "machine_id",
+  "enabled",
+  "state",
   "agents",
   "declines",
   "claims",
@@ -26,6 +28,8 @@ export const NODE_KEY_ORDER = [
 ] as const;
 
 const SCALARS = ["class", "os", "address", "port", "user", "become", "transport", "jump", "machine_id"] as const;
+/** Accepted, but not suggested. */
+const DEPRECATED = ["enabled", "state"] as const;
 const LISTS = ["aliases", "roles", "profiles"] as const;
 const MAPS = ["labels", "vars"] as const;
 
@@ -71,7 +75,7 @@ function parseWord(word: string): NodeChange | ProblemText {
     return value === "" ? { do: "remove-entry", key, entry } : { do: "set-entry", key, entry, value };
   }
   if (is(LISTS, key) && entry === undefined) return listChange(key, sign, value);
-  if (is(SCALARS, key) && entry === undefined && sign === "") {
+  if ((is(SCALARS, key) || is(DEPRECATED, key)) && entry === undefined && sign === "") {
     return value === "" ? { do: "remove", key } : { do: "set", key, value };
   }
   return unknownField(word, isMap ? `${key}.<key>` : key);

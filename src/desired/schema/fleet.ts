@@ -104,6 +104,7 @@ const fleetKeys = z.strictObject({
   drift: z
     .strictObject({
       heal: boolean.prefault("false").describe("Whether the merge run also undoes what was changed on nodes by hand."),
+      alert_after: positiveInteger.optional().meta({ deprecated: true }),
       ignore: z
         .array(z.strictObject({ host: name, resource: text, reason: text, until: moment }))
         .default([])
@@ -113,6 +114,9 @@ const fleetKeys = z.strictObject({
   agents: z
     .strictObject({
       user: account.default("agents").describe("The login that agents run as, unless one names its own."),
+      socket: absolutePath.optional().meta({ deprecated: true }),
+      holder: name.optional().meta({ deprecated: true }),
+      heartbeat_interval: duration.optional().meta({ deprecated: true }),
       home: absolutePath.default("/var/lib/rollcall-agents").describe("The folder on nodes with their homes."),
     })
     .prefault({}),
@@ -129,6 +133,15 @@ const fleetKeys = z.strictObject({
         .describe("What it is told of."),
     })
     .optional(),
+  github: z
+    .strictObject({ deployments: boolean.optional(), statuses: boolean.optional() })
+    .optional()
+    .meta({ deprecated: true }),
+  migrated: z
+    .strictObject({ generation: positiveInteger, remove_on_release: z.array(name).default([]) })
+    .optional()
+    .meta({ readOnly: true })
+    .describe("Written by `rollcall migrate`, and needed to read older commits and nodes. Do not edit it."),
   withdrawn: z
     .array(z.strictObject({ parcel: parcelId, reason: text, by: text, at: moment }))
     .default([])
@@ -162,6 +175,7 @@ function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
     signatures: keys.signatures,
     notify: keys.notify === undefined ? null : { url: secretRefText(keys.notify.url.secret_ref), on: keys.notify.on },
     withdrawn: keys.withdrawn,
+    ...(keys.migrated !== undefined && { removeOnRelease: keys.migrated.remove_on_release }),
   };
 }
 

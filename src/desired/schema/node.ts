@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { NODE_OSES, NODE_TRANSPORTS } from "../../model/node/node.ts";
-import { account, hostAddress, moment, name, port, probe, sha256, text, unitId } from "../../model/scalar.ts";
+import { account, boolean, hostAddress, moment, name, port, probe, sha256, text, unitId } from "../../model/scalar.ts";
 import type { Fleet, Node } from "../desired-state.ts";
 import { agentSchema } from "./agent.ts";
 
@@ -29,13 +29,15 @@ const nodeKeys = z.strictObject({
     .default({})
     .describe("For templates of files: `{{ vars.NAME }}`."),
   machine_id: sha256.optional().describe("SHA-256 of its /etc/machine-id: another machine at its address is refused."),
+  enabled: boolean.optional().meta({ deprecated: true }),
+  state: z.enum(["active", "retired"]).optional().meta({ deprecated: true }),
   agents: z.array(agentSchema).default([]).describe("Long-running programs with a terminal, see below."),
   declines: z
     .array(z.strictObject({ unit: unitId, reason: text, by: text, at: moment }))
     .default([])
     .describe("Units that are not for it: `rollcall node decline`."),
   claims: z
-    .array(z.strictObject({ unit: unitId, digest: unitDigest, note: text, by: text, at: moment }))
+    .array(z.strictObject({ unit: unitId, digest: unitDigest.optional(), note: text, by: text, at: moment }))
     .default([])
     .describe("Units in one version that somebody did by hand: `rollcall node claim`."),
   adopt: z
@@ -89,7 +91,10 @@ function toNodeFile(keys: z.output<typeof nodeKeys>): NodeFile {
     machineId: keys.machine_id ?? null,
     agents: keys.agents,
     declines: keys.declines,
-    claims: keys.claims,
+    // Claims match by prefix, so an empty digest covers every version.
+    claims: keys.claims.map((claim) => ({ ...claim, digest: claim.digest ?? "" })),
+    ...(keys.enabled === false && { inactive: "disabled" }),
+    ...(keys.state === "retired" && { inactive: "retired" }),
     adopt: keys.adopt ?? null,
     down: keys.down ?? null,
   };

@@ -22,6 +22,8 @@ interface Property {
   readonly const?: unknown;
   readonly default?: unknown;
   readonly description?: string;
+  readonly readOnly?: boolean;
+  readonly deprecated?: boolean;
   readonly items?: Property;
 }
 
@@ -39,6 +41,7 @@ export function resourceFields(type: Pick<ResourceType, "schema">): readonly Res
 export function fileFields(schema: z.ZodType): readonly ResourceField[] {
   const { properties = {}, required = [] } = z.toJSONSchema(schema, OPTIONS) as Property;
   return Object.entries(properties).flatMap(([key, property]) => {
+    if (property.deprecated === true || property.readOnly === true) return [];
     const isOptional = !required.includes(key) || property.anyOf !== undefined;
     const inner = mapsIn(property).flatMap((map) =>
       Object.entries(map.properties ?? {}).map(([child, value]) =>

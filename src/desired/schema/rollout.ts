@@ -37,6 +37,7 @@ export const fleetRollout = z
     failure_threshold: fraction.prefault("0.2").describe(MEANING.failure_threshold),
     health_wait: duration.prefault("10s").describe(MEANING.health_wait),
     heartbeat_stale: duration.prefault("24h").describe("A node that has not answered for so long is told as silent."),
+    maintenance_max: duration.optional().meta({ deprecated: true }),
     on_failure: onFailure.default("rollback"),
     hours: hours.optional(),
   })

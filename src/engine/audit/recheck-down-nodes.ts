@@ -35,7 +35,7 @@ export async function recheckVerdicts(
   works: readonly NodeWork[],
   context: Context,
 ): Promise<readonly AuditedVerdict[]> {
-  const asked = works.filter(({ node }) => node.down !== null);
+  const asked = works.filter(({ node }) => node.down !== null && node.inactive === undefined);
   return inParallel(asked, context.run.parallel, (work) => recheckOne(work, context));
 }
 

@@ -30,6 +30,11 @@ export interface NodeWork {
   readonly confidential: boolean;
 }
 
+/** False for a disabled or retired node, which no command contacts. */
+export function isActive({ node }: Pick<NodeWork, "node">): boolean {
+  return node.inactive === undefined;
+}
+
 /** Roles of which steps may be taken. */
 export function rolesAtWork({ roles, beside }: Pick<NodeWork, "roles" | "beside">): readonly Assignment[] {
   return beside.length === 0 ? roles : [...roles, ...beside];

@@ -139,6 +139,7 @@ export function driftReport(
 
 function reasonToLeave(work: NodeWork): { outcome: OutcomeCode; message: string } | null {
   const { node } = work;
+  if (node.inactive !== undefined) return { outcome: "skipped", message: `it is ${node.inactive} in its node file` };
   if (node.os !== "linux") {
     return { outcome: "unsupported-os", message: `${node.os} nodes can be registered, but not observed or changed` };
   }

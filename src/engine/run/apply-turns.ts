@@ -48,7 +48,7 @@ export function heldUnits(nodes: ReadonlySet<string>, plan: FleetPlan): readonly
 }
 
 /** Kept back by what the roster says of the node, not by its turn. */
-const NOT_HELD: ReadonlySet<string> = new Set(["down", "unsupported-os"]);
+const NOT_HELD: ReadonlySet<string> = new Set(["down", "disabled", "unsupported-os"]);
 
 function whyHeld({ next, asked }: UnitPlan, cell: Extract<Cell, { state: "pending" }>): Pick<HeldUnit, "why" | "hint"> {
   const refused = asked?.refused.find(({ node }) => node === cell.node);

@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { NodeWork } from "../node/node-work.ts";
+import { isActive, type NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { AskedFact } from "./asked-fact.ts";
 
@@ -14,10 +14,11 @@ export interface Answers {
 
 /** One fact of many nodes, read-only, one round trip each. */
 export async function ask(
-  works: readonly NodeWork[],
+  selected: readonly NodeWork[],
   { questions, read }: AskedFact,
   run: RunContext,
 ): Promise<Answers> {
+  const works = selected.filter(isActive);
   run.progress.event({ kind: "begin", task: "ask", nodes: works.map(({ node }) => node.name) });
   const heard = await inParallel(works, run.parallel, async ({ node, target }) => {
     const answer = await run.transport.observe(target, questions);

@@ -72,6 +72,8 @@ const unitSchema = z.strictObject({
     detail: words,
     /** The command that moves it on, or two joined by ", or "; empty where none is needed or none helps. */
     hint: words,
+    /** The units or secrets that it waits for. */
+    waiting_on: z.array(words),
   }),
   /** Said loudly: a second canary that is missing, a canary that is not as the author wanted it. */
   warnings: z.array(words),

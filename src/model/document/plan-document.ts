@@ -1,10 +1,11 @@
 import * as z from "zod";
 import { SEVERITIES, storedTypeName, VERBS } from "../node/drift-item.ts";
 import { NODE_OSES } from "../node/node.ts";
-import { SKIP_REASONS, STRATEGY_NAMES, waveReasonsSchema } from "../record/rollout-event.ts";
+import { SKIP_REASONS, STRATEGY_NAMES } from "../record/rollout-event.ts";
 import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
 import { name, unitId } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
+import { printedReasonsSchema } from "./rollout-document.ts";
 import { trustChange } from "./trust-change.ts";
 
 /**
@@ -170,7 +171,7 @@ const plannedUnit = z.strictObject({
   next,
   /** Those that are still to come, of a rollout that goes on. Empty: nothing is attempted. */
   waves: z.array(wave),
-  reasons: waveReasonsSchema.nullable(),
+  reasons: printedReasonsSchema.nullable(),
   /** All nodes that should have it, or must let go of it. */
   targets: z.array(z.strictObject({ node: name, class: words, action: z.enum(["converge", "release"]) })),
   left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: words })),

@@ -32,6 +32,11 @@ export const REASON_CODES = ["signal", "failed", "no-answer", "superseded", "inc
 
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 
+/** `second_look` is the first release's name for `second_canary`. */
+export const printedReasonsSchema = waveReasonsSchema.extend({
+  second_look: waveReasonsSchema.shape.second_canary.meta({ deprecated: true }),
+});
+
 /**
  * What `rollout get --json` prints (DESIGN §5): the state that folding the event log gives. Text in it came from git, from
  * operators and from nodes, and is not safe for a terminal as it is.
@@ -61,9 +66,13 @@ export const rolloutDocumentSchema = z.strictObject({
   /** Number of the wave that began last, from 1; 0: none did. */
   wave: count,
   waves: z.array(z.array(name)),
-  reasons: waveReasonsSchema,
+  reasons: printedReasonsSchema,
   /** No proof is waited for any more. */
   forced: z.boolean(),
+  /** An operator accepted that the change was already in place. */
+  accepted_already_true: z.boolean(),
+  /** `rollout start` was given, and no run has formed new waves since. */
+  restart_requested: z.boolean(),
   /** In wave order. */
   nodes: z.array(
     targetSchema.extend({
@@ -73,6 +82,8 @@ export const rolloutDocumentSchema = z.strictObject({
       grade: z.enum(GRADES).nullable(),
       outcome: z.enum(outcomes).nullable(),
       message: words,
+      /** `signal`: an operator skipped the node. */
+      skipped: z.enum(["signal"]).nullable(),
       at: moment.nullable(),
     }),
   ),

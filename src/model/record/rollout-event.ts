@@ -13,7 +13,7 @@ export const STRATEGY_NAMES = ["waves", "safe", "rolling", "canary", "all_at_onc
 export type StrategyName = (typeof STRATEGY_NAMES)[number];
 
 /** Why a target was left out before waves were formed. */
-export const SKIP_REASONS = ["declined", "claimed", "unsupported-os", "by-hand", "not-qualified"] as const;
+export const SKIP_REASONS = ["declined", "claimed", "unsupported-os", "by-hand", "not-qualified", "disabled"] as const;
 export type SkipReason = (typeof SKIP_REASONS)[number];
 
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];

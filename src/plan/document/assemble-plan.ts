@@ -195,7 +195,7 @@ function healthyByClass(source: PlanSource, nodes: readonly PlannedNode[]): Map<
   const healthy = new Map<string, Set<string>>();
   for (const node of source.state.nodes) {
     const facts = known.get(node.name) ?? nodeFacts(node, source);
-    if (facts.down !== null || facts.silent || facts.basis === "never") continue;
+    if (node.inactive !== undefined || facts.down !== null || facts.silent || facts.basis === "never") continue;
     const names = healthy.get(node.class) ?? new Set<string>();
     healthy.set(node.class, names.add(node.name));
   }

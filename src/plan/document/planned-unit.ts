@@ -139,7 +139,9 @@ function pendingOf({ cells }: UnitPlan, attempted: ReadonlySet<string>): Planned
 
 function reasonsOf({ next }: UnitPlan): PlannedUnit["reasons"] {
   const reasons = next.kind === "start" ? next.reasons : undefined;
-  return reasons === undefined ? null : { ...reasons, warnings: [...reasons.warnings] };
+  return reasons === undefined
+    ? null
+    : { ...reasons, second_look: reasons.second_canary, warnings: [...reasons.warnings] };
 }
 
 function nextOf(next: UnitNext, { rollout }: UnitPlan): PlannedUnit["next"] {

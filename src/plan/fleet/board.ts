@@ -70,7 +70,7 @@ function unitOf(plan: UnitPlan): BoardUnit {
     oldest_read: applied.map(({ lastRead }) => lastRead).reduce(earlier, null),
     claims: claimed.map(({ node, note, by, at }) => ({ node, note, by, at })),
     rollout: rollout === null ? null : rolloutOf(rollout),
-    next: { kind: next.kind, detail, hint },
+    next: { kind: next.kind, detail, hint, waiting_on: next.kind === "waiting" ? [...next.on] : [] },
     warnings: warningsOf(next, rollout),
     escapes: escapesOf(plan),
     ignored: (rollout?.ignored ?? []).map(({ event, why }) => ({ event, why })),

@@ -34,7 +34,7 @@ export function silentNodes(
   const silent = nodes.flatMap((node): SilentNode[] => {
     const heartbeat = heartbeats.get(node.name);
     const silence = silenceOf(heartbeat, now, staleMs);
-    if (heartbeat === undefined || silence === null) return [];
+    if (heartbeat === undefined || silence === null || node.inactive !== undefined) return [];
     if (downStanding(node.down, heartbeat, now).standing === "down") return [];
     const { observed_at: since } = heartbeat;
     const isStale = since !== null && Math.abs(now.getTime() - Date.parse(since)) > staleMs;

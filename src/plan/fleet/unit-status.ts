@@ -130,6 +130,7 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
   "never-reported": "silent",
   stale: "silent",
   down: "down",
+  disabled: "down",
 };
 
 function detailOf({ standing, own }: { readonly standing: Standing; readonly own: readonly Pending[] }): string {

@@ -124,7 +124,7 @@ function advance(draft: Draft, event: Exclude<RolloutEvent, Created | { event: "
     case "start-requested":
       for (const node of namesToRetry(draft)) draft.due.add(node);
       Object.assign(draft, { hold: null, takenBack: null, forced: false, skipped: new Set() });
-      Object.assign(draft, { failures: new Map(), openVisits: new Map(), supersededBy: null });
+      Object.assign(draft, { failures: new Map(), openVisits: new Map(), supersededBy: null, restartRequested: true });
       return;
     case "escape":
       draft.escapes.push({ gate: event.gate, reason: event.reason, by: event.actor, at: event.at });

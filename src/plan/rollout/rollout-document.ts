@@ -18,11 +18,15 @@ export function rolloutDocument(
     created_at: rollout.createdAt,
     ...{ strategy, wave },
     waves: rollout.waves.map((nodes) => [...nodes]),
-    reasons: { ...reasons, warnings: [...reasons.warnings] },
+    reasons: { ...reasons, second_look: reasons.second_canary, warnings: [...reasons.warnings] },
     forced: rollout.forced,
+    accepted_already_true: rollout.acceptsAlreadyTrue,
+    restart_requested: rollout.restartRequested === true,
     nodes: [...rollout.nodes.values()].flatMap((node) => {
       const target = targets.get(node.node);
-      return target === undefined ? [] : [{ ...target, ...node }];
+      return target === undefined
+        ? []
+        : [{ ...target, ...node, skipped: rollout.skipped.has(node.node) ? ("signal" as const) : null }];
     }),
     left_out: rollout.leftOut.map((one) => ({ ...one })),
     escapes: rollout.escapes.map((one) => ({ ...one })),

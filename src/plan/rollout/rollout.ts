@@ -11,6 +11,8 @@ export type RolloutNodeState = (typeof NODE_STATES)[number];
  * for people, and nothing decides by it.
  */
 export interface Rollout extends RolloutHistory {
+  /** Set from `rollout start` until waves are formed again. */
+  readonly restartRequested?: true;
   readonly id: string;
   readonly unit: string;
   readonly digest: string;

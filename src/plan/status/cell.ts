@@ -31,6 +31,8 @@ export type Cell = { readonly node: string; readonly unit: string } & (
 export const PENDING_REASONS = [
   /** Nothing is ever done to it, so it is in no wave. */
   "unsupported-os",
+  /** Its node file says `enabled: false`. */
+  "disabled",
   /** Its steps are for a person. */
   "by-hand",
   /** It does not run the profile, or another version than those that the upgrade starts from. */

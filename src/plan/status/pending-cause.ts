@@ -38,6 +38,10 @@ function illegibleNote({ illegible }: Behind): string {
 }
 
 function excluded({ node, unit, generation }: Behind): PendingCause | null {
+  if (node.inactive !== undefined) {
+    const hint = `rollcall node set ${node.name} enabled= --generation ${generation}`;
+    return { reason: "disabled", since: null, detail: "the roster says enabled: false", hint };
+  }
   if (node.os === "linux") return null;
   const hint = `rollcall node decline ${node.name} ${unit.id} --generation ${generation} --reason "…"`;
   return { reason: "unsupported-os", since: null, detail: `nothing can be done on ${node.os} yet`, hint };

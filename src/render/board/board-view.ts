@@ -212,6 +212,7 @@ function loudOf(unit: BoardUnit): BoardBlock["loud"] {
 /** Reasons whose code says too little; of the others it is the words. */
 const REASONS: Readonly<Record<string, string>> = {
   "unsupported-os": "unsupported system",
+  disabled: "disabled",
   down: "marked down",
   "never-reported": "never answered",
   stale: "not observed lately",

@@ -1,0 +1,25 @@
+import { type Command, Option } from "commander";
+import { givenEnvironment } from "../adapters/system/environment.ts";
+import { collect } from "./options.ts";
+
+/** The flags that `node add` and `node set` had in the first release. */
+export function addDeprecatedNodeFlags(command: Command): void {
+  const flags: readonly (readonly [option: Option, instead: string])[] = [
+    [new Option("--enabled <boolean>"), 'rollcall node down NODE --reason "…"'],
+    [new Option("--state <state>"), "rollcall node remove NODE"],
+    [new Option("--profile <profile>").argParser(collect), "profiles+=NAME"],
+  ];
+  for (const [option, instead] of flags)
+    command.addOption(option.hideHelp()).on(`option:${option.name()}`, () => warn(`--${option.name()}`, instead));
+}
+
+/** The value of a variable that an option has replaced. Workflows set it to an empty string when the input is not given. */
+export function deprecatedVariable(name: string, instead: string): string | undefined {
+  const value = givenEnvironment()[name]?.trim() || undefined;
+  if (value !== undefined) warn(name, instead);
+  return value;
+}
+
+function warn(name: string, instead: string): void {
+  process.stderr.write(`warning: ${name} is deprecated; use ${instead}\n`);
+}

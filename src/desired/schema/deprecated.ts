@@ -1,0 +1,67 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { problemAt } from "../problem-at.ts";
+import type { YamlSource } from "../yaml/read-yaml.ts";
+import type { Checked } from "./check.ts";
+
+type Path = readonly (string | number)[];
+
+/** Keys of fleet.yaml that the first release accepted and that no longer have an effect. */
+const IGNORED_FLEET_KEYS: readonly (readonly [key: string, entry?: string])[] = [
+  ["rollout", "maintenance_max"],
+  ["drift", "alert_after"],
+  ["agents", "socket"],
+  ["agents", "holder"],
+  ["agents", "heartbeat_interval"],
+  ["github"],
+];
+
+export function withFleetDeprecations<Value>(checked: Checked<Value>, source: YamlSource): Checked<Value> {
+  const paths = IGNORED_FLEET_KEYS.map((path) => path as Path).filter((path) => valueAt(source, path) !== undefined);
+  return withWarnings(
+    checked,
+    paths.map((path) => warning(source, path, `${path.join(".")} is deprecated and has no effect`, "Remove it.")),
+  );
+}
+
+export function withNodeDeprecations<Value>(checked: Checked<Value>, source: YamlSource): Checked<Value> {
+  const warnings: Diagnostic[] = [];
+  const warn = (path: Path, what: string, hint: string): void => {
+    warnings.push(warning(source, path, `${what} is deprecated`, hint));
+  };
+  if ("enabled" in source.value)
+    warn(["enabled"], "enabled", 'It still works. To skip a node for a while: rollcall node down NODE --reason "…"');
+  if ("state" in source.value) warn(["state"], "state", "It still works. To retire a node: rollcall node remove NODE");
+  for (const claim of itemPaths(source, "claims"))
+    if (valueAt(source, [...claim, "digest"]) === undefined)
+      warn(
+        claim,
+        "a claim without a digest",
+        'It covers every version. To claim the current one: rollcall node claim NODE UNIT --note "…"',
+      );
+  for (const agent of itemPaths(source, "agents")) {
+    const path = [...agent, "launch", "restart"];
+    if (valueAt(source, path) === "no") warn(path, "restart: no", "Write restart: never.");
+  }
+  return withWarnings(checked, warnings);
+}
+
+/** The value as it is written in the file, or undefined. */
+function valueAt({ value }: Pick<YamlSource, "value">, path: Path): unknown {
+  return path.reduce<unknown>((inner, step) => (inner as Record<string | number, unknown> | undefined)?.[step], value);
+}
+
+/** The path of each item in a top-level list. */
+function itemPaths({ value }: Pick<YamlSource, "value">, key: string): readonly Path[] {
+  const list = value[key];
+  return Array.isArray(list) ? list.map((_item, index) => [key, index]) : [];
+}
+
+function warning(source: YamlSource, path: Path, message: string, hint: string): Diagnostic {
+  return problemAt(source, path, "key", { code: "deprecated", severity: "warning", message, hint });
+}
+
+function withWarnings<Value>(checked: Checked<Value>, warnings: readonly Diagnostic[]): Checked<Value> {
+  return warnings.length === 0 || checked.value === null
+    ? checked
+    : { ...checked, diagnostics: [...checked.diagnostics, ...warnings] };
+}
