@@ -16,6 +16,8 @@ interface Guard {
 interface NewFlags {
   readonly kind: "command" | "upgrade";
   readonly profile?: string;
+  readonly from?: string;
+  readonly templates?: string;
 }
 
 /** A change that happens once: begun, registered, withdrawn (DESIGN §3.3). */
@@ -24,19 +26,41 @@ export function addParcelVerbs(program: Command, run: Run): void {
   parcel
     .command("new")
     .description("begin one: a draft with an example of every step")
-    .argument("<id>", "such as 2026-11-timeout-30")
+    .argument("[id]", "such as 2026-11-timeout-30; optional with --from")
     .option(...GENERATION)
     .addOption(new Option("--kind <kind>", "what it does").choices(["command", "upgrade"]).default("command"))
     .option("--profile <name>", "of an upgrade: the service's profile")
+    .option("--from <file>", "convert an upgrade manifest that has upgrade_id and chain_profile_id")
+    .option("--templates <dir>", "with --from: the directory of its Go templates")
     .action(
-      run(async ({ editor }, id: string, { generation = null, kind, profile }: Guard & NewFlags) => {
-        const { runParcelNew } = await import("../commands/parcels/parcel-edit.ts");
-        return runParcelNew(editor, {
-          id,
-          generation,
-          draft: kind === "upgrade" ? { kind, profile: profile ?? null } : { kind },
-        });
-      }),
+      run(
+        async (
+          { editor },
+          id: string | undefined,
+          { generation = null, kind, profile, from, templates }: Guard & NewFlags,
+        ) => {
+          const { runParcelNew, runParcelConvert } = await import("../commands/parcels/parcel-edit.ts");
+          if (from !== undefined) {
+            const manifest = (await import("./foreign-manifest.ts")).readForeignManifest(from, templates);
+            if (manifest === undefined)
+              return refused(
+                { code: "usage", message: `there is no file ${from}`, hint: "give --from the path of the manifest" },
+                EXIT.usage,
+              );
+            return runParcelConvert(editor, manifest, { id: id ?? null, profile: profile ?? null, generation });
+          }
+          if (id === undefined)
+            return refused(
+              { code: "usage", message: "the parcel's id is missing", hint: "rollcall parcel new ID" },
+              EXIT.usage,
+            );
+          return runParcelNew(editor, {
+            id,
+            generation,
+            draft: kind === "upgrade" ? { kind, profile: profile ?? null } : { kind },
+          });
+        },
+      ),
     );
   parcel
     .command("withdraw")

@@ -6,6 +6,7 @@ import { proofStanding } from "../plan/status/proof-standing.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { DesiredFiles } from "../ports.ts";
 import type { ObservedRecord } from "../record/observed-record.ts";
+import { inheritedConfigs } from "../units/earlier-upgrades.ts";
 import { isStillRead } from "../units/index.ts";
 import { PARCELS } from "../units/parcel.ts";
 
@@ -47,7 +48,10 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
       return proof.kind !== "valid" || isStillRead(once, proof.proof.at, now);
     });
   };
-  const problems = await signatureProblems({ state, ...signed }, isAsked);
+  // An upgrade also writes the configs of earlier ones, so their signatures must hold too.
+  const upgrades = [...state.parcels.values()].filter((one) => one.change.kind === "upgrade" && isAsked(one));
+  const inherited = new Set(upgrades.flatMap((one) => inheritedConfigs(one, state)).map(({ parcel }) => parcel.id));
+  const problems = await signatureProblems({ state, ...signed }, (one) => inherited.has(one.id) || isAsked(one));
   if (problems.size === 0) return state;
   const parcels = [...state.parcels].map(([id, parcel]) => {
     const refusal = problems.get(unitId("parcel", id)) ?? null;

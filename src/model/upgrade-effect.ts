@@ -1,3 +1,4 @@
+import { sha256Hex } from "../kit/digest.ts";
 import type { FileContent } from "./file-content.ts";
 import type { UnitName } from "./node/node-question.ts";
 
@@ -8,6 +9,8 @@ export interface Artifact {
   readonly url: string;
   /** Lower-case hex SHA-256. */
   readonly sha256: string;
+  /** Set for an archive: the binary's path in it, or the last parts of that path. */
+  readonly member?: string;
 }
 
 /**
@@ -15,6 +18,11 @@ export interface Artifact {
  * was never known.
  */
 export const UNWATCHED = "unwatched";
+
+/** The file in the state directory that holds the checksum of the binary that a node unpacked from this archive. */
+export function unpackedSumFile({ sha256, member = "" }: Artifact): string {
+  return `unpacked/${sha256}-${sha256Hex(member).slice(0, 12)}`;
+}
 
 /** How the version of a program is read. */
 export interface VersionQuery {
@@ -50,6 +58,8 @@ export type UpgradeEffect =
       /** So many backups of this profile stay. */
       readonly profile: string;
       readonly keep: number;
+      /** Health checks to run against the old version, so that a check that stops passing counts as a failure. */
+      readonly baseline?: Pick<Watched, "application" | "sync">;
     }
   | {
       readonly do: "fetch-program";
@@ -60,7 +70,15 @@ export type UpgradeEffect =
     }
   | { readonly do: "stage-file"; readonly path: string; readonly content: FileContent }
   /** Staged is what a backup holds; of what was not there then, that it goes. */
-  | { readonly do: "stage-backup"; readonly backup: string; readonly paths: readonly string[] }
+  | {
+      readonly do: "stage-backup";
+      readonly backup: string;
+      readonly paths: readonly string[];
+      /** Paths that a backup made by an earlier release may not list. They are left alone then. */
+      readonly optional?: readonly string[];
+      /** Fails unless each of these files is as in the backup, or has the checksum that the upgrade gave it. */
+      readonly unedited?: readonly { readonly path: string; readonly sha256: string | null }[];
+    }
   | {
       /** The staged program has these bytes, is made for this machine, and starts. */
       readonly do: "check-program";

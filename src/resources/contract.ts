@@ -61,6 +61,8 @@ export interface VisitKind {
   readonly undoes: boolean;
   /** It is a canary that is watched twice as long. */
   readonly isCanary: boolean;
+  /** An operator has agreed that a rollback replaces files that were edited after the upgrade. */
+  readonly overwritesEdits?: boolean;
 }
 
 /** What a comparison may know beside the resource itself. */

@@ -127,6 +127,8 @@ export interface Unit {
   readonly recovery: string | null;
   /** `rollout rollback` puts back what was there before on every node (DESIGN §3.5). */
   readonly reversible: boolean;
+  /** Its rollback was forced, so it replaces files that were edited after the upgrade. */
+  readonly overwritesEdits?: boolean;
   /** Others that change the very same: what was applied last is there, whoever is asked for now. Left out: none. */
   readonly kin?: readonly string[];
   /** `rollback`: a run does that by itself where it fails. */

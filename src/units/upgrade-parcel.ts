@@ -6,9 +6,14 @@ import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
 import { unitId } from "../model/unit.ts";
 import type { Declared } from "../resources/contract.ts";
+import { resourceType } from "../resources/index.ts";
 import { GLANCE_MS, type UpgradeConfigRecord, type UpgradeRecord } from "../resources/upgrade/upgrade-record.ts";
 import { renderTemplate } from "../templates/render-template.ts";
 import type { KindOfParcel } from "./command-parcel.ts";
+import type { Unit } from "./contract.ts";
+import type { DeclaredConfig } from "./earlier-upgrades.ts";
+import { baseArtifactsOf, inheritedConfigs } from "./earlier-upgrades.ts";
+import { ROLES } from "./role.ts";
 import { serviceOf } from "./services.ts";
 
 /** The source watches a service for that long after its start. */
@@ -24,8 +29,14 @@ const TIERS: Readonly<Record<Upgrade["migration"], string>> = {
 export function upgradeUnit(
   parcel: Parcel,
   upgrade: Upgrade,
-  { fleet: { rollout }, profiles, parcels }: DesiredState,
-): KindOfParcel {
+  state: DesiredState,
+): KindOfParcel & Pick<Unit, "refusal"> {
+  const {
+    fleet: { rollout },
+    profiles,
+    parcels,
+  } = state;
+  const inherited = inheritedConfigs(parcel, state);
   const { strategy, migration } = upgrade;
   const { type, failure_threshold: failureThreshold = rollout.failureThreshold } = strategy;
   const batch = {
@@ -37,7 +48,11 @@ export function upgradeUnit(
     policy: { canary: null, concurrent: false, failureThreshold, ...(type === "waves" ? {} : { batch }) },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: type === "waves" },
     rollback: TIERS[migration],
-    notes: notesOf(upgrade),
+    refusal: parcel.refusal ?? unusableConfig(inherited, profiles.get(upgrade.profile), state),
+    notes: [
+      ...notesOf(upgrade),
+      ...inherited.map(({ path, parcel: from }) => `where ${path} differs, it is written as ${from.id} declared it`),
+    ],
     recovery: recoveryOf(upgrade, profiles.get(upgrade.profile)),
     reversible: true,
     kin: [...parcels.values()].flatMap(({ id, change }) =>
@@ -74,13 +89,16 @@ export function upgradeConduct(
 ): (Pick<Declared, "record"> & { readonly content?: FileContent })[] {
   const profile = state.profiles.get(upgrade.profile);
   if (profile === undefined) return [];
-  const configs = node === null ? [] : renderedConfigs(parcel, upgrade, profile, node);
+  const configs = node === null ? [] : renderedConfigs(parcel, upgrade, profile, node, state);
+  const baseArtifacts = baseArtifactsOf(parcel, upgrade, state);
   const record: UpgradeRecord = {
     ...{ type: "upgrade", id: `upgrade:${upgrade.program}`, parcel: parcel.id, ...serviceOf(profile) },
     direction: "forward",
     ...{ version: upgrade.version, sources: upgrade.sources, artifacts: upgrade.artifacts, configs },
     ...{ kept: profile.configs, keepBackups: profile.keep_backups, timeouts: profile.timeouts },
     health: healthOf(upgrade, profile),
+    ...(upgrade.confirm && { confirm: true }),
+    ...(baseArtifacts && { baseArtifacts }),
   };
   const files = configs.map(({ path, content }) => {
     const own: UpgradeConfigRecord = {
@@ -102,13 +120,69 @@ function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeRecord["he
 }
 
 /** That every variable is defined is a rule of `register`; a node that lost one since gets no wrong file. */
-function renderedConfigs(parcel: Parcel, upgrade: Upgrade, profile: Profile, node: Node): UpgradeRecord["configs"] {
-  return upgrade.configs.flatMap(({ path, template, overrides }) => {
-    const file = parcel.files.find(({ name }) => name === template);
-    if (file === undefined) return [];
-    const rendered = renderTemplate(file.content.bytes(), configScope(node, profile, overrides));
-    if (rendered.kind === "problems")
-      throw new Error(`${template} of parcel ${parcel.id} cannot be rendered for ${node.name}`);
-    return [{ path, content: textContent(rendered.text) }];
+function renderedConfigs(
+  parcel: Parcel,
+  upgrade: Upgrade,
+  profile: Profile,
+  node: Node,
+  state: DesiredState,
+): UpgradeRecord["configs"] {
+  const own = upgrade.configs.map((config) => {
+    const content = rendered({ ...config, parcel }, profile, node);
+    if (content === null)
+      throw new Error(`${config.template} of parcel ${parcel.id} cannot be rendered for ${node.name}`);
+    return { path: config.path, content };
   });
+  const inherited = inheritedConfigs(parcel, state).flatMap((config) => {
+    const content =
+      config.parcel.refusal !== null || isManagedByRole(config.path, node, state)
+        ? null
+        : rendered(config, profile, node);
+    return content === null ? [] : [{ path: config.path, content, inheritedFrom: config.parcel.id }];
+  });
+  return [...own, ...inherited];
+}
+
+function rendered({ parcel, template, overrides }: DeclaredConfig, profile: Profile, node: Node): FileContent | null {
+  const file = parcel.files.find(({ name }) => name === template);
+  if (file === undefined) return null;
+  const result = renderTemplate(file.content.bytes(), configScope(node, profile, overrides));
+  return result.kind === "problems" ? null : textContent(result.text);
+}
+
+/** A role may have taken a file over since an earlier upgrade wrote it. */
+function isManagedByRole(path: string, node: Node, state: DesiredState): boolean {
+  return ROLES.assignments(node, state).some(({ resources }) =>
+    resources.some(
+      ({ record }) =>
+        !("create_only" in record && record.create_only === true) &&
+        resourceType(record.type).claims(record).includes(`path:${path}`),
+    ),
+  );
+}
+
+/** Without an inherited config a node would get half of the upgrade, so no node gets any of it. */
+function unusableConfig(
+  inherited: readonly DeclaredConfig[],
+  profile: Profile | undefined,
+  state: DesiredState,
+): Unit["refusal"] {
+  if (profile === undefined) return null;
+  for (const config of inherited) {
+    const { id, refusal } = config.parcel;
+    const from = `it needs ${config.path} from ${id}`;
+    if (refusal !== null) return { ...refusal, detail: `${from}: ${refusal.detail}` };
+    const lacking = state.nodes.find(
+      (node) =>
+        node.profiles.includes(profile.profile) &&
+        rendered(config, profile, node) === null &&
+        !isManagedByRole(config.path, node, state),
+    );
+    if (lacking !== undefined)
+      return {
+        detail: `${from}, whose template uses a variable that ${lacking.name} lacks; define it, or withdraw ${id}`,
+        hint: `rollcall parcel withdraw ${id} --reason "…"`,
+      };
+  }
+  return null;
 }

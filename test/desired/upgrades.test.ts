@@ -51,7 +51,11 @@ describe("an upgrade", () => {
     ["another program", { binary_name: "web" }, "unknown-program"],
     // upgrade-rollout/3.target-url
     ["a file's address", { target_url: "file:///srv/api" }, "artifact-address"],
-    ["an archive", { target_url: "https://releases.example.org/api.tar.gz" }, "artifact-address"],
+    [
+      "an archive that cannot be unpacked",
+      { target_url: "https://releases.example.org/api.tar.zst" },
+      "artifact-address",
+    ],
     // upgrade-rollout/3.config-path
     ["a relative config", { config_changes: [{ ...CONFIG[0], path: "config.toml" }] }, "invalid-value"],
     // upgrade-rollout/3.config-template

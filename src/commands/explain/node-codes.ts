@@ -51,6 +51,8 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
 
 /** Why a step failed on the node. */
 export const FAILURE_MEANINGS: Readonly<Record<EffectFailure, string>> = {
+  "edited-since":
+    "A rollback would overwrite files that changed after the upgrade. Save what you need, then: rollcall rollout force UNIT --reason R.",
   "backup-damaged":
     "The backup of an upgrade is not what was saved, so nothing was put back. Look at it: /var/lib/rollcall/upgrade-backup.",
   "backup-missing": "This node has no backup of that upgrade, so that there is nothing to go back to.",

@@ -1,5 +1,7 @@
 import type { Speaker } from "../../desired/edit/node-statements.ts";
 import { type DraftKind, newParcel, withdrawParcel } from "../../desired/edit/parcel-edits.ts";
+import type { ForeignManifest } from "../../desired/parcels/convert-manifest.ts";
+import { convertManifest } from "../../desired/parcels/convert-manifest.ts";
 import type { DesiredEditor } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { edited, runEdit } from "../roster/edit-result.ts";
@@ -16,6 +18,20 @@ export async function runParcelNew(
 ): Promise<CommandResult> {
   const next = [`rollcall register ${id}   # once its parcel.yaml says what you mean`];
   return runEdit(editor, { generation }, newParcel(id, draft), (outcome) => edited(outcome, next));
+}
+
+/** `parcel new --from FILE`. Nothing is written unless the manifest and all its templates can be converted. */
+export async function runParcelConvert(
+  editor: DesiredEditor,
+  manifest: ForeignManifest,
+  {
+    generation,
+    ...wanted
+  }: { readonly id: string | null; readonly profile: string | null; readonly generation: number | null },
+): Promise<CommandResult> {
+  const { id, writes, diagnostics } = convertManifest(manifest, wanted);
+  if (diagnostics.length > 0) return runEdit(editor, { generation }, () => ({ diagnostics }));
+  return runParcelNew(editor, { id, generation, draft: { kind: "converted", writes } });
 }
 
 /** `parcel withdraw ID --reason R`: on the record, since the folder of a registered parcel stays. */

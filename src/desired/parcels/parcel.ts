@@ -52,6 +52,7 @@ export interface Upgrade {
   readonly version: string;
   /** One for each architecture, or one for all; empty: only configs change. */
   readonly artifacts: readonly Artifact[];
+  readonly confirm: boolean;
   readonly migration: UpgradeKeys["state_compatibility"]["migration_type"];
   readonly notes: string | null;
   readonly recoveryPlan: string | null;

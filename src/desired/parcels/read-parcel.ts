@@ -49,6 +49,14 @@ function writtenKind({ value }: Pick<YamlSource, "value">): unknown {
 function readManifest(source: YamlSource): Checked<ParcelKeys> {
   const { value } = source;
   const kind = writtenKind(source);
+  if ("upgrade_id" in value) {
+    const problem = {
+      code: "unknown-key",
+      message: "this upgrade manifest must be converted to a parcel",
+      hint: "Move it out of parcels/, then run: rollcall parcel new --from FILE",
+    };
+    return { value: null, diagnostics: [problemAt(source, ["upgrade_id"], "key", problem)] };
+  }
   if (kind === "upgrade") return checkAgainst(upgradeSchema, value, source);
   if (kind === "group") return checkAgainst(groupSchema, value, source);
   if (kind === "command" || typeof kind !== "string") return checkAgainst(commandSchema, value, source);

@@ -19,6 +19,7 @@ export function upgradeProblems(
   const found = [
     ...versions(keys),
     ...artifact(keys),
+    ...archive(keys),
     ...breaking(keys),
     ...configs(keys, templates),
     ...strategyProblems(keys),
@@ -39,6 +40,8 @@ function artifact({ target_url: url, target_checksum: checksum, config_changes }
     return [[["target_checksum"], withoutUrl("a checksum needs the address of its file")]];
   if (url === undefined && config_changes.length === 0)
     return [[["target_version"], withoutUrl("the upgrade brings neither a program nor configs")]];
+  if (typeof url === "object" && Object.keys(url).length === 0)
+    return [[["target_url"], withoutUrl("target_url names no architecture")]];
   const images = typeof url === "object" ? Object.values(url) : [{ url: url ?? "", checksum }];
   const other = images.find((one) => one.checksum !== undefined && isOther(one.url, one.checksum));
   if (other !== undefined) {
@@ -56,6 +59,17 @@ function artifact({ target_url: url, target_checksum: checksum, config_changes }
     return [[["target_checksum"], { code: "unused-key", message: "target_url names the checksums itself", hint }]];
   }
   return [];
+}
+
+function archive({ target_url: url = {}, archive_member }: UpgradeKeys): Found[] {
+  const urls = typeof url === "string" ? [url] : Object.values(url).map((one) => one.url);
+  if (archive_member === undefined || urls.some((one) => digestIn(one) === undefined)) return [];
+  return [
+    [
+      ["archive_member"],
+      { code: "unused-key", message: "archive_member has no effect without an archive", hint: "Remove it." },
+    ],
+  ];
 }
 
 function isOther(url: string, checksum: string): boolean {

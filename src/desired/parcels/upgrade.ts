@@ -1,5 +1,5 @@
 import type { Artifact } from "../../model/upgrade-effect.ts";
-import { ARCHITECTURES } from "../../resources/upgrade/artifact.ts";
+import { ARCHITECTURES, isArchive } from "../../resources/upgrade/artifact.ts";
 import type { UpgradeKeys } from "../schema/parcel.ts";
 import type { Upgrade } from "./parcel.ts";
 
@@ -9,7 +9,12 @@ export function upgradeOf(keys: UpgradeKeys): Upgrade {
     ...{ kind: "upgrade", profile, program: binary_name, version: target_version, configs: config_changes },
     ...{ strategy: strategy ?? { type: "waves" as const }, hasStrategy: strategy !== undefined },
     sources: keys.source_version ?? null,
-    artifacts: artifactsOf(keys),
+    artifacts: artifactsOf(keys).map((artifact) =>
+      keys.archive_member !== undefined || isArchive(artifact.url)
+        ? { ...artifact, member: keys.archive_member ?? binary_name }
+        : artifact,
+    ),
+    confirm: keys.confirm,
     migration: state_compatibility.migration_type,
     notes: state_compatibility.notes ?? null,
     recoveryPlan: keys.recovery_plan ?? null,

@@ -143,14 +143,24 @@ export const upgradeSchema = z.strictObject({
   ),
   target_version: text.describe("The version that runs afterwards, as the profile's version command prints it."),
   target_url: z
-    .union([address, z.record(z.enum(ARCHITECTURES), z.strictObject({ url: address, checksum }))])
+    .union([address, z.partialRecord(z.enum(ARCHITECTURES), z.strictObject({ url: address, checksum }))])
     .optional()
     .describe(
-      "Where the nodes fetch the file, or the image of a container by its digest: `registry/image@sha256:…`. One for each machine: `{ amd64: { url, checksum }, arm64: … }`. Left out: only configs change.",
+      "Where the nodes fetch the binary or its `.tar.gz`, `.tar.xz` or `.zip` archive, or the image of a container by its digest: `registry/image@sha256:…`. One for each machine: `{ amd64: { url, checksum }, arm64: … }`. Left out: only configs change.",
     ),
   target_checksum: checksum
     .optional()
     .describe("The SHA-256 of the file behind target_url. The address of an image holds its own."),
+  archive_member: payloadPath
+    .optional()
+    .describe(
+      "The binary's path in the archive, or the last parts of it. Defaults to binary_name. Set it too if the URL has no archive extension.",
+    ),
+  confirm: boolean
+    .prefault("false")
+    .describe(
+      "true: the new version may lock out SSH. The node rolls back unless a new connection confirms the upgrade.",
+    ),
   state_compatibility: z
     .strictObject({
       migration_type: z

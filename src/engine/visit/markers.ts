@@ -193,6 +193,10 @@ export function gradeOf({ entries }: ObservedNode, { digest }: RolloutTarget, { 
 }
 
 /** Of what happens once, letting go is putting back what was there before. */
-export function visitKind({ repeats }: Unit, { action }: RolloutTarget, isCanary: boolean): VisitKind {
-  return { undoes: action === "release" && !repeats, isCanary };
+export function visitKind(
+  { repeats, overwritesEdits = false }: Unit,
+  { action }: RolloutTarget,
+  isCanary: boolean,
+): VisitKind {
+  return { undoes: action === "release" && !repeats, isCanary, overwritesEdits };
 }

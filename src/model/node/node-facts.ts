@@ -219,6 +219,7 @@ export interface StepResult {
 
 export const EFFECT_FAILURES = [
   "backup-damaged",
+  "edited-since",
   "backup-missing",
   "command-failed",
   "config-refused",

@@ -27,6 +27,9 @@ export function allowedSignals(
       nodes: failed,
     },
     way("force", command(`force ${unit} ${why}`), "continues without their verification"),
+    ...(rollout.reason?.code === "health-unknown"
+      ? [way("rollback", command(`rollback ${unit}`), "restores the previous version")]
+      : []),
     way("pause", command(`pause ${unit}`), "starts no further wave"),
     way("cancel", command(`cancel ${unit}`), "stops it; applied changes stay"),
   ];

@@ -205,6 +205,11 @@ function wavesOf(
   const proofs = isLeaving ? released : [...proved, ...own.map(({ candidate }) => candidate)];
   const { waves, reasons } = strategy(name).waves({ ...input, candidates: others, proved: proofs });
   const first = own.map(({ candidate: { node } }) => node).sort();
+  if (isLeaving && unit.reversible)
+    return {
+      waves,
+      reasons: { ...reasons, canary: "none, a rollback takes a quarter of each class at a time", warnings: [] },
+    };
   const told =
     name === unit.strategy ? reasons : { ...reasons, canary: "none, an operator applies it everywhere at once" };
   return { waves: first.length === 0 ? waves : [first, ...waves], reasons: told };

@@ -95,26 +95,30 @@ export function applySignal(draft: Draft, event: SignalEvent): void {
       draft.acceptsAlreadyTrue = true;
       bypassed("already-true");
       return;
-    case "retry": {
-      for (const node of nodes.length === 0 ? namesToRetry(draft) : nodes) takeBack(draft, node);
+    case "retry":
+      retry(draft, nodes);
       return;
-    }
     case "skip":
       for (const node of nodes) draft.skipped.add(node);
       bypassed(`skip ${some(nodes, 5)}`);
       return;
     case "force":
       draft.forced = true;
-      bypassed("proof");
+      bypassed(draft.takenBack === null ? "proof" : "edited-files");
+      if (draft.takenBack !== null) retry(draft, []);
       return;
     case "approve-canary":
       draft.approved = true;
       draft.approvedNodes = new Set(draft.succeeded.keys());
       return;
     case "rollback":
-      Object.assign(draft, { hold: null, takenBack: { by: actor, at, reason: reason ?? "" } });
+      Object.assign(draft, { hold: null, forced: false, takenBack: { by: actor, at, reason: reason ?? "" } });
       return;
   }
+}
+
+function retry(draft: Draft, nodes: readonly string[]): void {
+  for (const node of nodes.length === 0 ? namesToRetry(draft) : nodes) takeBack(draft, node);
 }
 
 /** It is due again. */

@@ -18,7 +18,14 @@ export function takenBackUnit(unit: Unit, rollout: Rollout | null, { states }: P
     return { ...target, action: "release" as const, digest };
   });
   const policy = { ...unit.policy, batch: { ...ONE_BY_ONE, force: true } };
-  return { ...unit, targets, policy, strategy: "all_at_once", pace: { ...unit.pace, hours: null, interrupts: true } };
+  return {
+    ...unit,
+    targets,
+    policy,
+    overwritesEdits: rollout.forced,
+    strategy: "all_at_once",
+    pace: { ...unit.pace, hours: null, interrupts: true },
+  };
 }
 
 /** Main still asks for it: it is taken out of there, or meant after all. */

@@ -27,9 +27,10 @@ export function compareSession(record: ComparedSession, facts: NodeFacts, contex
   const [overriding] = overridingFiles(unit, context);
   if (overriding !== undefined) return unsatisfiable("ownership-mismatch", overriding);
   const found = facts.terminals?.sessions.find(({ name }) => name === record.name);
-  if (found !== undefined && isForeign(found, record, unit)) return unsatisfiable("ownership-mismatch");
-  if (record.state !== "started") return toStop(record.state, unit);
   const because = [...changedFiles(context), ...(facts.pending.get(key)?.because ?? [])];
+  const isEnding = because.length > 0 || record.state !== "started";
+  if (found !== undefined && isForeign(found, record, unit, isEnding)) return unsatisfiable("ownership-mismatch");
+  if (record.state !== "started") return toStop(record.state, unit);
   if (!isUp(unit)) return restart(["missing-session", ...downReasons(unit)], because);
   if (because.length > 0) return restart(["projection-drift", "restart-due"], because);
   // The holder's resource brings the socket back; until then nobody knows what is there.
@@ -42,7 +43,9 @@ export function compareSession(record: ComparedSession, facts: NodeFacts, contex
 type Session = NonNullable<NodeFacts["terminals"]>["sessions"][number];
 
 /** A session that an earlier run of the agent left behind goes by itself; of one that runs there is only one. */
-function isForeign({ fleet, run }: Session, record: ComparedSession, unit: UnitFact): boolean {
+function isForeign({ fleet, run }: Session, record: ComparedSession, unit: UnitFact, isEnding: boolean): boolean {
+  // After an adoption, or when the fleet gets its first id, the agent's own session carries the previous id until it restarts.
+  if (isEnding && fleet !== "" && (run === unit.invocation || !isUp(unit))) return false;
   return (record.fleet !== "" && fleet !== record.fleet) || (isUp(unit) && run !== unit.invocation);
 }
 

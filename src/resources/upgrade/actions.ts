@@ -35,7 +35,8 @@ export const UPGRADE_ACTIONS: Readonly<Record<ActionName, UpgradeAction>> = {
   },
   verify_artifact: {
     phase: "PREPARING",
-    timeoutMs: () => 30 * SECOND,
+    timeoutMs: (_runtime, { artifacts }) =>
+      artifacts.some(({ member }) => member !== undefined) ? 5 * MINUTE : 30 * SECOND,
     effects: (runtime, upgrade) => runtime.verify(upgrade),
     undo: () => [],
   },

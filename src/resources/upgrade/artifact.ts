@@ -8,3 +8,8 @@ export interface ArtifactProblem {
   readonly message: string;
   readonly hint: string;
 }
+
+/** Whether the URL names an archive that nodes can unpack. */
+export function isArchive(url: string): boolean {
+  return /^[^?#]*\.(tar\.gz|tgz|tar\.xz|txz|zip)([?#]|$)/i.test(url);
+}

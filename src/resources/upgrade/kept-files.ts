@@ -1,3 +1,4 @@
+import type { Artifact, UpgradeEffect } from "../../model/upgrade-effect.ts";
 import { UNWATCHED } from "../../model/upgrade-effect.ts";
 import { STATE_FOLDER } from "../../shell/state-folder.ts";
 import type { UpgradeRecord } from "./upgrade-record.ts";
@@ -15,4 +16,38 @@ export function unwatchedPath(upgrade: UpgradeRecord): string {
 /** All configs of the service, changed by the upgrade or not. */
 export function configPaths({ configs, kept }: Pick<UpgradeRecord, "configs" | "kept">): readonly string[] {
   return [...new Set([...configs.map(({ path }) => path), ...kept])];
+}
+
+/** The artifacts that tell whether the node has the right binary or image. */
+export function expectedArtifacts({ artifacts, baseArtifacts }: UpgradeRecord): readonly Artifact[] {
+  return baseArtifacts ?? artifacts;
+}
+
+export function backupEffect(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeEffect {
+  const { application, sync } = upgrade.health;
+  const hasBaseline = upgrade.direction === "forward" && (application ?? sync) !== null;
+  return {
+    do: "keep-backup",
+    backup: backupOf(upgrade),
+    paths,
+    profile: upgrade.profile,
+    keep: upgrade.keepBackups,
+    ...(hasBaseline && { baseline: { application, sync } }),
+  };
+}
+
+/** Stages the backup for `rollout rollback`, which may come long after the upgrade. */
+export function restoreEffect(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeEffect {
+  const { parcel, configs, overwritesEdits } = upgrade;
+  const unedited = configPaths(upgrade).map((path) => ({
+    path,
+    sha256: configs.find((one) => one.path === path)?.content.sha256 ?? null,
+  }));
+  return {
+    do: "stage-backup",
+    backup: `${parcel}/forward`,
+    paths,
+    optional: configs.filter(({ inheritedFrom }) => inheritedFrom !== undefined).map(({ path }) => path),
+    unedited: overwritesEdits === true ? [] : unedited,
+  };
 }

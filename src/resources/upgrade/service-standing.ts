@@ -21,11 +21,16 @@ export function serviceStanding(upgrade: UpgradeRecord, seen: ServiceSeen, facts
   const written = upgrade.configs.filter(
     ({ path, content }) => facts.paths.get(path)?.found?.sha256 === content.sha256,
   );
-  if (upgrade.direction === "back") return of(null, isReplaced || written.length > 0 ? ["upgraded"] : []);
-  const isInstalled = upgrade.artifacts.length === 0 || isReplaced;
+  const isConfigOnly = upgrade.artifacts.length === 0;
+  if (upgrade.direction === "back") {
+    const isUpgraded =
+      (isReplaced && !isConfigOnly) || written.some(({ inheritedFrom }) => inheritedFrom === undefined);
+    return of(null, isUpgraded ? ["upgraded"] : []);
+  }
+  const isInstalled = isConfigOnly || isReplaced;
   // What prints no version is not another version.
   const printed = said === null || version === null ? null : said.output;
-  if (!isInstalled && printed !== null && !mayStartFrom(printed, upgrade)) return of("other-version", []);
+  if (!qualifies(upgrade, seen, printed)) return of("other-version", []);
   const isOther = isInstalled && printed !== null && !namesVersion(printed, upgrade.version);
   const isUnseen = (facts.paths.get(unwatchedPath(upgrade))?.found ?? null) !== null;
   return of(null, [
@@ -35,6 +40,13 @@ export function serviceStanding(upgrade: UpgradeRecord, seen: ServiceSeen, facts
     ...(said?.process === "old" ? ["old-process"] : isOther ? ["version"] : []),
     ...(isUnseen ? [UNSEEN] : []),
   ]);
+}
+
+/** Configs alone go only to the version that they were written for. Without a printed version, the binary's checksum decides. */
+function qualifies(upgrade: UpgradeRecord, { isReplaced }: ServiceSeen, printed: string | null): boolean {
+  if (isReplaced) return true;
+  if (upgrade.artifacts.length > 0) return printed === null || mayStartFrom(printed, upgrade);
+  return printed === null ? upgrade.baseArtifacts === undefined : namesVersion(printed, upgrade.version);
 }
 
 /** Also what a killed run has installed already. */

@@ -57,8 +57,16 @@ export interface UpgradeRecord extends ServiceRecord {
   readonly sources: readonly string[] | null;
   /** Empty: the program stays. */
   readonly artifacts: readonly Artifact[];
-  /** The files that it changes beside the program. */
-  readonly configs: readonly { readonly path: string; readonly content: FileContent }[];
+  /** Of an upgrade that changes only configs: what an earlier upgrade installed for the same version. */
+  readonly baseArtifacts?: readonly Artifact[];
+  /** The files that it changes beside the program. `inheritedFrom` names the earlier upgrade that last declared one. */
+  readonly configs: readonly {
+    readonly path: string;
+    readonly content: FileContent;
+    readonly inheritedFrom?: string;
+  }[];
+  readonly confirm?: boolean;
+  readonly overwritesEdits?: boolean;
   /** All config files of the service: kept before, changed or not. */
   readonly kept: readonly string[];
   readonly keepBackups: number;

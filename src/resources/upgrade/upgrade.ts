@@ -3,6 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Action, Finding, ResourceType } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { MINUTE, type Phase, UPGRADE_ACTIONS } from "./actions.ts";
+import { healthChecks, isServiceUnhealthy } from "./current-health.ts";
 import type { Runtime, Standing } from "./runtimes/contract.ts";
 import { runtimeOf } from "./runtimes/index.ts";
 import { UPGRADE_DOCS } from "./upgrade-docs.ts";
@@ -20,7 +21,10 @@ export const upgrade: ResourceType<UpgradeRecord> = {
   claims: (record) => runtimeOf(record.runtime).claims(record),
   stands: () => true,
   removal: () => null,
-  questions: (record) => runtimeOf(record.runtime).questions(record),
+  questions: (record) => {
+    const own = runtimeOf(record.runtime).questions(record);
+    return { ...own, checks: [...own.checks, ...healthChecks(record)] };
+  },
   observe: ({ record }, facts) => {
     const { version, differs, obstacle } = standingOf(record, facts);
     return { version, differs: obstacle === null ? differs : [obstacle] };
@@ -33,10 +37,10 @@ export const upgrade: ResourceType<UpgradeRecord> = {
   },
   presupposes: (record) => runtimeOf(record.runtime).presupposes(record),
   interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null),
-  forVisit: (record, { undoes, isCanary }) => {
+  forVisit: (record, { undoes, isCanary, overwritesEdits = false }) => {
     // Nobody waits a second time for what ran there before.
     const waitMs = undoes ? GLANCE_MS : record.health.waitMs * (isCanary ? 2 : 1);
-    return { ...record, direction: undoes ? "back" : "forward", health: { ...record.health, waitMs } };
+    return { ...record, overwritesEdits, direction: undoes ? "back" : "forward", health: { ...record.health, waitMs } };
   },
   evidence: ({ record }, facts) => {
     const { version, notes = [] } = standingOf(record, facts);
@@ -51,7 +55,8 @@ function standingOf(record: UpgradeRecord, facts: NodeFacts): Standing {
 function compare(record: UpgradeRecord, facts: NodeFacts): Finding | null {
   const { obstacle, differs, version, notes = [] } = standingOf(record, facts);
   if (obstacle !== null) return { ...unsatisfiable(obstacle), params: { version } };
-  if (differs.length === 0) return null;
+  if (differs.length === 0)
+    return record.direction === "forward" && isServiceUnhealthy(record, facts) ? unsatisfiable("unhealthy") : null;
   if (differs.every((reason) => reason === UNSEEN))
     return { verb: "run", severity: "drift", reasons: differs, params: { version } };
   const to = record.direction === "back" ? "the version before" : record.version;

@@ -92,12 +92,13 @@ export const watchContainer: EffectBlock<"watch-container"> = (effect) => {
   const { container: name, backup, version, says } = effect;
   // Who says another version is taken back in a moment, and then the old one is still there.
   const own = quote((version ?? "").replace(/^v(?=[0-9])/, ""));
-  return `${watching(name, effect, "rc_ct")}
+  return `rc_up_backup ${quote(backup)}
+${watching(name, effect, "rc_ct")}
 [ "$rc_ct_health" != starting ] || { rc_fail no-health-data "docker's own health check says nothing yet: it asks each $rc_ct_every, and health_wait was ${seconds(effect.waitMs)} s"; return 1; }
 ${begin({ container: name, backup })}
 rm -f -- "$rc_up_folder/${UNWATCHED}"
 case $(timeout -k 2 30 sh -c ${quote(says)} </dev/null 2>&1) in *${own}*) ;; *[0-9].[0-9]*) return 0 ;; esac
-[ -z "$rc_ct_bak" ] || [ -n "$(rc_ct_lost "$rc_ct_bak" || echo unknown)" ] || rc_ct rm "$rc_ct_bak" >/dev/null`;
+rc_ct_retire`;
 };
 
 const awaited = ({ container, backup }: Replaced) => `rc_ct_await ${quote(container)} ${quote(backup)} || return 1`;

@@ -1,7 +1,9 @@
-import { UNWATCHED } from "../../model/upgrade-effect.ts";
+import type { Artifact } from "../../model/upgrade-effect.ts";
+import { UNWATCHED, unpackedSumFile } from "../../model/upgrade-effect.ts";
 import type { EffectBlock } from "../block.ts";
 import { chosen } from "../functions/chosen-artifact.ts";
 import { runVersionCommand } from "../functions/version-command.ts";
+import { recordBaseline } from "../functions/watching.ts";
 import { quote, seconds } from "../text.ts";
 import { printContent } from "../upload.ts";
 
@@ -15,13 +17,13 @@ function lineOf(path: string): string {
   return `  ${JSON.stringify(path)}: "`;
 }
 
-export const keepBackup: EffectBlock<"keep-backup"> = ({ backup, paths, profile, keep }) => {
+export const keepBackup: EffectBlock<"keep-backup"> = ({ backup, paths, profile, keep, baseline }) => {
   const list = paths.map(
     (path, index) =>
       `rc_up_list ${quote(path)} ${quote(lineOf(path))} '${index === paths.length - 1 ? "" : ","}' || return 1`,
   );
   const copies = paths.map((path) => `rc_up_copy ${quote(path)} ${quote(copyOf(path))}`);
-  return `rc_up_backup ${quote(backup)}
+  const save = `rc_up_backup ${quote(backup)}
 if rc_up_touched && [ -e "$rc_up_folder/manifest.json" ]; then return 0; fi
 rc_up_lines=''
 ${list.join("\n")}
@@ -35,22 +37,36 @@ printf '%s\\n' ${quote(profile)} >"$rc_up_folder/profile"
 rc_store ${quote(`upgrade-backup/${backup}/manifest.json`)} "$rc_up_lines" || { rc_fail write-failed; return 1; }
 rc_up_count=0
 rc_up_keep ${quote(profile)} ${keep}`;
+  return baseline === undefined
+    ? save
+    : `rc_up_save() {\n${save}\n}\nrc_up_save || return 1\n${recordBaseline(baseline)}`;
 };
 
 export const fetchProgram: EffectBlock<"fetch-program"> = ({ path, artifacts, problem = "" }) =>
-  chosen(artifacts, ({ url, sha256 }) => `rc_up_fetch ${quote(path)} ${quote(url)} ${sha256} ${quote(problem)}`);
+  chosen(artifacts, (artifact) => {
+    const fetch = `rc_up_fetch ${quote(path)} ${quote(artifact.url)} ${artifact.sha256} ${quote(problem)}`;
+    if (artifact.member === undefined) return fetch;
+    return `rc_up_at ${quote(path)}\nif rc_up_unpacked ${unpackedSumFile(artifact)}; then rc_up_drop ${quote(path)}; else ${fetch}; fi`;
+  });
 
 export const checkProgram: EffectBlock<"check-program"> = ({ path, artifacts, query, version }) => {
-  const sum = chosen(
+  const matches = (file: string, { sha256 }: Artifact): string =>
+    `rc_up_sum "${file}" && { [ "$rc_up_said" = ${sha256} ] || rc_fail content-mismatch "its sha256 is $rc_up_said, not ${sha256}"; }`;
+  const installed = chosen(artifacts, (one) =>
+    one.member === undefined
+      ? matches("$rc_up_real", one)
+      : `rc_up_unpacked ${unpackedSumFile(one)} || rc_fail content-mismatch`,
+  );
+  const staged = chosen(
     artifacts,
-    ({ sha256 }) =>
-      `[ "$rc_up_said" = ${sha256} ] || rc_fail content-mismatch "its sha256 is $rc_up_said, not ${sha256}"`,
+    (one) =>
+      `${matches("$rc_up_new", one)}${one.member === undefined ? "" : ` && rc_up_unpack ${quote(one.member)} ${unpackedSumFile(one)}`}`,
   );
   return `rc_up_at ${quote(path)}
 # An earlier run has put it in its place already.
-if [ ! -e "$rc_up_new" ]; then rc_up_new=$rc_up_real; rc_up_sum "$rc_up_real" && { ${sum}
-}; return; fi
-rc_up_sum "$rc_up_new" && { ${sum}
+if [ ! -e "$rc_up_new" ]; then ${installed}
+return; fi
+{ ${staged}
 } || return 1
 rc_up_check ${quote(path)} || return 1
 ${query === null || !query.run.includes(query.program) ? "" : startsAs(query.run, query.program, version)}`;
@@ -87,16 +103,27 @@ rc_up_sum "$rc_up_new" && [ "$rc_up_said" = ${content.sha256} ] || { rc_fail con
 rc_up_like 0644 && sync "$rc_up_new" || rc_fail write-failed`;
 };
 
-function fromBackup(backup: string, paths: readonly string[]): string {
-  const each = (verb: string) =>
-    paths.map((path) => `${verb} ${quote(path)} ${quote(lineOf(path))} ${quote(copyOf(path))}`).join(" &&\n");
+function fromBackup(backup: string, paths: readonly string[], optional: readonly string[] = []): string {
+  const call = (verb: string, path: string): string => {
+    const line = `${verb} ${quote(path)} ${quote(lineOf(path))} ${quote(copyOf(path))}`;
+    return optional.includes(path) ? `{ ! rc_up_recorded ${quote(lineOf(path))} || ${line}; }` : line;
+  };
+  const each = (verb: string) => paths.map((path) => call(verb, path)).join(" &&\n");
   return `rc_up_backup ${quote(backup)}
 [ -e "$rc_up_folder/manifest.json" ] || { rc_fail backup-missing "$rc_up_folder has no backup"; return 1; }
 ${each("rc_up_check_copy")} || return 1
 ${each("rc_up_stage_copy")} || { [ -n "$rc_code" ] || rc_fail write-failed; return 1; }`;
 }
 
-export const stageBackup: EffectBlock<"stage-backup"> = ({ backup, paths }) => fromBackup(backup, paths);
+export const stageBackup: EffectBlock<"stage-backup"> = ({
+  backup,
+  paths,
+  optional,
+  unedited = [],
+}) => `${fromBackup(backup, paths, optional)}
+rc_up_edited=''
+${unedited.map(({ path, sha256 }) => `rc_up_unedited ${quote(path)} ${quote(lineOf(path))} ${sha256 ?? "-"}`).join("\n")}
+[ -z "$rc_up_edited" ] || rc_fail edited-since "changed after the upgrade:$rc_up_edited; nothing was replaced; rollout force overwrites them"`;
 
 export const placeStaged: EffectBlock<"place-staged"> = ({ paths }) =>
   [...paths.map((path) => `rc_up_place ${quote(path)} || { rc_fail write-failed; return 1; }`), "true"].join("\n");
@@ -105,6 +132,7 @@ export const dropStaged: EffectBlock<"drop-staged"> = ({ paths }) =>
   [...paths.map((path) => `rc_up_drop ${quote(path)}`), "true"].join("\n");
 
 export const stopService: EffectBlock<"stop-service"> = ({ unit, backup }) => `rc_up_backup ${quote(backup)}
+rc_up_note_dependents ${quote(unit.name)} &&
 : >"$rc_up_folder/${UNWATCHED}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" ||
 { rc_fail write-failed; return 1; }
 rc_my_forgive ${quote(unit.user ?? "")} ${quote(unit.name)}
@@ -134,5 +162,6 @@ export const undoStop: EffectBlock<"undo-stop"> = ({ unit, backup, waitMs }) =>
     backup,
     `rc_my_reload ${quote(unit.user ?? "")}
 rc_my_run ${quote(unit.user ?? "")} start ${quote(unit.name)} && rc_up_lasts ${quote(unit.name)} ${seconds(waitMs)} &&
+rc_up_start_dependents &&
 rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${UNWATCHED}"`,
   );

@@ -35,12 +35,27 @@ rc_ct_knows=\${rc_ct_knows#1.} rc_ct_late='' rc_ct_mac=''
 [ "$rc_ct_knows" -ge 52 ] || rc_ct_mac=',"MacAddress":{{json .MacAddress}}'
 }
 rc_ct_post() {
-rc_ct_said=$({
+# The daemon cancels a request whose sender hangs up, so the input stays open until the answer has begun.
+: >"$2.answer" || return 1
+{
 printf 'POST /v%s%s HTTP/1.0\\r\\nContent-Type: application/json\\r\\nContent-Length: %s\\r\\n\\r\\n' "$rc_ct_api" "$1" "$(wc -c <"$2")"
 cat -- "$2"
-} | rc_ct system dial-stdio)
+rc_ct_tries=1500
+until [ -s "$2.answer" ] || [ "$rc_ct_tries" = 0 ]; do sleep 0.05; rc_ct_tries=$((rc_ct_tries - 1)); done
+} | { rc_ct system dial-stdio; echo; } >>"$2.answer"
+rc_ct_said=$(cat -- "$2.answer")
+rm -f -- "$2.answer"
 case $rc_ct_said in HTTP/1.?' 2'*) return 0 ;; esac
 rc_fail not-replaceable "docker does not make it again: $(printf '%s\\n' "$rc_ct_said" | tail -n 1)"
+}
+# Clients from version 29 on show a MAC address only per network. One that docker derived from the IP address must not be pinned.
+rc_ct_keep_mac() {
+[ "$rc_ct_knows" -ge 52 ] && [ -n "$rc_ct_net" ] || return 0
+set -- $(rc_ct_ask "$1" "{{with index .NetworkSettings.Networks \\"$rc_ct_net\\"}}{{json .MacAddress}} {{json .IPAddress}}{{end}}" | tr '".' '  ')
+case $1 in *:*) ;; *) return 0 ;; esac
+[ $# != 5 ] || [ "$1" != "$(printf '02:42:%02x:%02x:%02x:%02x' "$2" "$3" "$4" "$5")" ] || return 0
+rc_ct_end="{\\"MacAddress\\":\\"$1\\",\${rc_ct_end#?}"
+[ "\${rc_ct_api#1.}" -ge 44 ] || [ "$rc_ct_net" != "$rc_ct_first" ] || rc_ct_set="$rc_ct_set,\\"MacAddress\\":\\"$1\\""
 }
 rc_ct_define() {
 rc_ct_speaks || return 1
@@ -95,6 +110,7 @@ rc_ct_host=$(rc_ct_swapped "$rc_ct_host" "\\"Binds\\":$rc_ct_binds" "\\"Binds\\"
 read -r rc_ct_as
 [ -z "$rc_ct_as" ] || rc_ct_host=$(rc_ct_swapped "$rc_ct_host" "\\"Mounts\\":$rc_ct_mounts" "\\"Mounts\\":$rc_ct_as")
 while read -r rc_ct_net rc_ct_end; do
+rc_ct_keep_mac "$1"
 if [ "$rc_ct_net" = "$rc_ct_first" ]; then rc_ct_ends="\\"$rc_ct_net\\":$rc_ct_end" rc_ct_end=-; fi
 [ -z "$rc_ct_net" ] || rc_ct_nets="$rc_ct_nets$rc_ct_net $rc_ct_end
 "

@@ -1,3 +1,5 @@
+import retiredContainer from "./retired-container.sh";
+
 /**
  * What effects and questions about a container share. `rc_ct_look NAME` sets `rc_ct_own`, `rc_ct_new` and `rc_ct_bak` to the short ids of
  * `NAME`, `NAME.new` and `NAME.bak`, empty where there is none. A daemon that does not answer is a failure and never "none".
@@ -109,7 +111,8 @@ case $rc_ct_said in arm) rc_ct_said=armhf ;; 386) rc_ct_said=i386 ;; esac
 case "$rc_ct_said $rc_up_own" in "$rc_up_own $rc_up_own" | 'i386 amd64' | ' '*) return 0 ;; esac
 rc_fail wrong-program "the image is made for $rc_ct_said, and this node is $rc_up_own"
 }
-rc_ct_again() { rc_ct_read image; rc_ct_create "$rc_up_folder/container" "$1" "$rc_ct_said"; }
+${retiredContainer}
+rc_ct_again() { rc_ct_read image; rc_ct_create "$rc_up_folder/container" "$1" "$rc_ct_said" && rc_ct_refill "$1"; }
 rc_ct_fetch_again() {
 { read -r rc_ct_image && read -r rc_ct_address; } <"$rc_up_folder/container/image" || [ -n "$rc_ct_image" ] || { rc_fail backup-missing "$rc_up_folder has no container"; return 1; }
 rc_ct image inspect "$rc_ct_image" >/dev/null 2>&1 && return 0

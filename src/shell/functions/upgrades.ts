@@ -1,4 +1,6 @@
+import dependentUnits from "./dependent-units.sh";
 import { FOLDER_FUNCTIONS } from "./folders.ts";
+import unpackBinary from "./unpack-binary.sh";
 
 /**
  * What the effects of an upgrade share (DESIGN §3.5). The new file lies beside the one whose place it takes, as `.download-NAME`, with
@@ -10,6 +12,7 @@ import { FOLDER_FUNCTIONS } from "./folders.ts";
  * touched the service: from then on the backup is how it was before, and nothing writes to it.
  */
 export const UPGRADE_FUNCTIONS = `${FOLDER_FUNCTIONS}
+${dependentUnits}
 rc_up_at() {
 rc_up_real=$(readlink -f -- "$1") || rc_up_real=$1
 rc_up_new=\${rc_up_real%/*}/.download-\${rc_up_real##*/}
@@ -81,7 +84,12 @@ if [ -e "$rc_up_gone" ]; then rm -f -- "$rc_up_real" "$rc_up_gone"
 elif [ -e "$rc_up_new" ]; then mv -f -- "$rc_up_new" "$rc_up_real"
 fi
 }
-rc_up_drop() { rc_up_at "$1"; rm -f -- "$rc_up_new" "$rc_up_gone"; }
+rc_up_drop() { rc_up_at "$1"; rm -f -- "$rc_up_new" "$rc_up_new.part" "$rc_up_gone"; }
+rc_up_unedited() {
+rc_up_recorded "$2" && [ -e "$1" ] || return 0
+rc_up_wanted=$rc_up_said
+rc_up_sum "$1" && { [ "$rc_up_said" = "$rc_up_wanted" ] || [ "$rc_up_said" = "$3" ]; } || rc_up_edited="$rc_up_edited $1"
+}
 rc_up_kind() {
 set -- $(od -An -v -tx1 -N20 "$1")
 case "$1 $2 $3 $4" in
@@ -102,7 +110,8 @@ case $(uname -m) in x86_64 | amd64) rc_up_own=amd64 ;; aarch64 | arm64) rc_up_ow
 }`;
 
 /** Fetching, and what can be told of a program before the service stops for it. */
-export const PROGRAM_FUNCTIONS = `rc_up_get() {
+export const PROGRAM_FUNCTIONS = `${unpackBinary}
+rc_up_get() {
 rc_up_status=
 if command -v curl >/dev/null; then
 rc_up_status=$(rc_timed curl -sSfL --retry 3 --connect-timeout 20 --speed-time 60 --proto '=http,https' $3 -o "$2" -w '%{http_code} %{content_type}' -- "$1")

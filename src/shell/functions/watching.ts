@@ -1,4 +1,5 @@
 import type { Watched } from "../../model/upgrade-effect.ts";
+import { UNWATCHED } from "../../model/upgrade-effect.ts";
 import { quote, seconds } from "../text.ts";
 
 const POLLS_AT_LEAST = 3;
@@ -31,12 +32,39 @@ case $rc_up_state in active | reloading) ;; *) ${asks}_sick "it is still $rc_up_
 [ "$rc_up_pid" = "$rc_up_same" ] || { ${asks}_sick "its process does not last"; return 1; }
 case $rc_up_application in critical) ${asks}_sick "its application health is critical"; return 1 ;; esac
 case $rc_up_sync in stalled) ${asks}_sick "its synchronisation has stalled"; return 1 ;; esac
-case $rc_up_application in
-none | ok | degraded) ;;
-*) rc_fail no-health-data "health.application says \${rc_up_application:-nothing}"; return 1 ;;
-esac
-case $rc_up_sync in
-none | synced | syncing) ;;
-*) rc_fail no-health-data "health.sync says \${rc_up_sync:-nothing}"; return 1 ;;
+${CHECKS.map(
+  ({ key, words }) => `case $rc_up_${key} in none | ${words}) ;; *)
+[ ! -e "$rc_up_folder/passed-${key}" ] || { ${asks}_sick "health.${key} passed before the upgrade, and now says \${rc_up_${key}:-nothing}"; return 1; }
+esac`,
+).join("\n")}
+${CHECKS.map(
+  ({ key, words }) => `case $rc_up_${key} in none | ${words}) ;; *)
+rc_fail no-health-data "health.${key} says \${rc_up_${key}:-nothing}"; return 1
+esac`,
+).join("\n")}`;
+}
+
+const CHECKS = [
+  { key: "application", words: "ok | degraded", bad: "critical" },
+  { key: "sync", words: "synced | syncing", bad: "stalled" },
+] as const;
+
+/**
+ * Notes in the backup which checks the old version passes. A check that succeeds with an unknown answer could never pass afterwards either,
+ * so it fails the upgrade before the stop. An interrupted upgrade keeps its first baseline.
+ */
+export function recordBaseline(commands: Pick<Watched, "application" | "sync">): string {
+  const checks = CHECKS.flatMap(({ key, words, bad }) => {
+    const command = commands[key];
+    if (command === null) return [];
+    return `rm -f -- "$rc_up_folder/passed-${key}"
+rc_up_word=$(timeout -k 2 10 sh -c ${quote(command)} </dev/null 2>/dev/null) || rc_up_word=''
+rc_up_word=$(printf '%s\\n' "$rc_up_word" | tail -n 1)
+case $rc_up_word in
+${words}) : >"$rc_up_folder/passed-${key}" ;;
+'' | ${bad}) ;;
+*) rc_fail command-failed "health.${key} must print ${words} | ${bad}, but prints $rc_up_word; correct the profile"; return 1 ;;
 esac`;
+  });
+  return [`[ ! -e "$rc_up_folder/${UNWATCHED}" ] || return 0`, ...checks].join("\n");
 }

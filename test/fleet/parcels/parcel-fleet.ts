@@ -27,8 +27,15 @@ export class ParcelFleet {
     this.repository.commit();
   }
 
-  static async start(id: string, nodes: number, extraPackages?: readonly string[]): Promise<ParcelFleet> {
-    return new ParcelFleet(await startFleet({ id, nodes, ...(extraPackages === undefined ? {} : { extraPackages }) }));
+  static async start(
+    id: string,
+    nodes: number,
+    extraPackages?: readonly string[],
+    light = false,
+  ): Promise<ParcelFleet> {
+    return new ParcelFleet(
+      await startFleet({ id, nodes, light, ...(extraPackages === undefined ? {} : { extraPackages }) }),
+    );
   }
 
   async stop(): Promise<void> {
@@ -66,6 +73,12 @@ export class ParcelFleet {
     this.repository.write({ [FLEET_FILE]: fleet.replace(/^generation: .*$/m, `generation: ${this.generation + 1}`) });
     this.repository.write(files);
     this.repository.commit();
+  }
+
+  /** Runs rollcall, and gives both of its streams as one line. */
+  async run(...words: string[]): Promise<{ readonly code: number | null; readonly text: string }> {
+    const { code, stdout, stderr } = await this.repository.rollcall(...words);
+    return { code, text: `${stdout}${stderr}`.replace(/\s+/g, " ") };
   }
 
   get generation(): number {

@@ -3,7 +3,7 @@ import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { type CheckQuestion, NO_QUESTIONS } from "../../../model/node/node-question.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import { containerReport, containerVersion } from "../container-report.ts";
-import { backupOf, configPaths, unwatchedPath } from "../kept-files.ts";
+import { backupEffect, backupOf, configPaths, expectedArtifacts, restoreEffect, unwatchedPath } from "../kept-files.ts";
 import { versionSaid } from "../running-version.ts";
 import { serviceStanding } from "../service-standing.ts";
 import { GLANCE_MS, type RuntimeSettings, type UpgradeRecord } from "../upgrade-record.ts";
@@ -44,10 +44,7 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
   stopMs: (upgrade, facts) => seenOf(upgrade, facts)?.stopMs ?? 0,
 
   backUp: (upgrade) => [
-    {
-      ...{ do: "keep-backup", backup: backupOf(upgrade), paths: configPaths(upgrade) },
-      ...{ profile: upgrade.profile, keep: upgrade.keepBackups },
-    },
+    backupEffect(upgrade, configPaths(upgrade)),
     { do: "keep-container", ...replaced(upgrade), configs: upgrade.configs.map(({ path }) => path) },
   ],
   acquire: (upgrade) => {
@@ -59,7 +56,7 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
         ? configs.map(({ path, content }) => ({ do: "stage-file", path, content }) as const)
         : paths.length === 0
           ? []
-          : [{ do: "stage-backup", backup: from, paths } as const];
+          : [restoreEffect(upgrade, paths)];
     return [...(artifacts.length === 0 ? [] : [{ do: "fetch-image", artifacts, from } as const]), ...staged];
   },
   discard: (upgrade) => [
@@ -123,13 +120,14 @@ function ask(profile: string, key: string, run: string): CheckQuestion {
   return { key, step: { run, shell: "sh", runAs: null, parcel: profile, node: "", payload: null } };
 }
 
-function reportOf({ runtime, profile, artifacts }: UpgradeRecord): CheckQuestion {
+function reportOf(upgrade: UpgradeRecord): CheckQuestion {
+  const { runtime, profile } = upgrade;
   const name = nameOf(runtime);
-  return ask(profile, `container:${name}`, containerReport(name, artifacts));
+  return ask(profile, `container:${name}`, containerReport(name, expectedArtifacts(upgrade)));
 }
 
 interface ContainerSeen {
-  /** As docker says it; `silent`: the daemon does not answer · `none`: no such container · `swapped`: it is `NAME.bak`, since a run died. */
+  /** As docker says it; `silent`: the daemon does not answer · `none`: no such container · `swapped`: it is `NAME.bak`, since a run died · `doubled`: `NAME.bak` runs too. */
   readonly state: string;
   /** The artifact whose image it has; `-`: another one. */
   readonly sha256: string;
@@ -153,7 +151,8 @@ function standing(upgrade: UpgradeRecord, facts: NodeFacts): Standing {
   const of = (obstacle: string): Standing => ({ obstacle, differs: [], version: null });
   if (seen === null || seen.state === "silent") return of("not-observed");
   if (seen.state === "none") return of("no-service");
-  const isReplaced = upgrade.artifacts.some(({ sha256 }) => sha256 === seen.sha256);
+  if (seen.state === "doubled") return of("backup-running");
+  const isReplaced = expectedArtifacts(upgrade).some(({ sha256 }) => sha256 === seen.sha256);
   const isRunning = seen.state === "running" || seen.state === "restarting";
   const said = versionSaid(upgrade, facts);
   return { ...serviceStanding(upgrade, { isReplaced, isRunning, said }, facts), notes: seen.notes };

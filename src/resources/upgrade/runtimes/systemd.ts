@@ -1,9 +1,13 @@
 import * as z from "zod";
+import { sha256Hex } from "../../../kit/digest.ts";
 import type { NodeFacts, UnitFact } from "../../../model/node/node-facts.ts";
 import { NO_QUESTIONS, type UnitName } from "../../../model/node/node-question.ts";
 import { text } from "../../../model/scalar.ts";
+import { unpackedSumFile } from "../../../model/upgrade-effect.ts";
+import { STATE_FOLDER } from "../../../shell/state-folder.ts";
 import type { ArtifactProblem } from "../artifact.ts";
-import { backupOf, configPaths, unwatchedPath } from "../kept-files.ts";
+import { isArchive } from "../artifact.ts";
+import { backupEffect, backupOf, configPaths, expectedArtifacts, restoreEffect, unwatchedPath } from "../kept-files.ts";
 import { versionCheck, versionSaid } from "../running-version.ts";
 import { serviceStanding } from "../service-standing.ts";
 import { GLANCE_MS, type RuntimeSettings, type UpgradeRecord } from "../upgrade-record.ts";
@@ -31,7 +35,7 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
   questions: (upgrade) => ({
     ...NO_QUESTIONS,
     paths: [
-      ...[upgrade.program, ...upgrade.configs.map(({ path }) => path)].map((path) => ({
+      ...[upgrade.program, ...upgrade.configs.map(({ path }) => path), ...unpackedSums(upgrade)].map((path) => ({
         ...{ path, hash: true, entries: false },
       })),
       { path: unwatchedPath(upgrade), hash: false, entries: false },
@@ -49,17 +53,10 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
   startMs: (upgrade, facts) => factOf(upgrade, facts)?.startTimeoutMs ?? 0,
   stopMs: (upgrade, facts) => factOf(upgrade, facts)?.stopTimeoutMs ?? 0,
 
-  backUp: (upgrade) => [
-    {
-      ...{ do: "keep-backup", backup: backupOf(upgrade), paths: keptPaths(upgrade) },
-      ...{ profile: upgrade.profile, keep: upgrade.keepBackups },
-    },
-  ],
-  acquire: ({ parcel, direction, program, artifacts, configs, ...upgrade }) => {
-    if (direction === "back") {
-      const paths = keptPaths({ program, configs, ...upgrade });
-      return [{ do: "stage-backup", backup: `${parcel}/forward`, paths }];
-    }
+  backUp: (upgrade) => [backupEffect(upgrade, keptPaths(upgrade))],
+  acquire: (upgrade) => {
+    const { direction, program, artifacts, configs } = upgrade;
+    if (direction === "back") return [restoreEffect(upgrade, keptPaths(upgrade))];
     return [
       ...(artifacts.length === 0 ? [] : [{ do: "fetch-program", path: program, artifacts } as const]),
       ...configs.map(({ path, content }) => ({ do: "stage-file", path, content }) as const),
@@ -110,6 +107,13 @@ function keptPaths(upgrade: Pick<UpgradeRecord, "program" | "configs" | "kept">)
   return [upgrade.program, ...configPaths(upgrade)];
 }
 
+/** The declared checksum is the archive's, so the node notes that of the binary when it unpacks it. */
+function unpackedSums(upgrade: UpgradeRecord): readonly string[] {
+  return expectedArtifacts(upgrade).flatMap((one) =>
+    one.member === undefined ? [] : `${STATE_FOLDER}/${unpackedSumFile(one)}`,
+  );
+}
+
 /** Running: what the service manager has not given up. */
 const RUNNING = new Set(["active", "reloading", "activating"]);
 
@@ -125,7 +129,9 @@ function standing(upgrade: UpgradeRecord, facts: NodeFacts): Standing {
   if (unit.loadState === "not-found") return of("no-service");
   if (file === null) return of("no-program");
   const sum = said?.sha256 ?? file.sha256;
-  const isReplaced = upgrade.artifacts.some(({ sha256 }) => sha256 === sum);
+  const isReplaced =
+    expectedArtifacts(upgrade).some(({ sha256 }) => sha256 === sum) ||
+    unpackedSums(upgrade).some((path) => facts.paths.get(path)?.found?.sha256 === sha256Hex(`${sum}\n`));
   return serviceStanding(upgrade, { isReplaced, isRunning: RUNNING.has(unit.activeState), said }, facts);
 }
 
@@ -142,7 +148,7 @@ function addressProblem(url: string): ArtifactProblem | null {
   if (host.includes("@"))
     return { message: "the address holds a login, which everybody could read here", hint: "Use one without it." };
   const archive = ARCHIVE.exec(path)?.[0];
-  if (archive === undefined) return null;
-  const hint = "Put the program itself at an address of its own, and name that one with its checksum.";
-  return { message: `the address is that of an archive (${archive}), which cannot be started`, hint };
+  if (archive === undefined || isArchive(url)) return null;
+  const hint = "Use a .tar.gz, .tar.xz or .zip archive, or the binary itself.";
+  return { message: `the address is that of an archive (${archive}), which rollcall cannot unpack`, hint };
 }

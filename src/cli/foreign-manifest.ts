@@ -1,0 +1,30 @@
+import { readFileSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import type { ForeignManifest } from "../desired/parcels/convert-manifest.ts";
+import { textContent } from "../model/text-content.ts";
+
+function textAt(path: string): string | undefined {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, "utf8") : undefined;
+}
+
+/** Without `templates`, looks beside the manifest and, for `upgrades/PROFILE/ID.yaml`, in the directory above `upgrades`. */
+export function readForeignManifest(path: string, templates: string | undefined): ForeignManifest | undefined {
+  const text = textAt(path);
+  if (text === undefined) return undefined;
+  const beside = dirname(resolve(path));
+  const root = join(beside, "../..");
+  const above = basename(dirname(beside)) === "upgrades" ? [join(root, basename(beside)), root] : [];
+  const directories =
+    templates === undefined ? [beside, ...above].flatMap((one) => [join(one, "templates"), one]) : [templates];
+  return {
+    path,
+    content: textContent(text),
+    template(name) {
+      for (const file of directories.map((directory) => join(directory, name))) {
+        const found = textAt(file);
+        if (found !== undefined) return { path: file, text: found };
+      }
+      return undefined;
+    },
+  };
+}

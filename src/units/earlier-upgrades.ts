@@ -1,0 +1,57 @@
+import type { DesiredState } from "../desired/desired-state.ts";
+import type { ConfigChange, Parcel, Upgrade } from "../desired/parcels/parcel.ts";
+import { compareText } from "../kit/compare-text.ts";
+import type { Artifact } from "../model/upgrade-effect.ts";
+import { namesVersion } from "../resources/upgrade/version-text.ts";
+
+type UpgradeParcel = Parcel & { readonly change: Upgrade };
+
+export interface DeclaredConfig extends ConfigChange {
+  /** The upgrade that ships the template. */
+  readonly parcel: Parcel;
+}
+
+/** The upgrades of the same profile that were registered before this one and are neither withdrawn nor superseded, oldest first. */
+function upgradesBefore({ id, change }: Parcel, { parcels, fleet }: DesiredState): readonly UpgradeParcel[] {
+  if (change.kind !== "upgrade") return [];
+  const withdrawn = new Set(fleet.withdrawn.map(({ parcel }) => parcel));
+  const all = [...parcels.values()].filter(
+    (one): one is UpgradeParcel =>
+      one.change.kind === "upgrade" &&
+      one.change.profile === change.profile &&
+      one.registration !== null &&
+      !withdrawn.has(one.id),
+  );
+  all.sort((a, b) => (a.registration?.generation ?? 0) - (b.registration?.generation ?? 0) || compareText(a.id, b.id));
+  const superseded = new Set(all.flatMap(({ supersedes }) => supersedes));
+  return all
+    .slice(
+      0,
+      Math.max(
+        0,
+        all.findIndex((one) => one.id === id),
+      ),
+    )
+    .filter((one) => !superseded.has(one.id));
+}
+
+/** The newest content of each config that earlier upgrades declared and this one does not. A node that missed them gets it with this one. */
+export function inheritedConfigs(parcel: Parcel, state: DesiredState): readonly DeclaredConfig[] {
+  const byPath = new Map<string, DeclaredConfig>();
+  for (const earlier of upgradesBefore(parcel, state))
+    for (const config of earlier.change.configs) byPath.set(config.path, { ...config, parcel: earlier });
+  if (parcel.change.kind === "upgrade") for (const { path } of parcel.change.configs) byPath.delete(path);
+  return [...byPath.values()];
+}
+
+/** For an upgrade of configs alone: the artifacts with which an earlier upgrade installed its version. */
+export function baseArtifactsOf(
+  parcel: Parcel,
+  { artifacts, version }: Upgrade,
+  state: DesiredState,
+): readonly Artifact[] | undefined {
+  if (artifacts.length > 0) return undefined;
+  return upgradesBefore(parcel, state).findLast(
+    ({ change }) => change.artifacts.length > 0 && namesVersion(change.version, version),
+  )?.change.artifacts;
+}

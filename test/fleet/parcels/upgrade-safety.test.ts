@@ -1,0 +1,89 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { ParcelFleet } from "./parcel-fleet.ts";
+import { bringService, program } from "./upgrade-fleet.ts";
+
+let fleet: ParcelFleet;
+const ask = async (command: string): Promise<string> =>
+  (await fleet.canary.exec(command)).stdout.trim().replaceAll("\n", " ");
+const state = () => ask("curl -s 127.0.0.1:8000; systemctl is-active app front idle");
+
+beforeAll(async () => {
+  fleet = await ParcelFleet.start("upgrade-safety", 1);
+  await bringService(fleet, {
+    "2.0.0": program("2.0.0"),
+    "3.0.0": program("3.0.0", "sleep 999;"),
+    "4.0.0": program("4.0.0"),
+  });
+  await ask(`unit() { printf '[Unit]\\n%s\\n[Service]\\nExecStart=/bin/sleep 999\\n' "$2" >/etc/systemd/system/$1.service; }
+unit app Requires=api.service; unit front BindsTo=app.service; unit idle Requires=api.service
+systemctl daemon-reload; systemctl start front; echo ok >/run/health`);
+  const profile = JSON.parse(fleet.repository.read("roster/profiles/api.yaml"));
+  profile.health.application.command = "curl -fsS -o /dev/null 127.0.0.1:8000 && cat /run/health";
+  fleet.change({ "roster/profiles/api.yaml": JSON.stringify(profile) });
+});
+afterAll(() => fleet?.stop());
+
+async function upgrade(version: string, more: object = {}) {
+  const [sum] = (await ask(`sha256sum /srv/releases/${version}`)).split(" ");
+  fleet.merge(version, {
+    kind: "upgrade",
+    targets: undefined,
+    profile: "api",
+    binary_name: "api",
+    target_version: version,
+    target_url: `http://127.0.0.1:8080/${version}`,
+    target_checksum: `sha256:${sum}`,
+    strategy: { health_wait: "1500ms" },
+    ...more,
+  });
+  return fleet.run("reconcile");
+}
+
+it("refuses a health check with an unknown answer before it stops the service", async () => {
+  const pid = await ask("echo fine >/run/health; systemctl show -p MainPID api");
+  expect(await upgrade("2.0.0")).toMatchObject({ code: 1, text: expect.stringContaining("prints fine") });
+  expect(await ask("echo ok >/run/health; systemctl show -p MainPID api")).toBe(pid);
+});
+
+it("starts the dependent units again that the stop took down, and no others", async () => {
+  await fleet.run("rollout", "retry", "parcel:2.0.0");
+  expect(await fleet.run("reconcile")).toMatchObject({ code: 0 });
+  expect(await state()).toBe("2.0.0 hello active active inactive");
+});
+
+it("reports an upgraded service that has become unhealthy", async () => {
+  await ask("echo critical >/run/health");
+  expect(await fleet.run("audit")).toMatchObject({ code: 1, text: expect.stringContaining("unhealthy") });
+  await ask("echo ok >/run/health");
+  expect(await fleet.run("audit")).toMatchObject({ code: 0 });
+});
+
+it("keeps an edited config until the rollback is forced", async () => {
+  await ask("echo edited >/etc/api.conf");
+  await fleet.run("rollout", "rollback", "parcel:2.0.0");
+  expect((await fleet.run("reconcile")).text).toContain("changed after the upgrade: /etc/api.conf");
+  expect(await ask("cat /etc/api.conf")).toBe("edited");
+  await fleet.run("rollout", "force", "parcel:2.0.0", "--reason", "saved");
+  await fleet.run("reconcile");
+  expect(await state()).toBe("1.0.0 hello active active inactive");
+});
+
+it("rolls back a version that runs without opening its port", async () => {
+  expect(await upgrade("3.0.0")).toMatchObject({ code: 1, text: expect.stringContaining("passed before the upgrade") });
+  expect(await state()).toBe("1.0.0 hello active active inactive");
+});
+
+it("rolls back a version that locks out SSH", async () => {
+  await ask(`cat >/usr/local/bin/block <<'END'
+grep -q 4.0.0 /usr/local/bin/api || exit 0
+touch /run/blocked
+nft 'add table inet block; add chain inet block in { type filter hook input priority 0; }; add rule inet block in tcp dport 22 reject with tcp reset'
+END
+sed -i 's|^User=.*|&\\nExecStartPre=+/bin/sh /usr/local/bin/block\\nExecStopPost=-+/usr/sbin/nft delete table inet block|' /etc/systemd/system/api.service`);
+  fleet.repository.write({
+    "roster/fleet.yaml": fleet.repository.read("roster/fleet.yaml").replace("user: ops", "user: ops, confirm_wait: 5s"),
+  });
+  expect(await upgrade("4.0.0", { confirm: "true" })).toMatchObject({ code: 1 });
+  await expect.poll(state, { timeout: 30_000 }).toBe("1.0.0 hello active active inactive");
+  expect(await fleet.canary.ssh("test -e /run/blocked")).toMatchObject({ code: 0 });
+});
