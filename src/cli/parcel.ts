@@ -14,7 +14,7 @@ interface Guard {
 }
 
 interface NewFlags {
-  readonly kind: "command" | "upgrade";
+  readonly kind: "command" | "upgrade" | "patch";
   readonly profile?: string;
   readonly from?: string;
   readonly templates?: string;
@@ -28,7 +28,7 @@ export function addParcelVerbs(program: Command, run: Run): void {
     .description("begin one: a draft with an example of every step")
     .argument("[id]", "such as 2026-11-timeout-30; optional with --from")
     .option(...GENERATION)
-    .addOption(new Option("--kind <kind>", "what it does").choices(["command", "upgrade"]).default("command"))
+    .addOption(new Option("--kind <kind>", "what it does").choices(["command", "upgrade", "patch"]).default("command"))
     .option("--profile <name>", "of an upgrade: the service's profile")
     .option("--from <file>", "convert an upgrade manifest that has upgrade_id and chain_profile_id")
     .option("--templates <dir>", "with --from: the directory of its Go templates")

@@ -1,4 +1,5 @@
 import { judgeShell } from "./judge-shell.ts";
+import { unfilledPlaceholder } from "./placeholder.ts";
 import { judgePowerShell } from "./powershell/judge-powershell.ts";
 import { prose } from "./prose.ts";
 import { type Judgement, judgement, type Verdict } from "./verdict.ts";
@@ -17,7 +18,7 @@ export interface Step {
  * a fact of the node, an apply must change the node and fail when it cannot. Never throws.
  */
 export function judgeStep({ text, field, shell }: Step): Judgement {
-  const fault = pasted(text) ?? prose(text);
+  const fault = pasted(text) ?? unfilledPlaceholder(text) ?? prose(text);
   if (fault !== undefined) return fault;
   const kind = field === "verify" ? "verify" : "apply";
   return shell === "powershell" ? judgePowerShell(text, kind) : judgeShell(text, kind, shell).judgement;

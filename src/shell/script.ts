@@ -1,4 +1,5 @@
 import { openFrame } from "./framing.ts";
+import portableTools from "./portable-tools.sh";
 import { STATE_FOLDER } from "./state-folder.ts";
 
 /** What every script needs to know beside what it asks or does. */
@@ -34,6 +35,7 @@ umask 022
 cd /
 rc_state=${setting.stateFolder ?? STATE_FOLDER}
 ${openFrame(setting.boundary)}
+${portableTools}
 ${body}
 rc_end 0
 }

@@ -113,7 +113,10 @@ function onUnits(effects: readonly NodeEffect[]): string {
 }
 
 /** The same for files and folders outside a run, as one command. */
-export function placeFiles(effects: readonly (Directory | Extract<NodeEffect, { do: "write-file" }>)[]): string {
+export function placeFiles(
+  effects: readonly (Directory | Extract<NodeEffect, { do: "write-file" }>)[],
+  portable: string,
+): string {
   const singles = effects.map((effect) => (effect.do === "write-file" ? writeFile(effect) : makeDirectory(effect)));
   const batch = effects.every((effect) => isPlaced(effect, [])) ? renderBatch(effects) : "false";
   return `(
@@ -121,6 +124,10 @@ ${effectLibrary(1)}
 ${FILE_FUNCTIONS}
 ${TOGETHER_FUNCTIONS}
 ${contentFunctions(effects).join("\n")}
+if [ -n "$rc_portable" ]; then
+${portable}
+exit
+fi
 rc_batch() {
 ${batch}
 }

@@ -5,6 +5,7 @@ import { judgeStep, type Verdict } from "../proof/proof.ts";
 import type { Declared } from "../resources/contract.ts";
 import type { ProcedureRecord } from "../resources/procedure/procedure-record.ts";
 import { verificationOf } from "../resources/procedure/verify.ts";
+import { quote } from "../shell/text.ts";
 import type { Unit } from "./contract.ts";
 
 /** What is particular to `kind: command`. */
@@ -22,6 +23,7 @@ export type KindOfParcel = Pick<
   | "reversible"
   | "onFailure"
   | "kin"
+  | "portable"
 >;
 
 export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fleet): KindOfParcel {
@@ -35,12 +37,21 @@ export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fle
     rollback: steps.rollback,
     ...{ notes: [], recovery: null },
     reversible: false,
+    portable: true,
     onFailure: steps.onFailure,
   };
 }
 
 export function commandConduct(parcel: Parcel, steps: ParcelSteps, node: Node | null): Pick<Declared, "record">[] {
-  return [{ record: procedureOf(parcel, steps, node?.name ?? "$NODE") }];
+  const record = procedureOf(parcel, steps, node?.name ?? "$NODE");
+  return [{ record: node?.os === "macos" ? { ...record, verify: portableVerify(record.verify) } : record }];
+}
+
+/** The built-in file query needs GNU stat. */
+function portableVerify(verify: ProcedureRecord["verify"]): ProcedureRecord["verify"] {
+  if (verify === null || typeof verify === "string" || !("check_file" in verify)) return verify;
+  const { path, sha256 } = verify.check_file;
+  return `{ sha256sum || shasum -a 256 || openssl dgst -sha256; } <${quote(path)} 2>/dev/null | grep ${sha256}`;
 }
 
 /** No run carries it out. */

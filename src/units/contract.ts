@@ -127,6 +127,8 @@ export interface Unit {
   readonly recovery: string | null;
   /** `rollout rollback` puts back what was there before on every node (DESIGN §3.5). */
   readonly reversible: boolean;
+  /** It needs only SSH and a POSIX shell, so it also runs on `os: macos`. */
+  readonly portable?: true;
   /** Its rollback was forced, so it replaces files that were edited after the upgrade. */
   readonly overwritesEdits?: boolean;
   /** Others that change the very same: what was applied last is there, whoever is asked for now. Left out: none. */

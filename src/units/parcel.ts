@@ -2,8 +2,11 @@ import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { namesOfNow } from "../desired/former-names.ts";
 import type { Group, Parcel, Registration, Upgrade } from "../desired/parcels/parcel.ts";
 import { type UnitId, unitId } from "../model/unit.ts";
+import type { Declared } from "../resources/contract.ts";
+import type { KindOfParcel } from "./command-parcel.ts";
 import { commandConduct, commandUnit, isByHand } from "./command-parcel.ts";
 import type { Assignment, Conduct, GroupPlace, Unit, UnitKind } from "./contract.ts";
+import { patchRecord, patchUnit } from "./patch-parcel.ts";
 import { unitTarget } from "./unit-target.ts";
 import { upgradeConduct, upgradeUnit } from "./upgrade-parcel.ts";
 
@@ -108,7 +111,7 @@ function parcelUnit(parcel: Registered, state: DesiredState): Unit[] {
   const names = new Set(targetsOf(parcel, state));
   const targets = state.nodes.filter(({ name }) => names.has(name));
   if (targets.length === 0) return [];
-  const { start, after, digest, risk, reboot, refusal, change, registration, group } = parcel;
+  const { start, after, digest, risk, reboot, refusal, registration, group } = parcel;
   return [
     {
       ...{ id: idOf(parcel), kind: "parcel", title: parcel.title, version: null, digest, spec: digest, secrets: [] },
@@ -119,9 +122,21 @@ function parcelUnit(parcel: Registered, state: DesiredState): Unit[] {
       targets: targets.map((node) => unitTarget(node, "converge", digest)),
       requires: after,
       ...(group === undefined ? {} : { group }),
-      ...(change.kind === "upgrade" ? upgradeUnit(parcel, change, state) : commandUnit(parcel, change, state.fleet)),
+      ...particularsOf(parcel, state),
     },
   ];
+}
+
+function particularsOf(parcel: Registered, state: DesiredState): KindOfParcel {
+  const { change } = parcel;
+  if (change.kind === "patch") return patchUnit(parcel, state.fleet);
+  return change.kind === "upgrade" ? upgradeUnit(parcel, change, state) : commandUnit(parcel, change, state.fleet);
+}
+
+function resourcesOf(parcel: Registered, node: Node | null, state: DesiredState): readonly Pick<Declared, "record">[] {
+  const { change } = parcel;
+  if (change.kind === "patch") return [{ record: patchRecord(parcel, change, node, state) }];
+  return change.kind === "upgrade" ? upgradeConduct(parcel, change, node, state) : commandConduct(parcel, change, node);
 }
 
 /** What an upgrade leaves out stands in its signed text, and is as loud as what its author left out when it was registered. */
@@ -143,10 +158,7 @@ function assignment(parcel: Registered, node: Node, state: DesiredState): Assign
 /** `node`: null: of no node in particular. */
 function conduct(parcel: Registered, node: Node | null, state: DesiredState): Conduct {
   const name = idOf(parcel);
-  const { change } = parcel;
-  const resources =
-    change.kind === "upgrade" ? upgradeConduct(parcel, change, node, state) : commandConduct(parcel, change, node);
-  const declared = resources.map((one) => ({ role: name, content: null, ...one }));
+  const declared = resourcesOf(parcel, node, state).map((one) => ({ role: name, content: null, ...one }));
   return { name, mode: "enforce", requires: [], onRelease: "keep", resources: declared };
 }
 

@@ -12,7 +12,7 @@ import { World } from "./world/world.ts";
 
 /** A law that was broken, and how to come there. */
 export interface Finding {
-  readonly law: "containment" | "honesty" | "liveness" | "advice" | "the end";
+  readonly law: "containment" | "honesty" | "liveness" | "foresight" | "advice" | "the end";
   readonly what: string;
   readonly path: readonly string[];
   readonly told: readonly string[];
@@ -108,6 +108,7 @@ export class Judge {
     return [
       ...of("liveness", stuck, told),
       ...of("the end", left),
+      ...of("foresight", await this.#runs.unplanned(world, key)),
       ...of("advice", await idleAdvice(world, this.#runs, key)),
     ];
   }

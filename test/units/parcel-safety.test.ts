@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../src/adapters/memory/debian-node.ts";
 import { FleetDesk, fleetFiles } from "../commands/rollout/fleet-desk.ts";
+import { machineOf } from "../laws/world/machines.ts";
 import { type ParcelCase, parcelFiles } from "./parcel-files.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4"];
@@ -148,4 +149,40 @@ it.each([0, 1])("rollout start starts a manual parcel after %i runs", async (run
   for (const answer of [await desk.log(null), await desk.metrics(), await desk.events(null), await desk.reconcile()])
     expect(answer.exit).toBe(0);
   expect(ranOn(desk)).toBe("n1 n2 n3 n4");
+});
+
+it("a Mac's parcel that an earlier release left out waits for an apply, and roles never run there", async () => {
+  const desk = deskWith({ targets: ["n1", "n2"] });
+  // Earlier releases treated macOS as this one treats Windows.
+  desk.merge(nodeFile("n2", { os: "windows" }));
+  await desk.reconcile();
+  desk.files = { ...desk.files, ...nodeFile("n2", { os: "macos" }) };
+  await desk.audit();
+  await desk.reconcile();
+  expect(ranOn(desk)).toBe("n1");
+  await desk.apply({ unit: UNIT, nodes: ["n2"] });
+  expect([ranOn(desk), desk.nodes.get("n2").files.get("/etc/site")]).toEqual(["n1 n2", undefined]);
+});
+
+it("agents restart with the fleet's first id, and one that is declared stopped stops", async () => {
+  const agents = (state: string) =>
+    nodeFile("n1", {
+      agents: [
+        { name: "a", launch: { command: "sh" } },
+        { name: "b", desired_state: state, launch: { command: "sh" } },
+      ],
+    });
+  const desk = new FleetDesk([], { ...fleetFiles([], 1, "site\n"), ...agents("running") });
+  desk.nodes.set("n1", machineOf("n1", "n1"));
+  await desk.reconcile();
+  desk.merge({
+    ...agents("stopped"),
+    "roster/fleet.yaml": "version: 2\ngeneration: 2\nfleet: { id: 0123456789abcdef }\n",
+  });
+  expect([(await desk.reconcile()).exit, (await desk.audit()).exit]).toEqual([0, 0]);
+  expect(
+    ["a", "b"].map(
+      (name) => desk.nodes.get("n1").runtime.get(`rollcall-agent@${name}.service`)?.activeState === "active",
+    ),
+  ).toEqual([true, false]);
 });

@@ -1,5 +1,6 @@
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import { unitKey } from "../../model/node/node-question.ts";
+import { STATE_FOLDER } from "../../shell/state-folder.ts";
 import { removeAccount, setAccount } from "./accounts.ts";
 import { makeDirectory, putFile, removeDirectory, removeFile, writeFile } from "./files/file-effects.ts";
 import type { EffectOf, EffectResult, MemoryNode } from "./memory-node.ts";
@@ -87,6 +88,11 @@ const INTERPRETERS: Interpreters = {
     runCommand(node, { do: "run-command", run: `check ${program}`, creates: null }),
   "run-command": runCommand,
   "run-step": runStep,
+  // Which updates exist is known only on the real node.
+  "patch-packages": (node, { receipt }) => {
+    putFile(node, `${STATE_FOLDER}/${receipt}/done`, "simulated\n");
+    return null;
+  },
   reboot: (node) => {
     node.boots += 1;
     node.lastEndMs = node.nowMs;

@@ -22,7 +22,8 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
   conflict:
     "The change works, and undid something else that was applied on the node. One of the two is no longer meant: withdraw or change it.",
   skipped: "Nothing that was asked for concerns this node.",
-  "unsupported-os": "rollcall changes Linux machines only. The node can be declared, and its units claimed by hand.",
+  "unsupported-os":
+    "Only command parcels run on macOS, and nothing runs on Windows. The node can be declared, and its units claimed by hand.",
   "unsupported-node": "The node lacks a program that the steps need; the message names it. Install it.",
   unreachable:
     "No connection. Check address, port, firewall and jump host; if it is off for long: rollcall node down NODE --reason …",

@@ -33,7 +33,8 @@ export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
 /** Why a unit is not applied on a node, as the board says it. */
 export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   disabled: "The node file says enabled: false, so no run contacts the node. Remove that key to manage it again.",
-  "unsupported-os": "rollcall changes Linux machines only. Do it by hand, then: rollcall node claim NODE UNIT --note …",
+  "unsupported-os":
+    "Only command parcels run on macOS, and nothing runs on Windows. Do it by hand, then: rollcall node claim NODE UNIT --note …",
   "by-hand": "Its steps are for a person. Do them, then: rollcall node claim NODE UNIT --note …",
   "not-qualified": "The node does not run this service, or runs a version that the upgrade does not start from.",
   refused: "The parcel's signature does not hold, so it runs nowhere. Register it again.",

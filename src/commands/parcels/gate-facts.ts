@@ -34,7 +34,8 @@ function stepFacts({ shell, apply, verify, rollback, backup }: ParcelSteps): rea
     if ("check_file" in verify) return given("verify", ["verify", "check_file", "path"], verify.check_file.path);
     if ("command_output" in verify)
       return given("verify", ["verify", "command_output", "run"], verify.command_output.run);
-    return given("verify", ["verify"], "");
+    if ("service_active" in verify) return given("verify", ["verify"], "systemctl");
+    return given("verify", ["verify"], "package_version" in verify ? "dpkg" : "");
   };
   return [
     judged("apply", apply),

@@ -1,7 +1,7 @@
 import type { DesiredFiles, FileWrite } from "../../ports.ts";
 import { readDraft } from "../draft.ts";
 import { FLEET_FILE, fileKind, parcelFolder, parcelManifest, registrationFile } from "../layout.ts";
-import { starterFiles, starterUpgrade } from "../parcels/starter.ts";
+import { starterFiles, starterPatch, starterUpgrade } from "../parcels/starter.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { parcelId } from "../schema/parcel.ts";
@@ -12,7 +12,7 @@ import { putRecord } from "./yaml-records.ts";
 
 /** What a draft is for: a change of its own for the first node of the roster, or a new version of a service. */
 export type DraftKind =
-  | { readonly kind: "command" }
+  | { readonly kind: "command" | "patch" }
   | { readonly kind: "converted"; readonly writes: readonly FileWrite[] }
   /** `profile` null: the only one that there is. */
   | { readonly kind: "upgrade"; readonly profile: string | null };
@@ -30,6 +30,7 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
       return refuse(path, { code: "parcel-exists", message: `there is already a parcel ${id}`, hint });
     }
     if (draft.kind === "converted") return { writes: draft.writes };
+    if (draft.kind === "patch") return { writes: [{ path, text: starterPatch(id) }] };
     if (draft.kind === "upgrade") return upgradeDraft(id, draft.profile, files);
     const { manifest, payload } = starterFiles(id, readDraft(files).nodes[0]?.stem ?? "all");
     const example = { path: `${parcelFolder(id)}payload/example.conf`, text: payload };

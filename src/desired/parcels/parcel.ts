@@ -9,7 +9,7 @@ export interface Parcel {
   readonly title: string;
   /** Nodes and selectors as written; {@link Registration.targets} are what counts, but of an upgrade. */
   readonly selectors: readonly string[];
-  readonly change: ParcelSteps | Upgrade | Group;
+  readonly change: ParcelSteps | Patch | Upgrade | Group;
   /** What it ships: files under `payload/`, or an upgrade's under `templates/`, by their path from there, sorted. */
   readonly files: readonly PayloadFile[];
   readonly risk: "risky" | "safe";
@@ -40,6 +40,14 @@ export interface ParcelSteps {
   readonly onFailure: CommandKeys["on_failure"];
   readonly confirm: boolean;
   readonly runAs: string | null;
+}
+
+/** `kind: patch`: the package updates that are available when it runs. */
+export interface Patch {
+  readonly kind: "patch";
+  readonly updates: "all" | "security";
+  readonly exclude: readonly string[];
+  readonly timeoutMs: number;
 }
 
 /** `kind: upgrade` (DESIGN §3.5): a new version of a running service, or new configs for the version that runs. */

@@ -10,6 +10,7 @@ import {
   groupSchema,
   PARCEL_KINDS,
   type ParcelKeys,
+  patchSchema,
   registrationSchema,
   upgradeSchema,
 } from "../schema/parcel.ts";
@@ -58,6 +59,7 @@ function readManifest(source: YamlSource): Checked<ParcelKeys> {
     return { value: null, diagnostics: [problemAt(source, ["upgrade_id"], "key", problem)] };
   }
   if (kind === "upgrade") return checkAgainst(upgradeSchema, value, source);
+  if (kind === "patch") return checkAgainst(patchSchema, value, source);
   if (kind === "group") return checkAgainst(groupSchema, value, source);
   if (kind === "command" || typeof kind !== "string") return checkAgainst(commandSchema, value, source);
   const message = `there is no kind ${JSON.stringify(kind)} of parcel`;
@@ -68,7 +70,7 @@ function readManifest(source: YamlSource): Checked<ParcelKeys> {
 function ownProblems(source: YamlSource, keys: ParcelKeys, shipped: readonly PayloadFile[]): readonly Diagnostic[] {
   if (keys.kind === "upgrade") return upgradeProblems(source, keys, shipped);
   if (keys.kind === "group") return groupProblems(source, keys);
-  if (keys.rollback !== undefined) return [];
+  if (keys.kind === "patch" || keys.rollback !== undefined) return [];
   const using = { on_failure: keys.on_failure === "rollback", backup: keys.backup.length > 0, confirm: keys.confirm };
   return Object.entries(using).flatMap(([key, isUsed]) =>
     isUsed ? [problemAt(source, [key], "value", withoutRollback(key))] : [],
@@ -109,9 +111,18 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
       ...{ risk: "risky", canary: null, concurrent: false, reboot: "never" },
     };
   }
-  const { title, targets, risk, reboot, waves } = keys;
+  const { title = "Package updates", targets, risk, reboot, waves } = keys;
+  const change =
+    keys.kind === "patch"
+      ? { kind: keys.kind, updates: keys.updates, exclude: keys.exclude, timeoutMs: keys.timeout }
+      : stepsOf(keys);
   return {
-    ...{ ...shared, title, selectors: targets, change: stepsOf(keys), risk, reboot },
+    ...shared,
+    title,
+    selectors: targets,
+    change,
+    risk,
+    reboot,
     canary: waves.canary ?? null,
     concurrent: waves.concurrent,
   };
@@ -142,10 +153,12 @@ function readRegistration(id: string, files: DesiredFiles): Checked<Registration
 }
 
 /** Where a parcel keeps what it ships. */
-const FOLDERS = { command: "payload", upgrade: "templates", group: "payload" } as const satisfies Record<
-  ParcelKeys["kind"],
-  string
->;
+const FOLDERS = {
+  command: "payload",
+  upgrade: "templates",
+  group: "payload",
+  patch: "payload",
+} as const satisfies Record<ParcelKeys["kind"], string>;
 
 /** `manifest`: parcel.yaml, of whatever kind. */
 export function shippedFiles(

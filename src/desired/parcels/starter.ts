@@ -48,3 +48,15 @@ binary_name: ${plain(program)}
 strategy: { type: rolling, batch_size: 1 }
 `;
 }
+
+export function starterPatch(id: string): string {
+  return `# Installs package updates once, on a canary first. Then run: rollcall register ${id}
+id: ${plain(id)}
+title: Package updates
+kind: patch
+targets: [all]
+updates: all # or security
+exclude: [] # such as "postgresql-*"
+reboot: if-needed # or never
+`;
+}

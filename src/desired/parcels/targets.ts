@@ -16,7 +16,9 @@ export function targetFacts(
     written,
     ...resolve(written, roster),
   }));
-  const chosen = new Set(found.flatMap(({ fits }) => fits));
+  const chosen = new Set(
+    found.flatMap(({ fits }) => fits).filter(({ value }) => change.kind !== "patch" || value.os === "linux"),
+  );
   return {
     selectors: found.map(({ written, problem }) => ({ written, problem })),
     targets: roster.nodes.filter((node) => chosen.has(node)).map(({ stem, value }) => ({ name: stem, os: value.os })),

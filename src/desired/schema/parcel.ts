@@ -104,6 +104,35 @@ export const commandSchema = z.strictObject({
 
 export type CommandKeys = z.output<typeof commandSchema>;
 
+/** `kind: patch`. */
+export const patchSchema = z.strictObject({
+  id,
+  title: text.optional().describe("One line for reviewers and for the board."),
+  kind: z.literal("patch").describe("Installs package updates once on each Linux target."),
+  targets: commandSchema.shape.targets,
+  updates: z
+    .enum(["all", "security"])
+    .default("all")
+    .describe("security: only packages with a newer version in a security source."),
+  exclude: z
+    .array(
+      z.string().regex(/^[A-Za-z0-9*?][A-Za-z0-9*?+._-]*$/, "must be a package name, in which * and ? are wildcards"),
+    )
+    .default([])
+    .describe(
+      "Packages to leave alone, such as `postgresql-*`. Held packages and versions that a role declares are always left alone.",
+    ),
+  reboot: z
+    .enum(["never", "if-needed"])
+    .default("if-needed")
+    .describe("if-needed: reboot for a newer kernel, or when the system asks for it."),
+  timeout: duration.prefault("30m").describe("How long the installation may take on one node."),
+  risk: z.enum(["risky", "safe"]).default("risky").describe("safe: all targets in one wave."),
+  waves: commandSchema.shape.waves,
+  ...shared,
+  payload: payload.default({}).describe("Always empty: a patch ships nothing."),
+});
+
 const checksum = z
   .string()
   .regex(/^sha256:[0-9a-f]{64}$/, "must be sha256: and 64 lower-case hex digits, of the file itself");
@@ -224,11 +253,11 @@ export const groupSchema = z.strictObject({
 export type GroupKeys = z.output<typeof groupSchema>;
 export type Strategy = z.output<typeof strategy>;
 
-export type ParcelKeys = CommandKeys | UpgradeKeys | GroupKeys;
-export const PARCEL_KINDS = ["command", "upgrade", "group"] as const satisfies readonly ParcelKeys["kind"][];
+export type ParcelKeys = CommandKeys | z.output<typeof patchSchema> | UpgradeKeys | GroupKeys;
+export const PARCEL_KINDS = ["command", "upgrade", "group", "patch"] as const satisfies readonly ParcelKeys["kind"][];
 
 /** For editors: whatever kind a parcel is of. */
-export const parcelSchema = z.union([commandSchema, upgradeSchema, groupSchema]);
+export const parcelSchema = z.union([commandSchema, upgradeSchema, groupSchema, patchSchema]);
 
 /** `parcels/<id>/registration.yaml`, written by `register`, outside the signed bytes. */
 export const registrationSchema = z.strictObject({

@@ -48,7 +48,7 @@ export function nodeWork(
   secrets: SecretValues,
   isAsked: (one: Assignment) => boolean = () => true,
 ): NodeWork {
-  const everyRole = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one));
+  const everyRole = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
   const roles = everyRole.map((role) => bind(role, { secrets, scope: nodeScope(node) }));
   // All of the node is asked about: one answer serves every role, and costs no process more.
   const questions = roles.flatMap((role) =>
@@ -64,6 +64,15 @@ export function nodeWork(
     confidential: isConfidential(roles),
   };
   return only === null ? whole : workOn(whole, only);
+}
+
+/** A Mac is contacted only for command parcels, and not for those that it declines or that were done by hand. */
+function runsOn({ unit, resources }: Assignment, { os, claims, declines }: Node): boolean {
+  if (os !== "macos") return true;
+  return (
+    resources.some(({ record }) => record.type === "procedure") &&
+    ![...claims, ...declines].some((one) => one.unit === unit)
+  );
 }
 
 /** Of the work on all roles of a node that on some of them. */

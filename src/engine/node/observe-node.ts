@@ -140,7 +140,9 @@ export function driftReport(
 function reasonToLeave(work: NodeWork): { outcome: OutcomeCode; message: string } | null {
   const { node } = work;
   if (node.inactive !== undefined) return { outcome: "skipped", message: `it is ${node.inactive} in its node file` };
-  if (node.os !== "linux") {
+  if (node.os === "macos" && work.everyRole.length === 0)
+    return { outcome: "unsupported-os", message: "only command parcels run on macos, and it has none" };
+  if (node.os === "windows") {
     return { outcome: "unsupported-os", message: `${node.os} nodes can be registered, but not observed or changed` };
   }
   // A node without any role may still have what its last one left there.

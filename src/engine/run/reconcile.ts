@@ -92,12 +92,14 @@ class Reconciliation {
   readonly #silent = new Set<string>();
   /** Whether this run says that it began what main asks for. */
   #marks = false;
+  readonly #isFirstRun: boolean;
   #finished: ReadonlySet<string> = new Set();
   #planned: { readonly of: string; readonly plan: FleetPlan } | null = null;
 
   constructor(request: ReconcileRequest, run: RunContext) {
     const { budgetMs, interrupted = () => false, done = [] } = request;
     this.#request = request;
+    this.#isFirstRun = request.ledger.record.reconciled?.generation !== request.state.fleet.generation;
     this.#visits = [...done];
     this.#atWork = new Set(done.map(({ unit }) => unit));
     this.#run = run;
@@ -256,7 +258,13 @@ class Reconciliation {
     if (this.#planned?.of !== of)
       this.#planned = {
         of,
-        plan: planFleet(state, ledger.record, now, { ...options, missingSecrets, visited, finished: this.#finished }),
+        plan: planFleet(state, ledger.record, now, {
+          ...options,
+          missingSecrets,
+          visited,
+          finished: this.#finished,
+          isFirstRun: this.#isFirstRun,
+        }),
       };
     return this.#planned.plan;
   }

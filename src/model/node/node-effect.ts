@@ -11,6 +11,13 @@ import type { StepText } from "./step.ts";
  * The ssh adapter renders them as shell, the in-memory adapter interprets them.
  */
 export type NodeEffect =
+  /** Installs updates, and writes `done` in the directory `receipt` once none is left. */
+  | {
+      readonly do: "patch-packages";
+      readonly receipt: string;
+      readonly updates: "all" | "security";
+      readonly exclude: readonly string[];
+    }
   | UpgradeEffect
   | ContainerEffect
   | PackageChange

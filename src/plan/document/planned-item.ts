@@ -108,7 +108,7 @@ function isOnlyRestart({ params, reasons }: Finding): boolean {
 }
 
 /** What parcels do is no state to keep: where it is missing, nobody has changed anything. */
-const ONCE: ReadonlySet<ResourceTypeName> = new Set(["procedure", "upgrade", "upgrade_config"]);
+const ONCE: ReadonlySet<ResourceTypeName> = new Set(["procedure", "patch", "upgrade", "upgrade_config"]);
 
 export function isOverwriting({ basis, kind, type }: Pick<PlannedItem, "basis" | "kind" | "type">): boolean {
   return basis === "audit" && (kind === "change" || kind === "create") && !ONCE.has(type);

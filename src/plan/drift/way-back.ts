@@ -117,6 +117,8 @@ function inverse(effect: NodeEffect, facts: NodeFacts): readonly Back[] | string
       return [];
     case "run-command":
       return "runs a command";
+    case "patch-packages":
+      return "installs updates";
     case "remove-account":
       return "removes an account";
     case "reboot":

@@ -65,7 +65,12 @@ export function dueTarget(
   if (cell.state !== "pending" || skipReasonOf(cell) !== null) return undefined;
   if (target.action === "converge" && (rollout?.takenBack ?? null) !== null) return undefined;
   const heals = heal && (isExplicit || proof.kind !== "lost" || !needsExplicitApply(proof.items));
-  if ((proof.kind === "lost" || proof.kind === "elsewhere") && !heals && target.action === "converge") return undefined;
+  if (
+    (proof.kind === "lost" || proof.kind === "elsewhere" || proof.kind === "merged-earlier") &&
+    !heals &&
+    target.action === "converge"
+  )
+    return undefined;
   const { node, action, digest, class: ofClass, os } = target;
   const marker = proof.kind === "unfinished" ? proof.marker : null;
   const isSame = marker?.digest === digest;

@@ -31,6 +31,8 @@ export interface PlanOptions {
   readonly visited?: ReadonlySet<string>;
   /** `visitKey` of parcel targets that were finished when the run began. Its plan did not show them, so they wait for the next run. */
   readonly finished?: ReadonlySet<string>;
+  /** This is the first run of its generation, although observed state may already name that as reconciled. */
+  readonly isFirstRun?: boolean;
   /** Secrets that this run does not have; left out: as the last run recorded it. */
   readonly missingSecrets?: ReadonlySet<string>;
   /** Without waves and gates: an operator applies what was never merged. */

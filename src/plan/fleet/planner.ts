@@ -94,7 +94,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const damage = context.damaged.get(declared.id) ?? null;
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   const open = openVisitsOf(rollout, context);
-  const proofs = proofsOf(unit, { ...context, rollout }, context.seen);
+  const proofs = withSkippedMacs(unit, proofsOf(unit, { ...context, rollout }, context.seen), rollout, context);
   const cells = cellsOf(unit, { ...statusContext(context), rollout, open, held, damage, missing }, proofs);
   const all = dueOf(unit, { cells, proofs }, { rollout, open }, context);
   const waiting = new Map(
@@ -148,6 +148,24 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     },
     supersedes: supersededOf(unit, own, rollout),
   };
+}
+
+/** Earlier releases left macOS nodes out. Updating rollcall alone must not start their parcels: that takes a commit or an `apply`. */
+function withSkippedMacs(
+  unit: Unit,
+  proofs: readonly ProofStanding[],
+  rollout: Rollout | null,
+  { options, record, state }: Context,
+): readonly ProofStanding[] {
+  if (unit.portable !== true || options.isFirstRun === true || record.reconciled?.generation !== state.fleet.generation)
+    return proofs;
+  const [first] = (record.rollouts.get(rollout?.id ?? "") ?? []).filter((one) => one.event === "created");
+  const skipped = new Set(first?.left_out.flatMap(({ node, reason }) => (reason === "unsupported-os" ? node : [])));
+  return unit.targets.map(({ node, os }, index) => {
+    const proof = proofs[index] ?? { kind: "none" };
+    const isLeftOut = rollout === null || (skipped.has(node) && !rollout.nodes.has(node));
+    return os === "macos" && proof.kind === "none" && isLeftOut ? { kind: "merged-earlier" } : proof;
+  });
 }
 
 function needsCheck(proof: ProofStanding | undefined): boolean {

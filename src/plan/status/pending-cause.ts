@@ -42,9 +42,14 @@ function excluded({ node, unit, generation }: Behind): PendingCause | null {
     const hint = `rollcall node set ${node.name} enabled= --generation ${generation}`;
     return { reason: "disabled", since: null, detail: "the roster says enabled: false", hint };
   }
-  if (node.os === "linux") return null;
+  if (node.os === "linux" || (node.os === "macos" && unit.portable === true)) return null;
   const hint = `rollcall node decline ${node.name} ${unit.id} --generation ${generation} --reason "…"`;
-  return { reason: "unsupported-os", since: null, detail: `nothing can be done on ${node.os} yet`, hint };
+  return {
+    reason: "unsupported-os",
+    since: null,
+    detail: node.os === "macos" ? "only command parcels run on macos" : `nothing can be done on ${node.os} yet`,
+    hint,
+  };
 }
 
 function refused({ unit }: Behind): PendingCause | null {
@@ -148,6 +153,15 @@ function unproved(behind: Behind): PendingCause | null {
       return lost(behind, proof.items, next.hint, of);
     case "other-machine":
       return otherMachine(behind, proof.known, of);
+    case "merged-earlier": {
+      const detail = "the run of this commit did not include macOS; apply it by name, or wait for the next commit";
+      return {
+        reason: "not-repeated",
+        since: null,
+        detail,
+        hint: `rollcall apply --unit ${unit.id} ${behind.node.name}`,
+      };
+    }
     case "elsewhere": {
       if (proof.isUnread) return of("unread", null, `its address changed; ${proof.why}`);
       const detail = `${proof.why}, and is never repeated automatically; apply it by name, or decline it for this node`;

@@ -25,6 +25,8 @@ export type ProofStanding =
   | { readonly kind: "unread"; readonly marker: Marker; readonly why: string }
   /** A parcel ran under this name or at this address before. `isUnread`: a check may still find that it is the same machine. */
   | { readonly kind: "elsewhere"; readonly why: string; readonly isUnread: boolean }
+  /** A parcel for a macOS node that the run of the current commit left out, as releases before 0.2 did. */
+  | { readonly kind: "merged-earlier" }
   /** It was applied, and another one that changes the very same was after it. */
   | { readonly kind: "overtaken"; readonly marker: Marker; readonly by: Marker }
   /** A secret has another value than the node was given. */

@@ -64,6 +64,8 @@ function constantAnswer(left: Value, operator: string, right: Value): boolean | 
     return numeric ? numeric(Number(left.text), Number(right.text)) : textual?.(left.text, right.text);
   const equal = /^(=|==|-eq|-le|-ge)$/.test(operator);
   if (left.origin !== undefined && left.origin === right.origin) return equal;
+  if (/^!?==?$/.test(operator) && [left.text, right.text].includes("") && (left.filled || right.filled)) return !equal;
+  if (left.nonzero && right.text === "1" && operator === "-ge") return true;
   if (left.nonzero && right.text === "0") return /^(-ne|!=|-gt|-ge)$/.test(operator);
   if (right.text === "0" && operator === "-ge") return true;
   if (isPathAndWord(left, right) || isPathAndWord(right, left)) return operator === "!=";

@@ -1,3 +1,4 @@
+import { ALWAYS_PRINTS_ADVICE } from "../programs/always-prints.ts";
 import type { Advice } from "../world/advice.ts";
 import type { QuestionKind, Scope } from "../world/evaluation.ts";
 import { isFilled, shown, type Value } from "../world/value.ts";
@@ -100,7 +101,7 @@ function emptiness(operator: "-n" | "-z", operand: Value, world: World, scope: S
   const seen = operand.source === "fact" || operand.source === "weak" ? reading(world, shown(operand)) : world;
   if (operand.text !== undefined) return [withStatus(world, answer(operand.text !== ""))];
   if (operand.splits && operator === "-n" && !isFilled(operand)) return [withStatus(seen, 0, UNQUOTED)];
-  if (isFilled(operand)) return [withStatus(seen, answer(true))];
+  if (isFilled(operand)) return [withStatus(seen, answer(true), ALWAYS_PRINTS_ADVICE)];
   const filled = askTest(`-n ${shown(operand)}`, { kind: operand.source }, [operand], world, scope);
   return operator === "-n" ? filled : negated(filled);
 }

@@ -1,7 +1,8 @@
 import type { Advice } from "../world/advice.ts";
-import { ask, askNode, printingAnyway, type QuestionKind, type Scope } from "../world/evaluation.ts";
+import { ask, askNode, printing, printingAnyway, type QuestionKind, type Scope } from "../world/evaluation.ts";
 import { NODE_TEXT, shown, type Value } from "../world/value.ts";
 import { changing, type World } from "../world/world.ts";
+import { alwaysPrints } from "./always-prints.ts";
 import { type Arguments, readArguments } from "./arguments.ts";
 
 /** A program with what it is given, in one world. */
@@ -31,12 +32,14 @@ export const outputOf = (call: Call, more: Partial<Value> = {}): Value => ({
   origin: call.line,
   mayNotAnswer: ASKS_SOMEBODY.test(call.name),
   ...more,
+  ...(alwaysPrints(call.line) && { filled: true }),
 });
 
 /** The program succeeds or not, by what it finds on the node. */
 export function asks(call: Call, kind: QuestionKind = "fact", advice = call.advice, output = outputOf(call)): World[] {
   const question = { kind, advice, mayNotAnswer: ASKS_SOMEBODY.test(call.name) };
-  return printingAnyway(askNode(call.world, call.scope, call.line, question), output);
+  const worlds = askNode(call.world, call.scope, call.line, question);
+  return alwaysPrints(call.line) ? worlds.map((world) => printing(world, output)) : printingAnyway(worlds, output);
 }
 
 /** The program changes the node, and fails when it cannot. */

@@ -18,7 +18,7 @@ export interface Value {
   readonly path?: boolean;
   /** A file from mktemp: writing to it leaves the node as it was. */
   readonly temporary?: boolean;
-  /** `$?` after a failure. */
+  /** `$?` after a failure, or a count of output that is never empty. */
   readonly nonzero?: boolean;
   /** A pattern for file names, such as `/etc/*.conf`. */
   readonly pattern?: boolean;
@@ -56,6 +56,7 @@ export function joined(one: Value, other: Value): Value {
     origin: `${shown(one)}${shown(other)}`,
     source: strongerSource(one.source, other.source),
     filled: isFilled(one) || isFilled(other),
+    nonzero: Boolean((first === "" && other.nonzero) || (second === "" && one.nonzero)),
     splits: Boolean(one.splits || other.splits),
     path: Boolean(one.path) || first?.startsWith("/") === true,
     temporary: Boolean(one.temporary || other.temporary),

@@ -1,4 +1,10 @@
-import { commandSchema, groupSchema, registrationSchema, upgradeSchema } from "../../desired/schema/parcel.ts";
+import {
+  commandSchema,
+  groupSchema,
+  patchSchema,
+  registrationSchema,
+  upgradeSchema,
+} from "../../desired/schema/parcel.ts";
 import { profileSchema } from "../../desired/schema/profile.ts";
 import { fileFields } from "../../desired/schema/resource-fields.ts";
 import { STEP_GATES, TARGET_GATES } from "../../gates/index.ts";
@@ -39,6 +45,10 @@ function page(): string {
 ${fieldTable(fileFields(commandSchema))}
 
 ${exampleFile("parcels/2026-11-utc/parcel.yaml")}
+
+## parcel.yaml with \`kind: patch\`
+
+${fieldTable(fileFields(patchSchema))}
 
 ## registration.yaml
 

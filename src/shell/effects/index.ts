@@ -29,6 +29,7 @@ import {
 } from "./containers.ts";
 import { removeDirectory, removeFile } from "./files.ts";
 import { changePackage, changePackages } from "./packages.ts";
+import { PATCH_FUNCTIONS, patchPackages } from "./patch.ts";
 import { clearPending, notePending } from "./pending.ts";
 import { reboot } from "./reboot.ts";
 import { runCommand } from "./run-command.ts";
@@ -77,6 +78,7 @@ const EFFECTS: { readonly [Do in NodeEffect["do"]]: Row<Do> } = {
   "clear-pending": [clearPending],
   "check-config": [checkConfig],
   "run-command": [runCommand, STEP_FUNCTIONS],
+  "patch-packages": [patchPackages, PACKAGE_FUNCTIONS, PATCH_FUNCTIONS],
   "run-step": [runStep, FOLDER_FUNCTIONS, STEP_FUNCTIONS],
   reboot: [reboot],
   "keep-backup": [keepBackup, UPGRADE_FUNCTIONS],

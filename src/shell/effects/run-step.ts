@@ -1,8 +1,9 @@
 import { unitId } from "../../model/unit.ts";
 import type { EffectBlock } from "../block.ts";
+import backupCopy from "../functions/backup-copy.sh";
 import { hasPayload, shipPayload } from "../functions/payloads.ts";
 import { callStep } from "../functions/steps.ts";
-import { folderOf, quote } from "../text.ts";
+import { quote } from "../text.ts";
 import { undoStack } from "../undo/undo-folder.ts";
 
 /**
@@ -13,12 +14,13 @@ export const runStep: EffectBlock<"run-step"> = ({ step, backup, ships }) => {
   const before = `${undoStack(unitId("parcel", step.parcel))}/before`;
   const copies = backup.map(
     (path) => `if [ -e ${quote(path)} ] && ! [ -e ${before}${quote(path)} ]; then
-rc_my_enter ${quote(folderOf(path))} || return 1
-cd /
-cp -a --parents -- ${quote(path)} ${before}/ || { rc_fail write-failed; return 1; }
+rc_my_keep ${quote(path)} ${before} || return 1
 fi`,
   );
-  const copy = backup.length === 0 ? [] : [`(umask 077; mkdir -p -- ${before}) || { rc_fail write-failed; return 1; }`];
+  const copy =
+    backup.length === 0
+      ? []
+      : [backupCopy, `(umask 077; mkdir -p -- ${before}) || { rc_fail write-failed; return 1; }`];
   const ship = step.payload !== null && ships ? [`${hasPayload(step.payload)} || ${shipPayload(step.payload)}`] : [];
   const arrived =
     step.payload === null

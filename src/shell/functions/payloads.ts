@@ -10,10 +10,18 @@ export function shipPayload({ digest, files }: Payload): string {
   const folder = `${PAYLOAD_FOLDER}/${digest}`;
   const written = files.map(({ name, content }) => ({ path: `${folder}/${name}`, content }));
   const folders = new Set([PAYLOAD_FOLDER, folder, ...written.flatMap(({ path }) => foldersBelow(folder, path))]);
-  return placeFiles([
-    ...[...folders].map((path) => ({ do: "make-directory", path, ...OWNED }) as const),
-    ...written.map((file) => ({ do: "write-file", ...file, ...OWNED }) as const),
-  ]);
+  // Only root can write here, so a node without GNU tools needs none of the checks against redirected paths.
+  const portable = written.map(
+    ({ path, content }) =>
+      `mkdir -p ${quote(folderOf(path))} && rc_text_${content.sha256} >${quote(path)} && chmod 755 ${quote(path)}`,
+  );
+  return placeFiles(
+    [
+      ...[...folders].map((path) => ({ do: "make-directory", path, ...OWNED }) as const),
+      ...written.map((file) => ({ do: "write-file", ...file, ...OWNED }) as const),
+    ],
+    portable.join("\n"),
+  );
 }
 
 /** From the top. */
@@ -24,8 +32,10 @@ function foldersBelow(folder: string, path: string): readonly string[] {
 
 /** True on the node where the payload's files are there, each as it was signed. */
 export function hasPayload({ digest, files }: Payload): string {
-  const sums = files.map(({ name, content }) => quote(`${content.sha256}  ./${name}`)).join(" ");
-  return `printf '%s\\n' ${sums} | (cd -- ${PAYLOAD_FOLDER}/${digest} && sha256sum --status --strict -c) 2>/dev/null`;
+  const sums = files.map(({ content }) => content.sha256).join("\n");
+  const names = files.map(({ name }) => quote(`./${name}`)).join(" ");
+  // Options for checking a list differ between systems. GNU marks an escaped name with a backslash before its checksum.
+  return `[ "$({ cd ${PAYLOAD_FOLDER}/${digest} && sha256sum ${names}; } 2>/dev/null | sed 's/ .*//; s/[^0-9a-f]//')" = '${sums}' ]`;
 }
 
 /** Takes away what no parcel of the node ships any more. */

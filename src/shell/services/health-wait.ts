@@ -10,6 +10,7 @@ const RUNNING = "running";
 const MAY_START = new Set<NodeEffect["do"]>([
   "change-packages",
   "install-package",
+  "patch-packages",
   "reload-unit",
   "remove-package",
   "restart-unit",

@@ -3,6 +3,7 @@ import type { ConfirmedVisit } from "../../model/node/undone.ts";
 import { BOOT_SECONDS, IS_BOOTING } from "../boot.ts";
 import { READ_FENCE } from "../fence.ts";
 import { effectLibrary } from "../library.ts";
+import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
 import { guardName, undoStack } from "./undo-folder.ts";
 import { DROP_WAYS_BACK, TAKE_BACK } from "./undo-script.ts";
@@ -23,7 +24,8 @@ function guardScript(name: string, seconds: number, until: Guard["until"]): stri
   return `{ main() {
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 export PATH LC_ALL
-rc_state=$1 rc_stack=$2 rc_booting=${BOOT_SECONDS}
+rc_state=$1 rc_stack=$2 rc_lock_on_8=lock
+${portableTools} rc_booting=${BOOT_SECONDS}
 cd /
 ${effectLibrary(10)}
 ${TAKE_BACK}
@@ -97,7 +99,7 @@ ${READ_FENCE}
 ${READ_STATE}
 ${DROP_WAYS_BACK}
 rc_answer=confirmed rc_fence_run=''
-${forget ? 'exec 9>>"$rc_state/lock"\nflock -w 5 9 && rc_read_fence' : ""}
+${forget ? 'exec 9>>"$rc_state/lock"\n{ flock -n 9 || timeout 5 flock 9; } && rc_read_fence' : ""}
 for rc_stack in ${units.map(undoStack).join(" ")}; do
 rc_word=''
 if [ -e "$rc_stack/state" ]; then

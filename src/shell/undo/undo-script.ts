@@ -4,6 +4,7 @@ import { effectFunctions, renderEffect } from "../effects/index.ts";
 import { packageWords } from "../functions/packages.ts";
 import { effectLibrary } from "../library.ts";
 import { restoreOwned } from "../owned-record.ts";
+import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
 
 /**
@@ -28,6 +29,7 @@ umask 022
 rc_attempt=\${0%/*}
 rc_state=\${rc_attempt%/undo/*} rc_run=${quote(request.runId)} rc_bad=0 rc_known=''
 cd /
+${portableTools}
 ${effectLibrary(Math.ceil(request.stepTimeoutMs / 1000))}
 ${functions}
 ${RESTORE}

@@ -36,6 +36,8 @@ import type { DesiredFiles, Repository } from "../../../src/ports.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
+import type { SentSteps } from "../../laws/foresight.ts";
+import { copyOf } from "../../laws/world/machines.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -64,6 +66,8 @@ export class FleetDesk {
   download: Download = async ({ url }) => `${url}: no answer`;
   /** What people see while runs are at work. */
   seen: ProgressEvent[] = [];
+  /** Every change that was sent to a node. */
+  readonly sent: SentSteps[] = [];
   /** What the webhook was told. */
   readonly told: CloudEvent[] = [];
   /** What main was when it was last reconciled; null: as it is now. */
@@ -82,6 +86,17 @@ export class FleetDesk {
   constructor(names: readonly string[], files: Files) {
     this.nodes = new Map(names.map((name) => [name, debianNode({ name })]));
     this.files = files;
+  }
+
+  /** An independent desk in the same state. */
+  clone(): FleetDesk {
+    const copy = new FleetDesk([], this.files);
+    for (const [name, node] of this.nodes) copy.nodes.set(name, copyOf(node));
+    Object.assign(copy, { faults: this.faults, earlier: this.earlier, nowMs: this.nowMs });
+    Object.assign(copy.refs, { observed: this.refs.observed, live: this.refs.live, lock: this.refs.lock });
+    copy.#commits = this.#commits;
+    copy.#runs = this.#runs;
+    return copy;
   }
 
   merge(files: Files): void {
@@ -212,6 +227,7 @@ export class FleetDesk {
     const transport = new MemoryTransport(this.nodes, this.faults);
     const change = transport.change.bind(transport);
     transport.change = async (...request) => {
+      this.sent.push({ node: request[0].name, steps: request[1].steps });
       const result = await change(...request);
       const happens = this.afterVisit;
       this.afterVisit = null;

@@ -98,7 +98,17 @@ function compareVersions([left = "", relation = "", right = ""]: readonly string
 
 const APT_LONG = [
   ...["yes", "assume-yes", "quiet", "no-install-recommends", "allow-downgrades", "allow-change-held-packages", "purge"],
-  ...["no-remove", "simulate", "dry-run", "reinstall", "fix-broken", "option=", "download-only", "no-upgrade"],
+  ...[
+    "no-remove",
+    "simulate",
+    "dry-run",
+    "reinstall",
+    "fix-broken",
+    "option=",
+    "download-only",
+    "no-upgrade",
+    "with-new-pkgs",
+  ],
 ];
 
 const aptGet: NodeCommand = async (args, _shell, system) => {
@@ -106,7 +116,8 @@ const aptGet: NodeCommand = async (args, _shell, system) => {
   if (options.unknown !== null) return failed(`E: Command line option ${options.unknown} is not understood`, 100);
   const [verb = "", ...names] = options.operands;
   if (verb === "update" || verb === "clean") return DONE;
-  if (verb === "upgrade") return upgrade(system.node, options.has("s", "simulate", "dry-run"));
+  if (verb === "upgrade" || verb === "dist-upgrade")
+    return upgrade(system.node, options.has("s", "simulate", "dry-run"));
   if (!["install", "remove", "purge"].includes(verb)) return failed(`E: Invalid operation ${verb}`, 100);
   if (options.has("s", "simulate", "dry-run")) return DONE;
   await system.machine.dawdle();

@@ -1,6 +1,7 @@
-import { askNode, printingAnyway, printingOnSuccess } from "../../world/evaluation.ts";
+import { askNode, printing, printingAnyway, printingOnSuccess } from "../../world/evaluation.ts";
 import { NOTHING } from "../../world/value.ts";
 import type { World } from "../../world/world.ts";
+import { alwaysPrints } from "../always-prints.ts";
 import { type Behaviour, type Call, changes, outputOf } from "../call.ts";
 
 /** How a program writes its options: letters that take a value, and the letters of long names. */
@@ -72,6 +73,7 @@ const NO_FAIL = { reason: "without -f, curl exits 0 for an HTTP error too", hint
 function fetched(call: Call, strict: boolean, output: Parameters<typeof printingAnyway>[1]): World[] {
   const question = strict ? ({ kind: "download" } as const) : ({ kind: "weak", advice: NO_FAIL } as const);
   const asked = askNode(call.world, call.scope, call.line, { ...question, mayNotAnswer: true });
+  if (alwaysPrints(call.line)) return asked.map((world) => printing(world, output));
   return (strict ? printingOnSuccess : printingAnyway)(asked, output);
 }
 

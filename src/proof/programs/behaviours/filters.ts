@@ -10,6 +10,9 @@ const TAKES_SCRIPT = /^(sed|awk|gawk|mawk|tr|jq|yq)$/;
 /** What these pass on is empty only when nothing came in. */
 const KEEPS_LINES = /^(cat|tac|sort|uniq|rev|nl|tee|head|tail|fold|column|expand|wc)$/;
 
+/** These options can remove a header, and with it all the output. */
+const DROPS_LINES = /^(tail .*\+|head .*-n ?-|uniq .*-[dDu])/;
+
 /** What a filter reads: the files it is given, or else its input. */
 function inputOf(call: Call): Value {
   const { name, operands, scope } = call;
@@ -37,8 +40,14 @@ function outcome(call: Call, input: Value): Value {
     if (/^(cat|sort|tac|tee)$/.test(name)) return input;
     return name === "wc" ? constant(String(input.text.split("\n").length - 1)) : SOME_TEXT;
   }
-  const filled = name === "wc" || (KEEPS_LINES.test(name) && isFilled(input));
-  return { ...input, filled, path: false, origin: input.origin === undefined ? line : `${input.origin} | ${line}` };
+  const filled = name === "wc" || (KEEPS_LINES.test(name) && isFilled(input) && !DROPS_LINES.test(line));
+  return {
+    ...input,
+    filled,
+    nonzero: name === "wc" && isFilled(input),
+    path: false,
+    origin: input.origin === undefined ? line : `${input.origin} | ${line}`,
+  };
 }
 
 /** awk exits with what its program says. */

@@ -2,6 +2,7 @@ import type { Advice } from "../../world/advice.ts";
 import { ask, printing, printingOnSuccess } from "../../world/evaluation.ts";
 import { NODE_LINE, NODE_TEXT, SOME_TEXT, shown, type Value } from "../../world/value.ts";
 import { reading, type World, withStatus } from "../../world/world.ts";
+import { ALWAYS_PRINTS_ADVICE } from "../always-prints.ts";
 import { hasOption } from "../arguments.ts";
 import type { Behaviour, Call } from "../call.ts";
 
@@ -16,8 +17,18 @@ export const grep: Behaviour = (call) => {
   if (input === undefined)
     return [withStatus(world, 1, { reason: "grep has nothing to read", hint: "name a file, or put a pipe before it" })];
   if (input.source === "constant") return constantMatch(call, pattern ?? "", input);
+  if (input.filled && ANY_TEXT.test(pattern ?? "") && !hasOption(call, "-v", "--invert-match", "-x", "-F")) {
+    const after = withStatus(reading(world, call.line), 0, ALWAYS_PRINTS_ADVICE);
+    return [
+      quiet(call)
+        ? after
+        : printing(after, { ...NODE_LINE, origin: `${shown(input)} | ${call.line}`, nonzero: hasOption(call, "-c") }),
+    ];
+  }
   return search(call, pattern ?? "", input, files);
 };
+
+const ANY_TEXT = /^\^?((\.|\\S)(\*|\\?\+)?)?$/;
 
 const quiet = (call: Call): boolean => hasOption(call, "-q", "--quiet", "--silent");
 const inverted = (call: Call): boolean => hasOption(call, "-v", "--invert-match");

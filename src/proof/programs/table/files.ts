@@ -7,8 +7,8 @@ fails false
 temporary-file mktemp tempfile
 clock uuidgen mcookie
 finds-program which type hash whereis
-fact stat readlink realpath mountpoint cmp diff diff3 sdiff file getfacl lsattr getcap namei hexdump xxd od lsof getfattr pathchk
-lists history tree pwd dircolors vdir
+fact stat readlink realpath mountpoint cmp diff diff3 sdiff file getfacl lsattr namei hexdump xxd od lsof getfattr pathchk
+lists getcap history tree pwd dircolors vdir
 filter tac nl rev uniq tr wc column fold paste strings fmt expand unexpand join comm pr ul iconv ts
 filter envsubst base64 base32 numfmt html2text lolcat bat
 follow tail

@@ -1,0 +1,35 @@
+import type { Advice } from "../world/advice.ts";
+
+/** Commands that print a header, a state or a number whatever they find, each with the options that make its output depend on that. */
+const COMMANDS: readonly (readonly [command: RegExp, unless?: RegExp])[] = [
+  [/^systemctl( -\S+)* (is-active|is-failed|is-enabled|is-system-running|get-default|status)\b/, / (-q|--quiet)\b/],
+  [/^(systemctl|loginctl|timedatectl)( -\S+)* show/, / (--value|-P)\b/],
+  [/^(systemctl|loginctl)( -\S+)* (list-|--failed)/, / (--no-legend|--legend|-q|--quiet)\b/],
+  [
+    /^(docker|podman|nerdctl|docker-compose)( \w+)? (ps|images|ls|info|version)\b/,
+    / (-[a-z]*q|--quiet|--format|--services|--noheading)/,
+  ],
+  [/^(docker|podman)( \w+)? inspect\b/, / (-f|--format)\b/],
+  [/^journalctl\b/, / (-[a-z]*q|--quiet|-o|--output)/],
+  [/^ss\b/, / (-[a-zA-Z]*H|--no-header)/],
+  [/^ps\b/, /=|--no-head| -?h\b/],
+  [/^curl\b.*%\{(http_code|response_code)\}/],
+  [/^apt list\b/, / -qq\b/],
+  [/^dig\b/, / \+(short|noall)/],
+  [/^ip6?tables( -\w+)*? -[a-z]*[LS][a-z]*( -\w+| INPUT| OUTPUT| FORWARD)*$/],
+  [/^ip( -\S+)* (a|addr|address|link)( show)?$/],
+  [/^(timedatectl|hostnamectl|localectl|ufw)( status( \w+)?)?$/],
+  [/^service \S+ status$/],
+  [/^sysctl( -n)? (kernel|vm|fs|net\.(core|ipv4))\.\w+$/],
+  [/^(date|netstat|lsmod|getenforce|sestatus|lsb_release|vmstat|locale|nslookup|w)( |$)/],
+];
+
+/** Whether "it printed something" is true before the change as well as after it. */
+export function alwaysPrints(line: string): boolean {
+  return COMMANDS.some(([command, unless]) => command.test(line) && unless?.test(line) !== true);
+}
+
+export const ALWAYS_PRINTS_ADVICE: Advice = {
+  reason: "it asks only whether something is printed, and this command always prints",
+  hint: "compare the output with the text that must be there",
+};

@@ -1,0 +1,77 @@
+import * as z from "zod";
+import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { STATE_FOLDER } from "../../shell/state-folder.ts";
+import type { ResourceType } from "../contract.ts";
+import { NOT_OBSERVED } from "../paths/path-docs.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+
+export interface PatchRecord {
+  readonly type: "patch";
+  readonly id: string;
+  /** Where the node keeps the result, relative to its state directory. */
+  readonly receipt: string;
+  readonly updates: "all" | "security";
+  /** Package names, which may have wildcards. */
+  readonly exclude: readonly string[];
+  readonly timeoutMs: number;
+}
+
+/** The evidence in observed state holds 4,000 characters. The node keeps the whole list. */
+const EVIDENCE_LENGTH = 3500;
+
+/**
+ * The node writes its receipt after it has found, with fresh lists, that no eligible update is left and that dpkg is clean. Later checks read
+ * only the receipt, so that updates which appear afterwards do not reopen the parcel.
+ */
+export const patch: ResourceType<PatchRecord> = {
+  type: "patch",
+  summary: "Installs the package updates that are available now, once.",
+  query: "the receipt that the node wrote when no update was left",
+  docs: {
+    example: "",
+    verbs: [
+      { verb: "run", does: "refreshes the package lists and installs updates", params: { run: "which updates" } },
+    ],
+    reasons: [
+      { codes: ["not-patched"], severity: "drift", means: "the patch has not finished on the node" },
+      NOT_OBSERVED,
+    ],
+  },
+  schema: z.custom<PatchRecord>(() => false),
+  problems: () => [],
+  claims: () => [],
+  stands: () => true,
+  removal: () => null,
+  questions: (record) => ({
+    ...NO_QUESTIONS,
+    paths: [{ path: receiptPath(record), hash: false, entries: false }],
+    texts: [receiptPath(record)],
+  }),
+  observe: ({ record }, facts) => ({ finished: Boolean(facts.paths.get(receiptPath(record))?.found) }),
+  compare: ({ record }, facts) => {
+    const fact = facts.paths.get(receiptPath(record));
+    if (fact === undefined) return unsatisfiable("not-observed");
+    if (fact.found !== null) return null;
+    const except = record.exclude.length === 0 ? "" : ` except ${record.exclude.join(", ")}`;
+    return {
+      verb: "run",
+      severity: "drift",
+      reasons: ["not-patched"],
+      params: { run: `install ${record.updates} updates${except}` },
+    };
+  },
+  actions: ({ record: { receipt, updates, exclude, timeoutMs } }) => [
+    { name: "patch", effects: [{ do: "patch-packages", receipt, updates, exclude }], timeoutMs, undo: null },
+  ],
+  evidence: ({ record }, { texts, identity }) => {
+    const lines = new TextDecoder()
+      .decode(texts.get(receiptPath(record)) ?? undefined)
+      .trim()
+      .split("\n");
+    return [...(identity.rebootRequired ? ["reboot required"] : []), ...lines].join("; ").slice(0, EVIDENCE_LENGTH);
+  },
+};
+
+function receiptPath({ receipt }: PatchRecord): string {
+  return `${STATE_FOLDER}/${receipt}/done`;
+}

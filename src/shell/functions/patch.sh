@@ -1,0 +1,102 @@
+# Patches a node. A back end provides rc_pa_NAME_inventory, which prints NAME=VERSION lines, and rc_pa_NAME_update SCOPE EXCLUSION...,
+# which succeeds only if it finds no eligible update left afterwards.
+
+# rc_pa_patch RECEIPT_DIRECTORY SCOPE EXCLUSION...
+rc_pa_patch() {
+  rc_pa_name=$1 rc_pa_home=$rc_state/$1
+  shift
+  [ ! -e "$rc_pa_home/done" ] || return 0
+  if command -v apt-get >/dev/null; then
+    rc_pa_with=rc_pa_apt
+  else
+    rc_fail package-failed "patch parcels need apt, which this node does not have"
+    return 1
+  fi
+  # A retry keeps the first inventory, so that the receipt covers every attempt.
+  [ -e "$rc_pa_home/before" ] || rc_store "$rc_pa_name/before" "$("${rc_pa_with}_inventory")" || { rc_fail write-failed; return 1; }
+  "${rc_pa_with}_update" "$@"
+  rc_pa_status=$?
+  "${rc_pa_with}_inventory" >"$rc_pa_home/after" && rc_pa_compare >"$rc_pa_home/changes" || { rc_fail write-failed; return 1; }
+  [ "$rc_pa_status" = 0 ] || return 1
+  # Debian writes this file only if unattended-upgrades is installed.
+  if rc_pa_has_newer_kernel; then : >>/run/reboot-required; fi
+  rc_store "$rc_pa_name/done" "$(rc_pa_summary)" || rc_fail write-failed
+}
+
+rc_pa_compare() {
+  awk -F= 'NR == FNR { old[$1] = $2; next }
+    !($1 in old) { print $1 " none -> " $2; next }
+    (old[$1] "x") != ($2 "x") { print $1 " " old[$1] " -> " $2 }' "$rc_pa_home/before" "$rc_pa_home/after"
+}
+
+rc_pa_summary() {
+  echo "$(grep -c . "$rc_pa_home/changes") changed, listed in $rc_pa_home/changes"
+  [ -z "$rc_pa_kept" ] || echo "not updated:" $rc_pa_kept | cut -c 1-500
+  head -n 100 "$rc_pa_home/changes"
+}
+
+rc_pa_has_newer_kernel() {
+  if grep -q '^linux-image-' "$rc_pa_home/changes"; then return 0; fi
+  rc_pa_newest=$(ls /boot 2>/dev/null | sed -n 's/^vmlinu[xz]-//p' | sort -V | tail -n 1)
+  [ -n "$rc_pa_newest" ] && [ "$(printf '%s\n' "$rc_pa_newest" "$(uname -r)" | sort -V | tail -n 1)" != "$(uname -r)" ]
+}
+
+rc_pa_apt_inventory() { rc_my_inventory; }
+rc_pa_apt() { rc_my_apt -o "Dir::Etc::Preferences=$rc_pa_home/preferences" "$@"; }
+
+rc_pa_apt_update() {
+  rc_pa_scope=$1
+  shift
+  rc_my_finish && rc_pa_apt_is_clean && rc_my_refresh || return 1
+  rc_pa_apt_pins "$@" >"$rc_pa_home/preferences" || { rc_fail write-failed; return 1; }
+  if [ "$rc_pa_scope" = security ] && ! apt-cache policy | grep -E '^ +release | Packages$' | grep -qi security; then
+    rc_fail package-failed "the node has no source of security updates; add one, or use updates: all"
+    return 1
+  fi
+  rc_pa_apt_due || return 1
+  if [ -n "$rc_pa_due" ]; then
+    if [ "$rc_pa_scope" = security ]; then set -- install --only-upgrade $rc_pa_due; else set -- upgrade --with-new-pkgs; fi
+    rc_pa_apt --no-remove "$@" || { [ -n "$rc_code" ] || rc_fail package-failed; return 1; }
+    rc_pa_apt_is_clean && rc_pa_apt_due || return 1
+  fi
+  if [ -n "$rc_pa_due" ]; then
+    rc_fail would-remove-others "not updated, because apt would have to remove other packages: $(echo $rc_pa_due); update them by hand, or exclude them"
+    return 1
+  fi
+  rc_pa_kept=$(apt list --upgradable 2>/dev/null | sed -n 's|/.*||p')
+}
+
+rc_pa_apt_is_clean() {
+  rc_pa_said=$(dpkg-query -W -f='${db:Status-Status} ${binary:Package}\n' | grep -vE '^(installed|not-installed|config-files) ')
+  [ -z "$rc_pa_said" ] || rc_fail package-failed "dpkg is unfinished: $(echo $rc_pa_said); repair it with dpkg --configure -a"
+}
+
+# Exclusions are pins in a private file: unlike holds, they leave nothing behind when a run is killed.
+rc_pa_apt_pins() {
+  for rc_pa_pattern in "$@"; do
+    rc_my_inventory | while IFS='=' read -r rc_pa_package rc_pa_version; do
+      case ${rc_pa_package%%:*} in
+        $rc_pa_pattern) printf 'Package: %s\nPin: version %s\nPin-Priority: 1001\n\n' "$rc_pa_package" "$rc_pa_version" ;;
+      esac
+    done
+  done
+  for rc_pa_pattern in "$@"; do printf 'Package: %s\nPin: version *\nPin-Priority: -1\n\n' "$rc_pa_pattern"; done
+  [ ! -e /etc/apt/preferences ] || cat /etc/apt/preferences
+}
+
+# Sets rc_pa_due to the installed packages that have an eligible update.
+rc_pa_apt_due() {
+  rc_pa_said=$(rc_pa_apt -s dist-upgrade) || { rc_fail package-failed; return 1; }
+  rc_pa_due=$(printf '%s\n' "$rc_pa_said" | grep -E '^Inst [^ ]+ \[' | tr -d '[]' | while read -r _ rc_pa_package rc_pa_version _ rc_pa_origin; do
+    if [ "$rc_pa_scope" = all ] || rc_pa_apt_is_security; then echo "$rc_pa_package"; fi
+  done)
+}
+
+# The newest version may come from another suite and still contain a security fix that the node lacks.
+rc_pa_apt_is_security() {
+  case ${rc_pa_origin%%)*} in *[Ss]ecurity*) return 0 ;; esac
+  for rc_pa_fixed in $(apt-cache madison "$rc_pa_package" | awk -F'|' '$3 ~ /security/ { print $2 }'); do
+    if dpkg --compare-versions "$rc_pa_fixed" gt "$rc_pa_version"; then return 0; fi
+  done
+  return 1
+}

@@ -1,0 +1,48 @@
+import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
+import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
+import type { PatchRecord } from "../resources/patch/patch.ts";
+import type { KindOfParcel } from "./command-parcel.ts";
+import { ROLES } from "./role.ts";
+
+export function patchUnit({ risk, canary, concurrent }: Parcel, { rollout }: Fleet): KindOfParcel {
+  return {
+    provable: true,
+    byHand: null,
+    mustFailFirst: false,
+    strategy: risk === "safe" ? "safe" : "waves",
+    policy: { canary, concurrent, failureThreshold: rollout.failureThreshold },
+    pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
+    rollback: "none: updates are not undone; each node records the versions that changed",
+    notes: [],
+    recovery: null,
+    reversible: false,
+    onFailure: "print",
+  };
+}
+
+export function patchRecord(
+  { id, digest }: Parcel,
+  { updates, exclude, timeoutMs }: Patch,
+  node: Node | null,
+  state: DesiredState,
+): PatchRecord {
+  const pinned = node === null ? [] : pinnedPackages(node, state);
+  return {
+    type: "patch",
+    id: `patch:${id}`,
+    receipt: `patches/${id}-${digest.slice(0, 12)}`,
+    updates,
+    exclude: [...new Set([...exclude, ...pinned])],
+    timeoutMs,
+  };
+}
+
+/** Updating a package whose version a role declares would only create drift. */
+function pinnedPackages(node: Node, state: DesiredState): readonly string[] {
+  const records = ROLES.assignments(node, state).flatMap(({ resources }) => resources.map(({ record }) => record));
+  return records.flatMap((record) =>
+    record.type === "package" && "name" in record && "version" in record && record.version
+      ? [String(record.name).replace(/:.*/, "")]
+      : [],
+  );
+}

@@ -1,0 +1,93 @@
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { ParcelFleet } from "./parcel-fleet.ts";
+
+/** `release SUITE NAME VERSION [CONTROL_LINE]` publishes a package with a conffile. It cannot be configured while /run/broken exists. */
+const RELEASE = `release() (
+  mkdir -p /srv/$1 && cd "$(mktemp -d)" && mkdir DEBIAN etc && chmod 755 .
+  printf 'Package: %s\\nVersion: %s\\nArchitecture: all\\nMaintainer: x\\nDescription: x\\n%s\\n' $2 $3 "$4" | grep . >DEBIAN/control
+  echo $3 >etc/$2.conf && echo /etc/$2.conf >DEBIAN/conffiles
+  printf '#!/bin/sh\\n! test -e /run/broken\\n' >DEBIAN/postinst && chmod 755 DEBIAN/postinst
+  deb=/srv/$1/$2_$3.deb && dpkg-deb -Znone -b . $deb >/dev/null
+  { cat DEBIAN/control; printf 'Filename: ./%s\\nSize: %s\\nSHA256: %.64s\\n\\n' $2_$3.deb $(stat -c %s $deb) "$(sha256sum $deb)"; } >>/srv/$1/Packages
+  cd /srv/$1 && printf 'Suite: %s\\nDate: %s\\nSHA256:\\n %.64s %s Packages\\n' $1 "$(date -Ru)" "$(sha256sum Packages)" $(stat -c %s Packages) >Release
+)`;
+
+let fleet: ParcelFleet;
+
+async function ask(command: string): Promise<string> {
+  const { code, stdout, stderr } = await fleet.canary.exec(`set -e\n${RELEASE}\n${command}`);
+  expect(code, stderr).toBe(0);
+  return stdout.trim().replace(/\s+/g, " ");
+}
+const versions = () => ask("dpkg-query -W app crypto db-15 held linux-image-test");
+
+function patch(id: string, more: object = {}) {
+  fleet.merge(id, { kind: "patch", exclude: ["db-*"], ...more });
+  return fleet.run("reconcile");
+}
+
+async function retry(id: string) {
+  await fleet.run("rollout", "retry", `parcel:${id}`);
+  return fleet.run("reconcile");
+}
+
+beforeAll(async () => {
+  fleet = await ParcelFleet.start("patch", 1);
+  await ask(`rm -f /etc/apt/sources.list.d/*
+echo 'deb [trusted=yes] copy:/srv/main ./' >/etc/apt/sources.list
+all='app crypto db-15 held linux-image-test'
+for name in $all; do release main $name 1; done
+apt-get -q update && apt-get -qy install $all && apt-mark hold held && apt-mark auto crypto
+echo edited >/etc/app.conf
+release main app 2; release main crypto 3; release security crypto 2; release security db-15 2; release main held 2
+release main linux-image-99 1; release main linux-image-test 2 'Depends: linux-image-99'`);
+});
+afterAll(() => fleet?.stop());
+
+it("installs only security updates, from fresh lists, and fails on a node without a security source", async () => {
+  const { bootId } = fleet.canary;
+  expect(await patch("security", { updates: "security" })).toMatchObject({
+    code: 1,
+    text: expect.stringContaining("no source of security"),
+  });
+  await ask("echo 'deb [trusted=yes] copy:/srv/security ./' >>/etc/apt/sources.list");
+  const run = await retry("security");
+  expect([run.code, await versions(), fleet.canary.bootId], run.text).toEqual([
+    0,
+    "app 1 crypto 3 db-15 1 held 1 linux-image-test 1",
+    bootId,
+  ]);
+  expect(await ask("apt-mark showauto crypto")).toBe("crypto");
+});
+
+it("is not applied over a failed refresh or an unfinished dpkg", async () => {
+  await ask("mv /srv/security /srv/away");
+  expect(await patch("all")).toMatchObject({ code: 1, text: expect.stringContaining("apt-get update failed") });
+  await ask("mv /srv/away /srv/security; touch /run/broken");
+  expect(await retry("all")).toMatchObject({ code: 1 });
+  expect(await retry("all")).toMatchObject({ code: 1, text: expect.stringContaining("dpkg is unfinished") });
+});
+
+it("installs a kept-back kernel, reboots, keeps an edited conffile and records the versions", async () => {
+  const { bootId } = fleet.canary;
+  await ask("rm /run/broken");
+  const [run] = await Promise.all([retry("all"), fleet.canary.awaitReboot(bootId, 90_000)]);
+  expect([run.code, await versions()], run.text).toEqual([0, "app 2 crypto 3 db-15 1 held 1 linux-image-test 2"]);
+  expect(await ask("cat /etc/app.conf; dpkg --audit; apt-mark showhold")).toBe("edited held");
+  expect(fleet.repository.git("grep", "evidence", "observed")).toContain(
+    "not updated: db-15 held; app 1 -> 2; linux-image-99 none -> 1",
+  );
+});
+
+it("stays finished when later updates appear", async () => {
+  await ask("release main app 3 'Conflicts: crypto'; apt-get -q update");
+  for (const command of ["audit", "reconcile", "board"]) expect(await fleet.run(command)).toMatchObject({ code: 0 });
+});
+
+it("fails instead of removing a package", async () => {
+  expect(await patch("conflict")).toMatchObject({
+    code: 1,
+    text: expect.stringContaining("would have to remove other packages: app"),
+  });
+  expect(await versions()).toContain("app 2 crypto 3");
+});

@@ -1,0 +1,14 @@
+import { expect, it } from "vitest";
+import { type ParcelOperation, searchedParcels } from "./parcel-search.ts";
+import { findingText } from "./search.ts";
+
+it.each<[string, ParcelOperation[], number]>([
+  ["unprovable parcels", ["unprovable parcel", "approve", "off or on n2", "swap names"], 4],
+  ["names and addresses", ["parcel for n1", "move n1 to new hardware", "swap names", "audit"], 4],
+  ["missed upgrades", ["upgrade binary", "upgrade config", "upgrade both", "off or on n2"], 3],
+  ["upgrades on new hardware", ["upgrade binary", "upgrade config", "move n1 to new hardware"], 4],
+])("every sequence with %s keeps the laws", async (_name, operations, depth) => {
+  const { states, findings } = await searchedParcels(operations, depth);
+  expect(findings.map(findingText)).toEqual([]);
+  expect(states).toBeGreaterThan(40);
+});
