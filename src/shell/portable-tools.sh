@@ -67,9 +67,9 @@ if ! command -v flock >/dev/null 2>&1; then
   }
 
   rc_po_take_lock() {
-    if [ -L "$rc_po_lock" ]; then
+    if rc_po_stale=$(readlink "$rc_po_lock"); then
       ! rc_po_held || return 1
-      rm -f "$rc_po_lock"
+      [ "$(readlink "$rc_po_lock")" != "$rc_po_stale" ] || rm -f "$rc_po_lock"
     fi
     rc_po_fifo=$rc_po_lock.$$
     rm -f "$rc_po_fifo" && mkfifo -m 600 "$rc_po_fifo" || return 1

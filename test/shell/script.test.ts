@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import portableTools from "../../src/shell/portable-tools.sh";
 import { wholeScript } from "../../src/shell/script.ts";
 import { quote } from "../../src/shell/text.ts";
 import { answerOf, inFolder, newBoundary, pipeInto, SHELLS } from "./real-shells.ts";
@@ -22,6 +23,7 @@ rc_mark=0011223344556677''8899aabbccddeeff
 rc_section() { printf '\\n%s section %s\\n' "$rc_mark" "$1"; }
 rc_end() { printf '\\n%s end %s\\n' "$rc_mark" "$1"; exit "$1"; }
 printf '\\n%s begin\\n' "$rc_mark"
+${portableTools}
 rc_section hello
 echo world
 rc_end 0

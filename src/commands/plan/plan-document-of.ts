@@ -2,10 +2,10 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { judgeDraft, loadDesired } from "../../desired/load-desired.ts";
-import { addressOf } from "../../desired/node-address.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { sourceOf, withoutMachines } from "../../engine/predict/known-state.ts";
 import { olderCommits, planItems, visitsOf } from "../../engine/predict/plan-items.ts";
+import { withPossibleItems } from "../../engine/predict/possible-items.ts";
 import type { PredictionInput } from "../../engine/predict/prediction.ts";
 import { sourceOfThen } from "../../engine/predict/renamed-nodes.ts";
 import { type Diagnostic, sortDiagnostics } from "../../kit/diagnostic.ts";
@@ -163,12 +163,11 @@ async function planned(
 > {
   const now = clock.now();
   const replaced = replacedMachines(source.trust);
-  const record = withoutMachines(before, replaced);
+  const record = withoutMachines(withAllSecrets(before), replaced);
   const plan = planAsRun(state, record, now);
   const visits = visitsOf(plan);
   const former = formerNames(state.nodes, (name) => record.states.has(name));
-  const current = recordOfNow(record, state.nodes);
-  const known = withoutMachines(current, new Set([...replaced, ...movedNodes(state, current)]));
+  const known = withoutMachines(recordOfNow(record, state.nodes), replaced);
   const head = sourceOf(state);
   const sources = [...(base.side === null ? [] : [sourceOfThen(base.side.state, former)]), head];
   for (const commit of olderCommits(visits, sources, known).slice(0, MOST_COMMITS)) {
@@ -181,9 +180,11 @@ async function planned(
   if (secrets !== null && "kind" in secrets) return { refusal: secrets, exitCode: EXIT.refused };
   const live = run === null || secrets === null ? null : { run, secrets };
   const input = { head, sources, record: known, simulator, now, ...(predictions && { known: predictions }) };
-  const { items, asked } = await planItems(visits, input, live);
+  const { items: expected, asked } = await planItems(visits, input, live);
+  const items = await withPossibleItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
   const document = assemblePlan({
     ...source,
+    warnings: [...source.warnings, ...missingSecretWarnings(plan, before)],
     plan,
     state,
     record: known,
@@ -196,12 +197,17 @@ async function planned(
   return { document, input };
 }
 
-/** Until a node is read at its new address, any machine may answer there, unless the roster pins the one that is known. */
-function movedNodes({ nodes }: DesiredState, { reports }: ObservedRecord): readonly string[] {
-  return nodes.flatMap((node) => {
-    const report = reports.get(node.name);
-    if (report === undefined || report.address === addressOf(node)) return [];
-    return node.machineId !== null && node.machineId === report.machine_id ? [] : [node.name];
+/** The next run may have the secrets that the last one lacked, so the plan shows what it would do then. */
+function withAllSecrets(record: ObservedRecord): ObservedRecord {
+  return record.reconciled === null ? record : { ...record, reconciled: { ...record.reconciled, missing_secrets: [] } };
+}
+
+function missingSecretWarnings({ units }: FleetPlan, { reconciled }: ObservedRecord): readonly PlanFinding[] {
+  return units.flatMap(({ unit, next }) => {
+    const missing = unit.secrets.filter((secret) => reconciled?.missing_secrets?.includes(secret));
+    if (missing.length === 0 || next.kind !== "start") return [];
+    const message = `the secret ${missing.join(", ")} was not set in the last run, and ${unit.id} waits until it is`;
+    return [{ code: "waits-for-secret", message, hint: "Set it for the next run.", file: null, line: null }];
   });
 }
 

@@ -13,7 +13,7 @@ const nodeKeys = z.strictObject({
   os: z
     .enum(NODE_OSES)
     .default("linux")
-    .describe("Only Linux machines are changed; others can be declared and claimed."),
+    .describe("macOS nodes run only command parcels. Windows nodes can only be declared and claimed."),
   address: hostAddress.describe("Where SSH finds it. Its host key stands in `roster/known_hosts`."),
   port: port.optional().describe("Where it differs from `defaults` of fleet.yaml, as the next two."),
   user: account.optional().describe("The login."),

@@ -56,8 +56,11 @@ rc_pa_apt_update() {
   rc_pa_apt_due || return 1
   if [ -n "$rc_pa_due" ]; then
     if [ "$rc_pa_scope" = security ]; then set -- install --only-upgrade $rc_pa_due; else set -- upgrade --with-new-pkgs; fi
-    rc_pa_apt --no-remove "$@" || { [ -n "$rc_code" ] || rc_fail package-failed; return 1; }
-    rc_pa_apt_is_clean && rc_pa_apt_due || return 1
+    # Naming a dependency makes apt mark it as manually installed.
+    rc_pa_automatic=$(apt-mark showauto $rc_pa_due)
+    rc_pa_apt --no-remove "$@" || [ -n "$rc_code" ] || rc_fail package-failed
+    [ -z "$rc_pa_automatic" ] || apt-mark auto $rc_pa_automatic >/dev/null
+    [ -z "$rc_code" ] && rc_pa_apt_is_clean && rc_pa_apt_due || return 1
   fi
   if [ -n "$rc_pa_due" ]; then
     rc_fail would-remove-others "not updated, because apt would have to remove other packages: $(echo $rc_pa_due); update them by hand, or exclude them"
