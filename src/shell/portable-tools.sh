@@ -73,9 +73,12 @@ if ! command -v flock >/dev/null 2>&1; then
     fi
     rc_po_fifo=$rc_po_lock.$$
     rm -f "$rc_po_fifo" && mkfifo -m 600 "$rc_po_fifo" || return 1
-    /bin/sh -c ': rollcall-lock; trap "" HUP; read -r line <"$1"; [ "$(readlink "$2")" != $$ ] || rm -f "$2"; exit' \
-      sh "$rc_po_fifo" "$rc_po_lock" </dev/null >/dev/null 2>&1 3>&- 7>&- 8>&- 9>&- &
-    eval "exec $rc_po_fd>\"\$rc_po_fifo\""
+    # Opening for both directions does not block. A blocking open can be interrupted by the previous keeper's exit, which ends the shell.
+    eval "exec $rc_po_fd<>\"\$rc_po_fifo\""
+    {
+      /bin/sh -c ': rollcall-lock; trap "" HUP; read -r line; [ "$(readlink "$1")" != $$ ] || rm -f "$1"; exit' \
+        sh "$rc_po_lock" <&6 >/dev/null 2>&1 3>&- 7>&- 8>&- 9>&- &
+    } 6<"$rc_po_fifo"
     rm -f "$rc_po_fifo"
     ln -s "$!" "$rc_po_lock" 2>/dev/null
   }

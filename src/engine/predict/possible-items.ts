@@ -1,5 +1,8 @@
 import { addressOf } from "../../desired/node-address.ts";
+import type { PlannedItem } from "../../model/document/plan-document.ts";
+import { itemName } from "../../model/node/resource-name.ts";
 import { NO_RECORD } from "../../record/observed-record.ts";
+import { unitOfItem } from "../../record/recorded-items.ts";
 import type { PlanItems } from "./plan-items.ts";
 import { predict } from "./predict.ts";
 import type { ExpectedVisit, PredictionInput } from "./prediction.ts";
@@ -14,18 +17,43 @@ export async function withPossibleItems(
   input: PredictionInput,
 ): Promise<PlanItems> {
   const doubtful = new Map([...visits].filter(([node, own]) => own.some(({ unit }) => isInDoubt(node, unit, input))));
-  if (doubtful.size === 0) return expected;
   const items = new Map([...expected].map(([unit, byNode]) => [unit, new Map(byNode)]));
-  for (const [node, prediction] of await predict(doubtful, { ...input, record: NO_RECORD })) {
-    for (const [unit, possible] of [...prediction].filter(([id]) => isInDoubt(node, id, input))) {
-      const certain = items.get(unit)?.get(node) ?? [];
-      const others = possible.filter(
-        (one) => !certain.some(({ role, resource }) => role === one.role && resource === one.resource),
-      );
-      items.get(unit)?.set(node, [...certain, ...others]);
-    }
-  }
+  const add = (unit: string, node: string, possible: readonly PlannedItem[]): void => {
+    const certain = items.get(unit)?.get(node) ?? [];
+    const others = possible.filter((one) => !certain.some(({ resource }) => resource === one.resource));
+    if (others.length > 0) items.get(unit)?.set(node, [...certain, ...others]);
+  };
+  for (const [node, prediction] of await predict(doubtful, { ...input, record: NO_RECORD }))
+    for (const [unit, possible] of prediction) if (isInDoubt(node, unit, input)) add(unit, node, possible);
+  for (const [node, own] of visits)
+    for (const { unit, action } of own) if (action === "release") add(unit, node, reportedRemovals(node, unit, input));
   return items;
+}
+
+/** A machine may report leftovers that it got under another name, of which this node's own results say nothing. */
+function reportedRemovals(node: string, unit: string, { record }: PredictionInput): readonly PlannedItem[] {
+  return (record.reports.get(node)?.items ?? []).flatMap((item): PlannedItem[] => {
+    const { verb, params } = item.action_to_apply;
+    if (unitOfItem(item) !== unit || verb === "noop" || params?.on_release !== "remove") return [];
+    return [
+      {
+        role: item.role,
+        resource: itemName(item),
+        type: item.resource.type,
+        kind: "remove",
+        verb,
+        params,
+        runs: [],
+        severity: item.severity,
+        reasons: [],
+        basis: "audit",
+        why: "no longer declared; its role has on_release: remove",
+        guarded: false,
+        irreversible: "is removed",
+        content: null,
+      },
+    ];
+  });
 }
 
 function isInDoubt(name: string, unit: string, { head, record }: PredictionInput): boolean {

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import portableTools from "../../../src/shell/portable-tools.sh";
 import { ParcelFleet } from "./parcel-fleet.ts";
 
 /** Leaves nothing on rollcall's PATH but BusyBox, sudo and su. Debian's BusyBox has no flock. */
@@ -41,6 +42,20 @@ const RESTORED = {
   verify: "grep -q new /etc/setting",
   risk: "safe",
 };
+
+it("has a lock that admits one holder, dies with it, and survives quick handovers", async () => {
+  const script = `rc_state=$(mktemp -d); rc_stack=$rc_state/stack; mkdir "$rc_stack"
+${portableTools}
+(flock -n 9 && : >"$rc_state/taken" && exec sleep 60) &
+holder=$!
+until [ -e "$rc_state/taken" ]; do sleep 1; done
+flock -n 9 || echo refused
+kill -9 "$holder"
+timeout 10 flock 9 && echo taken
+for round in $(seq 40); do flock -n 8; flock -u 8; flock -n 7; flock -u 7; done
+echo survived`;
+  expect(await fleet.everywhere(script)).toEqual(both("refused\ntaken\nsurvived\n"));
+});
 
 it("ships a payload, runs as another user, and verifies", async () => {
   const payload = { "a dir/binary": "\0one", large: "x".repeat(300_000) };

@@ -149,6 +149,8 @@ describe("an upgrade that writes a state which the version before cannot read", 
       const path = `roster/nodes/${name}.yaml`;
       fleet.repository.write({ [path]: fleet.repository.read(path).replace("profiles: [api]\n", "") });
     }
+    // Later upgrades would otherwise bring back the config of the one that was rolled back.
+    await rollcall("parcel", "withdraw", "2.5.0", "--reason", "slow");
     await second.exec("systemctl start releases.service");
     await first.exec("rm /usr/local/bin/curl; mv /usr/bin/curl /root/");
     // On a busy machine the program before takes a while to find out that it cannot read it.
