@@ -11,12 +11,107 @@ rc_mark=0011223344556677''8899aabbccddeeff
 rc_section() { printf '\n%s section %s\n' "$rc_mark" "$1"; }
 rc_end() { printf '\n%s end %s\n' "$rc_mark" "$1"; exit "$1"; }
 printf '\n%s begin\n' "$rc_mark"
+# Replacements for tools that macOS, the BSDs or BusyBox lack. Only POSIX options are used, and a GNU/Linux node defines none of them.
+rc_portable=''
+command -v flock >/dev/null 2>&1 && command -v timeout >/dev/null 2>&1 && [ -r /proc/sys/kernel/random/uuid ] || rc_portable=yes
+if [ -n "$rc_portable" ]; then
+  sync() { command sync "$@" 2>/dev/null || command sync; }
+
+  # timeout [-k SECONDS] SECONDS COMMAND... ends the command with its descendants and returns 124.
+  timeout() {
+    rc_po_grace=5
+    if [ "$1" = -k ]; then rc_po_grace=$2; shift 2; fi
+    if [ "$2" = flock ]; then rc_po_await_lock "$3" "$1"; return; fi
+    (
+      rc_po_limit=$1
+      shift
+      { "$@" <&6 6<&- & } 6<&0
+      rc_po_child=$!
+      /bin/sh -c "$rc_po_watchdog" sh "$rc_po_child" "$rc_po_limit" "$rc_po_grace" </dev/null >/dev/null 2>&1 3>&- 7>&- 8>&- 9>&- &
+      wait "$rc_po_child" 2>/dev/null
+      rc_po_status=$?
+      kill "$!" 2>/dev/null
+      wait "$!" 2>/dev/null
+      [ $? != 124 ] || exit 124
+      exit "$rc_po_status"
+    )
+  }
+  rc_po_watchdog='left=$2
+    while [ "$left" -gt 0 ]; do sleep 1; kill -0 "$1" || exit; left=$((left - 1)); done
+    trap "" TERM
+    tree() { echo "$1"; ps -A -o pid -o ppid | while read -r pid parent; do [ "$parent" != "$1" ] || tree "$pid"; done; }
+    all=$(tree "$1")
+    kill $all; sleep "$3"; kill -9 $all
+    exit 124'
+
+  rc_po_await_lock() {
+    rc_po_left=$2
+    until flock -n "$1"; do
+      [ "$rc_po_left" != 0 ] || return 1
+      rc_po_left=$((rc_po_left - 1))
+      sleep 1
+    done
+  }
+fi
+
+if ! command -v flock >/dev/null 2>&1; then
+  # A lock is a symbolic link that names a keeper process. The descriptor is reopened on a FIFO that the keeper reads, so the lock is
+  # released when the last copy of the descriptor closes, as with flock(2). The numbers are the ones that rollcall's scripts use.
+  flock() {
+    for rc_po_fd in "$@"; do :; done
+    case $rc_po_fd in
+      7) rc_po_lock=$rc_stack/lock.held ;;
+      8) rc_po_lock=$rc_state/${rc_lock_on_8:-fence-lock}.held ;;
+      *) rc_po_lock=$rc_state/lock.held ;;
+    esac
+    case $1 in
+      -s) ! rc_po_held ;;
+      -u) eval "exec $rc_po_fd>&-" ;;
+      -n) rc_po_take_lock ;;
+      *) rc_po_await_lock "$rc_po_fd" -1 ;;
+    esac
+  }
+
+  # After a power loss the link remains, and another process may have the keeper's number.
+  rc_po_held() {
+    rc_po_keeper=$(readlink "$rc_po_lock") && kill -0 "$rc_po_keeper" 2>/dev/null || return 1
+    rc_po_keeper=$(ps -A -o pid -o args 2>/dev/null | grep "^ *$rc_po_keeper ") || return 0
+    case $rc_po_keeper in *rollcall-lock*) ;; *) return 1 ;; esac
+  }
+
+  rc_po_take_lock() {
+    if rc_po_stale=$(readlink "$rc_po_lock"); then
+      ! rc_po_held || return 1
+      [ "$(readlink "$rc_po_lock")" != "$rc_po_stale" ] || rm -f "$rc_po_lock"
+    fi
+    rc_po_fifo=$rc_po_lock.$$
+    rm -f "$rc_po_fifo" && mkfifo -m 600 "$rc_po_fifo" || return 1
+    # Opening for both directions does not block. A blocking open can be interrupted by the previous keeper's exit, which ends the shell.
+    eval "exec $rc_po_fd<>\"\$rc_po_fifo\""
+    {
+      /bin/sh -c ': rollcall-lock; trap "" HUP; read -r line; [ "$(readlink "$1")" != $$ ] || rm -f "$1"; exit' \
+        sh "$rc_po_lock" <&6 >/dev/null 2>&1 3>&- 7>&- 8>&- 9>&- &
+    } 6<"$rc_po_fifo"
+    rm -f "$rc_po_fifo"
+    ln -s "$!" "$rc_po_lock" 2>/dev/null
+  }
+fi
+
+command -v setsid >/dev/null 2>&1 || setsid() { trap '' HUP; exec "$@"; }
+command -v base64 >/dev/null 2>&1 || base64() { tr -d '\n' | openssl base64 -d -A; }
+command -v sha256sum >/dev/null 2>&1 || sha256sum() { shasum -a 256 "$@" 2>/dev/null || openssl dgst -sha256 -r "$@"; }
+
 rc_my_step() {
 PARCEL=$4 NODE=$5 STATE=$rc_state/undo/parcel:$4 PAYLOAD=''
 [ "$6" = none ] || PAYLOAD=/var/lib/rollcall-payload/$6
 export PARCEL NODE STATE PAYLOAD
 if [ "$3" = root ]; then
 timeout -k 5 "$1" "$2" -c "$rc_my_reader"
+elif ! command -v runuser >/dev/null 2>&1 || ! command -v getent >/dev/null 2>&1; then
+# su -m keeps the environment and the descriptors on macOS, the BSDs and BusyBox alike.
+id -u "$3" >/dev/null && eval "rc_my_home=~$3" || return 1
+timeout -k 5 "$1" env SHELL=/bin/sh HOME="$rc_my_home" USER="$3" LOGNAME="$3" RC_READER="$rc_my_reader" \
+su -m "$3" -c "exec $2 -c \"\$RC_READER\""
 else
 rc_my_uid=$(id -u -- "$3") && rc_my_home=$(getent passwd "$3" | cut -d: -f6) || return 1
 timeout -k 5 "$1" runuser -u "$3" -- env HOME="$rc_my_home" USER="$3" LOGNAME="$3" XDG_RUNTIME_DIR="/run/user/$rc_my_uid" \
