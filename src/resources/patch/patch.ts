@@ -65,7 +65,7 @@ export const patch: ResourceType<PatchRecord> = {
   ],
   evidence: ({ record }, { texts, identity }) => {
     const lines = new TextDecoder()
-      .decode(texts.get(receiptPath(record)) ?? undefined)
+      .decode(texts.get(receiptPath(record)) ?? new Uint8Array())
       .trim()
       .split("\n");
     return [...(identity.rebootRequired ? ["reboot required"] : []), ...lines].join("; ").slice(0, EVIDENCE_LENGTH);
