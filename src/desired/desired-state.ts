@@ -47,6 +47,7 @@ export interface Fleet {
     readonly parallel: number;
     readonly failureThreshold: number;
     readonly healthWaitMs: number;
+    readonly healthTimeoutMs: number;
     readonly heartbeatStaleMs: number;
     /** What a role does on a node where it fails. */
     readonly onFailure: "print" | "rollback";
@@ -139,6 +140,8 @@ export interface RoleRollout extends Partial<Fleet["rollout"]> {
   readonly canary?: string;
   /** Two nodes in the first wave: one alone is blind to races (rollout-model §4). */
   readonly concurrent?: boolean;
+  /** Ids of the roles that are rolled out first, on whichever nodes they are. */
+  readonly after?: readonly string[];
 }
 
 export interface Role {

@@ -1,5 +1,6 @@
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports.ts";
+import { healthRecord } from "../resources/health-check.ts";
 import { knownDigests } from "./checked-files.ts";
 import type { DesiredState, Fleet, Node, Role } from "./desired-state.ts";
 import { type Draft, readDraft } from "./draft.ts";
@@ -84,7 +85,10 @@ function newRole(file: RoleFile): Role {
     onRelease: file.on_release,
     reboot: file.reboot ?? "never",
     rollout: file.rollout,
-    resources: file.resources.map(({ declared }) => declared),
+    resources: [
+      ...file.resources.map(({ declared }) => declared),
+      ...file.health.map((check) => ({ role: file.role, record: healthRecord(check), content: null })),
+    ],
     // Who only checks files needs none.
     get digest() {
       digest ??= roleDigest(file);

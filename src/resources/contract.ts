@@ -25,6 +25,8 @@ export interface Declared<R extends ResourceRecord = ResourceRecord> {
   readonly only?: readonly string[];
   /** Once bound to a run ({@link ResourceType.bind}): what its secrets are. */
   readonly secrets?: SecretValues;
+  /** Of a health check: how long it is retried after a change, in milliseconds. */
+  readonly retryMs?: number;
   /** What its kind of unit calls a difference, where it has words of its own. */
   readonly codeOf?: (finding: Finding) => string;
 }
@@ -99,7 +101,7 @@ export interface Trigger {
 
 /** A text for a shell of the node; `as`: the login that runs it. */
 export interface RunText {
-  readonly step: "apply" | "verify" | "rollback";
+  readonly step: "apply" | "verify" | "rollback" | "health" | "validate";
   readonly text: string;
   readonly as: string;
 }
@@ -126,6 +128,8 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   readonly type: R["type"];
   /** While one has an error, nothing of its unit is begun on that node: what is there may be somebody else's. */
   readonly guards?: true;
+  /** Applying it may create or overwrite anything, so later resources are compared again afterwards. */
+  readonly hasSideEffects?: true;
   /** One line for the docs. */
   readonly summary: string;
   /** What is asked of the node, for the docs. */

@@ -4,6 +4,7 @@ import type { ResourceType } from "./contract.ts";
 import { directory } from "./directory/directory.ts";
 import { env } from "./env/env.ts";
 import { file } from "./file/file.ts";
+import { health } from "./health/health.ts";
 import { packageType } from "./package/package.ts";
 import { patch } from "./patch/patch.ts";
 import { procedure } from "./procedure/procedure.ts";
@@ -17,7 +18,7 @@ import { user } from "./user/user.ts";
 export const RESOURCE_CATALOGUE = [packageType, file, directory, systemdUnit, env, command, user] as const;
 
 const BY_NAME = new Map<ResourceTypeName, ResourceType>(
-  [...RESOURCE_CATALOGUE, procedure, patch, session, upgrade, upgradeConfig].map((type) => [
+  [...RESOURCE_CATALOGUE, health, procedure, patch, session, upgrade, upgradeConfig].map((type) => [
     type.type,
     type as unknown as ResourceType,
   ]),

@@ -227,7 +227,7 @@ function call(command: string, words: readonly string[]): string[] {
 function isPlaced(effect: NodeEffect, shared: readonly Directory[]): boolean {
   if (effect.do === "note-pending") return true;
   if (effect.do !== "write-file" && effect.do !== "make-directory") return false;
-  if ("dropsAcl" in effect) return false;
+  if ("dropsAcl" in effect || "validate" in effect) return false;
   return quote(effect.path) === effect.path && !shared.some(({ path }) => effect.path.startsWith(`${path}/`));
 }
 

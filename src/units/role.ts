@@ -7,7 +7,8 @@ import { BASE_ROLE, roleNamesOf, rolesOf } from "../desired/roles/roles-of.ts";
 import { isAskedOf } from "../desired/selectors.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { addTo } from "../kit/group-by.ts";
-import { unitId } from "../model/unit.ts";
+import { ownerOf, unitId } from "../model/unit.ts";
+import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
 import type { Assignment, EarlierState, Unit, UnitKind, UnitTarget } from "./contract.ts";
 import { KEPT_STATE } from "./kept-state.ts";
@@ -59,19 +60,20 @@ function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
   assigned.set(role, known);
   const digest = roleNodeDigest(role, node);
   const healthWaitMs = role.rollout.healthWaitMs ?? rollout.healthWaitMs;
-  const key = `${digest} ${healthWaitMs}`;
-  const made = known.get(key) ?? newAssignment(role, digest, healthWaitMs);
+  const healthTimeoutMs = role.rollout.healthTimeoutMs ?? rollout.healthTimeoutMs;
+  const key = `${digest} ${healthWaitMs} ${healthTimeoutMs}`;
+  const made = known.get(key) ?? newAssignment(role, digest, healthWaitMs, healthTimeoutMs);
   known.set(key, made);
   return made;
 }
 
-function newAssignment(role: Role, digest: string, healthWaitMs: number): Assignment {
+function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs: number): Assignment {
   return {
     name: role.name,
     mode: role.mode,
     requires: role.requires,
     onRelease: role.onRelease,
-    resources: role.resources,
+    resources: role.resources.map((resource) => (isHealthCheck(resource.record) ? { ...resource, retryMs } : resource)),
     unit: unitId("role", role.name),
     unitDigest: role.digest,
     digest,
@@ -97,7 +99,7 @@ function roleUnits(state: DesiredState): Unit[] {
 }
 
 function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit {
-  const { canary = null, concurrent = false, parallel, hours, failureThreshold } = role.rollout;
+  const { after, canary = null, concurrent = false, parallel, hours, failureThreshold } = role.rollout;
   return {
     id: unitId("role", role.name),
     kind: "role",
@@ -109,7 +111,12 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
     enforced: role.mode === "enforce",
     risk: role.risk,
     strategy: role.risk === "safe" ? "safe" : "waves",
-    policy: { canary, concurrent, failureThreshold: failureThreshold ?? rollout.failureThreshold },
+    policy: {
+      ...(after && { after }),
+      canary,
+      concurrent,
+      failureThreshold: failureThreshold ?? rollout.failureThreshold,
+    },
     pace: { parallel: parallel ?? rollout.parallel, hours: hours ?? rollout.hours, interrupts: isAway(role) },
     ...KEPT_STATE,
     reboot: role.reboot,
@@ -144,7 +151,7 @@ function inOrder(roles: ReadonlyMap<string, Role>): Role[] {
     const role = roles.get(name);
     if (role === undefined || begun.has(name)) return;
     begun.add(name);
-    for (const required of [...role.requires].sort()) visit(required);
+    for (const required of [...role.requires, ...(role.rollout.after ?? []).map(ownerOf)].sort()) visit(required);
     ordered.set(name, role);
   };
   visit(BASE_ROLE);

@@ -39,7 +39,12 @@ export function answer(node: MemoryNode, questions: NodeQuestions): NodeFacts {
     paths: new Map(questions.paths.map((question) => [question.path, pathFact(node, question)])),
     units: new Map(questions.units.map((name) => [unitKey(name), unitFact(node, name)])),
     texts: new Map(questions.texts.map((path) => [path, textAt(node, path)])),
-    checks: new Map(questions.checks.map(({ key, step }) => [key, checkFact(node, key, step)])),
+    checks: new Map(
+      questions.checks.map(({ key, step, isHealth }) => [
+        key,
+        isHealth ? healthFact(node, step) : checkFact(node, key, step),
+      ]),
+    ),
     terminals: questions.terminals ? terminalsOf(node) : null,
     pending: new Map(node.pending),
     fence: node.fence,
@@ -49,6 +54,11 @@ export function answer(node: MemoryNode, questions: NodeQuestions): NodeFacts {
     undone: new Map(node.undone),
     owned: isOthers(node) ? { resources: [], rejected: 0 } : { resources: node.owned, rejected: node.rejectedLines },
   };
+}
+
+function healthFact(node: MemoryNode, { run }: StepText): CheckFact {
+  const { exitCode, output } = node.commands.get(run) ?? { exitCode: 0, output: "" };
+  return { kind: "ran", exit: exitCode, output };
 }
 
 function checkFact(node: MemoryNode, key: string, { payload }: StepText): CheckFact {

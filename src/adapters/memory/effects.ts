@@ -60,7 +60,8 @@ export function runsProgram(effect: NodeEffect): boolean {
 const INTERPRETERS: Interpreters = {
   "install-package": installPackage,
   "remove-package": (node, { name }) => removePackage(node, name),
-  "write-file": writeFile,
+  "write-file": (node, effect) => validate(node, effect.validate) ?? writeFile(node, effect),
+  "validate-unit": (node, { run }) => validate(node, run),
   "make-directory": makeDirectory,
   "remove-file": (node, { path }) => removeFile(node, path),
   "remove-directory": (node, { path }) => removeDirectory(node, path),
@@ -137,6 +138,7 @@ const PROGRAMS = new Set<NodeEffect["do"]>([
   "restart-unit",
   "reload-unit",
   "check-config",
+  "validate-unit",
   "run-command",
   "run-step",
   "fetch-program",
@@ -154,6 +156,11 @@ function runStep(node: MemoryNode, { step, check, passes }: EffectOf<"run-step">
   if (passes) node.passing.add(check);
   else node.passing.delete(check);
   return null;
+}
+
+function validate(node: MemoryNode, run: string | undefined): EffectResult {
+  const result = run === undefined ? undefined : node.commands.get(run);
+  return result === undefined || result.exitCode === 0 ? null : { code: "config-refused", detail: result.output };
 }
 
 /** A line is not run here: its outcome is data of the node, and what it creates is an empty file. */

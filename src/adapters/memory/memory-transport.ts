@@ -160,7 +160,11 @@ function factsAfterWait(node: MemoryNode, request: ChangeRequest): NodeFacts {
   const services = servicesToWatch(request);
   if (healthWait === undefined || services.length === 0) return answer(node, request.questions);
   const { units } = answer(node, { ...NO_QUESTIONS, units: services });
-  const running = new Set([...units.values()].filter(isRunning).map(({ invocation }) => invocation));
+  const running = new Set(
+    [...units.values()]
+      .filter((unit) => unit.id.endsWith(".service") && isRunning(unit))
+      .map(({ invocation }) => invocation),
+  );
   if ([...running].some((invocation) => !healthWait.known.includes(invocation))) letTimePass(node, healthWait.ms);
   const facts = answer(node, request.questions);
   return { ...facts, units: withReplaced(facts.units, running) };

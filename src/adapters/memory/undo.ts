@@ -1,4 +1,5 @@
 import type { ChangeRequest, UndoEffect } from "../../model/node/node-effect.ts";
+import { EARLIER_PASS } from "../../model/node/node-effect.ts";
 import type { StepResult } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
@@ -16,10 +17,14 @@ export function prepareUndo(
   steps: readonly StepResult[],
 ): void {
   for (const wayBack of waysBack) {
-    const { unit, keep, afresh, guard } = wayBack;
-    const kept = new Map(keep.flatMap((path) => [[path, node.files.get(path)] as const]).filter(isThere));
-    const { owned, boots } = node;
-    const below = afresh ? [] : (node.undo.get(unit) ?? []);
+    const { unit, afresh, guard, alreadyKept } = wayBack;
+    const stack = node.undo.get(unit) ?? [];
+    const replaced = alreadyKept === undefined ? undefined : stack.at(-1);
+    const keep = wayBack.keep.filter((path) => !alreadyKept?.includes(path));
+    const found = keep.map((path) => [path, node.files.get(path)] as const).filter(isThere);
+    const kept = new Map([...(replaced?.kept ?? []), ...found]);
+    const { owned, boots } = replaced ?? node;
+    const below = afresh ? [] : stack.filter((entry) => entry !== replaced);
     node.undo.set(unit, [...below, { runId, wayBack, kept, owned, steps, boots }]);
     if (guard !== null || (!afresh && node.undone.get(unit)?.state === "armed"))
       node.undone.set(unit, { state: "armed", runId, why: "" });
@@ -35,7 +40,7 @@ export function* takeBack(node: MemoryNode, unit: string, runId: string): Genera
     const begun = entry.steps.filter(({ state }) => state !== "skipped").map(({ index }) => index);
     let failed: EffectResult = null;
     for (const { steps, effect } of entry.wayBack.effects) {
-      if (entry.boots === node.boots && !steps.some((step) => begun.includes(step))) continue;
+      if (entry.boots === node.boots && !steps.some((step) => step === EARLIER_PASS || begun.includes(step))) continue;
       yield "undo";
       failed ??= node.undoFails ? { code: "write-failed", detail: "its disk is full" } : undo(node, effect, entry);
     }

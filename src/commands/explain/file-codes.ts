@@ -1,6 +1,8 @@
 /** What is wrong in a file of the repository. Each finding also names line and fix. */
 export const FILE_MEANINGS: Readonly<Record<string, string>> = {
-  "after-cycle": "Parcels wait for each other in a circle. Take one out of after:.",
+  "after-cycle": "Parcels or roles wait for each other in a cycle. Remove one from after:.",
+  "health-unprovable":
+    "A health check cannot fail, or changes the node. Write a read-only command whose exit status says whether the service works.",
   "alias-clash": "An alias is also the name or alias of another node.",
   "byte-order-mark": "The file starts with invisible bytes of an editor. Save it as UTF-8 without a byte-order mark.",
   "carriage-return": "The file has Windows line ends, which would reach the node. Save it with LF.",

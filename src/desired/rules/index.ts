@@ -4,12 +4,13 @@ import { registeredUpgrades } from "../parcels/upgrade-fit.ts";
 import { aliases } from "./aliases.ts";
 import { canaries } from "./canaries.ts";
 import { conflicts } from "./conflicts.ts";
+import { healthChecks } from "./health-checks.ts";
 import { jumps } from "./jumps.ts";
 import { knownNames, knownSelectors } from "./known-names.ts";
 import { machines } from "./machines.ts";
 import { ownNames } from "./own-names.ts";
 import { repeatedNames } from "./repeated-names.ts";
-import { requirements, requiresCycles } from "./requirements.ts";
+import { requirements, requiresCycles, rolloutOrder } from "./requirements.ts";
 import { resourceIds } from "./resource-ids.ts";
 import { listedSecrets, resourceProblems } from "./resource-problems.ts";
 import type { Rule } from "./rule.ts";
@@ -29,6 +30,8 @@ export const RULES: readonly Rule[] = [
   machines,
   requiresCycles,
   requirements,
+  rolloutOrder,
+  healthChecks,
   resourceIds,
   resourceProblems,
   listedSecrets,

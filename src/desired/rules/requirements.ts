@@ -1,7 +1,9 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { ownerOf } from "../../model/unit.ts";
 import type { Draft, Entry } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
+import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { at, type Rule } from "./rule.ts";
 
@@ -9,7 +11,7 @@ import { at, type Rule } from "./rule.ts";
 export const requiresCycles: Rule = ({ roles }) => {
   const byName = new Map(roles.map((entry) => [entry.stem, entry]));
   return roles.flatMap((entry) => {
-    const circle = circleFrom(entry.stem, byName);
+    const circle = circleFrom(entry.stem, (name) => byName.get(name)?.value.requires ?? []);
     if (circle === null) return [];
     return at(entry, ["requires", entry.value.requires.indexOf(circle[1] ?? "")], {
       code: "requires-cycle",
@@ -19,12 +21,37 @@ export const requiresCycles: Rule = ({ roles }) => {
   });
 };
 
-/** The shortest way from a role back to itself along `requires`; null when there is none. */
-function circleFrom(start: string, byName: ReadonlyMap<string, Entry<RoleFile>>): readonly string[] | null {
+/** `rollout.after` names existing roles, and forms no cycle together with `requires`. */
+export const rolloutOrder: Rule = ({ roles, names }) => {
+  const earlier = new Map(
+    roles.map(({ stem, value }) => [stem, [...value.requires, ...(value.rollout.after ?? []).map(ownerOf)]]),
+  );
+  return roles.flatMap((entry) =>
+    (entry.value.rollout.after ?? []).map(ownerOf).flatMap((other, index) => {
+      const path = ["rollout", "after", index];
+      if (!names.roles.has(other))
+        return at(entry, path, {
+          code: "unknown-role",
+          message: `there is no role ${other}`,
+          hint: didYouMean(other, [...names.roles], "Remove it from after."),
+        });
+      const circle = circleFrom(entry.stem, (name) => (name === entry.stem ? [other] : (earlier.get(name) ?? [])));
+      if (circle === null) return [];
+      return at(entry, path, {
+        code: "after-cycle",
+        message: `these roles wait for each other: ${circle.join(" → ")}`,
+        hint: "Remove one of them from after or requires.",
+      });
+    }),
+  );
+};
+
+/** The shortest path from a role back to itself; null when there is none. */
+function circleFrom(start: string, earlierThan: (role: string) => readonly string[]): readonly string[] | null {
   const cameFrom = new Map<string, string>();
   const queue = [start];
   for (const name of queue) {
-    for (const next of byName.get(name)?.value.requires ?? []) {
+    for (const next of earlierThan(name)) {
       if (next === start) return wayTo(name, start, cameFrom);
       if (cameFrom.has(next)) continue;
       cameFrom.set(next, name);

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { name, positiveInteger, text } from "../../model/scalar.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
+import { stepText, verifyReader } from "../../resources/procedure/verify.ts";
 import { rolloutOverrides } from "./rollout.ts";
 
 const ROLE_KEYS = {
@@ -28,6 +29,12 @@ const ROLE_KEYS = {
       "if-needed: a node is rebooted in its wave when its system asks for it after the change, and read again.",
     ),
   rollout: rolloutOverrides,
+  health: z
+    .array(z.union([stepText, ...verifyReader.options]))
+    .default([])
+    .describe(
+      "Checks that the service works, each a shell command or one of the forms of a parcel's `verify`. A change that makes one fail is rolled back.",
+    ),
 };
 
 /**

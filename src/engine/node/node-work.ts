@@ -28,6 +28,16 @@ export interface NodeWork {
   readonly questions: NodeQuestions;
   /** Some of its resources hold secrets. */
   readonly confidential: boolean;
+  /** Set for a change. Without it, only the health checks of `roles` count, and all of them must pass. */
+  readonly health?: HealthExpectation;
+}
+
+/** Which health checks of a node decide about a change. The sets contain ids of checks. */
+export interface HealthExpectation {
+  /** Checks of any enforced role that passed before the change, and so must pass after it and after its rollback. */
+  readonly passed: ReadonlySet<string>;
+  /** Unchanged checks of the changed role that already failed. The change is not their cause, so it stays. */
+  readonly tolerated: ReadonlySet<string>;
 }
 
 /** False for a disabled or retired node, which no command contacts. */

@@ -2,11 +2,13 @@ import { addTo } from "../../kit/group-by.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
+import { checkItems } from "../../plan/document/check-items.ts";
 import { plannedItem } from "../../plan/document/planned-item.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { attemptsOf } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { SecretValues } from "../../resources/contract.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import { withoutSecrets } from "../node/masked.ts";
 import { nodeWork } from "../node/node-work.ts";
 import { type ObservedNode, observedNode, observeNode } from "../node/observe-node.ts";
@@ -123,7 +125,7 @@ async function readAll(
  * visit for that role would find, were it the only one.
  */
 function byUnit(
-  { entries, facts }: ObservedNode,
+  { entries, facts, work }: ObservedNode,
   alone: (role: string) => readonly DriftEntry[],
   expected: readonly ExpectedVisit[],
   contents: Awaited<ReturnType<typeof readContents>>,
@@ -137,10 +139,13 @@ function byUnit(
     const own = entries.filter((entry) => entry.role.name === role && !restarted.has(keyOf(entry)));
     const again = visit.filter((entry) => entry.role.name === role && restarted.has(keyOf(entry))).flatMap(onceMore);
     for (const entry of beside) restarted.add(keyOf(entry));
-    const items = [...own, ...again, ...beside].map((entry) =>
-      plannedItem(entry, { basis: "live", declaredBefore: true, facts }, contents.get(keyOf(entry)) ?? null),
-    );
-    found.set(unit, items);
+    const items = [...own, ...again, ...beside]
+      .filter(({ resource }) => !isHealthCheck(resource.record))
+      .map((entry) =>
+        plannedItem(entry, { basis: "live", declaredBefore: true, facts, entries }, contents.get(keyOf(entry)) ?? null),
+      );
+    const checks = work.roles.filter(({ name }) => name === role).flatMap((own) => checkItems(own, [], items));
+    found.set(unit, [...items, ...checks]);
   }
   return found;
 }

@@ -5,6 +5,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Marker } from "../../model/record/marker.ts";
 import { ownerOf } from "../../model/unit.ts";
+import { checkItems } from "../../plan/document/check-items.ts";
 import { itemFromReport } from "../../plan/document/item-from-report.ts";
 import { plannedItem } from "../../plan/document/planned-item.ts";
 import { imaginedNeeds } from "../../plan/document/simulated-needs.ts";
@@ -14,6 +15,7 @@ import { releasedItems } from "../../plan/drift/released.ts";
 import type { ImaginedMachine } from "../../ports.ts";
 import { itemKey } from "../../record/recorded-items.ts";
 import type { Declared } from "../../resources/contract.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { type NodeWork, workOn } from "../node/node-work.ts";
 import { type NodeObservation, type ObservedNode, observedNode, observeNode } from "../node/observe-node.ts";
@@ -39,6 +41,7 @@ interface Known {
   readonly grounds: ReadonlyMap<string, RoleGround>;
   /** Claims of what the node proved at some time. */
   readonly claimed: ReadonlySet<string>;
+  readonly applied: readonly Declared[];
   /** By {@link itemKey}: what cannot be imagined as the node proved it, and so is no news. */
   readonly beyond: ReadonlyMap<string, DriftEntry>;
 }
@@ -79,6 +82,7 @@ export async function madeUp(
   const known = {
     grounds: new Map(imagined.grounds.map((ground) => [ground.role, ground])),
     claimed: new Set(proved.flatMap(claimsOf)),
+    applied: proved,
     beyond,
   };
   return { node, machine, run, known };
@@ -164,17 +168,17 @@ function itemsOf(
         seen && ground?.halfway !== true ? "audit" : ground === undefined && !isOther ? "unknown" : "desired";
       const declaredBefore = claimsOf(entry.resource).some((claim) => known.claimed.has(claim));
       const content = contents.get(contentKey(entry.role.name, entry.resource.record.id)) ?? null;
-      return plannedItem(entry, { basis, declaredBefore, facts }, content);
+      return plannedItem(entry, { basis, declaredBefore, facts, entries }, content);
     });
   const shown = new Set(entries.map(({ item }) => itemKey(item)));
   const unseen = work.roles.flatMap((own) =>
     own.resources.flatMap((resource) => {
       const key = declaredKey(own.name, resource);
-      const item = shown.has(key) ? undefined : drift.get(key);
+      const item = shown.has(key) || isHealthCheck(resource.record) ? undefined : drift.get(key);
       return item === undefined ? [] : itemFromReport(item, resource, ground?.halfway === true, facts);
     }),
   );
-  return [...items, ...unseen];
+  return [...items, ...unseen, ...work.roles.flatMap((own) => checkItems(own, known.applied, items))];
 }
 
 function declaredKey(role: string, { record }: Declared): string {

@@ -171,7 +171,7 @@ export class RunningWave {
     }
     this.#settle(target.node, done);
     const isCanary = attempt.othersFollow && this.unit.pace.interrupts && target.action === "converge";
-    if (isCanary && this.#before.has(target.node) && done.marker?.result === "converged")
+    if (isCanary && done.isUnhealthy !== true && this.#before.has(target.node) && done.marker?.result === "converged")
       this.#canaries.push({ target, attempt, wayBack: done.wayBack ?? null });
   }
 

@@ -1,28 +1,24 @@
 import { stableJson } from "../../kit/stable-json.ts";
-import {
-  type ChangeRequest,
-  type HealthWait,
-  type Step,
-  stepName,
-  type WayBack,
-} from "../../model/node/node-effect.ts";
+import { type ChangeRequest, type Step, stepName, type WayBack } from "../../model/node/node-effect.ts";
 import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Undone } from "../../model/node/undone.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedChange } from "../../plan/drift/owned-change.ts";
-import { type PlannedSteps, stepsFor } from "../../plan/drift/steps.ts";
+import type { PlannedSteps } from "../../plan/drift/steps.ts";
 import { authorityToLeave } from "../../plan/status/authority.ts";
 import type { ChangeResult, NodeFailure } from "../../ports.ts";
-import { isRunning } from "../../shell/services/health-wait.ts";
 import { besideKeys } from "../node/dependent-restarts.ts";
-import { type NodeWork, rolesAtWork } from "../node/node-work.ts";
+import type { NodeWork } from "../node/node-work.ts";
 import { accepted, isTakeover, type ObservedNode, observedNode, questionsOf } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { FencingToken } from "./fencing-token.ts";
 import { type Done, verdict, verdictAsRead } from "./node-verdict.ts";
+import type { EarlierPasses, PlanWaysBack } from "./passes.ts";
+import { isDeferred, nextPass, rollbacksOf, withPass } from "./passes.ts";
 import { withPrograms } from "./shipped-programs.ts";
+import { waitAfterPass, waitForHealth } from "./waits.ts";
 
 /** How often the steps are decided anew because another run changed the node in between. */
 const STALE_ROUNDS = 3;
@@ -44,9 +40,6 @@ export interface Convergence {
   /** What the node said of the steps; left out: it said nothing. */
   readonly done?: Pick<Done, "steps" | "results" | "recorded">;
 }
-
-/** How a visit with these steps is taken back, for each of its units; null: it is not. */
-export type PlanWaysBack = (steps: readonly Step[], facts: NodeFacts) => readonly (WayBack | null)[];
 
 const NOTHING_DONE = { acted: false, waysBack: [], undo: null } as const;
 
@@ -85,32 +78,34 @@ async function convergeOnce(
   run: RunContext,
   isDue: (entry: DriftEntry) => boolean,
   planWaysBack: PlanWaysBack,
+  earlier: EarlierPasses | null = null,
 ): Promise<Convergence> {
+  const untouched = earlier === null ? NOTHING_DONE : { acted: true, waysBack: earlier.waysBack, undo: null };
   let current = before;
-  const watched = new Set<string>();
+
   const token = new FencingToken(run);
   const redact = (text: string): string => run.secrets.redact(text);
   for (let round = 0; round < STALE_ROUNDS; round++) {
-    const due = current.entries.filter(isDue);
-    const { steps: planned, lastOf } = stepsFor(due, rolesAtWork(current.work), current.facts);
+    const pass = nextPass(current, isDue, earlier !== null && round > 0);
+    const { steps: planned, lastOf, entries: due } = pass;
     const steps = await withPrograms(planned, current.facts, run);
     const owned = ownedOf(current, lastOf);
-    // What is adopted as it stands is not written to, not even in our own folder; what was released leaves the record.
-    const isSettled = steps.length === 0 && current.release.settled.length === 0 && saysNothingNew(owned, current);
-    if (isSettled && !isTakeover(current)) {
+    if (earlier === null && isSettled(current, steps, owned)) {
       return { outcome: verdictAsRead(current, run), after: current, ...NOTHING_DONE };
     }
     const startedAt = run.clock.now();
     const epoch = await token.above(current.facts.fence);
-    if (epoch === null) return { outcome: fenced(current), after: null, ...NOTHING_DONE };
-    for (const key of besideKeys(current.work, due)) watched.add(key);
-    const waysBack = planWaysBack(steps, current.facts).filter((one) => one !== null);
-    const sent = { acted: steps.length > 0, waysBack, undo: null };
-    const result = await change(current, { steps, owned, epoch, waysBack }, run);
+    if (epoch === null) return { outcome: fenced(current), after: null, ...untouched };
+    const watched = besideKeys(current.work, due);
+    const waysBack = rollbacksOf({ ...pass, steps }, current.facts, earlier, planWaysBack);
+    const passes = withPass(earlier, { facts: current.facts, steps, waysBack });
+    const sent = { acted: passes.steps.length > 0, waysBack, undo: null };
+    const wait = waitAfterPass(current.work, pass, passes);
+    const result = await change(current, { steps, owned, epoch, waysBack, ...wait }, run);
     if (result.kind === "failure") return { outcome: outcomeOf(before.work, result), after: null, ...sent };
     // Nothing was done where it changed hands meanwhile, maybe to another fleet.
     const answer = result.kind === "stale" ? accepted(before.work, { kind: "observed", facts: result.facts }) : result;
-    if (answer.kind === "failure") return { outcome: outcomeOf(before.work, answer), after: null, ...NOTHING_DONE };
+    if (answer.kind === "failure") return { outcome: outcomeOf(before.work, answer), after: null, ...untouched };
     const after = observedNode(
       before.work,
       stillReplaced(before.facts, answer.facts),
@@ -118,15 +113,18 @@ async function convergeOnce(
       run.clock.now(),
       watched,
     );
-    if (result.kind === "changed") {
-      const recorded = isRecorded(owned, result.steps, after);
-      const outcome = verdict({ before: current, after, steps, results: result.steps, recorded, redact });
-      return { outcome, after, ...sent, undo: result.undo, done: { steps, results: result.steps, recorded } };
+    if (result.kind !== "changed") {
+      current = after;
+      continue;
     }
-    current = after;
+    if (pass.deferred.length > 0 && result.steps.every(({ state }) => state === "done"))
+      return convergeOnce(after, run, (entry) => isDeferred(entry, pass.deferred, after.work), planWaysBack, passes);
+    const recorded = isRecorded(owned, result.steps, after);
+    const outcome = verdict({ before: current, after, steps, results: result.steps, earlier, recorded, redact });
+    return { outcome, after, ...sent, undo: result.undo, done: { steps, results: result.steps, recorded } };
   }
   const message = "another run keeps changing this node; wait for it to end, then apply again";
-  return { outcome: { node: before.work.node.name, outcome: "busy", message }, after: current, ...NOTHING_DONE };
+  return { outcome: { node: before.work.node.name, outcome: "busy", message }, after: current, ...untouched };
 }
 
 export type StepsDone =
@@ -143,13 +141,14 @@ export async function carryOutSteps(
   current: ObservedNode,
   steps: readonly Step[],
   run: RunContext,
-  more: Pick<ChangeRequest, "takeBack"> = {},
+  more: Pick<ChangeRequest, "takeBack" | "healthWait"> = {},
   rounds = STALE_ROUNDS,
 ): Promise<StepsDone> {
   const epoch = await new FencingToken(run).above(current.facts.fence);
   if (epoch === null) return { kind: "failure", message: fenced(current).message };
   const startedAt = run.clock.now();
-  const result = await change(current, { steps, owned: ownedOf(current, new Map()), epoch, ...more }, run);
+  const wait = more.takeBack === undefined ? {} : waitForHealth(current.work, [...(current.work.health?.passed ?? [])]);
+  const result = await change(current, { steps, owned: ownedOf(current, new Map()), epoch, ...wait, ...more }, run);
   if (result.kind === "failure") return result;
   const after = observedNode(current.work, result.facts, startedAt, run.clock.now());
   if (result.kind === "stale") {
@@ -173,6 +172,13 @@ function ownedOf({ facts, reading, release, work }: ObservedNode, lastOf: Planne
   return ownedChange({ facts, reading, release, lastOf, roles: work.everyRole, only: work.only });
 }
 
+/** What is adopted as it stands is not written to, not even in our own folder; what was released leaves the record. */
+function isSettled(current: ObservedNode, steps: readonly Step[], owned: OwnedChange): boolean {
+  return (
+    steps.length === 0 && current.release.settled.length === 0 && saysNothingNew(owned, current) && !isTakeover(current)
+  );
+}
+
 /** Another order alone is no reason to write to a node. */
 function saysNothingNew({ after }: OwnedChange, { facts }: ObservedNode): boolean {
   const known = new Set(facts.owned.resources.map((resource) => stableJson(resource)));
@@ -190,7 +196,7 @@ function isRecorded(owned: OwnedChange, results: readonly StepResult[], { facts 
   return expected.length === resources.length && expected.every(isSame);
 }
 
-interface Change extends Pick<ChangeRequest, "steps" | "waysBack" | "takeBack"> {
+interface Change extends Pick<ChangeRequest, "steps" | "waysBack" | "takeBack" | "healthWait"> {
   readonly owned: OwnedChange;
   readonly epoch: number;
 }
@@ -209,7 +215,6 @@ function change(
     confidential: work.confidential,
     questions: questionsOf(work, facts),
     stepTimeoutMs: work.target.stepTimeoutMs,
-    healthWait: healthWait(current, steps),
   };
   return run.transport.change(work.target, request, (index) => {
     const step = steps[index];
@@ -226,12 +231,4 @@ function stillReplaced(before: NodeFacts, after: NodeFacts): NodeFacts {
     ([key, fact]) => [key, dying.includes(key) ? { ...fact, replaced: true } : fact] as const,
   );
   return { ...after, units: new Map(units) };
-}
-
-/** The longest of the roles that have something to do. */
-function healthWait({ work, facts }: ObservedNode, steps: readonly Step[]): HealthWait {
-  const roles = rolesAtWork(work).filter(({ name }) => steps.some(({ role }) => role === name));
-  const waits = roles.map(({ healthWaitMs }) => healthWaitMs);
-  const known = [...facts.units.values()].filter(isRunning).map(({ invocation }) => invocation);
-  return { ms: Math.max(0, ...waits), known };
 }

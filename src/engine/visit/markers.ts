@@ -37,6 +37,8 @@ export interface CarriedOut {
   readonly look: NewReport | null;
   /** As it still lies on the node; left out: there is none. */
   readonly wayBack?: WayBack | null;
+  /** A health check of the unit fails there, so the node proves nothing as a canary. */
+  readonly isUnhealthy?: boolean;
   /** Full reports of this visit, before and after (host-state §4). */
   readonly drift: readonly DriftReport[];
 }

@@ -1,8 +1,12 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Unit } from "../../units/contract.ts";
+import { healthCheckIds, passes } from "../node/health-expectation.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
 import { observedNode, questionsOf } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type Convergence, carryOutSteps } from "./converge-node.ts";
 import { verdictAsRead } from "./node-verdict.ts";
+import { waitForHealth } from "./waits.ts";
 
 /**
  * `reboot: if-needed` (DESIGN §3.3): where the system asks for it after the change, the node boots anew in its wave, and what it is
@@ -33,6 +37,14 @@ export async function afterNeededReboot(
     const message = `it did not come back after the reboot: ${answer.message}`;
     return { ...ended, outcome: { node, outcome: "unknown", message }, after: null };
   }
-  const again = observedNode(work, answer.facts, startedAt, run.clock.now());
+  const again = await onceHealthy(observedNode(work, answer.facts, startedAt, run.clock.now()), facts, run);
   return { ...ended, outcome: verdictAsRead(again, run), after: again };
+}
+
+/** Checks that passed before the reboot get `health_timeout` to pass again. */
+async function onceHealthy(booted: ObservedNode, before: NodeFacts, run: RunContext): Promise<ObservedNode> {
+  const failing = healthCheckIds(booted.work.everyRole).filter((id) => passes(id, before) && !passes(id, booted.facts));
+  if (failing.length === 0) return booted;
+  const waited = await carryOutSteps(booted, [], run, waitForHealth(booted.work, failing));
+  return waited.kind === "done" ? waited.after : booted;
 }

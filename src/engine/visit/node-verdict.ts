@@ -7,11 +7,14 @@ import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { type BlockedRole, blockedRoles, isGuarding } from "../../plan/drift/requirements.ts";
 import { actedOn } from "../../plan/drift/steps.ts";
 import { authorityStanding, fleetName } from "../../plan/status/authority.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { STATE_FOLDER } from "../../shell/state-folder.ts";
 import { rolesAtWork } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
+import type { EarlierPasses } from "./passes.ts";
+import { brokenDependent, errorSummary, failedHealthCheck } from "./service-failures.ts";
 
 /** What a run did to a node, as its outcome tells it. */
 export interface Done {
@@ -19,15 +22,12 @@ export interface Done {
   readonly after: ObservedNode;
   readonly steps: readonly Step[];
   readonly results: readonly StepResult[];
+  readonly earlier?: EarlierPasses | null;
   /** The record of what is rollcall's was read back as the run was to leave it. */
   readonly recorded: boolean;
   /** Masks secrets, before anything is cut short. */
   readonly redact: (text: string) => string;
 }
-
-/** Of what a failed service logged, as much as fits into a message: lines, and characters of each. */
-const LOG_LINES = 3;
-const LOG_WIDTH = 200;
 
 /** Failed steps that say nothing against the change. */
 const SOFT: ReadonlyMap<string, OutcomeCode> = new Map([
@@ -44,13 +44,19 @@ export function verdict(done: Done): NodeOutcome {
     const code = SOFT.get(failed.code ?? "failed") ?? "failed";
     return outcome(after, code, failedStep(done, failed), blocked);
   }
-  const enforced = after.entries.filter((entry) => entry.role.mode === "enforce");
+  const enforced = after.entries.filter(
+    (entry) => entry.role.mode === "enforce" && !isHealthCheck(entry.resource.record),
+  );
   if (!isConverged(enforced.map((entry) => entry.item))) {
     const first =
       enforced.find(isGuarding) ??
       enforced.find((entry) => entry.finding.severity !== "warn" && !blocked.roles.has(entry.role.name));
     return outcome(after, "not-converged", first === undefined ? "" : stillDiffers(first, done), blocked);
   }
+  const { earlier, before, redact } = done;
+  const ran = [...(earlier?.steps ?? []), ...results.flatMap(({ index }) => steps[index] ?? [])];
+  const broken = brokenDependent(ran, (earlier ?? before).facts, after, redact) ?? failedHealthCheck(after, redact);
+  if (broken !== null) return outcome(after, "not-converged", broken, blocked);
   if (!done.recorded) {
     return outcome(after, "failed", `${STATE_FOLDER}/owned could not be written; is its disk full or read-only?`);
   }
@@ -65,7 +71,14 @@ export function verdictAsRead(read: ObservedNode, { secrets }: Pick<RunContext, 
 
 /** What people should know of a node that is as declared: for the message of an outcome. */
 export function remarks(observed: ObservedNode): string {
-  return [recordTrouble(observed), adoptionWords(observed)].filter((words) => words !== "").join("; ");
+  return [recordTrouble(observed), adoptionWords(observed), stillUnhealthy(observed)]
+    .filter((words) => words !== "")
+    .join("; ");
+}
+
+function stillUnhealthy({ entries, work }: ObservedNode): string {
+  const id = entries.map(({ resource }) => resource.record.id).find((one) => work.health?.tolerated.has(one));
+  return id === undefined ? "" : `still unhealthy: ${id} already failed before this change`;
 }
 
 function adoptionWords({ work, facts }: ObservedNode): string {
@@ -134,7 +147,11 @@ function failedStep(done: Done, failed: StepResult): string {
     ({ resource, role: own }) => own.name === role && resource.record.id === step?.resource,
   );
   const logged = failed.code === "unit-failed" && entry !== undefined ? logOf(entry, done) : "";
-  const detail = logged === "" ? (done.redact(failed.detail).trim().split("\n").at(-1) ?? "") : logged;
+  const isLog = failed.code === "unit-failed" || failed.code === "config-refused";
+  const printed = isLog
+    ? errorSummary([failed.detail], done.redact)
+    : (done.redact(failed.detail).trim().split("\n").at(-1) ?? "");
+  const detail = logged === "" ? printed : logged;
   const rest = skipped === 0 ? "" : `; ${skipped} later ${skipped === 1 ? "step" : "steps"} not run`;
   const code = failed.state === "cut-off" ? "interrupted" : (failed.code ?? "failed");
   return `${step === undefined ? "?" : stepName(step)}: ${code}${detail === "" ? "" : `: ${detail}`}${rest}`;
@@ -156,9 +173,13 @@ const AFTER_STEPS: Readonly<Record<string, string>> = {
 };
 
 /** What a failed service said last itself; nothing of what systemd says about it (DESIGN §3.2). */
-function logOf({ resource }: DriftEntry, { after, redact }: Done): string {
+export function logOf({ resource }: DriftEntry, { after, redact }: Pick<Done, "after" | "redact">): string {
   const [unit] = resourceType(resource.record.type).questions(resource.record).units;
-  const said = unit === undefined ? [] : (after.facts.units.get(unitKey(unit))?.said ?? []);
-  const lines = said.slice(-LOG_LINES).map((line) => redact(line).trim());
-  return lines.map((line) => (line.length > LOG_WIDTH ? `${line.slice(0, LOG_WIDTH)}…` : line)).join(" | ");
+  if (unit === undefined) return "";
+  const { units } = after.facts;
+  const names = [unit.name, ...(units.get(unitKey(unit))?.parts ?? [])];
+  return errorSummary(
+    names.flatMap((name) => units.get(unitKey({ name, user: unit.user }))?.said ?? []),
+    redact,
+  );
 }

@@ -1,8 +1,12 @@
+import { unitKey } from "../../model/node/node-question.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { conflictWords } from "../../plan/rollout/conflicts.ts";
+import { resourceType } from "../../resources/index.ts";
 import type { NodeObservation, ObservedNode } from "../node/observe-node.ts";
 import type { Convergence } from "./converge-node.ts";
+import { logOf } from "./node-verdict.ts";
+import { hasCrashed } from "./service-failures.ts";
 
 type Whole = Extract<NodeObservation, { kind: "observed" }>;
 
@@ -14,6 +18,7 @@ export function withConflicts(
   ended: Convergence,
   before: NodeObservation | undefined,
   whole: (after: ObservedNode) => Whole,
+  redact: (text: string) => string,
 ): Convergence {
   const { outcome, after } = ended;
   if (after === null || outcome.outcome !== "converged" || before?.kind !== "observed") return ended;
@@ -21,6 +26,20 @@ export function withConflicts(
   const own = new Set(after.work.roles.map(({ name }) => name));
   const turned = differing(whole(after).observed).filter((one) => !own.has(one.role.name) && !known.has(keyOf(one)));
   if (turned.length === 0) return ended;
+  // A service that crashed is a failure of the change, and no disagreement between two units.
+  const crashed = turned.find(({ resource: { record } }) => {
+    const unit = resourceType(record.type).unit?.(record);
+    const fact = unit === undefined ? undefined : after.facts.units.get(unitKey(unit));
+    return (
+      fact !== undefined &&
+      (hasCrashed(fact) || fact.parts?.some((name) => after.facts.units.get(name)?.activeState === "failed"))
+    );
+  });
+  if (crashed !== undefined) {
+    const log = logOf(crashed, { after, redact });
+    const message = `${crashed.item.resource.id} of ${unitOfOwner(crashed.role.name)} crashed${log === "" ? "" : `: ${log}`}`;
+    return { ...ended, outcome: { ...outcome, outcome: "not-converged", message } };
+  }
   const words = turned.map(({ role, item }) => conflictWords(unitOfOwner(role.name), item.resource.id));
   return { ...ended, outcome: { ...outcome, outcome: "conflict", message: [...new Set(words)].join("; ") } };
 }

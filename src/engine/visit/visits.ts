@@ -7,8 +7,10 @@ import { ownerOf } from "../../model/unit.ts";
 import { wayBackOf } from "../../plan/drift/way-back.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { SecretValues, VisitKind } from "../../resources/contract.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { isStillRead } from "../../units/index.ts";
+import { expectingHealth } from "../node/health-expectation.ts";
 import { Machines } from "../node/machine-ids.ts";
 import { newReport } from "../node/node-report.ts";
 import { type NodeWork, nodeWork, workForVisit } from "../node/node-work.ts";
@@ -130,7 +132,8 @@ export class Visits {
   /** Makes it so, or finds it so, and reads it back; or releases it. Never throws for what a node does. */
   async carryOut(unit: Unit, target: RolloutTarget, attempt: Attempt, run: RunContext): Promise<CarriedOut> {
     const [look] = await this.look([target.node], run);
-    const before = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
+    const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
+    const before = found === null ? null : expectingHealth(found, attempt.earlier, target.digest);
     if (look === undefined || before === null || look.outcome !== null)
       return { outcome: look?.outcome ?? noLook(target.node).outcome, marker: null, look: null, drift: [] };
     const whole = this.#looks.get(target.node)?.observation;
@@ -145,7 +148,14 @@ export class Visits {
     const visited = await convergeNode(before, run, (steps, facts) => [wayBackOf(steps, facts, policy)]);
     const isLeft = earlier?.digest === target.digest && earlier.result !== "converged";
     const converged = await afterNeededReboot(visited, unit, isLeft, run);
-    const fought = unit.repeats ? converged : withConflicts(converged, whole, (after) => this.#whole(after));
+    const fought = unit.repeats
+      ? converged
+      : withConflicts(
+          converged,
+          whole,
+          (after) => this.#whole(after),
+          (text) => run.secrets.redact(text),
+        );
     const { outcome, after, waysBack, isSilent } = await settledVisit(before, fought, unit, othersFollow, run);
     const [wayBack = null] = waysBack;
     this.#looks.delete(target.node);
@@ -165,7 +175,14 @@ export class Visits {
     const marker = OUTCOMES[outcome.outcome].open
       ? null
       : markerOf({ unit, target, attempt, grade, after, outcome, run });
-    return { outcome, marker, look: newReport(last.observed, run.secrets), wayBack, drift: [first, second] };
+    return {
+      outcome,
+      marker,
+      look: newReport(last.observed, run.secrets),
+      wayBack,
+      drift: [first, second],
+      isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.record)),
+    };
   }
 
   /** First applies of several units, in one round trip; how each ended. null: what one does may bear on another, and each takes a visit. */
@@ -180,7 +197,7 @@ export class Visits {
       const left = { outcome: look?.outcome ?? noLook(name).outcome, marker: null, look: null, drift: [] };
       return new Map(parts.map((part) => [part, left]));
     }
-    const before = asApart(met);
+    const before = asApart(expectingHealth(met));
     if (before === null) return null;
     const { after, ends } = await jointVisit(before, parts, run);
     for (const { part, outcome } of ends)

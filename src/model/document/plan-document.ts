@@ -98,7 +98,13 @@ const item = z.strictObject({
   /** As in a drift item, without the reasons. */
   params: z.record(z.string(), z.unknown()),
   /** Every text of it that a shell of the node may run, whole. */
-  runs: z.array(z.strictObject({ step: z.enum(["apply", "verify", "rollback"]), text: z.string(), as: words })),
+  runs: z.array(
+    z.strictObject({
+      step: z.enum(["apply", "verify", "rollback", "health", "validate"]),
+      text: z.string(),
+      as: words,
+    }),
+  ),
   severity: z.enum(SEVERITIES),
   /** Stable codes, most important first. */
   reasons: z.array(label),
@@ -109,6 +115,8 @@ const item = z.strictObject({
   guarded: z.boolean(),
   /** Why this item prevents the rollback of a failed change, such as "runs a command". Absent if it does not. */
   irreversible: words.optional(),
+  /** Later resources that need no change now. They are corrected in the same apply if this item changes them. */
+  rechecks: z.array(z.string()).optional(),
   /** Of what writes or removes a file that people may see; null: there is nothing to show. */
   content: contentSchema.nullable(),
 });

@@ -20,7 +20,7 @@ export type Verb = (typeof VERBS)[number];
 /** `procedure` and what begins with `upgrade` is what parcels do, `session` an agent's terminal; a role's manifest may declare the others. */
 export const RESOURCE_TYPES = [
   ...(["package", "file", "directory", "systemd_unit", "env", "command", "user"] as const),
-  ...(["procedure", "patch", "upgrade", "upgrade_config", "session"] as const),
+  ...(["procedure", "patch", "upgrade", "upgrade_config", "session", "health"] as const),
 ] as const;
 export type ResourceTypeName = (typeof RESOURCE_TYPES)[number];
 

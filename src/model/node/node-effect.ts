@@ -34,6 +34,8 @@ export type NodeEffect =
       readonly onlyNew?: true;
       /** The ACL of the file that it replaces goes on; else a new file has none. */
       readonly keepsAcl?: true;
+      /** A command that must accept the new file, whose path replaces `%s`. */
+      readonly validate?: string;
     }
   | {
       /** One that is there gets owner, group and mode. */
@@ -83,6 +85,8 @@ export type NodeEffect =
   | { readonly do: "run-command"; readonly run: string; readonly creates: string | null }
   /** Puts the files of sshd or a firewall in force. */
   | { readonly do: "load-config"; readonly service: string; readonly reverts: boolean }
+  /** A command that checks a unit's configuration and changes nothing. */
+  | { readonly do: "validate-unit"; readonly run: string }
   | { readonly do: "reboot" }
   | {
       readonly do: "run-step";
@@ -173,6 +177,16 @@ export interface HealthWait {
   readonly ms: number;
   /** Invocations of services that ran when the steps were decided: what runs beside them afterwards was started since. */
   readonly known: readonly string[];
+  /** An earlier pass of the same change may have started services. */
+  readonly continues?: true;
+  readonly checks?: {
+    /** Keys of the checks that are repeated until they pass: after steps that succeeded, and after one that failed. */
+    readonly onSuccess: readonly string[];
+    readonly onFailure: readonly string[];
+    readonly timeoutMs: number;
+    /** Wait even if no service started: right after a reload, the old workers may still answer a check. */
+    readonly alwaysWaits: boolean;
+  };
 }
 
 /** What only a way back does, beside what any visit may do. Each may run twice. */
@@ -196,11 +210,16 @@ export interface WayBack {
   readonly effects: readonly { readonly steps: readonly number[]; readonly effect: UndoEffect }[];
   /** Files that will be written, replaced or removed: those that are there are kept. */
   readonly keep: readonly string[];
+  /** Present if this replaces the rollback of an earlier pass of the same change: the files which that one saved. */
+  readonly alreadyKept?: readonly string[];
   /** A step that fails takes the visit back in the same round trip. */
   readonly onFailure: boolean;
   /** The node goes back by itself; null: only when it is told to. */
   readonly guard: Guard | null;
 }
+
+/** Stands in a rollback for any step of an earlier pass, all of which have run. */
+export const EARLIER_PASS = -1;
 
 export interface Guard {
   /** `confirm`: unless a new connection confirms the change · `finish`: unless the steps end, whoever listens. */

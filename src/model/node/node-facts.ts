@@ -145,6 +145,10 @@ export interface UnitFact {
   readonly environmentFiles: readonly string[];
   /** Files that change what its own file says, as the manager loaded them; left out: there are none. */
   readonly dropIns?: readonly string[];
+  /** Services that systemd restarts or reloads together with this unit. Their facts are reported too. */
+  readonly dependents?: readonly string[];
+  /** The dependents that declare `PartOf=` this unit. */
+  readonly parts?: readonly string[];
 }
 
 /** A unit that was restarted by its manager and is not up for this long, milliseconds, is in a crash loop (pitfall 4). */

@@ -29,6 +29,8 @@ export interface CheckQuestion {
   /** Id of the resource that asks. */
   readonly key: string;
   readonly step: StepText;
+  /** A role's health check. A simulated node passes it unless it is told otherwise. */
+  readonly isHealth?: true;
 }
 
 /** That one check may take. */

@@ -1,10 +1,11 @@
 import type { Basis, ItemKind, PlannedContent, PlannedItem } from "../../model/document/plan-document.ts";
-import type { ResourceTypeName } from "../../model/node/drift-item.ts";
+import type { ResourceTypeName, Verb } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { IMAGINED_VERSION } from "../../model/node/simulated-machine.ts";
 import type { Finding } from "../../resources/contract.ts";
 import { DUE_REASONS } from "../../resources/due-restart.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { DriftEntry } from "../drift/drift.ts";
@@ -15,9 +16,14 @@ import { mayCutOff, serviceLoading } from "../drift/way-in.ts";
 export interface ItemGround {
   readonly basis: Basis;
   readonly facts: NodeFacts;
+  /** Everything that differs on the node. */
+  readonly entries: readonly DriftEntry[];
   /** Something that the node proved says what this resource is about. */
   readonly declaredBefore: boolean;
 }
+
+/** The verbs that run a resource's commands or its validator. */
+const RUNNING_VERBS: ReadonlySet<Verb> = new Set(["run", "start", "write", "chmod", "chown"]);
 
 /** A drift entry as plans show it: without times, hashes of secrets and what was only imagined. */
 export function plannedItem(entry: DriftEntry, ground: ItemGround, content: PlannedContent | null): PlannedItem {
@@ -32,18 +38,31 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
     kind: basis === "unknown" && (kind === "create" || kind === "change") ? "unknown" : kind,
     verb: finding.verb,
     params: shownParams(finding.params),
-    runs:
-      finding.verb === "run" || finding.verb === "start"
-        ? [...(resourceType(resource.record.type).runs?.(resource.record) ?? [])]
-        : [],
+    runs: RUNNING_VERBS.has(finding.verb)
+      ? [...(resourceType(resource.record.type).runs?.(resource.record) ?? [])]
+      : [],
     severity: finding.severity,
     reasons: [...finding.reasons],
     basis,
     why: `${guess ?? whyOf(entry, ground)}${loadingWords(entry)}`,
     guarded: finding.verb !== "noop" && mayCutOff(resource),
     ...irreversibility(entry, ground.facts),
+    ...rechecks(entry, ground.entries),
     content,
   };
+}
+
+function rechecks(
+  { role, resource, finding, release }: DriftEntry,
+  entries: readonly DriftEntry[],
+): Pick<PlannedItem, "rechecks"> {
+  if (finding.verb === "noop" || release !== undefined || resourceType(resource.record.type).hasSideEffects !== true)
+    return {};
+  const differing = new Set(entries.map((entry) => entry.resource));
+  const later = role.resources
+    .slice(role.resources.indexOf(resource) + 1)
+    .filter((one) => !differing.has(one) && !isHealthCheck(one.record));
+  return later.length === 0 ? {} : { rechecks: later.map(({ record }) => resourceName(record, record)) };
 }
 
 /** Asks the rollback planner, so that the plan cannot promise more than a run does. */

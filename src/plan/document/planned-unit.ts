@@ -67,6 +67,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     },
     notes: [
       ...unit.notes,
+      ...recheckNotes(groups),
       ...unreadFiles(unit.id, context.state, groups),
       ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
     ],
@@ -80,6 +81,13 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     escapes: escapesOf(plan),
     conflicts: [],
   };
+}
+
+function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {
+  const causes = groups.flatMap(({ items }) => items.find(({ rechecks }) => rechecks !== undefined)?.resource ?? []);
+  return [...new Set(causes)].map(
+    (cause) => `resources listed after ${cause} are checked again, and corrected if it changes them`,
+  );
 }
 
 /** Of what happens once, the author's own step; of a state to keep, the one before it. */

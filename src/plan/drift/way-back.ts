@@ -1,6 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeEffect, PackageChange, Step, UndoEffect, WayBack } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { UnitName } from "../../model/node/node-question.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import type { Marker } from "../../model/record/marker.ts";
 import type { Action } from "../../resources/contract.ts";
@@ -21,6 +22,7 @@ const PHASES = [
   "daemon",
   "enablement",
   "service",
+  "dependent",
   "gone",
   "record",
 ] as const;
@@ -104,7 +106,10 @@ function inverse(effect: NodeEffect, facts: NodeFacts): readonly Back[] | string
       const { unit } = effect;
       const wasUp = RUNNING.has(facts.units.get(unitKey(unit))?.activeState ?? "");
       if (!wasUp) return [{ phase: "stop", effect: { do: "quiet-unit", unit } }];
-      return [{ phase: "service", effect: { do: effect.do === "reload-unit" ? "reload-unit" : "restart-unit", unit } }];
+      return [
+        ...dependentsBefore(unit, facts),
+        { phase: "service", effect: { do: effect.do === "reload-unit" ? "reload-unit" : "restart-unit", unit } },
+      ];
     }
     case "note-pending":
     case "clear-pending": {
@@ -113,6 +118,7 @@ function inverse(effect: NodeEffect, facts: NodeFacts): readonly Back[] | string
       if (record === undefined) return [{ phase: "record", effect: { do: "clear-pending", unit } }];
       return [{ phase: "record", effect: { do: "note-pending", unit, ...record } }];
     }
+    case "validate-unit":
     case "check-config":
       return [];
     case "run-command":
@@ -154,6 +160,14 @@ function inverse(effect: NodeEffect, facts: NodeFacts): readonly Back[] | string
 
 /** A service that is just starting, or starts again and again, is on. */
 const RUNNING = new Set(["active", "activating", "reloading"]);
+
+/** systemd does not pass a restart on to a dependent that has stopped or failed meanwhile. */
+function dependentsBefore(unit: UnitName, facts: NodeFacts): readonly Back[] {
+  return (facts.units.get(unitKey(unit))?.dependents ?? [])
+    .map((name) => ({ name, user: unit.user }))
+    .filter((dependent) => facts.units.get(unitKey(dependent))?.subState === "running")
+    .map((dependent) => ({ phase: "dependent", effect: { do: "start-unit", unit: dependent } }));
+}
 
 function directoryBefore(path: string, facts: NodeFacts): UndoEffect {
   const was = facts.paths.get(path)?.found ?? null;

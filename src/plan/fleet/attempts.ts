@@ -51,7 +51,7 @@ export function sharedVisits(
     (unit.independent === true || next.waves.length === 1) &&
     unit.repeats &&
     unit.reboot === "never" &&
-    !unit.requires.some((id) => due.has(id)) &&
+    ![...unit.requires, ...(unit.policy.after ?? [])].some((id) => due.has(id)) &&
     wave.every((node) => markerOn(node, unit.id) === undefined);
   return joins ? stableJson([unit.kind, wave, asked?.attempt ?? null]) : null;
 }

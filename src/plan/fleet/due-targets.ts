@@ -62,7 +62,7 @@ export function dueTarget(
   { proof, away, observedAt, silent, unseen }: TargetFacts,
   { rollout, open, heal, isExplicit, provenDigests, isNamed }: DueOptions,
 ): DueTarget | undefined {
-  if (cell.state !== "pending" || skipReasonOf(cell) !== null) return undefined;
+  if (cell.state !== "pending" || cell.reason === "unhealthy" || skipReasonOf(cell) !== null) return undefined;
   if (target.action === "converge" && (rollout?.takenBack ?? null) !== null) return undefined;
   const heals = heal && (isExplicit || proof.kind !== "lost" || !needsExplicitApply(proof.items));
   if (

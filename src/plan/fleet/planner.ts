@@ -22,6 +22,7 @@ import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "./fleet-plan.ts
 import { nextOf, opensFor } from "./next-round.ts";
 import { currentRollouts, nodesBrokenBy, ownerless, rolloutsOf, supersededOf } from "./outdated-rollouts.ts";
 import { remediesOf } from "./remedies.ts";
+import { RoleOrder } from "./role-order.ts";
 import { askedOf } from "./selected-nodes.ts";
 
 export function visitKey(unit: string, node: string): string {
@@ -54,6 +55,7 @@ export function planFleet(
     damaged: damagedLogs(record, state.fleet.observedBranch),
     ...{ blocked: new BlockedUnits(), required: new Set(units.flatMap(({ requires }) => requires)) },
     unfinished: new Map(),
+    order: new RoleOrder(),
     missingSecrets: options.missingSecrets ?? new Set(record.reconciled?.missing_secrets),
   };
   const planned = units.map((unit) => planUnit(unit, context));
@@ -78,6 +80,7 @@ interface Context extends Pick<StatusContext, "nodes" | "record" | "now" | "igno
   /** By unit. */
   readonly damaged: ReadonlyMap<string, LogDamage>;
   readonly blocked: BlockedUnits;
+  readonly order: RoleOrder;
   /** By group: the component that the others wait for. */
   readonly unfinished: Map<string, string>;
   /** Units that others require. */
@@ -97,13 +100,14 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const proofs = withSkippedMacs(unit, proofsOf(unit, { ...context, rollout }, context.seen), rollout, context);
   const cells = cellsOf(unit, { ...statusContext(context), rollout, open, held, damage, missing }, proofs);
   const all = dueOf(unit, { cells, proofs }, { rollout, open }, context);
+  const blockers = [...missing, ...context.order.blockers(unit)];
   const waiting = new Map(
-    (missing.length + unit.requires.length + earlier.size === 0 ? [] : all).flatMap(({ candidate }) => {
+    (blockers.length + unit.requires.length + earlier.size === 0 ? [] : all).flatMap(({ candidate }) => {
       const { node, action, away } = candidate;
       // It waits for nothing but its own return.
       if (away) return [];
       const on =
-        action === "release" ? (earlier.get(node) ?? []) : [...missing, ...blocked.before(node, unit.requires)];
+        action === "release" ? (earlier.get(node) ?? []) : [...blockers, ...blocked.before(node, unit.requires)];
       return on.length === 0 ? [] : [[node, on] as const];
     }),
   );
@@ -126,8 +130,9 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     ...movedSince(open, context),
     ...moved.map(({ node }) => node),
   ]);
+  const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
+  context.order.add(unit.id, leftBehind(unit, all, coming, context));
   if (context.required.has(unit.id)) {
-    const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
     blocked.add(
       unit.id,
       unit.enforced ? neverAppliedOn(unit, { cells, proofs }, coming, context) : differingOn(unit, context),
@@ -179,6 +184,23 @@ export function finishedParcels({ units }: FleetPlan): ReadonlySet<string> {
   return new Set(finished.map(({ unit, node }) => visitKey(unit, node)));
 }
 
+/** Due nodes that this run does not reach. Nobody waits for one that is marked down or that an operator has skipped. */
+function leftBehind(
+  { id, enforced }: Unit,
+  due: readonly DueTarget[],
+  coming: ReadonlySet<string>,
+  context: Context,
+): readonly string[] {
+  if (!enforced) return [];
+  const isInRun = context.options.units?.has(id) ?? true;
+  const skipped = context.current.get(id)?.skipped;
+  return due
+    .flatMap(({ candidate }) => (candidate.action === "converge" ? candidate.node : []))
+    .filter(
+      (node) => !(isInRun && coming.has(node)) && context.facts.get(node)?.down !== true && skipped?.has(node) !== true,
+    );
+}
+
 function requiringOf({ id, repeats }: Unit, due: readonly DueTarget[], { record }: Context): ReadonlySet<string> {
   const leaving = repeats ? due.filter(({ because }) => because === "leaving") : [];
   return new Set(leaving.flatMap(({ candidate }) => unitsRequiring(id, candidate.node, record.states)));
@@ -207,7 +229,11 @@ function unreadOn(unit: Unit, cells: readonly Cell[], context: Context): readonl
       isUnjudged(unit, target, cells[index], context) ? [target.node] : [],
     );
   if (unit.enforced)
-    return unit.secrets.length === 0 ? [] : cells.flatMap(({ node, state }) => (state === "applied" ? [node] : []));
+    return cells
+      .filter((cell) =>
+        cell.state === "pending" ? cell.reason === "unhealthy" : cell.state === "applied" && unit.secrets.length > 0,
+      )
+      .map(({ node }) => node);
   if (!context.required.has(unit.id)) return [];
   return unit.targets.flatMap(({ node, digest }) => (lookAt(unit, node, digest, context) === null ? [node] : []));
 }

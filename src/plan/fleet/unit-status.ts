@@ -122,6 +122,7 @@ const LEFT = [
 const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
   failed: "failed",
   "proof-lost": "drift",
+  unhealthy: "failed",
   "not-repeated": "drift",
   "unsupported-os": "unsupported",
   "not-qualified": "not-qualified",

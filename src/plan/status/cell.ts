@@ -61,6 +61,8 @@ export const PENDING_REASONS = [
   "waits-for-secret",
   /** Applied once, and found changed since by reading the node. */
   "proof-lost",
+  /** Its resources are as declared, and a health check fails. */
+  "unhealthy",
   /** Another machine stands where this was applied. */
   "other-machine",
   /** The parcel ran before the node's name or address changed, and only an explicit `apply` runs it again. */

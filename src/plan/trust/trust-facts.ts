@@ -78,11 +78,13 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
 }
 
 function rolloutSettings(rollout: Fleet["rollout"]): Readonly<Record<string, string>> {
-  const { parallel, failureThreshold, healthWaitMs, heartbeatStaleMs, onFailure, hours, ...rest } = rollout;
+  const { parallel, failureThreshold, healthWaitMs, healthTimeoutMs, heartbeatStaleMs, onFailure, hours, ...rest } =
+    rollout;
   // A setting that is added to the fleet is one that the plan shows: the compiler asks for it here.
   rest satisfies Record<string, never>;
   return {
     "rollout.parallel": String(parallel),
+    "rollout.health_timeout": `${healthTimeoutMs / 1000}s`,
     "rollout.failure_threshold": String(failureThreshold),
     "rollout.health_wait": `${healthWaitMs / 1000} s`,
     "rollout.heartbeat_stale": `${heartbeatStaleMs / 1000} s`,

@@ -51,6 +51,7 @@ export const command: ResourceType<CommandRecord> = {
   summary: "The escape hatch: a shell command, and the path that it creates.",
   query: "lstat of creates",
   docs: COMMAND_DOCS,
+  hasSideEffects: true,
   schema,
   problems: ({ record }) => commandProblems(record),
   runs: (record) => [{ step: "apply", text: record.run, as: "root" }],

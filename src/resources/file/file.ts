@@ -19,6 +19,7 @@ import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { confirm, onlyFor, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
+import { validateCandidate, validationRuns } from "../validate-key.ts";
 import { FILE_DOCS } from "./file-docs.ts";
 import { fileProblems } from "./file-problems.ts";
 
@@ -32,6 +33,7 @@ export interface FileRecord extends PathRecord {
   readonly template: boolean;
   /** Made when it is missing; what becomes of it later is not compared. */
   readonly create_only: boolean;
+  readonly validate?: string | undefined;
 }
 
 const schema = z
@@ -56,6 +58,7 @@ const schema = z
       .describe(
         "Fill in `{{ node.name }}` and the node's address, class, os, labels and vars. Without it the content is written unchanged.",
       ),
+    validate: validateCandidate,
     create_only: boolean
       .prefault("false")
       .describe(
@@ -75,6 +78,7 @@ export const file: ResourceType<FileRecord> = {
   schema,
   problems: (resource): readonly Problem[] => fileProblems(resource),
   shownPath: (record) => record.path,
+  runs: validationRuns,
   ...pathOwner,
   bind,
   questions: (record) => ({

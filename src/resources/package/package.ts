@@ -49,6 +49,7 @@ export const packageType: ResourceType<PackageRecord> = {
   summary: "A Debian package: installed in any version or an exact one, or absent.",
   query: "dpkg-query -W of all names; of all packages when a name may be virtual",
   docs: PACKAGE_DOCS,
+  hasSideEffects: true,
   schema,
   problems,
   claims: (record) => [`package:${record.name}`],

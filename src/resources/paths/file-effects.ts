@@ -9,16 +9,18 @@ import type { OwnedPath } from "./path-comparison.ts";
  * one that was looked at (whoever owns the folder can put another in its place), and it stays as it was for the way back. Its ACL goes on where the declared mode stays true with it.
  */
 export function fileEffects(
-  record: ResourceRecord & OwnedPath,
+  record: ResourceRecord & OwnedPath & { readonly validate?: string | undefined },
   content: FileContent | null,
   finding: Finding,
   facts: NodeFacts,
 ): readonly NodeEffect[] {
-  const { path, mode, owner, group } = record;
+  const { path, mode, owner, group, validate } = record;
   if (finding.verb === "remove") return [{ do: "remove-file", path }];
   if (content === null) throw new Error(`${record.id} has no content to write`);
   const onlyNew = "create_only" in record && record.create_only === true;
   const keepsAcl = facts.paths.get(path)?.found?.acl !== undefined && !finding.reasons.includes("acl");
   const more = { ...(onlyNew ? { onlyNew } : {}), ...(keepsAcl ? { keepsAcl } : {}) };
-  return [{ do: "write-file", path, content, mode, owner, group, ...more }];
+  return [
+    { do: "write-file", path, content, mode, owner, group, ...more, ...(validate === undefined ? {} : { validate }) },
+  ];
 }

@@ -30,7 +30,13 @@ export type VerifyReader = z.output<typeof verifyReader>;
 
 /** A verify asks what other resources ask too, so that it costs no process more; or it is a text for the node's shell. */
 export type Verification =
-  | { readonly kind: "facts"; readonly questions: NodeQuestions; readonly read: (facts: NodeFacts) => Reading }
+  /** `run` asks the same in shell, for a node that repeats the check by itself. */
+  | {
+      readonly kind: "facts";
+      readonly run: string;
+      readonly questions: NodeQuestions;
+      readonly read: (facts: NodeFacts) => Reading;
+    }
   | { readonly kind: "step"; readonly run: string };
 
 export interface Reading {
@@ -43,21 +49,26 @@ export function verificationOf(verify: string | VerifyReader): Verification {
   if (typeof verify === "string") return { kind: "step", run: verify };
   if ("check_file" in verify) {
     const { path, sha256: wanted } = verify.check_file;
-    return facts({ paths: [{ path, hash: true, entries: false }] }, ({ paths }) => {
-      const found = paths.get(path)?.found?.sha256 ?? "no such file";
-      return { holds: found === wanted, found: `${path}: ${found}` };
-    });
+    return facts(
+      outputStep(`sha256sum <${quote(path)}`, `${wanted}  -`),
+      { paths: [{ path, hash: true, entries: false }] },
+      ({ paths }) => {
+        const found = paths.get(path)?.found?.sha256 ?? "no such file";
+        return { holds: found === wanted, found: `${path}: ${found}` };
+      },
+    );
   }
   if ("service_active" in verify) {
     const name = serviceName(verify.service_active);
-    return facts({ units: [{ name, user: null }] }, ({ units }) => {
+    return facts(`systemctl is-active -- ${quote(name)}`, { units: [{ name, user: null }] }, ({ units }) => {
       const found = units.get(name)?.activeState ?? "unknown";
       return { holds: found === "active", found: `${name}: ${found}` };
     });
   }
   if ("package_version" in verify) {
     const { name, version } = verify.package_version;
-    return facts({ packages: [name] }, ({ packages }) => {
+    const query = `dpkg-query -W -f '\${db:Status-Status} \${Version}' ${quote(name)} 2>/dev/null || rpm -q --qf 'installed %{EVR}' ${quote(name)}`;
+    return facts(outputStep(query, `installed ${version}`), { packages: [name] }, ({ packages }) => {
       const instances = packages.get(name)?.instances ?? [];
       const found = instances.filter(({ status }) => status === "installed").map((one) => one.version);
       return { holds: found.includes(version), found: `${name}: ${found.join(", ") || "not installed"}` };
@@ -65,11 +76,15 @@ export function verificationOf(verify: string | VerifyReader): Verification {
   }
   if ("http_ok" in verify) return { kind: "step", run: httpStep(verify.http_ok) };
   const { run, equals } = verify.command_output;
-  return { kind: "step", run: `found=$(\n${run}\n) || exit\nprintf '%s\\n' "$found"\n[ "$found" = ${quote(equals)} ]` };
+  return { kind: "step", run: outputStep(run, equals) };
 }
 
-function facts(questions: Partial<NodeQuestions>, read: (facts: NodeFacts) => Reading): Verification {
-  return { kind: "facts", questions: { ...NO_QUESTIONS, ...questions }, read };
+function outputStep(run: string, equals: string): string {
+  return `found=$(\n${run}\n) || exit\nprintf '%s\\n' "$found"\n[ "$found" = ${quote(equals)} ]`;
+}
+
+function facts(run: string, questions: Partial<NodeQuestions>, read: (facts: NodeFacts) => Reading): Verification {
+  return { kind: "facts", run, questions: { ...NO_QUESTIONS, ...questions }, read };
 }
 
 function serviceName(written: string): string {

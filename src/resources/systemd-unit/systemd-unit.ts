@@ -4,10 +4,11 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS, type UnitName, unitKey } from "../../model/node/node-question.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
-import type { Declared, Finding, Observed, ResourceType } from "../contract.ts";
+import type { Action, Declared, Finding, Observed, ResourceType } from "../contract.ts";
 import { dueRestart } from "../due-restart.ts";
 import { confirm, onlyFor, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
+import { validateCommand, validationRuns } from "../validate-key.ts";
 import { linkQuestions } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
@@ -27,6 +28,7 @@ export interface UnitRecord {
   readonly unit_file?: string | undefined;
   readonly restart_on: readonly string[];
   readonly reload_on: readonly string[];
+  readonly validate?: string | undefined;
   /** Login whose user manager owns the unit; left out for the system's. */
   readonly user?: string | undefined;
 }
@@ -60,6 +62,11 @@ const schema = z
       .default([])
       .describe("Ids of resources above whose change restarts it; its own unit file and EnvironmentFile= are implied."),
     reload_on: z.array(text).default([]).describe("Ids of resources above whose change reloads it."),
+    validate: validateCommand
+      .optional()
+      .describe(
+        "A command that must pass before each start, restart or reload, such as `nginx -t`. If it fails, the service is not touched.",
+      ),
     user: account.optional().describe("User whose systemd manager runs the unit. Default: the system manager."),
   })
   .transform((written): UnitRecord => ({ ...written, id: written.id ?? `systemd_unit:${written.name}` }));
@@ -85,7 +92,11 @@ export const systemdUnit: ResourceType<UnitRecord> = {
   }),
   observe: ({ record }, facts) => observe(record, facts),
   compare: (resource, facts, context) => compareUnit(resource, unitKey(unitName(resource.record)), facts, context),
-  actions: (resource, finding, facts) => singleAction(finding.verb, effects(resource, finding, facts)),
+  runs: validationRuns,
+  actions: (resource, finding, facts) => [
+    ...validation(resource.record, finding),
+    ...singleAction(finding.verb, effects(resource, finding, facts)),
+  ],
   trigger: (resource, other, facts, siblings) =>
     triggerOf(resource.record, resource.role, other, unitFact(resource.record, facts), siblings),
   unit: unitName,
@@ -95,6 +106,13 @@ export const systemdUnit: ResourceType<UnitRecord> = {
       ? [...changed].filter((file) => isConfigurationOf(name, file) && ![...restart_on, ...reload_on].includes(file))
       : [],
 };
+
+/** A step of its own: when it fails the restart has not begun, so the rollback does not restart the service either. */
+function validation({ validate }: UnitRecord, { verb }: Finding): readonly Action[] {
+  return validate === undefined || verb !== "start"
+    ? []
+    : singleAction("validate", [{ do: "validate-unit", run: validate }]);
+}
 
 /** A unit whose file rollcall made is rollcall's, also when it is declared later; of a masked one there is nothing to keep. */
 function stands(fact: UnitFact | undefined, { owned }: NodeFacts): boolean {

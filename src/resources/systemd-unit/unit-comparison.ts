@@ -1,4 +1,5 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
+import { unitKey } from "../../model/node/node-question.ts";
 import type { CompareContext, Declared, Finding, ResourceRecord } from "../contract.ts";
 import { overridingFiles } from "../overriding-files.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -48,7 +49,19 @@ export function compareUnit(
   const due = joinDue(pendingDue(record, key, facts), dueInThisRun(record, role, fact, context));
   const [obstacle, ...details] = obstacles(record, fact, facts, context, due);
   if (obstacle !== undefined) return unsatisfiable(obstacle, ...details);
-  return difference(record, fact, due, facts, context) ?? overridden(record, fact, context);
+  return (
+    difference(record, fact, due, facts, context) ??
+    failedParts(record, fact, facts) ??
+    overridden(record, fact, context)
+  );
+}
+
+/** A unit that only groups others, such as Debian's postgresql.service, stays active while all of them have failed. */
+function failedParts(record: ComparedUnit, fact: UnitFact, facts: NodeFacts): Finding | null {
+  if (record.state !== "started" || fact.subState === "running") return null;
+  const user = record.user ?? null;
+  const units = (fact.parts ?? []).filter((name) => facts.units.get(unitKey({ name, user }))?.activeState === "failed");
+  return units.length === 0 ? null : { verb: "noop", severity: "drift", reasons: ["part-failed"], params: { units } };
 }
 
 /** Shown alone: what was declared once and is kept would stop the role else. */

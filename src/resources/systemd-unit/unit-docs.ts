@@ -141,5 +141,15 @@ export const UNIT_DOCS: ResourceDocs = {
     { verb: "disable", does: "disables it, when nothing else differs", params: {} },
     { verb: "noop", does: "only reported: it is already starting or running", params: {} },
   ],
-  reasons: [...STATE_REASONS, ...ENABLEMENT_REASONS, ...DUE_REASONS, ...OBSTACLES],
+  reasons: [
+    {
+      codes: ["part-failed"],
+      severity: "drift",
+      means: "It only groups other units, and one that is `PartOf=` it has failed.",
+    },
+    ...STATE_REASONS,
+    ...ENABLEMENT_REASONS,
+    ...DUE_REASONS,
+    ...OBSTACLES,
+  ],
 };

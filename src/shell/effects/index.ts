@@ -10,6 +10,7 @@ import { PACKAGE_FUNCTIONS } from "../functions/packages.ts";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { PROGRAM_FUNCTIONS, UPGRADE_FUNCTIONS } from "../functions/upgrades.ts";
+import { candidateValidation, runValidation } from "../functions/validation.ts";
 import { contentFunctions, makeDirectory, writeFile } from "../functions/write-file.ts";
 import { removeAccount, setAccount } from "./accounts.ts";
 import { checkConfig, loadConfig } from "./check-config.ts";
@@ -59,7 +60,11 @@ type Row<Do extends NodeEffect["do"]> = readonly [render: EffectBlock<Do>, ...fu
 const EFFECTS: { readonly [Do in NodeEffect["do"]]: Row<Do> } = {
   "install-package": [changePackage, PACKAGE_FUNCTIONS],
   "remove-package": [changePackage, PACKAGE_FUNCTIONS],
-  "write-file": [writeFile, FILE_FUNCTIONS],
+  "write-file": [
+    (effect) => `${effect.validate === undefined ? "" : candidateValidation(effect.validate)}${writeFile(effect)}`,
+    FILE_FUNCTIONS,
+    STEP_FUNCTIONS,
+  ],
   "make-directory": [makeDirectory, FILE_FUNCTIONS],
   "remove-file": [removeFile, FILE_FUNCTIONS],
   "remove-directory": [removeDirectory, FILE_FUNCTIONS],
@@ -76,6 +81,7 @@ const EFFECTS: { readonly [Do in NodeEffect["do"]]: Row<Do> } = {
   "reload-unit": [reloadUnit, UNIT_FUNCTIONS],
   "note-pending": [notePending],
   "clear-pending": [clearPending],
+  "validate-unit": [({ run }) => runValidation(run), STEP_FUNCTIONS],
   "check-config": [checkConfig],
   "run-command": [runCommand, STEP_FUNCTIONS],
   "patch-packages": [patchPackages, PACKAGE_FUNCTIONS, PATCH_FUNCTIONS],

@@ -99,8 +99,8 @@ return 1
 rc_my_write() {
 rc_my_in_the_way "$1" && return 1
 rc_my_stage || return 1
-rc_my_put "$@" && mv -f -T .rollcall.new "../$rc_my_name" && sync ..
-rc_my_left=$?
+rc_my_put "$@" && "\${rc_my_validator:-true}" && mv -f -T .rollcall.new "../$rc_my_name" && sync ..
+rc_my_left=$? rc_my_validator=''
 rc_my_unstage
 return "$rc_my_left"
 }

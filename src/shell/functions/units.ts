@@ -1,3 +1,5 @@
+import { WORDS_KEPT } from "../library.ts";
+
 /**
  * What the effects on units share. `rc_my_systemctl USER VERB …` speaks to the system's manager, or with a USER to that
  * user's own, for which its runtime folder must be named since nobody has logged in (pitfall 16). Names stand behind `--`:
@@ -23,10 +25,16 @@ env "XDG_RUNTIME_DIR=/run/user/$rc_my_uid" systemctl --user --no-ask-password --
 rc_my_systemctl() { rc_my_how=rc_timed; rc_my_manage "$@"; }
 rc_my_briefly() { timeout 20 "$@"; }
 rc_my_ask() { rc_my_how=rc_my_briefly; rc_my_manage "$@"; }
+rc_my_journal() { timeout 20 journalctl -q --no-pager -o cat -n 12 "--since=-$((rc_now - \${rc_since:-0} + 1))s" "$@" 2>/dev/null | grep .; }
+rc_my_unit_log() {
+timeout 10 journalctl --sync 2>/dev/null
+rc_clock
+{ rc_my_journal "_SYSTEMD_UNIT=$1" + "_SYSTEMD_USER_UNIT=$1" || rc_my_journal -p notice -u "$1"; } | tail -c ${WORDS_KEPT}
+}
 rc_my_blame_unit() {
 case $(rc_my_ask show -p LoadState -- "$1" 2>/dev/null) in
 LoadState=masked) rc_fail unit-masked "$1 is masked" ;;
-*) rc_my_ask status --lines=5 -- "$1"; rc_fail unit-failed ;;
+*) rc_fail unit-failed "$(rc_my_unit_log "$1")" ;;
 esac
 return 1
 }

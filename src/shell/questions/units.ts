@@ -3,7 +3,7 @@ import { UNKNOWN_UNIT, type UnitFact } from "../../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../../model/node/node-question.ts";
 import type { QuestionBlock } from "../block.ts";
 import { FIND_FAILED } from "../services/service-logs.ts";
-import { managers, onManagers } from "../services/service-managers.ts";
+import { DEPENDENT_PROPERTIES, managers, onManagers } from "../services/service-managers.ts";
 import { textOf } from "../text.ts";
 
 /**
@@ -16,20 +16,29 @@ import { textOf } from "../text.ts";
  *     enabled <number>…             units whose state follows, one a line, until something is amiss
  */
 export const units: QuestionBlock<UnitName, UnitFact> = {
-  render: (names) => [FIND_FAILED, SHOW, onManagers(names, "rc_units")].join("\n"),
+  render: (names) => [FIND_FAILED, SHOW, onManagers(names, "rc_units_and_dependents")].join("\n"),
   parse(section, names) {
     const asked = managers(names);
     const answers = readAnswers(section);
     return new Map(
-      asked.flatMap(({ user, units: unitNames }, manager) =>
-        unitNames.map((name, number): [string, UnitFact] => [
+      asked.flatMap(({ user, units: unitNames }, manager) => [
+        ...dependentFacts(answers.get(`${manager}+`), user),
+        ...unitNames.map((name, number): [string, UnitFact] => [
           unitKey({ name, user }),
-          factOf(name, answers.get(manager), number),
+          factOf(name, answers.get(`${manager}`), number),
         ]),
-      ),
+      ]),
     );
   },
 };
+
+/** Dependents are not known in advance, so the node lists them in a block of their own, `manager <index>+`. */
+function dependentFacts(answer: Answer | undefined, user: string | null): [string, UnitFact][] {
+  return (answer?.blocks ?? []).map((_, number) => {
+    const fact = factOf("", answer, number);
+    return [unitKey({ name: fact.id, user }), fact];
+  });
+}
 
 const PROPERTIES = [
   "Id",
@@ -53,9 +62,9 @@ const PROPERTIES = [
   "ConditionResult",
   "ConditionTimestampMonotonic",
   "WantedBy",
-  "RequiredBy",
   "UpheldBy",
   "TriggeredBy",
+  ...DEPENDENT_PROPERTIES,
 ];
 
 /**
@@ -79,6 +88,15 @@ done
 set -f
 [ "$rc_links" = "$rc_file_state" ]
 }
+rc_units_and_dependents() {
+rc_related='' rc_dependents=''
+rc_units "$@"
+for rc_word in $rc_related; do
+case " $* $rc_dependents " in *" $rc_word "*) continue ;; esac
+case $rc_word in *.service) rc_dependents="$rc_dependents $rc_word" ;; esac
+done
+[ -z "$rc_dependents" ] || rc_units "$1+" $rc_dependents
+}
 rc_units() {
 rc_index=$1 rc_uptime=''
 shift
@@ -99,6 +117,7 @@ ActiveEnterTimestampMonotonic=*) rc_up=\${rc_line#*=} ;;
 InvocationID=*) rc_judge "\${rc_line#*=}"; rc_restarts='' ;;
 esac
 case $rc_line in
+${DEPENDENT_PROPERTIES.map((name) => `${name}=*`).join(" | ")}) rc_related="$rc_related \${rc_line#*=}" ;;
 FragmentPath=*) rc_file=\${rc_line#*=} ;;
 UnitFileState=*) rc_file_state=\${rc_line#*=} ;;
 esac
@@ -125,14 +144,14 @@ interface Answer {
   readonly enabled: ReadonlyMap<number, string | null>;
 }
 
-function readAnswers(section: string): Map<number, Answer> {
-  const answers = new Map<number, Answer>();
+function readAnswers(section: string): Map<string, Answer> {
+  const answers = new Map<string, Answer>();
   for (const part of section.split(/^manager /m).slice(1)) {
     const [head = "", ...lines] = part.split("\n");
     const [index = "", uptime = ""] = head.split(" ");
     const found = lines.findIndex((line) => /^shown( |$)/.test(line));
     const list = found === -1 ? lines.length : found;
-    answers.set(Number(index), {
+    answers.set(index, {
       uptimeMs: uptime === "" ? null : Math.round(Number(uptime) * 1000),
       blocks: readBlocks(lines.slice(0, list)),
       enabled: new Map([
@@ -192,8 +211,14 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
   if (answer === undefined || block === undefined) return { ...UNKNOWN_UNIT, id: name };
   const value = (key: string): string => textOf(block.get(key)?.[0] ?? "");
   const since = (key: string): number => Number(value(key)) / 1000;
+  const services = (key: string): string[] =>
+    value(key)
+      .split(" ")
+      .filter((unit) => unit.endsWith(".service"));
+  const dependents = [...new Set(DEPENDENT_PROPERTIES.flatMap(services))];
   return {
     reachable: true,
+    ...(dependents.length === 0 ? {} : { dependents, parts: services("ConsistsOf") }),
     id: value("Id"),
     loadState: value("LoadState"),
     activeState: value("ActiveState"),

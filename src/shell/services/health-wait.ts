@@ -1,7 +1,9 @@
 import type { ChangeRequest, NodeEffect } from "../../model/node/node-effect.ts";
 import type { UnitFact } from "../../model/node/node-facts.ts";
 import type { UnitName } from "../../model/node/node-question.ts";
-import { onManagers } from "./service-managers.ts";
+import { awaitChecks } from "./await-checks.ts";
+import RUNNING_SERVICES from "./running-services.sh";
+import { DEPENDENT_PROPERTIES, onManagers } from "./service-managers.ts";
 
 /** Section of a change's answer: the invocation of each service that ran when the wait began, a line each. */
 const RUNNING = "running";
@@ -24,8 +26,8 @@ export function servicesToWatch({ steps, questions, healthWait }: ChangeRequest)
   const effects = steps.flatMap((step) => step.effects);
   // An upgrade has watched its service already.
   if (effects.some((effect) => effect.do === "watch-service")) return [];
-  if (healthWait === undefined || !effects.some((effect) => MAY_START.has(effect.do))) return [];
-  return questions.units.filter(({ name }) => name.endsWith(".service"));
+  if (healthWait === undefined) return [];
+  return healthWait.continues === true || effects.some((effect) => MAY_START.has(effect.do)) ? questions.units : [];
 }
 
 /**
@@ -33,27 +35,26 @@ export function servicesToWatch({ steps, questions, healthWait }: ChangeRequest)
  * before the visit (DESIGN §3.2). One process for each manager, and the wait.
  */
 export function renderHealthWait(request: ChangeRequest): string {
+  const { healthWait, questions } = request;
   const services = servicesToWatch(request);
-  if (services.length === 0 || request.healthWait === undefined) return "";
-  const { ms, known } = request.healthWait;
-  return `rc_started='' rc_ran=' '
-rc_running() {
-shift
-for rc_line in $($rc_manager show --no-pager -p SubState,InvocationID -- "$@" 2>/dev/null); do
-case $rc_line in
-SubState=*) rc_sub=\${rc_line#*=} ;;
-InvocationID=*) [ "$rc_sub" != running ] || rc_note_running "\${rc_line#*=}" ;;
-esac
-done
-}
-rc_note_running() {
-rc_ran="$rc_ran$1 "
-case " ${known.join(" ")} " in *" $1 "*) ;; *) rc_started=yes ;; esac
-}
-rc_section ${RUNNING}
-${onManagers(services, "rc_running")}
-printf '%s\\n' $rc_ran
-${/* Fractions of a second are not POSIX's. */ ""}[ -z "$rc_started" ] || sleep ${(ms / 1000).toFixed(3)} || sleep ${Math.ceil(ms / 1000)}`;
+  if (healthWait === undefined || (services.length === 0 && healthWait.checks === undefined)) return "";
+  const { ms, known, checks } = healthWait;
+  const parts = [RUNNING_SERVICES, `rc_ran_before='${known.join(" ")}' rc_relations=${DEPENDENT_PROPERTIES.join(",")}`];
+  if (services.length === 0) parts.push("unset rc_ran");
+  else parts.push(`rc_section ${RUNNING}`, onManagers(services, "rc_running"), "printf '%s\\n' $rc_ran");
+  if (checks !== undefined) {
+    const awaited = (keys: readonly string[]): string =>
+      awaitChecks(
+        questions.checks.filter(({ key }) => keys.includes(key)),
+        checks.timeoutMs,
+      );
+    parts.push(`if printf '%s\\n' "$rc_results" | grep -q '^end [0-9]* failed'; then`, awaited(checks.onFailure));
+    parts.push("else", awaited(checks.onSuccess), checks.alwaysWaits ? "rc_started=yes" : "", "fi");
+  }
+  // POSIX does not require fractions of a second.
+  return [...parts, `[ -z "$rc_started" ] || sleep ${(ms / 1000).toFixed(3)} || sleep ${Math.ceil(ms / 1000)}`].join(
+    "\n",
+  );
 }
 
 /** null: nothing was watched. */

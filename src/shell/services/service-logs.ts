@@ -2,7 +2,7 @@ import { STABLE_AFTER_MS } from "../../model/node/node-facts.ts";
 import { textOf } from "../text.ts";
 
 /** Lines of a failed unit that are read, and bytes of each. */
-const LINES = 5;
+const LINES = 7;
 const BYTES = 4000;
 
 /**

@@ -1,6 +1,9 @@
 import type { UnitName } from "../../model/node/node-question.ts";
 import { quote } from "../text.ts";
 
+/** The properties that name the units to which systemd passes on a restart or reload. */
+export const DEPENDENT_PROPERTIES = ["ConsistsOf", "RequiredBy", "BoundBy", "PropagatesReloadTo"];
+
 interface Manager {
   readonly user: string | null;
   readonly units: readonly string[];

@@ -1,4 +1,5 @@
 import type { ChangeRequest, WayBack } from "../../model/node/node-effect.ts";
+import { EARLIER_PASS } from "../../model/node/node-effect.ts";
 import { quote } from "../text.ts";
 import { armGuard } from "./guard-script.ts";
 import { undoFolder, undoStack } from "./undo-folder.ts";
@@ -26,7 +27,9 @@ return 1
 
 /** Which steps were begun is one file under several names. */
 function prepare(wayBack: WayBack, request: ChangeRequest): string {
-  const { unit, keep, afresh, guard } = wayBack;
+  const { unit, afresh, guard, alreadyKept } = wayBack;
+  const keep = wayBack.keep.filter((path) => !alreadyKept?.includes(path));
+  if (alreadyKept !== undefined) return extend(wayBack, keep, request);
   return `${stackOf(unit)}
 ${afresh ? DROP_EARLIER : COUNT_EARLIER}
 rc_attempt=$rc_stack/$((100 + rc_depth))-$rc_run
@@ -44,6 +47,25 @@ ${undoScript(wayBack, request)}
 RC_UNDO
 sync "$rc_attempt/do"
 ${guard === null ? '[ ! -e "$rc_stack/state" ] || rm -f -- "$rc_stack/state"' : armGuard(unit, guard)}`;
+}
+
+/** The script of the earlier pass stays valid until the new one replaces it: without a boot id, all its steps count. */
+function extend(wayBack: WayBack, keep: readonly string[], request: ChangeRequest): string {
+  const { unit, guard } = wayBack;
+  return `${stackOf(unit)}
+for rc_attempt in "$rc_stack"/[0-9]*-"$rc_run"; do :; done
+[ -d "$rc_attempt/before" ] || return 1
+for rc_path in ${keep.map(quote).join(" ")}; do
+[ ! -e "$rc_path" ] && [ ! -L "$rc_path" ] || cp -a --parents -- "$rc_path" "$rc_attempt/before" || return 1
+done
+cat >"$rc_attempt/do.new" <<'RC_UNDO' || return 1
+${undoScript(wayBack, request)}
+RC_UNDO
+rc_begun=$rc_attempt/begun
+printf '' >"$rc_begun" && sync "$rc_attempt/do.new" && mv -f -- "$rc_attempt/do.new" "$rc_attempt/do" || return 1
+{ read -r rc_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
+printf '%s\\n' "$rc_boot" ${EARLIER_PASS} >"$rc_begun" || return 1
+${guard === null ? "" : armGuard(unit, guard)}`;
 }
 
 function settle({ unit, onFailure, guard }: WayBack): string {

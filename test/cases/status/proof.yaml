@@ -112,3 +112,8 @@
   marker: { address: "192.0.2.9:22" }
   report: { machine_id: "b" }
   cell: { state: pending, reason: not-repeated, hint: "rollcall apply --unit role:edge web-01" }
+- name: a health check fails, which healing does not repair
+  marker: {}
+  heal: true
+  report: { items: [{ id: "health:pg_isready" }] }
+  cell: { state: pending, reason: unhealthy, hint: rollcall audit web-01 }

@@ -20,29 +20,29 @@ import { PROPERTY_RUNS, run, runOver } from "../run-in-memory.ts";
 const node = NODES[0] ?? "";
 const ORPHANS: readonly Orphan[] = ["finishes", "dies", { boundaries: 0 }, { boundaries: 1 }, { boundaries: 4 }];
 
-/** The steps that one apply takes on the first node. */
-async function stepsOf(state: DesiredState, fleet: MemoryFleet): Promise<readonly Step[]> {
-  let steps: readonly Step[] = [];
+/** Every boundary of every pass that one apply takes on the first node. */
+async function cutsOf(state: DesiredState, fleet: MemoryFleet) {
+  const passes: (readonly Step[])[] = [];
   const transport = new MemoryTransport(fleet);
   const change = transport.change.bind(transport);
   transport.change = (target, request, onStep) => {
-    if (target.name === node) steps = request.steps;
+    if (target.name === node) passes.push(request.steps);
     return change(target, request, onStep);
   };
   await runOver("apply", state, transport);
-  return steps;
+  return passes.flatMap((steps, nth) => boundariesOf(steps).map((at) => ({ at, nth })));
 }
 
 /** Cuts an apply there, lets a second one come, and compares the end with `expected`. */
 async function interruptAt(
   past: History,
   fault: "link-lost" | "controller-killed",
-  at: Boundary,
+  { at, nth }: { at: Boundary; nth: number },
   orphan: Orphan,
 ): Promise<void> {
   const state = desired(past.after);
   const fleet = await nodesOf(past);
-  const faults: Fault[] = [{ node, fault, at, orphan, on: { kind: "change", nth: 0 } }];
+  const faults: Fault[] = [{ node, fault, at, orphan, on: { kind: "change", nth } }];
   if (fault === "link-lost") {
     const cut = await run("apply", state, fleet, faults);
     expect(cut.outcomes[0]).toBe("unknown");
@@ -87,9 +87,8 @@ async function straightThrough(past: History): Promise<unknown[]> {
   return [...fleet.values()].map(portrait);
 }
 
-async function boundariesIn(past: History): Promise<Boundary[]> {
-  const steps = await stepsOf(desired(past.after), await nodesOf(past));
-  return steps.length === 0 ? [] : boundariesOf(steps);
+async function boundariesIn(past: History) {
+  return cutsOf(desired(past.after), await nodesOf(past));
 }
 
 describe("an interrupted apply, and another", () => {

@@ -40,7 +40,7 @@ describe("apply", () => {
     );
   });
 
-  it("and check read each node once, and change it at most once", async () => {
+  it("and check read each node once, and change it once, and once more after a package or command", async () => {
     await fc.assert(
       fc.asyncProperty(history, async (past) => {
         const fleet = await fleetWith(past);
@@ -50,8 +50,12 @@ describe("apply", () => {
         expect(NODES.map(checked.calls)).toEqual(NODES.map(() => ({ observe: 1, change: 0, confirm: 0 })));
         expect([...fleet.values()].map(portrait)).toEqual(before);
         const applied = await run("apply", state, fleet);
-        for (const name of NODES)
-          expect(applied.calls(name)).toMatchObject({ observe: 1, change: applied.calls(name).change > 0 ? 1 : 0 });
+        for (const name of NODES) {
+          const { items } = checked.result.reports.find(({ host }) => host === name);
+          const withSideEffects = items.filter(({ resource }) => ["package", "command"].includes(resource.type));
+          expect(applied.calls(name).observe).toBe(1);
+          expect(applied.calls(name).change).toBeLessThanOrEqual(1 + withSideEffects.length);
+        }
       }),
       PROPERTY_RUNS,
     );

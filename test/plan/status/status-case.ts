@@ -154,7 +154,7 @@ function reportOf(given: StatusCase["report"]) {
   if (given === null) return null;
   const items = given.items.map(({ id, role, severity, at, reasons }) =>
     item({
-      resource: { type: "file", id },
+      resource: { type: id.split(":")[0], id },
       ...(role === undefined ? {} : { role }),
       ...(severity === undefined ? {} : { severity: severity as "warn" }),
       ...(at === undefined ? {} : { discovered_at: at }),

@@ -1,0 +1,98 @@
+import type { Step, WayBack } from "../../model/node/node-effect.ts";
+import { EARLIER_PASS } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { afterCheckpoint } from "../../plan/drift/checkpoint.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
+import type { PlannedSteps } from "../../plan/drift/steps.ts";
+import { stepsFor } from "../../plan/drift/steps.ts";
+import type { Declared } from "../../resources/contract.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import type { NodeWork } from "../node/node-work.ts";
+import { rolesAtWork } from "../node/node-work.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+
+/** Plans the rollback of these steps for each unit of a change; null where there is none. */
+export type PlanWaysBack = (steps: readonly Step[], facts: NodeFacts) => readonly (WayBack | null)[];
+
+/** What the earlier passes of one change have done. A change has several passes where it has checkpoints. */
+export interface EarlierPasses {
+  /** The node before the first pass: what a rollback restores. */
+  readonly facts: NodeFacts;
+  readonly steps: readonly Step[];
+  readonly waysBack: readonly WayBack[];
+}
+
+export function withPass(earlier: EarlierPasses | null, pass: EarlierPasses): EarlierPasses {
+  return earlier === null ? pass : { ...pass, facts: earlier.facts, steps: [...earlier.steps, ...pass.steps] };
+}
+
+export interface Pass extends PlannedSteps {
+  readonly entries: readonly DriftEntry[];
+  /** Resources that wait until the node has been read again. */
+  readonly deferred: readonly Declared[];
+  /** The steps of this pass and those expected of later ones. */
+  readonly expected: readonly Step[];
+}
+
+/** If another run changed the node between two passes, all drift is due again, in a single pass that cannot be overtaken. */
+export function nextPass(
+  { work, facts, entries: found }: ObservedNode,
+  isDue: (entry: DriftEntry) => boolean,
+  wasOvertaken: boolean,
+): Pass {
+  const due = found.filter((entry) => isDue(entry) || (wasOvertaken && entry.finding.severity !== "warn"));
+  const roles = rolesAtWork(work);
+  const whole = stepsFor(due, roles, facts);
+  const deferred = wasOvertaken ? [] : afterCheckpoint(due, work.roles);
+  if (deferred.length === 0) return { ...whole, entries: due, deferred, expected: whole.steps };
+  const entries = due.filter((entry) => !isDeferred(entry, deferred, work));
+  const { steps, lastOf } = stepsFor(entries, roles, facts);
+  // A service that a package has just started must still be restarted for the files that follow, but the next pass
+  // will find it running. So the restarts that are known now are noted now.
+  const notes = whole.steps
+    .slice(steps.length)
+    .flatMap(({ effects }) => effects.filter((effect) => effect.do === "note-pending"));
+  const noted = steps.map((step, index) =>
+    index === steps.length - 1 ? { ...step, effects: [...step.effects, ...notes] } : step,
+  );
+  return { steps: noted, lastOf, entries, deferred, expected: whole.steps };
+}
+
+/** Services of other roles restart last, after everything that they read. */
+export function isDeferred({ resource, role }: DriftEntry, deferred: readonly Declared[], work: NodeWork): boolean {
+  return deferred.includes(resource) || work.beside.some((other) => other === role);
+}
+
+/** Each pass replaces the rollback of the one before with one that covers both, so the change is undone as a whole. */
+export function rollbacksOf(
+  pass: Pass,
+  facts: NodeFacts,
+  earlier: EarlierPasses | null,
+  plan: PlanWaysBack,
+): readonly WayBack[] {
+  const done = earlier?.steps ?? [];
+  const original = earlier?.facts ?? facts;
+  const planned = plan([...done, ...pass.steps], original);
+  const expected = pass.deferred.length === 0 ? planned : plan([...done, ...pass.expected], original);
+  // A package may overwrite a file that a later pass writes, so the original is saved before the package runs.
+  const later = pass.deferred
+    .flatMap((resource) => declaredPath(resource) ?? [])
+    .filter((path) => original.paths.get(path)?.found?.type !== "directory");
+  return planned.flatMap((wayBack, index): WayBack[] => {
+    const whole = expected[index] ?? null;
+    if (wayBack === null || whole === null) return [];
+    const previous = earlier?.waysBack.find(({ unit }) => unit === wayBack.unit);
+    return [
+      {
+        ...wayBack,
+        onFailure: whole.onFailure,
+        effects: wayBack.effects.map(({ effect, steps }) => ({
+          effect,
+          steps: steps.map((step) => (step < done.length ? EARLIER_PASS : step - done.length)),
+        })),
+        keep: [...new Set([...(previous?.keep ?? []), ...wayBack.keep, ...later])],
+        ...(previous === undefined ? {} : { alreadyKept: previous.keep }),
+      },
+    ];
+  });
+}

@@ -1,0 +1,82 @@
+import type { Step } from "../../model/node/node-effect.ts";
+import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
+import { unitKey } from "../../model/node/node-question.ts";
+import { isRunning } from "../../shell/services/health-wait.ts";
+import { healthCheckIds, passes } from "../node/health-expectation.ts";
+import type { ObservedNode } from "../node/observe-node.ts";
+
+type Redact = (text: string) => string;
+
+/** How many lines of a log go into a message, and how many characters of each. */
+const LINES = 3;
+const WIDTH = 240;
+const ERROR_LINE =
+  /\b(emerg|alert|crit(ical)?|fatal|panic|\w*error|\w*exception|invalid|unknown|unrecognized|denied|cannot|could not|bad)\b/i;
+
+/** The lines of a program's output that most likely name the cause, or its last ones if none looks like an error. */
+export function errorSummary(output: readonly string[], redact: Redact): string {
+  const lines = [
+    ...new Set(
+      redact(output.join("\n"))
+        .split("\n")
+        .map((line) => line.trim()),
+    ),
+  ].filter((line) => line !== "");
+  const first = lines.findIndex((line) => ERROR_LINE.test(line));
+  const chosen =
+    first === -1
+      ? lines.slice(-LINES)
+      : lines.slice(Math.min(first, Math.max(0, lines.length - LINES))).slice(0, LINES);
+  return chosen.map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line)).join(" | ");
+}
+
+/** The first health check that must pass and does not, as a message. */
+export function failedHealthCheck({ work, facts }: ObservedNode, redact: Redact): string | null {
+  for (const role of work.everyRole) {
+    const isChanged = work.roles.some(({ name }) => name === role.name);
+    const mustPass = (id: string): boolean =>
+      isChanged ? work.health?.tolerated.has(id) !== true : work.health?.passed.has(id) === true;
+    const id = healthCheckIds([role]).find((one) => mustPass(one) && !passes(one, facts));
+    if (id === undefined) continue;
+    const result = facts.checks.get(id);
+    const cause =
+      result?.kind === "ran" ? errorSummary([result.output], redact) || `exit status ${result.exit}` : "it was not run";
+    return `${role.unit} is unhealthy: ${id} failed: ${cause}`;
+  }
+  return null;
+}
+
+/**
+ * systemd passes a restart on to the units that are part of a unit or depend on it, but reports success whatever
+ * becomes of them. This names the first of them that the steps left broken.
+ */
+export function brokenDependent(
+  steps: readonly Step[],
+  before: NodeFacts,
+  after: ObservedNode,
+  redact: Redact,
+): string | null {
+  const effects = steps.flatMap((step) => step.effects);
+  const stopped = new Set(effects.flatMap((effect) => (effect.do === "stop-unit" ? unitKey(effect.unit) : [])));
+  for (const effect of effects) {
+    if (effect.do !== "start-unit" && effect.do !== "restart-unit" && effect.do !== "reload-unit") continue;
+    const names = [before, after.facts].flatMap(({ units }) => units.get(unitKey(effect.unit))?.dependents ?? []);
+    for (const name of names) {
+      const key = unitKey({ name, user: effect.unit.user });
+      const now = after.facts.units.get(key);
+      if (now === undefined || stopped.has(key) || !wasBroken(before.units.get(key), now)) continue;
+      const log = errorSummary(now.said, redact);
+      return `${name}, which depends on ${effect.unit.name}, did not stay up${log === "" ? "" : `: ${log}`}`;
+    }
+  }
+  return null;
+}
+
+function wasBroken(before: UnitFact | undefined, now: UnitFact): boolean {
+  if (before !== undefined && hasCrashed(before)) return false;
+  return hasCrashed(now) || (before !== undefined && isRunning(before) && now.activeState === "inactive");
+}
+
+export function hasCrashed({ activeState, subState, replaced }: UnitFact): boolean {
+  return activeState === "failed" || subState.startsWith("auto-restart") || replaced;
+}

@@ -1,0 +1,47 @@
+import type { ChangeRequest } from "../../model/node/node-effect.ts";
+import { isRunning } from "../../shell/services/health-wait.ts";
+import { healthCheckIds } from "../node/health-expectation.ts";
+import type { NodeWork } from "../node/node-work.ts";
+import { rolesAtWork } from "../node/node-work.ts";
+import type { EarlierPasses, Pass } from "./passes.ts";
+
+type Wait = Pick<ChangeRequest, "healthWait">;
+
+/** What the node waits for after a pass: nothing before the last one, and then the longest wait of the changed roles. */
+export function waitAfterPass(work: NodeWork, pass: Pass, { facts, steps }: EarlierPasses): Wait {
+  if (pass.deferred.length > 0) return {};
+  const roles = rolesAtWork(work).filter(({ name }) => steps.some(({ role }) => role === name));
+  const own = healthCheckIds(roles);
+  const passed = [...(work.health?.passed ?? [])];
+  const checks = {
+    onSuccess: [...own, ...passed],
+    onFailure: passed,
+    timeoutMs: healthTimeout(work, [...own, ...passed]),
+    alwaysWaits: own.length > 0,
+  };
+  return {
+    healthWait: {
+      ms: Math.max(0, ...roles.map(({ healthWaitMs }) => healthWaitMs)),
+      known: [...facts.units.values()].filter(isRunning).map(({ invocation }) => invocation),
+      ...(steps.length > pass.steps.length ? { continues: true } : {}),
+      ...(checks.onSuccess.length === 0 ? {} : { checks }),
+    },
+  };
+}
+
+/** Gives these checks time to pass again, after a rollback or a reboot. */
+export function waitForHealth(work: NodeWork, ids: readonly string[]): Wait {
+  if (ids.length === 0) return {};
+  return {
+    healthWait: {
+      ms: 0,
+      known: [],
+      checks: { onSuccess: ids, onFailure: ids, timeoutMs: healthTimeout(work, ids), alwaysWaits: false },
+    },
+  };
+}
+
+function healthTimeout({ everyRole }: NodeWork, ids: readonly string[]): number {
+  const checks = everyRole.flatMap(({ resources }) => resources).filter(({ record }) => ids.includes(record.id));
+  return Math.max(0, ...checks.map(({ retryMs = 0 }) => retryMs));
+}

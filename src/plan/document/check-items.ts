@@ -1,0 +1,44 @@
+import type { PlannedItem } from "../../model/document/plan-document.ts";
+import { resourceName } from "../../model/node/resource-name.ts";
+import type { Declared, RunText } from "../../resources/contract.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import type { Conduct } from "../../units/contract.ts";
+
+/**
+ * Items for the health checks and validators of a role that no other item shows, so that a reviewer sees each new or
+ * changed one. `known` are the resources that the node has applied before.
+ */
+export function checkItems(role: Conduct, known: readonly Declared[], items: readonly PlannedItem[]): PlannedItem[] {
+  const shown = new Set([...known.flatMap(checksOf), ...items.flatMap(({ runs }) => runs)].map(({ text }) => text));
+  return role.resources.flatMap((resource): PlannedItem[] => {
+    const runs = checksOf(resource).filter(({ text }) => !shown.has(text));
+    if (runs.length === 0) return [];
+    const { record } = resource;
+    return [
+      {
+        role: role.name,
+        resource: resourceName(record, record),
+        type: record.type,
+        kind: "change",
+        verb: "run",
+        params: {},
+        runs,
+        severity: "warn",
+        reasons: ["new-check"],
+        basis: "desired",
+        why: isHealthCheck(record)
+          ? "runs after every change of the node, and in audits"
+          : "runs whenever this resource changes",
+        guarded: false,
+        content: null,
+      },
+    ];
+  });
+}
+
+function checksOf({ record }: Declared): readonly RunText[] {
+  return (resourceType(record.type).runs?.(record) ?? []).filter(
+    ({ step }) => step === "health" || step === "validate",
+  );
+}

@@ -1,0 +1,34 @@
+import type { Declared } from "../../resources/contract.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import type { Conduct } from "../../units/contract.ts";
+import type { DriftEntry } from "./drift.ts";
+import { actedOn } from "./steps.ts";
+
+/**
+ * A package or command may create or overwrite anything. A later resource that needed no step when the node was read
+ * may need one afterwards, so the node is read again before it. Returns that resource and all that follow it, or
+ * nothing if one pass is enough.
+ */
+export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly Conduct[]): readonly Declared[] {
+  const acted = new Set(actedOn(entries, roles).map(({ resource }) => resource));
+  const resources = roles
+    .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
+    .flatMap((role) => role.resources.filter(({ record }) => !isHealthCheck(record)));
+  const first = resources.findIndex((one) => acted.has(one) && resourceType(one.record.type).hasSideEffects === true);
+  if (first === -1) return [];
+  // Neighbours of one type stay together, so that adjacent packages remain one transaction.
+  const isInBatch = (index: number): boolean => {
+    const end = resources.findIndex((one, at) => at > index && acted.has(one));
+    return (
+      end !== -1 &&
+      resources
+        .slice(first, end + 1)
+        .every(
+          ({ record }) => record.type === resources[first]?.record.type && resourceType(record.type).runs === undefined,
+        )
+    );
+  };
+  const checkpoint = resources.findIndex((one, index) => index > first && !acted.has(one) && !isInBatch(index));
+  return checkpoint === -1 ? [] : resources.slice(checkpoint);
+}

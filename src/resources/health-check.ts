@@ -1,0 +1,36 @@
+import { sha256Hex } from "../kit/digest.ts";
+import { stableJson } from "../kit/stable-json.ts";
+import { type VerifyReader, verificationOf } from "./procedure/verify.ts";
+
+/** One entry of a role's `health` list. It follows the role's resources and is read like one, but never acted on. */
+export interface HealthRecord {
+  readonly type: "health";
+  /** Differs whenever the check does, so that the last result of a role tells which checks are new. */
+  readonly id: string;
+  readonly check: string | VerifyReader;
+}
+
+const ID_LENGTH = 80;
+
+export function healthRecord(check: HealthRecord["check"]): HealthRecord {
+  const full =
+    typeof check === "string"
+      ? check
+      : Object.entries(check)
+          .map(([form, value]) => `${form} ${typeof value === "string" ? value : stableJson(value)}`)
+          .join();
+  const short = full
+    .replace(/[\s\p{Cc}]+/gu, " ")
+    .slice(0, ID_LENGTH)
+    .trim();
+  return { type: "health", id: `health:${short === full ? full : `${short} (${sha256Hex(full).slice(0, 8)})`}`, check };
+}
+
+export function isHealthCheck(record: { readonly type: string }): record is HealthRecord {
+  return record.type === "health";
+}
+
+/** Every form becomes shell, because the node repeats a check by itself until it passes. */
+export function healthCommand({ check }: HealthRecord): string {
+  return verificationOf(check).run;
+}

@@ -1,0 +1,40 @@
+import * as z from "zod";
+import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import type { ResourceType } from "../contract.ts";
+import type { HealthRecord } from "../health-check.ts";
+import { healthCommand } from "../health-check.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+
+export const health: ResourceType<HealthRecord> = {
+  type: "health",
+  summary: "A check that a role's service works.",
+  query: "the exit status of the check",
+  docs: {
+    example: "health: [pg_isready -q]",
+    verbs: [],
+    reasons: [{ codes: ["unhealthy"], severity: "drift", means: "The check fails on the node." }],
+  },
+  // Built from a role's `health` list, never read from its resources.
+  schema: z.custom<HealthRecord>(() => false),
+  problems: () => [],
+  runs: (record) => [{ step: "health", text: healthCommand(record), as: "root" }],
+  claims: () => [],
+  stands: () => true,
+  removal: () => "stays",
+  questions(record) {
+    const step = { run: healthCommand(record), shell: "sh", runAs: null, parcel: "", node: "", payload: null } as const;
+    return { ...NO_QUESTIONS, checks: [{ key: record.id, step, isHealth: true }] };
+  },
+  // The output is left out: it often contains a time, which would add a commit to observed state on every audit.
+  observe({ record }, { checks }) {
+    const result = checks.get(record.id);
+    return result?.kind === "ran" ? { exit_status: result.exit } : null;
+  },
+  compare({ record }, { checks }) {
+    const result = checks.get(record.id);
+    if (result?.kind !== "ran") return unsatisfiable("not-observed");
+    if (result.exit === 0) return null;
+    return { verb: "noop", severity: "drift", reasons: ["unhealthy"], params: { exit_status: result.exit } };
+  },
+  actions: () => [],
+};

@@ -1,0 +1,12 @@
+import { onFive } from "./steps.ts";
+
+/** Runs a `validate` command. Its output stays in the step's log, from which the failure message is taken. */
+export function runValidation(command: string): string {
+  return `{ rc_timed /bin/sh -c "$rc_my_reader" ${onFive(command)}\n} || rc_fail config-refused`;
+}
+
+/** Defines `rc_my_validate`, which `rc_my_write` calls in the private directory that contains the new file. */
+export function candidateValidation(command: string): string {
+  const filled = command.replace(/%%|'%s'|"%s"|%s/g, (found) => (found === "%%" ? "%" : '"$CANDIDATE"'));
+  return `rc_my_validate() {\nexport CANDIDATE="$PWD/.rollcall.new"\n${runValidation(filled)}\n}\nrc_my_validator=rc_my_validate\n`;
+}

@@ -1,0 +1,16 @@
+import type { CheckQuestion } from "../../model/node/node-question.ts";
+import { CHECK_SECONDS } from "../../model/node/node-question.ts";
+import { callStep, STEP_FUNCTIONS } from "../functions/steps.ts";
+
+/** Repeats each check until it passes or the shared time is over. The observation that follows reports the result. */
+export function awaitChecks(checks: readonly CheckQuestion[], timeoutMs: number): string {
+  if (checks.length === 0) return ":";
+  const loops = checks.map(
+    ({ step }) => `until { ${callStep(step, String(CHECK_SECONDS))}
+} >/dev/null 2>&1 3>&-; do
+  [ "$(date +%s)" -lt "$rc_deadline" ] || break
+  sleep 1
+done`,
+  );
+  return [STEP_FUNCTIONS, `rc_deadline=$(($(date +%s) + ${Math.ceil(timeoutMs / 1000)}))`, ...loops].join("\n");
+}

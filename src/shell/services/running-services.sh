@@ -1,0 +1,38 @@
+# shellcheck shell=sh disable=SC2154,SC2034,SC2086
+# rc_running INDEX UNIT...: adds the invocations of the running services among these units and their dependents to
+# $rc_ran, and sets $rc_started if one of them is not in $rc_ran_before.
+rc_started='' rc_ran=' '
+rc_running() {
+  shift
+  rc_dependents=''
+  rc_shown=$($rc_manager show --no-pager -p "Id,SubState,InvocationID,$rc_relations" -- "$@" 2>/dev/null)
+  for rc_word in $rc_shown; do
+    case $rc_word in
+      Id=*) ;;
+      *.service) rc_dependents="$rc_dependents ${rc_word#*=}" ;;
+    esac
+  done
+  if [ -n "$rc_dependents" ]; then
+    # systemctl returns before the restarts that it passed on to dependents have finished.
+    rc_tries=0
+    while [ "$rc_tries" -lt 90 ] && $rc_manager list-jobs --no-legend -- $rc_dependents 2>/dev/null | grep -q '\.service'; do
+      rc_tries=$((rc_tries + 1))
+      sleep 1
+    done
+    rc_shown=$($rc_manager show --no-pager -p Id,SubState,InvocationID -- "$@" $rc_dependents 2>/dev/null)
+  fi
+  for rc_word in $rc_shown; do
+    case $rc_word in
+      Id=*) rc_id=${rc_word#*=} ;;
+      SubState=*) rc_sub=${rc_word#*=} ;;
+      InvocationID=*) [ "${rc_id##*.} $rc_sub" != 'service running' ] || rc_note_running "${rc_word#*=}" ;;
+    esac
+  done
+}
+rc_note_running() {
+  rc_ran="$rc_ran$1 "
+  case " $rc_ran_before " in
+    *" $1 "*) ;;
+    *) rc_started=yes ;;
+  esac
+}
