@@ -4,6 +4,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Files whose tests start shells, git or servers again and again, so that they take their time. */
 const SHELL = [
+  "test/compatibility/releases/*.test.ts",
   "test/shell/**/*.test.ts",
   "test/adapters/ssh/{connection-pool,hostile-server,odd-ends,openssh,signer,transport}.test.ts",
   "test/adapters/system/recheck.test.ts",

@@ -27,6 +27,7 @@ import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { recordSigners } from "../desired/record-signers.ts";
 import { withMaskedFailures, withoutSecrets } from "../engine/node/masked.ts";
 import { Refused, Trouble } from "../kit/expected-error.ts";
+import { withConvertedCommits, withMigrationGuard } from "../migration/guards.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { Secrets } from "../ports/secrets.ts";
 import type { Repository } from "../ports.ts";
@@ -48,7 +49,7 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
   const kept = new KeptCommit(folder, checkedFiles);
   const predictions = new KeptPredictions();
   const keptRecord = new KeptRecordFile();
-  const repository = gitRepository(folder, kept);
+  const repository = withConvertedCommits(gitRepository(folder, kept), folder);
   const history = gitHistory(folder);
   /** As a verb was told; null: none asked. */
   let main: Awaited<ReturnType<Repository["main"]>> = null;
@@ -118,14 +119,17 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
       return unpushed ? `your local commits are not on ${main.branch} yet, and do not count before: git push` : null;
     },
     commits: remoteCommits(folder, signing),
-    store: (branch: string) => gitObservedStore(folder, { branch, clock: systemClock, signing }),
+    store: (branch: string) =>
+      withMigrationGuard(gitObservedStore(folder, { branch, clock: systemClock, signing }), repository, folder),
+    signing,
     lockStands: (branch: string, own: { readonly runId: string; readonly epoch: number }) =>
       lockStands(folder, branch, own),
     /** For who acts while the remote is away: nothing is asked of it, and nothing recorded. */
     async unrecorded() {
       const { withoutRemote } = await import("../adapters/record/without-remote.ts");
       const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
-      return withoutRemote(folder, { repository, simulator, clock: systemClock });
+      const local = withoutRemote(folder, { repository, simulator, clock: systemClock });
+      return { ...local, store: (branch: string) => withMigrationGuard(local.store(branch), repository, folder) };
     },
     editor: desiredEditor(folder),
     branch: branchEditor(folder, repository, systemClock),

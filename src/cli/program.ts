@@ -5,6 +5,7 @@ import { EXIT, refused } from "../commands/result.ts";
 import { addAgentVerbs } from "./agents.ts";
 import { addCiVerbs } from "./ci.ts";
 import { addCompletion } from "./completion.ts";
+import { addMigrate, advisingMigration } from "./migrate.ts";
 import { addNodeVerbs } from "./nodes.ts";
 import { otherWord } from "./other-words.ts";
 import { answer, answerFailure, type Run } from "./output.ts";
@@ -32,10 +33,11 @@ export async function runProgram(argv: readonly string[], version: string, build
   const run: Run =
     (verb) =>
     async (...given) => {
-      const options = (given.at(-1) as Command).optsWithGlobals<GlobalOptions>();
+      const command = given.at(-1) as Command;
+      const options = command.optsWithGlobals<GlobalOptions>();
       const { fleetAround } = await import("./fleet.ts");
       const fleet = fleetAround(resolve(options.C), build);
-      answer(await verb(fleet, ...given), options.json);
+      answer(await advisingMigration(await verb(fleet, ...given), command, fleet), options.json);
       const note = await fleet.unpushedNote();
       if (note !== null) process.stderr.write(`note: ${note}\n`);
       fleet.keepForNextRun();
@@ -97,6 +99,7 @@ export function commandLine(version: string, run: Run): Command {
   addParcelVerbs(program, run);
   addGeneratedVerbs(program, run);
   addWorkflows(program, run);
+  addMigrate(program, run);
   addCiVerbs(program, run);
   addAgentVerbs(program, run);
   addCompletion(program, run);

@@ -33,7 +33,7 @@ export function judgeDraft(draft: Draft): LoadedDesired {
   return { state: hasErrors(diagnostics) ? null : assemble(draft), generation, diagnostics };
 }
 
-function assemble({ fleet, nodes, profiles, roles, parcels }: Draft): DesiredState | null {
+export function assemble({ fleet, nodes, profiles, roles, parcels }: Draft): DesiredState | null {
   if (fleet === null) return null;
   const defaults = JSON.stringify(fleet.value.defaults);
   return {

@@ -19,6 +19,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ["plan"],
   ["render", "engine"],
   ["commands"],
+  ["migration"],
   ["cli"],
   ["main"],
 ];
@@ -32,8 +33,8 @@ const NARROWER: Readonly<Record<string, readonly string[]>> = {
   proof: ["model", "kit"],
 };
 
-/** Only this folder sees the adapters: everything else goes through ports. */
-const SEES_ADAPTERS = "cli";
+/** Only these folders see the adapters: everything else goes through ports. */
+const SEES_ADAPTERS = ["cli", "migration"];
 
 /** Packages of the pure part, each with the folders that may use it; all others only in {@link EFFECTFUL}. */
 const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
@@ -43,7 +44,7 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   diff: ["plan"],
   unbash: ["proof"],
 };
-const EFFECTFUL = ["adapters", "cli", "main"];
+const EFFECTFUL = ["adapters", "migration", "cli", "main"];
 
 /** Compiled without Node's types, so that the compiler refuses clock, process and console there (tsconfig.pure.json). */
 export const PURE_FOLDERS = LAYERS.slice(
@@ -95,7 +96,7 @@ function edgeProblem(edge: Edge): string | undefined {
 }
 
 function mayImport(from: string, to: string): boolean {
-  if (to === "adapters") return from === SEES_ADAPTERS;
+  if (to === "adapters") return SEES_ADAPTERS.includes(from);
   const narrower = NARROWER[from];
   if (narrower !== undefined) return narrower.includes(to);
   return rowOf(to) < rowOf(from);

@@ -92,6 +92,8 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "record-left-behind":
     "The record is in this clone, and the remote did not take it. Push it with the printed command.",
   "workflow-newer": "A newer rollcall wrote the workflow files. Update this one, or delete them to downgrade.",
+  "migration-needed":
+    "The first release wrote this fleet's state or files. Convert them with rollcall migrate, and merge its changes.",
   "record-newer": "A newer rollcall wrote the record. Update this one.",
   "record-not-kept":
     "rollcall observed compact has ended the history that --at reads, or this clone was cut. rollcall log still tells what happened.",

@@ -27,7 +27,7 @@ export function setNested(text: string, { key, id }: RecordList, which: string, 
   return isMap(record) ? setIn(text, record, change) : null;
 }
 
-function setIn(text: string, map: YAMLMap, { path, value }: NestedChange): NewText {
+export function setIn(text: string, map: YAMLMap, { path, value }: NestedChange): NewText {
   const [key, ...rest] = path;
   const pair = pairOf(map, key);
   const [next, ...further] = rest;

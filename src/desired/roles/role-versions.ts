@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports.ts";
-import { readRoleEntry } from "../draft.ts";
+import { readFleet, readRoleEntry } from "../draft.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { fileKind } from "../layout.ts";
 import { problemAt } from "../problem-at.ts";
@@ -16,12 +16,18 @@ export function roleVersions(base: DesiredFiles, head: DesiredFiles): readonly D
     if (!before?.complete || !now?.value.complete || now.value.version > before.version) return [];
     const { value, source } = now;
     if (value.version === before.version && roleContentDigest(value) === roleContentDigest(before)) return [];
+    if (isMigrated(head) && !isMigrated(base) && value.version === before.version) return [];
     return problemAt(source, ["version"], "value", {
       code: "role-version",
       message: `the role ${role} changed, but its version was not raised (base: ${before.version}, now: ${value.version})`,
       hint: `Write version: ${before.version + 1}, or run: rollcall generation bump`,
     });
   });
+}
+
+/** `migrate` rewrites roles without changing what they do, so the change that brings it needs no new versions. */
+function isMigrated(files: DesiredFiles): boolean {
+  return readFleet(files).value?.value.removeOnRelease !== undefined;
 }
 
 function roleOf(path: string): string[] {

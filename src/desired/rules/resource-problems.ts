@@ -79,7 +79,7 @@ interface Referred {
   readonly place: YamlPath;
 }
 
-function referencesIn(value: unknown, path: YamlPath): readonly Referred[] {
+export function referencesIn(value: unknown, path: YamlPath): readonly Referred[] {
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) => {
     const place = [...path, Array.isArray(value) ? Number(key) : key];

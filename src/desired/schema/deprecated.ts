@@ -6,7 +6,7 @@ import type { Checked } from "./check.ts";
 type Path = readonly (string | number)[];
 
 /** Keys of fleet.yaml that the first release accepted and that no longer have an effect. */
-const IGNORED_FLEET_KEYS: readonly (readonly [key: string, entry?: string])[] = [
+export const IGNORED_FLEET_KEYS: readonly (readonly [key: string, entry?: string])[] = [
   ["rollout", "maintenance_max"],
   ["drift", "alert_after"],
   ["agents", "socket"],
@@ -46,12 +46,12 @@ export function withNodeDeprecations<Value>(checked: Checked<Value>, source: Yam
 }
 
 /** The value as it is written in the file, or undefined. */
-function valueAt({ value }: Pick<YamlSource, "value">, path: Path): unknown {
+export function valueAt({ value }: Pick<YamlSource, "value">, path: Path): unknown {
   return path.reduce<unknown>((inner, step) => (inner as Record<string | number, unknown> | undefined)?.[step], value);
 }
 
 /** The path of each item in a top-level list. */
-function itemPaths({ value }: Pick<YamlSource, "value">, key: string): readonly Path[] {
+export function itemPaths({ value }: Pick<YamlSource, "value">, key: string): readonly Path[] {
   const list = value[key];
   return Array.isArray(list) ? list.map((_item, index) => [key, index]) : [];
 }

@@ -23,6 +23,8 @@ export interface NodeWork {
   /** All manifests of the repository, and the names that the run is about (null: all): for what was released. */
   readonly manifests: ReadonlyMap<string, Conduct>;
   readonly only: ReadonlySet<string> | null;
+  /** Stands in for the manifests of deleted roles, whose `on_release` the first release did not record on the node. */
+  readonly removeOnRelease?: readonly string[] | undefined;
   /** Also when the node has none of these roles any more: to let go of what they left there. Left out: it is skipped then. */
   readonly letsGo?: boolean;
   readonly questions: NodeQuestions;
@@ -70,6 +72,7 @@ export function nodeWork(
     fleet: state.fleet.identity,
     ...{ roles, beside: [], everyRole, only: null },
     manifests: declarationsOf(state),
+    removeOnRelease: state.fleet.removeOnRelease,
     questions: mergeQuestions([...questions, { ...NO_QUESTIONS, checks: versionChecks(node, state) }]),
     confidential: isConfidential(roles),
   };

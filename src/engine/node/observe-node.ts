@@ -2,6 +2,7 @@ import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { mergeQuestions, type NodeQuestions } from "../../model/node/node-question.ts";
+import { withOnRelease } from "../../model/node/owned-resource.ts";
 import { changesBy, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.ts";
 import { type OwnedReading, releasedItems, releaseQuestions } from "../../plan/drift/released.ts";
@@ -100,12 +101,17 @@ function releasedOn({ everyRole }: NodeWork, facts: NodeFacts): OwnedReading["re
 /** `watched`: see {@link restartsBeside}. */
 export function observedNode(
   work: NodeWork,
-  facts: NodeFacts,
+  answered: NodeFacts,
   startedAt: Date,
   finishedAt: Date,
   watched: ReadonlySet<string> = new Set(),
 ): ObservedNode {
   const { node, everyRole, manifests, only } = work;
+  const owned = withOnRelease(
+    answered.owned,
+    (role) => manifests.get(role)?.onRelease ?? (work.removeOnRelease?.includes(role) ? "remove" : "keep"),
+  );
+  const facts = owned === answered.owned ? answered : { ...answered, owned };
   const reading = releasedItems(facts.owned.resources, everyRole);
   const scope = { host: node.name, roles: everyRole, manifests, only };
   const release = releaseDrift(reading.released, scope, facts, finishedAt);

@@ -17,6 +17,17 @@ export interface OwnedResource {
   readonly removal: Readonly<Record<string, string>> | null;
   /** What becomes of it when it leaves desired state, as its role said at the last visit: by then the role may be gone. */
   readonly on_release: OnRelease;
+  /** The first release wrote this entry, without `on_release`. It reads as `keep` until {@link withOnRelease} has resolved it. */
+  readonly unresolved?: true;
+}
+
+/** Gives each entry of the first release the `on_release` of its role. The next change on the node stores the result. */
+export function withOnRelease(owned: OwnedFact, onReleaseOf: (role: string) => OnRelease): OwnedFact {
+  if (!owned.resources.some(({ unresolved }) => unresolved)) return owned;
+  const resources = owned.resources.map(({ unresolved, ...entry }) =>
+    unresolved ? { ...entry, on_release: onReleaseOf(entry.role) } : entry,
+  );
+  return { ...owned, resources };
 }
 
 /** What a node's record says. It comes from a node: whoever acts on it reads `removal` with the type's own schema first. */
@@ -40,13 +51,18 @@ export interface OwnedChange {
 /** More than any node has; what a node sends beyond it is not read. */
 export const OWNED_LIMIT = 10_000;
 
-export const ownedResourceSchema = z.strictObject({
-  role: z.union([name, unitId]),
-  type: storedTypeName,
-  id: z
-    .string()
-    .max(4200)
-    .regex(/^[^\p{Cc}]+$/u),
-  removal: z.record(z.string().max(64), z.string().max(4200)).nullable(),
-  on_release: z.enum(ON_RELEASE),
-});
+export const ownedResourceSchema = z
+  .strictObject({
+    role: z.union([name, unitId]),
+    type: storedTypeName,
+    id: z
+      .string()
+      .max(4200)
+      .regex(/^[^\p{Cc}]+$/u),
+    removal: z.record(z.string().max(64), z.string().max(4200)).nullable(),
+    on_release: z.enum(ON_RELEASE).optional(),
+  })
+  .transform(
+    ({ on_release, ...entry }): OwnedResource =>
+      on_release === undefined ? { ...entry, on_release: "keep", unresolved: true } : { ...entry, on_release },
+  );

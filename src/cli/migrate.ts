@@ -1,0 +1,26 @@
+import type { Command } from "commander";
+import { type CommandResult, EXIT } from "../commands/result.ts";
+import type { Fleet } from "./fleet.ts";
+import type { Run } from "./output.ts";
+
+export function addMigrate(program: Command, run: Run): void {
+  program
+    .command("migrate")
+    .description("convert the files and observed state of the first release; contacts no node")
+    .option("--dry-run", "show the changes and write nothing", false)
+    .action(
+      run(async (fleet, { dryRun }: { dryRun: boolean }) => {
+        const { runMigrate } = await import("../migration/migrate.ts");
+        return runMigrate(fleet, dryRun);
+      }),
+    );
+}
+
+/** Points to `migrate` when a command has rejected files that the first release accepted. */
+export async function advisingMigration(result: CommandResult, command: Command, fleet: Fleet): Promise<CommandResult> {
+  const { diagnostics, blocks } = Object(result.document) as Record<string, unknown>;
+  if (result.exitCode === EXIT.ok || command.name() === "migrate" || !Array.isArray(diagnostics ?? blocks))
+    return result;
+  const { withMigrationAdvice } = await import("../migration/unconverted-files.ts");
+  return withMigrationAdvice(result, command.name() === "validate", fleet);
+}

@@ -1,0 +1,164 @@
+import { sha256Hex } from "../kit/digest.ts";
+import { type RolloutEvent, rolloutEventSchema, type Signal, SKIP_REASONS } from "../model/record/rollout-event.ts";
+import { draftAfter } from "../plan/rollout/fold-rollout.ts";
+import { namesToRetry } from "../plan/rollout/fold-rollout-signal.ts";
+import type { Draft } from "../plan/rollout/rollout-draft.ts";
+import type { DigestMap } from "./digest-map.ts";
+import { type AnyEvent, type LegacyCreated, legacyCreated } from "./legacy-schemas.ts";
+
+type Body = { readonly event: string } & Readonly<Record<string, unknown>>;
+
+export interface LogContext {
+  readonly digests: DigestMap;
+  readonly machineOf: (node: string) => { readonly address: string; readonly machine: string | null };
+}
+
+const MIGRATION_ACTOR = "rollcall migrate";
+
+/**
+ * Converts the event log of one rollout. 6bb5089 recorded its own decisions, such as stopping at a failed canary, which are derived
+ * today. The log is folded while it is written, so that it gets only signals that take effect.
+ */
+export class ConvertedLog {
+  readonly events: RolloutEvent[] = [];
+  /** Events that fit neither format. They are kept, and block the unit. */
+  readonly unreadable: AnyEvent[] = [];
+  /** The start of the last round, or null if a later release started it. */
+  created: LegacyCreated | null = null;
+  readonly #context: LogContext;
+  #draft: Draft | null = null;
+  #stop: string | null = null;
+  #skipped: readonly string[] = [];
+
+  constructor(context: LogContext) {
+    this.#context = context;
+  }
+
+  /** Why 6bb5089 would not have continued by itself, apart from an operator's pause or cancel. */
+  get stoppedBy(): string | null {
+    return this.#stop ?? (this.#skipped.length === 0 ? null : `an operator skipped ${this.#skipped.join(", ")}`);
+  }
+
+  add(old: AnyEvent): void {
+    if (old.event === "created") {
+      this.created = legacyCreated.safeParse(old).data ?? null;
+      this.#stop = null;
+    }
+    for (const body of this.created === null ? [old] : this.#convert(old, this.created))
+      if (!this.#append(body, old)) this.unreadable.push(old);
+  }
+
+  /** In 6bb5089 a pause or cancel ended with its version. Today it would block every later one. */
+  supersede(by: string, stamp: AnyEvent): void {
+    if (this.#draft?.hold)
+      for (const body of [...this.#liftHold(), { event: "superseded", by, actor: MIGRATION_ACTOR }])
+        this.#append(body, stamp);
+  }
+
+  pause(reason: string, now: Date): void {
+    this.#append(signal("pause", reason.slice(0, 4000)), {
+      at: now.toISOString(),
+      run_id: "migrate",
+      actor: MIGRATION_ACTOR,
+    });
+  }
+
+  #append(body: Body, { at, run_id, actor }: Pick<AnyEvent, "at" | "run_id" | "actor">): boolean {
+    const event = rolloutEventSchema.safeParse({ at, run_id, actor, ...body, seq: this.events.length + 1 }).data as
+      | RolloutEvent
+      | undefined;
+    if (event === undefined) return false;
+    this.events.push(event);
+    this.#draft = draftAfter(this.#draft, event);
+    return true;
+  }
+
+  #convert(old: AnyEvent, created: LegacyCreated): readonly Body[] {
+    switch (old.event) {
+      case "created":
+        return [convertCreated(created, this.#context.digests)];
+      case "started":
+      case "wave-passed":
+        return [];
+      case "paused":
+      case "failed":
+      case "rolled-back":
+        this.#stop = String(old.detail ?? old.event);
+        return [];
+      case "wave-started":
+        return [{ ...old, wave: Number(old.wave) + 1 }];
+      case "node-started": {
+        const { wave: _wave, ...rest } = old;
+        return [{ ...this.#context.machineOf(String(old.node)), ...rest }];
+      }
+      case "node-skipped":
+        return [{ event: "node-postponed", node: old.node }];
+      case "superseded":
+        this.#stop = null;
+        return [...this.#liftHold(), old];
+      case "start-requested":
+        this.#skipped = [];
+        this.#stop = null;
+        return [old];
+      case "signal":
+        return this.#convertSignal(old);
+      default:
+        return [old];
+    }
+  }
+
+  #convertSignal(old: AnyEvent): readonly Body[] {
+    if (old.signal === "pause" || old.signal === "cancel") return [old];
+    const nodes = Array.isArray(old.nodes) ? old.nodes.map(String) : [];
+    const reason = typeof old.reason === "string" ? old.reason : null;
+    // Roles no longer take `skip` and `force`, so those remain in the log as overrides.
+    const override = { event: "escape", gate: [old.signal, ...nodes].join(" ").slice(0, 200), reason: reason ?? "" };
+    if (old.signal === "skip") {
+      this.#skipped = [...this.#skipped, ...nodes];
+      return [override];
+    }
+    this.#stop = null;
+    if (old.signal === "force") return [override];
+    // `resume` and `retry` each lifted a pause and also retried failed nodes.
+    const failed = this.#draft === null ? [] : namesToRetry(this.#draft);
+    const retried = nodes.length === 0 ? failed : failed.filter((node) => nodes.includes(node));
+    return [
+      ...(this.#draft?.hold?.signal === "pause" ? [signal("resume", reason)] : []),
+      ...(retried.length > 0 ? [signal("retry", reason, retried)] : []),
+    ];
+  }
+
+  #liftHold(): readonly Body[] {
+    const hold = this.#draft?.hold?.signal;
+    if (hold === undefined) return [];
+    const reason = "a later version replaced this one";
+    return [
+      {
+        ...(hold === "pause" ? signal("resume", reason) : { event: "start-requested", reason }),
+        actor: MIGRATION_ACTOR,
+      },
+    ];
+  }
+}
+
+function signal(name: Signal, reason: string | null, nodes: readonly string[] = []): Body {
+  return { event: "signal", signal: name, nodes, reason, accept_already_true: false };
+}
+
+function convertCreated(old: LegacyCreated, digests: DigestMap): Body {
+  const { second_look, ...reasons } = old.reasons;
+  return {
+    ...old,
+    digest: digests.unit(old.digest),
+    reasons: { ...reasons, second_canary: second_look },
+    targets: old.targets.map((target) => {
+      const digest = digests.node(old.unit, target.digest);
+      return { ...target, digest: target.action === "release" ? sha256Hex(`release ${old.unit} ${digest}`) : digest };
+    }),
+    left_out: old.left_out.map((one) =>
+      (SKIP_REASONS as readonly string[]).includes(one.reason)
+        ? one
+        : { ...one, reason: "not-qualified", detail: `${one.reason}: ${one.detail}`.slice(0, 4000) },
+    ),
+  };
+}

@@ -1,0 +1,254 @@
+import type { DesiredState } from "../desired/desired-state.ts";
+import { readDraft } from "../desired/draft.ts";
+import { assemble } from "../desired/load-desired.ts";
+import { addressesOf } from "../desired/node-address.ts";
+import { groupBy } from "../kit/group-by.ts";
+import { parseJson } from "../kit/parse-json.ts";
+import { type Marker, markerId } from "../model/record/marker.ts";
+import type { Heartbeat, NodeState } from "../model/record/node-record.ts";
+import { HEARTBEATS, rolloutFolder } from "../model/record/observed-layout.ts";
+import { rolloutId, unitId } from "../model/unit.ts";
+import { planFleet } from "../plan/fleet/planner.ts";
+import type { ObservedFiles, ObservedWrites, Repository } from "../ports.ts";
+import { overlaid } from "../record/overlaid-files.ts";
+import { readRecord } from "../record/read-record.ts";
+import { rolloutOfSegment } from "../record/read-segments.ts";
+import { eventLines, heartbeatsText, nodeReportText, nodeStateText } from "../record/record-files.ts";
+import { folderOf } from "../shell/text.ts";
+import { declarationOf } from "../units/index.ts";
+import { convertFiles } from "./convert-files.ts";
+import { ConvertedLog, type LogContext } from "./convert-log.ts";
+import { DigestMap, type Sighting } from "./digest-map.ts";
+import { isReportPath, isStatePath } from "./legacy-format.ts";
+import {
+  type AnyEvent,
+  anyEvent,
+  type LegacyCreated,
+  type LegacyMarker,
+  legacyCreated,
+  legacyReport,
+  legacyState,
+} from "./legacy-schemas.ts";
+
+export interface Branches<Value> {
+  readonly observed: Value;
+  readonly live: Value;
+}
+
+export interface ConvertedState extends Branches<ObservedWrites> {
+  readonly nodes: number;
+  readonly rollouts: number;
+  /** Units that were stopped, and that only a pause keeps stopped today. */
+  readonly paused: readonly string[];
+  /** Recorded commits that the repository does not have. */
+  readonly missingCommits: readonly string[];
+}
+
+export interface StateConversion {
+  /** The fleet after its files were converted. */
+  readonly current: DesiredState;
+  readonly repository: Pick<Repository, "at">;
+  readonly now: Date;
+}
+
+/** The writes that convert observed state of 6bb5089. Files of a later release, and files that cannot be read, stay as they are. */
+export async function convertState(
+  old: Branches<ObservedFiles>,
+  { current, repository, now }: StateConversion,
+): Promise<ConvertedState> {
+  const oldStates = documents(old.observed, isStatePath, legacyState);
+  const oldLogs = readLogs(old.observed);
+  const sightings: Sighting[] = [
+    ...oldLogs.flatMap(({ rounds }) => rounds.map((round) => ({ ...round, unitDigest: round.digest }))),
+    ...oldStates.flatMap(([, { node, markers }]) =>
+      markers.flatMap(({ commit, unit, unit_digest, digest }) =>
+        commit === null ? [] : { commit, unit, unitDigest: unit_digest, targets: [{ node, digest }] },
+      ),
+    ),
+  ];
+  const digests = await DigestMap.of(current, sightings, async (commit) => {
+    const files = await repository.at(commit);
+    // Today's rules are not applied, because they may reject what was valid at that commit.
+    return files === undefined
+      ? null
+      : assemble(readDraft(convertFiles(files, { now, secretFolder: current.fleet.secrets.folder }).files));
+  });
+
+  // 6bb5089 recorded no addresses, and identified a machine by its id alone.
+  const addresses = addressesOf(current.nodes);
+  const states = new Map<string, NodeState>();
+  const context: LogContext = {
+    digests,
+    machineOf: (node) => ({
+      address: addresses.get(node) ?? node,
+      machine: states.get(node)?.machine_id?.slice(0, 12) ?? null,
+    }),
+  };
+  const stateWrites = oldStates.map(([path, state]) => {
+    const { address } = context.machineOf(state.node);
+    const converted = {
+      ...state,
+      markers: state.markers.map((marker) => convertMarker(marker, address, digests, current)),
+    };
+    states.set(state.node, converted);
+    return [path, nodeStateText(converted)] as const;
+  });
+  const nodeWrites = [...stateWrites, ...reportWrites(old.observed, states, context)];
+  const live = new Map([...reportWrites(old.live, states, context), ...heartbeatWrites(old.live)]);
+  const logs = convertLogs(oldLogs, context);
+  const observed = (): ObservedWrites => new Map([...nodeWrites, ...logWrites(logs)]);
+
+  const record = readRecord(overlaid(old.observed, observed()), overlaid(old.live, live));
+  const paused = planFleet(current, record, now).units.flatMap(({ unit, next }) => {
+    const log = logs.get(rolloutFolder(unit.id, unit.digest))?.log;
+    if (log === undefined || log.stoppedBy === null || (next.kind !== "start" && next.kind !== "waiting")) return [];
+    log.pause(`stopped before the upgrade: ${log.stoppedBy}`, now);
+    return unit.id;
+  });
+  return {
+    observed: observed(),
+    live,
+    nodes: states.size,
+    rollouts: logs.size,
+    paused,
+    missingCommits: digests.missing,
+  };
+}
+
+function documents<Value>(
+  files: ObservedFiles,
+  isWanted: (path: string) => boolean,
+  schema: { safeParse(value: unknown): { readonly data?: Value } },
+): readonly (readonly [path: string, value: Value])[] {
+  return files.paths.filter(isWanted).flatMap((path) => {
+    const { data } = schema.safeParse(parseJson(files.read(path)));
+    return data === undefined ? [] : [[path, data] as const];
+  });
+}
+
+function convertMarker(old: LegacyMarker, address: string, digests: DigestMap, current: DesiredState): Marker {
+  const { unit, machine_id, verify_exit, resources, ...proof } = old;
+  const declared = declarationOf(unit, current);
+  const digest = digests.node(unit, old.digest);
+  const requires = (declared?.requires ?? []).map((role) => unitId("role", role));
+  const proved = {
+    ...proof,
+    digest,
+    unit_digest: digests.unit(old.unit_digest),
+    spec: digests.spec(old.unit_digest),
+    resources: resources.map(({ owned, ...resource }) => ({
+      ...resource,
+      on_release: owned ? (declared?.onRelease ?? "keep") : null,
+    })),
+  };
+  return {
+    unit,
+    result: verify_exit === 0 ? "converged" : "differs",
+    digest,
+    address,
+    machine_id,
+    visited_as: null,
+    run_id: old.run_id,
+    at: old.at,
+    ...(requires.length > 0 && { requires }),
+    failures: 0,
+    proved: verify_exit === 0 ? proved : null,
+  };
+}
+
+type Write = readonly [path: string, text: string];
+
+function reportWrites(
+  files: ObservedFiles,
+  states: ReadonlyMap<string, NodeState>,
+  { digests, machineOf }: LogContext,
+): readonly Write[] {
+  return documents(files, isReportPath, legacyReport).map(([path, report]) => {
+    const all = states.get(report.node)?.markers ?? [];
+    // An old report said nothing about a node's last result unless both had the same digest.
+    const compared = Object.fromEntries(
+      Object.entries(report.digests)
+        .map(([unit, digest]) => [unit, digests.node(unit, digest)] as const)
+        .filter(([unit, digest]) => all.every((marker) => marker.unit !== unit || marker.digest === digest)),
+    );
+    const markers = all.filter(({ unit }) => unit in compared);
+    const against = Object.fromEntries(markers.map((marker) => [marker.unit, markerId(marker)]));
+    return [path, nodeReportText({ ...report, address: machineOf(report.node).address, digests: compared, against })];
+  });
+}
+
+function heartbeatWrites(live: ObservedFiles): readonly Write[] {
+  const { v, nodes } = Object(parseJson(live.read(HEARTBEATS))) as { v?: unknown; nodes?: object };
+  if (v !== 1) return [];
+  const heartbeats = Object.entries(nodes ?? {}).map(([node, one]): [string, Heartbeat] => [
+    node,
+    { ...one, drift_seen: undefined },
+  ]);
+  return [[HEARTBEATS, heartbeatsText(new Map(heartbeats))]];
+}
+
+interface OldLog {
+  readonly folder: string;
+  readonly paths: readonly string[];
+  readonly events: readonly AnyEvent[];
+  /** Lines that are not events. */
+  readonly corrupt: readonly string[];
+  readonly rounds: readonly LegacyCreated[];
+}
+
+function readLogs(files: ObservedFiles): readonly OldLog[] {
+  const segments = files.paths.filter((path) => rolloutOfSegment(path) !== null);
+  return [...groupBy(segments, folderOf)].map(([folder, paths]) => {
+    const lines = paths.flatMap((path) => (files.read(path) ?? "").split("\n").filter(Boolean));
+    const parsed = lines.map((line) => anyEvent.safeParse(parseJson(line)).data);
+    const events = parsed.filter((event) => event !== undefined).sort((a, b) => a.seq - b.seq);
+    const corrupt = lines.filter((_line, index) => parsed[index] === undefined);
+    return {
+      folder,
+      paths,
+      events,
+      corrupt,
+      rounds: events.flatMap((event) => legacyCreated.safeParse(event).data ?? []),
+    };
+  });
+}
+
+/** By the directory of the converted log. */
+type Logs = ReadonlyMap<string, { readonly log: ConvertedLog; readonly sources: readonly OldLog[] }>;
+
+function convertLogs(oldLogs: readonly OldLog[], context: LogContext): Logs {
+  const { digests } = context;
+  // A later release may have run on the unconverted state and started the same rollout. Its events then follow the old ones.
+  const oldestFirst = oldLogs.toSorted((a, b) => b.rounds.length - a.rounds.length);
+  const byFolder = groupBy(oldestFirst, ({ folder, rounds: [first] }) =>
+    first === undefined ? folder : rolloutFolder(first.unit, digests.unit(first.digest)),
+  );
+  const rounds = oldLogs.flatMap((one) => one.rounds).sort((a, b) => a.generation - b.generation);
+  const legacy = [...byFolder].filter(([, sources]) => sources.some((source) => source.rounds.length > 0));
+  return new Map(
+    legacy.map(([folder, sources]) => {
+      const log = new ConvertedLog(context);
+      for (const event of sources.flatMap(({ events }) => events)) log.add(event);
+      const { created } = log;
+      const next =
+        created && rounds.find(({ unit, generation }) => unit === created.unit && generation > created.generation);
+      if (next) log.supersede(rolloutId(next.unit, digests.unit(next.digest)), next);
+      return [folder, { log, sources }];
+    }),
+  );
+}
+
+function logWrites(logs: Logs): ObservedWrites {
+  const writes = new Map<string, string | null>();
+  for (const [folder, { log, sources }] of logs) {
+    for (const path of sources.flatMap(({ paths }) => paths)) writes.set(path, null);
+    for (const [run, events] of groupBy(log.events, ({ run_id }) => run_id.replace(/[^\w.-]/g, "_")))
+      writes.set(`${folder}/${run}.jsonl`, eventLines(events));
+    const unreadable = [
+      ...sources.flatMap(({ corrupt }) => corrupt),
+      ...log.unreadable.map((event) => JSON.stringify(event)),
+    ];
+    if (unreadable.length > 0) writes.set(`${folder}/unreadable.jsonl`, `${unreadable.join("\n")}\n`);
+  }
+  return writes;
+}

@@ -1,0 +1,91 @@
+import type { DesiredState, Node } from "../desired/desired-state.ts";
+import { digestedRecord } from "../desired/roles/digest-form.ts";
+import { sha256Hex } from "../kit/digest.ts";
+import { groupBy } from "../kit/group-by.ts";
+import { stableJson } from "../kit/stable-json.ts";
+import { parseUnit } from "../model/unit.ts";
+import { NO_RECORD } from "../record/observed-record.ts";
+import type { Declared } from "../resources/contract.ts";
+import { resourceType } from "../resources/index.ts";
+import { nodeScope } from "../templates/node-scope.ts";
+import type { Assignment } from "../units/contract.ts";
+import { assignmentsOf, unitsOf } from "../units/index.ts";
+
+/** Old digests as they were recorded together with a commit. */
+export interface Sighting {
+  readonly commit: string;
+  readonly unit: string;
+  readonly unitDigest: string;
+  readonly targets: readonly { readonly node: string; readonly digest: string }[];
+}
+
+/** Translates the digests of 6bb5089 into today's. A digest that is not known stays as it is, and then counts as an older version. */
+export class DigestMap {
+  /** Commits whose files could not be read. */
+  readonly missing: string[] = [];
+  readonly #units = new Map<string, { readonly digest: string; readonly spec: string }>();
+  readonly #nodes = new Map<string, string>();
+
+  /** Reads each recorded commit again and computes today's digests from it. */
+  static async of(
+    current: DesiredState,
+    sightings: readonly Sighting[],
+    stateAt: (commit: string) => Promise<DesiredState | null>,
+  ): Promise<DigestMap> {
+    const map = new DigestMap();
+    for (const [commit, seen] of groupBy(sightings, (one) => one.commit)) {
+      const state = await stateAt(commit);
+      if (state === null) map.missing.push(commit);
+      else map.#learn(state, seen);
+    }
+    // Audits and unmerged applies recorded no commit. The old digest also ignored `on_release`, so the current role has the last word.
+    for (const node of current.nodes)
+      for (const assignment of assignmentsOf(node, current).filter(({ unit }) => parseUnit(unit)?.kind === "role"))
+        map.#nodes.set(`${assignment.unit} ${legacyNodeDigest(assignment, node)}`, assignment.digest);
+    return map;
+  }
+
+  unit(old: string): string {
+    return this.#units.get(old)?.digest ?? old;
+  }
+
+  spec(old: string): string {
+    return this.#units.get(old)?.spec ?? old;
+  }
+
+  node(unit: string, old: string): string {
+    return this.#nodes.get(`${unit} ${old}`) ?? old;
+  }
+
+  #learn(state: DesiredState, sightings: readonly Sighting[]): void {
+    const byUnit = groupBy(sightings, ({ unit }) => unit);
+    for (const { id, digest, spec, targets } of unitsOf(state, NO_RECORD)) {
+      const digests = new Map(targets.map((target) => [target.node, target.digest]));
+      for (const sighting of byUnit.get(id) ?? []) {
+        this.#units.set(sighting.unitDigest, { digest, spec });
+        for (const old of sighting.targets) {
+          const now = digests.get(old.node);
+          if (now !== undefined) this.#nodes.set(`${id} ${old.digest}`, now);
+        }
+      }
+    }
+  }
+}
+
+/** The node digest of a role as 6bb5089 computed it. */
+function legacyNodeDigest({ resources }: Assignment, node: Node): string {
+  const parts = resources.flatMap((resource) => {
+    const record = { ...digestedRecord(resource.record), create_only: undefined, reason: undefined };
+    if (resource.content === null) return [stableJson(record)];
+    return [
+      stableJson({ ...record, content: undefined, source: undefined, template: undefined }),
+      renderedDigest(resource, node),
+    ];
+  });
+  return sha256Hex(parts.join("\n"));
+}
+
+function renderedDigest(resource: Declared, node: Node): string {
+  const binding = { secrets: { valueOf: () => null, hash: () => "" }, scope: nodeScope(node) };
+  return (resourceType(resource.record.type).bind?.(resource, binding) ?? resource).content?.sha256 ?? "";
+}

@@ -1,0 +1,79 @@
+import { readFileSync } from "node:fs";
+import { FLEET_FILE } from "../desired/layout.ts";
+import { Refused } from "../kit/expected-error.ts";
+import type { ObservedCompaction } from "../ports/observed-compaction.ts";
+import type { ObservedFiles, ObservedStore, ObservedWrites, Repository } from "../ports.ts";
+import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
+
+/** Every command passes through these wrappers, so they load the converters only for a fleet that needs them. */
+
+type Edit = (files: ObservedFiles) => ObservedWrites;
+
+/** Presents commits from before the migration in converted form, for plans, reverts and boards of the past. */
+export function withConvertedCommits(repository: Repository, folder: string): Repository {
+  return {
+    ...repository,
+    async at(ref) {
+      const files = await repository.at(ref);
+      const fleetFile = files === undefined ? null : migratedFleetFile(folder);
+      if (files === undefined || fleetFile === null) return files;
+      return (await import("./history.ts")).convertedCommit(files, fleetFile);
+    },
+  };
+}
+
+/** Refuses observed state that `migrate` has not converted, and converts past state in memory. */
+export function withMigrationGuard<Store extends ObservedStore & Partial<ObservedCompaction>>(
+  store: Store,
+  repository: Repository,
+  folder: string,
+): Store {
+  const check = (files: ObservedFiles): void => {
+    if (isLegacyState(files))
+      throw needsMigration("the observed state was written by the first release of rollcall", "rollcall migrate");
+    if (files.paths.includes(MIGRATION_RECORD) && migratedFleetFile(folder) === null)
+      throw needsMigration(
+        "the observed state is migrated, but these files are not",
+        "pull the commit of the migration, or run: rollcall migrate",
+      );
+  };
+  const checked =
+    (edit: Edit): Edit =>
+    (files) => {
+      check(files);
+      return edit(files);
+    };
+  const { reroot } = store;
+  const guarded: Partial<ObservedStore & ObservedCompaction> = {
+    async read(then, known) {
+      const answer = await store.read(then, known);
+      if (then !== undefined && isLegacyState(answer.observed) && migratedFleetFile(folder) !== null)
+        return {
+          ...answer,
+          observed: await (await import("./history.ts")).convertedPast(answer.observed, repository, then),
+        };
+      check(answer.observed);
+      check(answer.live);
+      return answer;
+    },
+    record: (edit, options) => store.record(checked(edit), options),
+    publish: (edit, ending) => store.publish(checked(edit), ending),
+    ...(reroot !== undefined && { reroot: (edit, options) => reroot(checked(edit), options) }),
+  };
+  return { ...store, ...guarded };
+}
+
+function needsMigration(message: string, hint: string): Refused {
+  return new Refused({ code: "migration-needed", message, hint });
+}
+
+/** The text of the working tree's fleet.yaml if it has the `migrated` key, or null. */
+function migratedFleetFile(folder: string): string | null {
+  try {
+    const text = readFileSync(`${folder}/${FLEET_FILE}`, "utf8");
+    return /^["']?migrated["']?:/m.test(text) ? text : null;
+  } catch {
+    // Validation reports a missing or unreadable fleet.yaml.
+    return null;
+  }
+}

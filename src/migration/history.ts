@@ -1,0 +1,40 @@
+import { readDraft } from "../desired/draft.ts";
+import { FLEET_FILE } from "../desired/layout.ts";
+import { assemble } from "../desired/load-desired.ts";
+import { valueAt } from "../desired/schema/deprecated.ts";
+import { readYaml } from "../desired/yaml/read-yaml.ts";
+import { parseJson } from "../kit/parse-json.ts";
+import { reconciledSchema } from "../model/record/node-record.ts";
+import { FLEET_RECORD } from "../model/record/observed-layout.ts";
+import { textContent } from "../model/text-content.ts";
+import { NO_FILES } from "../ports/no-files.ts";
+import type { DesiredFiles, ObservedFiles, Repository } from "../ports.ts";
+import { overlaid } from "../record/overlaid-files.ts";
+import { convertFiles, sourceOf } from "./convert-files.ts";
+import { convertState } from "./convert-state.ts";
+
+/** The files of a commit, converted if the commit precedes the migration that `fleetFile` records. */
+export function convertedCommit(files: DesiredFiles, fleetFile: string): DesiredFiles {
+  const then = sourceOf(files, FLEET_FILE);
+  const today = readYaml(FLEET_FILE, textContent(fleetFile)).source;
+  if (then === null || today === null || "migrated" in then.value) return files;
+  if (!(Number(then.value.generation) <= Number(valueAt(today, ["migrated", "generation"])))) return files;
+  const folder = valueAt(today, ["secrets", "folder"]);
+  return convertFiles(files, { now: new Date(), secretFolder: typeof folder === "string" ? folder : null }).files;
+}
+
+/** Observed state from before the migration. The branch keeps its old commits unchanged. */
+export async function convertedPast(
+  observed: ObservedFiles,
+  repository: Repository,
+  then: Date,
+): Promise<ObservedFiles> {
+  const reconciled = reconciledSchema.safeParse(parseJson(observed.read(FLEET_RECORD))).data;
+  const files = (reconciled && (await repository.at(reconciled.commit))) ?? (await repository.workingTree());
+  const current = assemble(readDraft(files));
+  if (current === null) return observed;
+  return overlaid(
+    observed,
+    (await convertState({ observed, live: NO_FILES }, { current, repository, now: then })).observed,
+  );
+}

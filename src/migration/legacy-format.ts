@@ -1,0 +1,30 @@
+import { parseJson } from "../kit/parse-json.ts";
+import type { ObservedFiles } from "../ports.ts";
+
+/** On the observed branch of a migrated fleet. It lists the commits that the old refs pointed to. */
+export const MIGRATION_RECORD = "migration.json";
+
+export function isStatePath(path: string): boolean {
+  return path.startsWith("nodes/") && path.endsWith("/state.json");
+}
+
+export function isReportPath(path: string): boolean {
+  return path.startsWith("reports/") || (path.startsWith("nodes/") && path.endsWith("/report.json"));
+}
+
+/**
+ * Whether release 6bb5089 wrote these files. It also declared them as version 1, so they are recognised by their fields. This runs on
+ * every read, and therefore samples one state and one report.
+ */
+export function isLegacyState(files: ObservedFiles): boolean {
+  const { paths } = files;
+  if (paths.includes(MIGRATION_RECORD)) return false;
+  const has = (path: string | undefined, key: string): boolean =>
+    files.read(path ?? "")?.includes(`"${key}":`) === true;
+  const report = Object(parseJson(files.read(paths.find(isReportPath) ?? ""))) as Record<string, unknown>;
+  return (
+    has(paths.find(isStatePath), "verify_exit") ||
+    (report.v === 1 && "digests" in report && !("against" in report || "address" in report)) ||
+    paths.some((path) => path.startsWith("rollouts/") && has(path, "second_look"))
+  );
+}

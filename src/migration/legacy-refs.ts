@@ -1,0 +1,134 @@
+import type { GitRefusal } from "../adapters/git/git-remote.ts";
+import { readerOf } from "../adapters/git/open-reader.ts";
+import { buildCommits, type NewCommit } from "../adapters/record/build-commits.ts";
+import { CommitFiles } from "../adapters/record/commit-files.ts";
+import { isKnownDead } from "../adapters/record/holder-process.ts";
+import { epochOf, holderOf, lockCommit, readLock, type SeenLock } from "../adapters/record/lock-commit.ts";
+import { RECORD_REFS, type RecordRefs, type RefNames, refNames, type Tips } from "../adapters/record/record-refs.ts";
+import { recordRefs } from "../adapters/record/remote-refs.ts";
+import { type RecordSigning, SignedRecord } from "../adapters/record/signed-record.ts";
+import { Refused, Trouble } from "../kit/expected-error.ts";
+import { stableJson } from "../kit/stable-json.ts";
+import { withBranchFormat } from "../model/record/format-guard.ts";
+import type { ObservedFiles, ObservedWrites } from "../ports.ts";
+import type { Branches } from "./convert-state.ts";
+import { MIGRATION_RECORD } from "./legacy-format.ts";
+
+/** Migration always produces this format, which both 0.1.0 builds refuse. */
+const FORMAT = 2;
+
+export const BACKUP_PREFIX = "refs/rollcall/before-migration";
+const BACKUP: RefNames = {
+  observed: `${BACKUP_PREFIX}/observed`,
+  live: `${BACKUP_PREFIX}/observed-live`,
+  lock: `${BACKUP_PREFIX}/lock`,
+};
+const LEGACY_LOCK = "refs/rollcall/lock";
+
+/** Three refs, and where they pointed when they were fetched. */
+interface RefSet {
+  readonly refs: RecordRefs;
+  readonly tips: Tips;
+  readonly lock: SeenLock;
+}
+
+export interface StoredState extends Branches<ObservedFiles> {
+  readonly folder: string;
+  readonly current: RefSet;
+  /** The same branches, with the lock of 6bb5089. */
+  readonly legacy: RefSet;
+}
+
+export async function fetchState(folder: string, branch: string): Promise<StoredState> {
+  const legacy = await fetchSet(folder, { ...refNames(branch), lock: LEGACY_LOCK });
+  const current = await fetchSet(folder, refNames(branch));
+  const observed = await new CommitFiles(folder).at(current.tips.observed);
+  const live = await new CommitFiles(folder).at(current.tips.live);
+  return { folder, current, legacy, observed, live };
+}
+
+/** Refuses while a run of either release holds its lock. */
+export function requireIdle({ current, legacy }: StoredState, now: Date): void {
+  for (const { lock } of [legacy, current]) {
+    if (lock.kind !== "record" || lock.record.holder === null || isKnownDead(lock.record.process)) continue;
+    if (Date.parse(lock.record.expires_at) <= now.getTime()) continue;
+    const message = `${holderOf(lock)} holds the fleet lock until ${lock.record.expires_at}`;
+    throw new Refused({ code: "locked", message, hint: "wait for that run to end, then run: rollcall migrate" });
+  }
+}
+
+/**
+ * Saves the old refs, closes the old lock, and then switches both branches and the new lock in one atomic push. The state stays
+ * unconverted until that push, so an interrupted migration simply starts again.
+ */
+export async function storeConverted(
+  stored: StoredState,
+  writes: Branches<ObservedWrites>,
+  signing: RecordSigning,
+  now: Date,
+): Promise<void> {
+  const { folder, current, legacy } = stored;
+  const signed = new SignedRecord(folder, signing);
+  const objection = await signed.objection();
+  if (objection !== null) throw new Refused(objection);
+  const message = `chore(observed): migrate to format ${FORMAT}\n${await signed.trailers(null)}`;
+  const record = { v: FORMAT, observed: current.tips.observed, live: current.tips.live };
+  const observedWrites = withBranchFormat(
+    stored.observed,
+    new Map([...writes.observed, [MIGRATION_RECORD, `${stableJson(record, 1)}\n`]]),
+  );
+  const liveTree =
+    current.tips.live === null ? undefined : await readerOf(folder).ask("info", `${current.tips.live}^{tree}`);
+  const built = await buildCommits(folder, [
+    { message, at: now, parent: current.tips.observed, tree: "parent", writes: observedWrites },
+    { message, at: now, parent: null, tree: liveTree?.id ?? "empty", writes: writes.live },
+    // Nodes refuse an epoch below the last one that they saw.
+    freeLock(Math.max(epochOf(legacy.lock), epochOf(current.lock)) + 1, now),
+  ]);
+  if (built.kind === "failed") throw trouble(built);
+  const [observed = "", live = "", lock = ""] = built.ids;
+  const sign = async (commit: string): Promise<string> => {
+    const answer = await signed.signed(commit);
+    if (typeof answer !== "string") throw trouble(answer);
+    return answer;
+  };
+  const converted = { observed: await sign(observed), live: await sign(live), lock };
+
+  const isClosed = legacy.lock.kind === "record" && legacy.lock.record.v === FORMAT;
+  await move(await fetchSet(folder, BACKUP), { ...current.tips, lock: isClosed ? null : legacy.tips.lock });
+  if (!isClosed) await move(legacy, { observed: null, live: null, lock });
+  await move(current, converted);
+}
+
+function freeLock(epoch: number, now: Date): NewCommit {
+  const at = now.toISOString();
+  return lockCommit(
+    { v: FORMAT, epoch, holder: null, run_id: "migrate", taken_at: at, expires_at: at, taken_over: null },
+    now,
+  );
+}
+
+async function fetchSet(folder: string, names: RefNames): Promise<RefSet> {
+  const refs = recordRefs(folder, names);
+  const answer = await refs.fetch();
+  if (answer.kind === "failed") throw trouble(answer);
+  return { refs, tips: answer.tips, lock: await readLock(folder, answer.tips.lock) };
+}
+
+/** Moves the refs for which `to` has a commit, unless one of them has moved since it was fetched. */
+async function move({ refs, tips }: RefSet, to: Tips): Promise<void> {
+  const answer = await refs.swap(
+    RECORD_REFS.flatMap((ref) => (to[ref] === null ? [] : { ref, from: tips[ref], to: to[ref] })),
+  );
+  if (answer.kind === "failed") throw trouble(answer);
+  if (answer.kind === "raced")
+    throw new Refused({
+      code: "race-lost",
+      message: "another run wrote observed state during the migration",
+      hint: "rollcall migrate",
+    });
+}
+
+function trouble({ code, message, hint }: GitRefusal): Trouble {
+  return new Trouble(message, { code, hint: `${hint}; then run: rollcall migrate` });
+}

@@ -1,0 +1,66 @@
+import * as z from "zod";
+import { markerSchema } from "../model/record/marker.ts";
+import { nodeReportSchema } from "../model/record/node-record.ts";
+import { targetSchema, waveReasonsSchema } from "../model/record/rollout-event.ts";
+import { commitId, count, digest } from "../model/recorded-scalar.ts";
+import { name, unitId } from "../model/scalar.ts";
+
+const proof = markerSchema.shape.proved.unwrap();
+
+const legacyMarker = proof
+  .pick({
+    digest: true,
+    unit_digest: true,
+    version: true,
+    at: true,
+    run_id: true,
+    commit: true,
+    grade: true,
+    evidence: true,
+  })
+  .extend({
+    unit: unitId,
+    machine_id: digest.nullable(),
+    verify_exit: count,
+    resources: z.array(
+      proof.shape.resources.element.pick({ type: true, id: true, removal: true }).extend({ owned: z.boolean() }),
+    ),
+  });
+export type LegacyMarker = z.output<typeof legacyMarker>;
+
+export const legacyState = z.strictObject({
+  v: z.literal(1),
+  node: name,
+  machine_id: digest.nullable(),
+  markers: z.array(legacyMarker),
+});
+
+export const legacyReport = nodeReportSchema.pick({
+  v: true,
+  node: true,
+  machine_id: true,
+  digests: true,
+  items: true,
+});
+
+/** Events are read loosely. What is converted is then checked against today's schema, and kept as it was if it does not fit. */
+export const anyEvent = z.looseObject({
+  event: z.string(),
+  seq: z.int(),
+  at: z.string(),
+  run_id: z.string(),
+  actor: z.string(),
+});
+export type AnyEvent = z.output<typeof anyEvent>;
+
+export const legacyCreated = anyEvent.extend({
+  event: z.literal("created"),
+  unit: unitId,
+  digest,
+  generation: count,
+  commit: commitId,
+  targets: z.array(targetSchema),
+  reasons: z.looseObject({ second_look: waveReasonsSchema.shape.second_canary }),
+  left_out: z.array(z.looseObject({ reason: z.string(), detail: z.string() })),
+});
+export type LegacyCreated = z.output<typeof legacyCreated>;

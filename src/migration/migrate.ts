@@ -1,0 +1,119 @@
+import { askGit } from "../adapters/git/git-process.ts";
+import type { RecordSigning } from "../adapters/record/signed-record.ts";
+import { loadState } from "../commands/load-state.ts";
+import type { Ports } from "../commands/ports.ts";
+import { validity } from "../commands/repository/validate.ts";
+import type { CommandResult } from "../commands/result.ts";
+import type { DesiredState } from "../desired/desired-state.ts";
+import { readFleet } from "../desired/draft.ts";
+import { guardedEdit } from "../desired/edit/guarded-edit.ts";
+import { FLEET_FILE } from "../desired/layout.ts";
+import { Refused } from "../kit/expected-error.ts";
+import { newerFileAmong } from "../model/record/format-guard.ts";
+import { UPDATE_HINT } from "../model/record/stored-format.ts";
+import type { DesiredEditor, DesiredFiles, FileWrite } from "../ports.ts";
+import { type ConvertedFiles, convertFiles, markMigrated, sourceOf } from "./convert-files.ts";
+import { type ConvertedState, convertState } from "./convert-state.ts";
+import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
+import { fetchState, requireIdle, type StoredState, storeConverted } from "./legacy-refs.ts";
+import { migrationResult } from "./migration-result.ts";
+import { mayBeLegacy } from "./unconverted-files.ts";
+
+export interface MigratePorts extends Pick<Ports, "repository" | "clock"> {
+  readonly folder: string;
+  readonly editor: DesiredEditor;
+  readonly signing: RecordSigning;
+}
+
+/** Converts a fleet of release 6bb5089. The working tree and observed state are converted separately, each only if it still needs it. */
+export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<CommandResult> {
+  const { repository, folder } = ports;
+  const now = ports.clock.now();
+  const tree = await repository.workingTree();
+  const fleet = readFleet(tree);
+  if (fleet.value === null) return validity(null, fleet.diagnostics);
+  const hasHistory = (await repository.standing(tree)).head !== null;
+  const stored = hasHistory ? await fetchState(folder, fleet.value.value.observedBranch) : null;
+  const newer = stored && newerFileAmong(stored.observed, []);
+  if (newer !== null) throw new Refused({ code: "record-newer", message: newer, hint: UPDATE_HINT });
+  const legacy = stored !== null && (isLegacyState(stored.observed) || isLegacyState(stored.live)) ? stored : null;
+  const files = needsConversion(tree, stored, legacy !== null) ? convertFiles(tree, { now }) : null;
+  if (legacy === null && files === null) return migrationResult({ dryRun, changes: null, state: null });
+
+  await requireUpToDate(ports);
+  if (legacy !== null) requireIdle(legacy, now);
+  const writes = files === null ? [] : writesOf(files);
+  const current = loadState(files?.files ?? tree);
+  if ("exitCode" in current)
+    return { ...current, aside: () => "Nothing was converted. Fix these errors by hand, then run: rollcall migrate\n" };
+  const state = legacy && (await convertHistory(legacy, current, ports));
+  if (!dryRun) {
+    await writeFiles(ports.editor, writes, current.fleet.generation);
+    if (legacy !== null && state !== null) await storeConverted(legacy, state, ports.signing, now);
+  }
+  return migrationResult({ dryRun, changes: files?.changes ?? null, state });
+}
+
+/** Observed state tells which release a fleet comes from. Only a fleet that has none is judged by its files. */
+function needsConversion(tree: DesiredFiles, stored: StoredState | null, isLegacy: boolean): boolean {
+  if (sourceOf(tree, FLEET_FILE)?.value.migrated !== undefined) return false;
+  if (stored === null || (stored.observed.commit ?? stored.live.commit) === null) return mayBeLegacy(tree);
+  return isLegacy || stored.observed.paths.includes(MIGRATION_RECORD);
+}
+
+/** Digests and addresses are taken from the working tree, so it must not be older than main. */
+async function requireUpToDate({ repository }: MigratePorts): Promise<void> {
+  await repository.main();
+  if ((await repository.standing()).behind === null) return;
+  throw new Refused({
+    code: "behind-main",
+    message: "main has changes that this working tree lacks",
+    hint: "git pull && rollcall migrate",
+  });
+}
+
+async function convertHistory(
+  stored: StoredState,
+  current: DesiredState,
+  { repository, folder, clock }: MigratePorts,
+): Promise<ConvertedState> {
+  const state = await convertState(stored, { current, repository, now: clock.now() });
+  if (state.missingCommits.length === 0 || (await askGit(folder, "rev-parse", "--is-shallow-repository")) !== "true")
+    return state;
+  throw new Refused({
+    code: "shallow-clone",
+    message: "this clone lacks commits that were rolled out",
+    hint: "git fetch --unshallow && rollcall migrate",
+  });
+}
+
+/** fleet.yaml is written first, because other files need its new settings, and again last to mark the conversion as complete. */
+function writesOf({ files, writes, changes }: ConvertedFiles): readonly FileWrite[] {
+  const manual = changes.filter(({ done }) => !done).map(({ file, change }) => `${file}: ${change}`);
+  const fleet = markMigrated(files);
+  if (fleet !== null && manual.length === 0) return [...writes, fleet];
+  const message = [
+    "rollcall cannot edit these files without losing their layout:",
+    ...manual,
+    ...(fleet === null ? [FLEET_FILE] : []),
+  ].join("\n  ");
+  throw new Refused({
+    code: "edit-not-possible",
+    message,
+    hint: "write them with one key on each line, then run: rollcall migrate",
+  });
+}
+
+async function writeFiles(editor: DesiredEditor, writes: readonly FileWrite[], generation: number): Promise<void> {
+  if (writes.length === 0) return;
+  const answer = await editor.exclusively((files, freshId) => {
+    // This increments the generation in the last version of fleet.yaml, and checks the result.
+    const outcome = guardedEdit(files, { generation }, () => ({ writes: writes.toReversed() }), freshId);
+    const [fleet] = outcome.writes;
+    return { writes: fleet === undefined ? [] : [...writes.slice(0, -1), fleet], result: outcome.diagnostics };
+  });
+  if (answer.kind === "busy") throw new Refused({ code: "busy", message: answer.message, hint: answer.hint });
+  const [problem] = answer.result;
+  if (problem !== undefined)
+    throw new Refused({ code: problem.code, message: `${problem.file}: ${problem.message}`, hint: problem.hint });
+}

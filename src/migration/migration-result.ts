@@ -1,0 +1,72 @@
+import { type CommandResult, EXIT } from "../commands/result.ts";
+import { FLEET_FILE } from "../desired/layout.ts";
+import { plural } from "../kit/text.ts";
+import type { Paint } from "../render/text/colour.ts";
+import { nextSteps } from "../render/text/next-steps.ts";
+import { visible } from "../render/text/printable.ts";
+import type { FileChange } from "./convert-files.ts";
+import type { ConvertedState } from "./convert-state.ts";
+import { BACKUP_PREFIX } from "./legacy-refs.ts";
+
+/** A null means that this part needed no conversion. */
+interface Migration {
+  readonly dryRun: boolean;
+  readonly changes: readonly FileChange[] | null;
+  readonly state: ConvertedState | null;
+}
+
+const MARKED = { file: FLEET_FILE, change: "record the migration and increment the generation" };
+
+export function migrationResult({ dryRun, changes, state }: Migration): CommandResult {
+  const files = changes === null ? [] : [MARKED, ...changes.map(({ file, change }) => ({ file, change }))];
+  const needed = changes !== null || state !== null;
+  const folders = files.some(({ file }) => file.startsWith("host-roles/")) ? "roster host-roles" : "roster";
+  const next = [
+    ...(changes === null
+      ? []
+      : [`git add ${folders} && git commit -m "Migrate to the current rollcall"   # then merge it`]),
+    "rollcall workflows --write   # if the fleet runs on GitHub Actions",
+    "rollcall board",
+  ];
+  return {
+    exitCode: EXIT.ok,
+    document: {
+      ok: true,
+      dry_run: dryRun,
+      needed,
+      files,
+      observed: state && {
+        nodes: state.nodes,
+        rollouts: state.rollouts,
+        paused: state.paused,
+        missing_commits: state.missingCommits,
+        backup: BACKUP_PREFIX,
+      },
+    },
+    text: (paint) => {
+      if (!needed) return "There is nothing to migrate.\n";
+      return [
+        dryRun
+          ? "Dry run, nothing was written. The migration would make these changes:"
+          : "Migrated. No node was contacted.",
+        ...files.map(({ file, change }) => visible(`  ${file}: ${change}`)),
+        ...(state === null ? [] : stateLines(state, paint)),
+        ...nextSteps(dryRun ? ["rollcall migrate"] : next, paint),
+        "",
+      ].join("\n");
+    },
+  };
+}
+
+function stateLines({ nodes, rollouts, paused, missingCommits }: ConvertedState, paint: Paint): readonly string[] {
+  return [
+    `  observed state: convert ${plural(nodes, "node")} and ${plural(rollouts, "rollout")}, and keep the old refs in ${BACKUP_PREFIX}/`,
+    ...paused.map(
+      (unit) => `  observed state: pause ${unit}, which was stopped; to continue: rollcall rollout resume ${unit}`,
+    ),
+    ...missingCommits.map(
+      (commit) =>
+        `${paint.yellow("warning")} commit ${commit.slice(0, 12)} is gone, so its rollouts count as older versions; check with: rollcall plan`,
+    ),
+  ];
+}

@@ -1,0 +1,86 @@
+import { gitFolderOf } from "../adapters/git/git-folder.ts";
+import { readerOf } from "../adapters/git/open-reader.ts";
+import type { Ports } from "../commands/ports.ts";
+import { validity } from "../commands/repository/validate.ts";
+import type { CommandResult } from "../commands/result.ts";
+import { readFleet } from "../desired/draft.ts";
+import { FLEET_FILE } from "../desired/layout.ts";
+import { loadDesired } from "../desired/load-desired.ts";
+import type { Diagnostic } from "../kit/diagnostic.ts";
+import type { DesiredFiles } from "../ports.ts";
+import { convertFiles, sourceOf } from "./convert-files.ts";
+import { MIGRATION_RECORD } from "./legacy-format.ts";
+
+/** The top-level keys of fleet.yaml in 6bb5089. Later releases add `fleet:` on `init` and on the first edit. */
+const LEGACY_KEYS = [
+  "version",
+  "generation",
+  "observed_branch",
+  "signatures",
+  "defaults",
+  "rollout",
+  "drift",
+  "agents",
+  "github",
+  "withdrawn",
+];
+
+export function mayBeLegacy(files: DesiredFiles): boolean {
+  return Object.keys(sourceOf(files, FLEET_FILE)?.value ?? {}).every((key) => LEGACY_KEYS.includes(key));
+}
+
+/**
+ * Adjusts the result of a command that rejected the files of a 6bb5089 fleet. For `validate`, errors that `migrate` fixes become
+ * warnings. Other commands still refuse, and name `migrate`.
+ */
+export async function withMigrationAdvice(
+  result: CommandResult,
+  isValidate: boolean,
+  ports: Pick<Ports, "repository" | "clock"> & { readonly folder: string },
+): Promise<CommandResult> {
+  const tree = await ports.repository.workingTree();
+  if (!(await isLegacyFleet(tree, ports.folder))) return result;
+  const errorsOf = (files: DesiredFiles): ReadonlySet<string> =>
+    new Set(
+      loadDesired(files)
+        .diagnostics.filter(({ severity }) => severity === "error")
+        .map(nameOf),
+    );
+  const [before, after] = [errorsOf(tree), errorsOf(convertFiles(tree, { now: ports.clock.now() }).files)];
+  const isFixed = (one: Diagnostic): boolean => before.has(nameOf(one)) && !after.has(nameOf(one));
+  if ([...before].every((name) => after.has(name))) return result;
+  if (!isValidate) return { ...result, text: (paint) => `${result.text(paint)}${ADVICE}\n` };
+  const { generation, diagnostics } = result.document as {
+    generation: number | null;
+    diagnostics: readonly Diagnostic[];
+  };
+  return validity(
+    generation,
+    diagnostics.map((one) =>
+      isFixed(one) ? { ...one, severity: "warning", hint: `${one.hint.replace(/\.?$/, ".")} ${ADVICE}` } : one,
+    ),
+  );
+}
+
+const ADVICE = "To convert a fleet of the first release, run: rollcall migrate";
+
+function nameOf({ code, file, key }: Diagnostic): string {
+  return [code, file, key].join("\n");
+}
+
+/** Decides without the network. Every later release has a lock branch beside the observed branch. */
+async function isLegacyFleet(tree: DesiredFiles, folder: string): Promise<boolean> {
+  const fleet = readFleet(tree).value;
+  if (fleet === null || "migrated" in fleet.source.value) return false;
+  if (gitFolderOf(folder) === null) return mayBeLegacy(tree);
+  const reader = readerOf(folder);
+  const exists = async (suffix: string): Promise<boolean> => {
+    const name = `${fleet.value.observedBranch}${suffix}`;
+    return (
+      ((await reader.ask("info", `refs/remotes/origin/${name}`)) ??
+        (await reader.ask("info", `refs/heads/${name}`))) !== undefined
+    );
+  };
+  if (await exists("-lock")) return exists(`:${MIGRATION_RECORD}`);
+  return mayBeLegacy(tree) || exists("");
+}

@@ -1,0 +1,95 @@
+name: rollcall comment
+# Commands in comments, and the plan comment of pull requests whose own run may not write. Both run the default branch's
+# code; what people wrote is data in files that the event brought.
+on:
+  issue_comment:
+    types: [created]
+  workflow_run:
+    workflows: [rollcall pull request]
+    types: [completed]
+
+permissions: {}
+
+concurrency:
+  group: rollcall-comment-${{ github.event.issue.number || github.event.workflow_run.id }}
+  queue: max
+
+jobs:
+  # Asks GitHub whether the author may; has no key to any node.
+  command:
+    if: ${{ github.event_name == 'issue_comment' && startsWith(github.event.comment.body, '/rollcall') }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: write
+      issues: write
+      pull-requests: write
+      actions: write
+    outputs:
+      live: ${{ steps.comment.outputs.live }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ github.event.repository.default_branch }}
+          fetch-depth: 0
+      - id: comment
+        uses: ./.github/actions/rollcall
+        with:
+          command: comment
+          arguments: |
+            --schedule
+            1h
+
+  # `/rollcall plan --live`, after the job above has seen write permission: reads nodes, from main's code, and changes nothing.
+  live:
+    if: ${{ needs.command.outputs.live == 'true' }}
+    needs: [command]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    environment: rollcall
+    permissions:
+      contents: read
+      issues: write
+      pull-requests: write
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ github.event.repository.default_branch }}
+          fetch-depth: 0
+      - uses: ./.github/actions/rollcall
+        with:
+          command: comment
+          arguments: --live
+          ssh-key: ${{ secrets.ROLLCALL_SSH_KEY }}
+
+  # Pull requests of forks and bots: their own run has a token that cannot write.
+  fork:
+    if: >-
+      ${{ github.event_name == 'workflow_run' && github.event.workflow_run.event == 'pull_request' &&
+      (github.event.workflow_run.head_repository.full_name != github.repository ||
+      endsWith(github.event.workflow_run.actor.login, '[bot]')) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read
+      pull-requests: write
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ github.event.repository.default_branch }}
+          fetch-depth: 0
+      - id: plan
+        uses: ./.github/actions/rollcall
+        with:
+          command: pull-request
+          arguments: |
+            --from-run
+            --schedule
+            1h
+      - name: Keep the full plan
+        if: ${{ !cancelled() && steps.plan.outputs.folder != '' }}
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: rollcall-plan
+          path: ${{ steps.plan.outputs.folder }}
+          if-no-files-found: ignore

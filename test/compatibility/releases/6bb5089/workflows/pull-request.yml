@@ -1,0 +1,67 @@
+name: rollcall pull request
+# What a merge would do, from git and the observed branch alone. Nothing here has keys to any node, and of the pull request
+# only data is read: the code that reads it comes from the default branch.
+on:
+  pull_request:
+    # `edited`: the branch that it goes into can change.
+    types: [opened, reopened, synchronize, edited, ready_for_review]
+  merge_group:
+
+permissions: {}
+
+concurrency:
+  group: rollcall-pull-request-${{ github.event.pull_request.number || github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  plan:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read
+      # A pull request from a fork has a token that cannot write, whatever stands here: comment.yml posts for it.
+      pull-requests: write
+    steps:
+      - name: Check out the controller, from the default branch
+        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ github.event.repository.default_branch }}
+          path: controller
+          persist-credentials: false
+      - name: Check out the change, as data
+        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          path: fleet
+          fetch-depth: 0
+      - id: plan
+        uses: ./controller/.github/actions/rollcall
+        with:
+          command: pull-request
+          directory: fleet
+          # How far apart the runs of reconcile.yml are: the longest wait that the plan names.
+          arguments: |
+            --schedule
+            1h
+      - name: Keep the full plan
+        if: ${{ !cancelled() && steps.plan.outputs.folder != '' }}
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: rollcall-plan
+          path: ${{ steps.plan.outputs.folder }}
+          if-no-files-found: ignore
+
+  # The one required check: a job that is skipped counts as passed, so this one always runs and looks.
+  rollcall:
+    if: ${{ always() }}
+    needs: [plan]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions: {}
+    steps:
+      - env:
+          RESULT: ${{ needs.plan.result }}
+        run: |
+          if [ "$RESULT" != success ]; then
+            echo "::error title=rollcall::the plan is blocked or could not be made ($RESULT); the job \"plan\" says why"
+            exit 1
+          fi

@@ -1,0 +1,120 @@
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { connect, createServer, type Socket } from "node:net";
+import { fileURLToPath } from "node:url";
+import type { Board } from "../../../src/model/document/board.ts";
+import type { Fleet } from "../../fleet/fleet.ts";
+
+export const RELEASES = ["6bb5089", "c8a4ab4a"] as const;
+export type Release = (typeof RELEASES)[number];
+
+export const SECRETS = { APP_KEY: "a-value-for-tests" };
+
+export function fixturePath(release: Release, file: string): string {
+  return fileURLToPath(new URL(`${release}/${file}`, import.meta.url));
+}
+
+/** What the release itself printed at the end of the scenario. */
+export interface Printed {
+  readonly board: Board;
+  readonly rollouts: { readonly rollouts: readonly Record<string, unknown>[] };
+  /** 6bb5089 has no `log`. */
+  readonly log: unknown;
+  /** The result of {@link printedFields}. */
+  readonly fields: readonly string[];
+  /** The board after the first run, and when that was. */
+  readonly early: { readonly at: string; readonly board: Board };
+}
+
+export function printedBy(release: Release): Printed {
+  return JSON.parse(readFileSync(fixturePath(release, "printed.json"), "utf8"));
+}
+
+/** The parts of a board that both releases have. */
+export function cellsOf({ units }: Board): readonly object[] {
+  return units
+    .filter(({ kind }) => kind === "role")
+    .map(({ unit, version, applied, claimed, not_for_me, pending, grades }) => ({
+      unit,
+      version,
+      applied,
+      claimed,
+      not_for_me,
+      grades,
+      pending: pending.map(({ node }) => node),
+    }));
+}
+
+/** In this order, starting from the saved state. */
+const JSON_COMMANDS = [
+  "validate",
+  "board",
+  "plan",
+  "check",
+  "audit",
+  "log",
+  "node list",
+  "node show n2",
+  "rollout list",
+  "rollout get role:failing",
+  "rollout nodes role:failing",
+  "rollout status role:failing",
+  "rollout retry role:failing",
+  "reconcile",
+  "apply n1 --role edited",
+];
+
+/** The path of every field that the commands print with --json. A command that a release lacks has none. */
+export async function printedFields(run: (...words: string[]) => Promise<unknown>): Promise<readonly string[]> {
+  const fields = new Set<string>();
+  const collect = (value: unknown, path: string): void => {
+    if (Array.isArray(value)) for (const item of value) collect(item, `${path}[]`);
+    else if (typeof value === "object" && value !== null)
+      for (const [key, inner] of Object.entries(value)) {
+        fields.add(`${path}.${key}`);
+        collect(inner, `${path}.${key}`);
+      }
+  };
+  for (const command of JSON_COMMANDS) {
+    const document = await run(...command.split(" "));
+    if (Object(document).error?.code !== "usage") collect(document, `${command}: `);
+  }
+  return [...fields].sort();
+}
+
+export const PORT = 22036;
+
+export function addressOf(release: Release, index: number): string {
+  return `127.36.${RELEASES.indexOf(release)}.${index + 1}`;
+}
+
+export interface FixedAddresses {
+  readonly knownHosts: string;
+  /** The node of each connection so far. */
+  readonly contacted: string[];
+  close(): void;
+}
+
+/** Observed state names addresses, and test nodes get new ones on each start. These forwarders give them the fixture's addresses. */
+export async function forwardTo(fleet: Fleet, release: Release): Promise<FixedAddresses> {
+  const contacted: string[] = [];
+  const servers = fleet.nodes.map((node, index) =>
+    createServer({ noDelay: true }, (client: Socket) => {
+      contacted.push(node.name);
+      const upstream = connect({ host: node.address, port: node.port, noDelay: true });
+      client.on("error", () => upstream.destroy());
+      upstream.on("error", () => client.destroy());
+      client.pipe(upstream).pipe(client);
+    }).listen(PORT, addressOf(release, index)),
+  );
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  return {
+    knownHosts: fleet.nodes
+      .map(({ hostKey }, index) => `[${addressOf(release, index)}]:${PORT} ${hostKey.type} ${hostKey.base64}\n`)
+      .join(""),
+    contacted,
+    close: () => {
+      for (const server of servers) server.close();
+    },
+  };
+}

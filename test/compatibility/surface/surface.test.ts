@@ -1,0 +1,35 @@
+import { readFileSync } from "node:fs";
+import type { Command } from "commander";
+import { expect, it } from "vitest";
+import { commandLine } from "../../../src/cli/program.ts";
+import { surfaceOf } from "./surface.ts";
+
+function commandsOf(command: Command, name: string): readonly string[] {
+  return [
+    name,
+    ...command.options.map(({ long, short }) => `${name} ${long ?? short}`),
+    ...command.commands.flatMap((inner) =>
+      [inner.name(), ...inner.aliases()].flatMap((word) => commandsOf(inner, `${name} ${word}`)),
+    ),
+  ];
+}
+
+it("every command, flag, key, JSON field, action input and variable of a release still exists", () => {
+  const released = readFileSync(new URL("released.txt", import.meta.url), "utf8")
+    .trim()
+    .split("\n");
+  const current = new Set([
+    ...commandsOf(
+      commandLine("0", () => async () => {}),
+      "rollcall",
+    ),
+    ...surfaceOf("."),
+  ]);
+  expect(released.length).toBeGreaterThan(900);
+  expect(released.filter((line) => !current.has(line))).toEqual([]);
+});
+
+it("the changelog has a section for the current version", () => {
+  const { version } = JSON.parse(readFileSync("package.json", "utf8"));
+  expect(readFileSync("CHANGELOG.md", "utf8")).toContain(`\n## ${version}`);
+});

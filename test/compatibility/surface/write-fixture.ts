@@ -1,0 +1,21 @@
+// Adds what a built release offers to released.txt. Nothing is ever removed from that file.
+//   node --import ./test/loader/register.mjs THIS_FILE CHECKOUT
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { surfaceOf } from "./surface.ts";
+
+const root = process.argv[2] ?? ".";
+const file = new URL("released.txt", import.meta.url);
+
+function commandsOf(words: readonly string[]): readonly string[] {
+  const help = execFileSync(process.execPath, [`${root}/dist/main.js`, ...words, "--help"], { encoding: "utf8" });
+  const name = ["rollcall", ...words].join(" ");
+  const terms = [...help.slice(help.indexOf("\nOptions:")).matchAll(/^ {2}(?:-\w, )?([\w-]+)/gm)].map(
+    ([, term = ""]) => term,
+  );
+  const own = terms.filter((term) => term !== "help" && term !== "--help");
+  return [name, ...own.flatMap((term) => (term.startsWith("-") ? `${name} ${term}` : commandsOf([...words, term])))];
+}
+
+const lines = new Set([...readFileSync(file, "utf8").split("\n"), ...commandsOf([]), ...surfaceOf(root)]);
+writeFileSync(file, `${[...lines].filter(Boolean).sort().join("\n")}\n`);

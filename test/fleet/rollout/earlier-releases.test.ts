@@ -1,0 +1,145 @@
+import { readFileSync, rmSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import {
+  cellsOf,
+  type FixedAddresses,
+  fixturePath,
+  forwardTo,
+  printedBy,
+  printedFields,
+  RELEASES,
+  SECRETS,
+} from "../../compatibility/releases/fixture.ts";
+import { FleetRepository } from "../command-line.ts";
+import { type Fleet, startFleet } from "../fleet.ts";
+import type { FleetNode } from "../fleet-node.ts";
+import { compareSnapshots, snapshot } from "../snapshot.ts";
+
+describe.each(RELEASES)("a fleet that %s ran", (release) => {
+  const printed = printedBy(release);
+  let fleet: Fleet;
+  let forwarded: FixedAddresses;
+  let repository: FleetRepository;
+
+  const node = (number: number): FleetNode => fleet.nodes[number - 1] as FleetNode;
+  const on = async (number: number, command: string): Promise<string> =>
+    (await node(number).exec(command)).stdout.trim();
+  const onAll = (command: string): Promise<string[]> => Promise.all([1, 2, 3].map((number) => on(number, command)));
+  const json = async (...words: string[]) => JSON.parse((await repository.rollcall(...words, "--json")).stdout);
+  const succeeds = async (...words: string[]): Promise<void> => {
+    const { code, stdout, stderr } = await repository.rollcall(...words);
+    expect(code, stdout + stderr).toBe(0);
+  };
+  const merge = async (): Promise<void> => {
+    await succeeds("generation", "bump");
+    repository.commit();
+  };
+  const replace = (path: string, from: string, to: string): void =>
+    repository.write({ [path]: repository.read(path).replace(from, to) });
+
+  beforeAll(async () => {
+    fleet = await startFleet({ id: "earlier-releases", nodes: 4 });
+    repository = new FleetRepository(fleet, SECRETS);
+    forwarded = await forwardTo(fleet, release);
+    for (const one of fleet.nodes.slice(0, 3)) {
+      const stdin = readFileSync(fixturePath(release, `${one.name}.tar.gz`));
+      const restored = await one.exec("tar -xzmC / --overwrite && systemctl daemon-reload && systemctl start app", {
+        stdin,
+      });
+      expect(restored.stderr).toBe("");
+    }
+    repository.git("fetch", "-q", "--update-head-ok", fixturePath(release, "repository.bundle"), "refs/*:refs/*");
+    repository.git("reset", "-q", "--hard");
+    if (release === "6bb5089") await succeeds("migrate");
+    repository.write({ "roster/known_hosts": repository.read("roster/known_hosts") + forwarded.knownHosts });
+    await merge();
+  });
+
+  afterAll(async () => {
+    await fleet.stop();
+    repository.remove();
+    forwarded.close();
+  });
+
+  test("has the same board and history, without contacting a node", async () => {
+    const board = await json("board");
+    expect(cellsOf(board)).toEqual(cellsOf(printed.board));
+    expect(board.damaged).toEqual([]);
+    expect(cellsOf(await json("board", "--at", printed.early.at))).toEqual(cellsOf(printed.early.board));
+    if (release === "c8a4ab4a") {
+      expect(await json("log")).toMatchObject(printed.log as object);
+      expect(await json("rollout", "list", "--all")).toMatchObject(printed.rollouts);
+    }
+    expect(forwarded.contacted).toEqual([]);
+  });
+
+  test("is not changed by reconcile or audit", async () => {
+    const before = await Promise.all(fleet.nodes.map((one) => snapshot(one)));
+    const processes = await onAll("systemctl show -p MainPID app");
+    for (const command of ["reconcile", "audit", "reconcile"]) {
+      const { code, stdout } = await repository.rollcall(command);
+      expect(code, stdout).toBe(1);
+    }
+    for (const [index, taken] of before.entries())
+      expect(compareSnapshots(taken, await snapshot(node(index + 1)))).toEqual([]);
+    expect(await onAll("systemctl show -p MainPID app")).toEqual(processes);
+    expect(cellsOf(await json("board"))).toEqual(cellsOf(printed.board));
+  });
+
+  test("prints every JSON field that the release printed", async () => {
+    const fields = new Set(await printedFields(json));
+    expect(printed.fields.filter((field) => !fields.has(field))).toEqual([]);
+  });
+
+  test("keeps a paused role paused for its next version", async () => {
+    replace("host-roles/paused.yaml", "sleep 7", "true");
+    replace("host-roles/paused.yaml", "content: two", "content: next");
+    await merge();
+    await repository.rollcall("reconcile");
+    expect(await onAll("cat /srv/paused")).toEqual(["two", "one", "one"]);
+  });
+
+  test("removes a role that leaves a node, and one whose manifest is deleted", async () => {
+    await succeeds("node", "set", "n3", "roles-=app", "roles-=extra");
+    rmSync(`${repository.folder}/host-roles/extra.yaml`);
+    repository.commit();
+    await repository.rollcall("reconcile");
+    expect(await on(3, "ls -d /srv/app /srv/extra /etc/systemd/system/app.service; systemctl is-active app")).toBe(
+      "inactive",
+    );
+    expect(await on(3, "grep /srv/edited /var/lib/rollcall/owned")).toContain('"on_release":"keep"');
+  });
+
+  test("takes the next change, a resume and a retry", async () => {
+    replace("host-roles/canceled.yaml", "three", "four");
+    await merge();
+    await onAll("touch /srv/fixed");
+    await succeeds("rollout", "resume", "role:paused");
+    await succeeds("rollout", "retry", "role:failing");
+    await repository.rollcall("reconcile");
+    expect(await onAll("cat /srv/canceled /srv/paused")).toEqual(["fournext", "fournext", "fournext"]);
+    expect(await onAll("grep -c failing /srv/runs")).toEqual(["3", "1", "0"]);
+    expect(await on(2, "cat /srv/edited /srv/manual")).toBe("by hand");
+    expect(await on(2, "grep -cE 'app|hotfix' /srv/runs")).toBe("2");
+    expect(forwarded.contacted).not.toContain("n4");
+  });
+
+  test("has a newer stored format only if it was migrated", () => {
+    const stored =
+      repository.git("grep", "-hE", '"v": ?[0-9]', "observed", "observed-live") +
+      repository.git("log", "observed-lock");
+    expect(/"v": ?2/.test(stored)).toBe(release === "6bb5089");
+  });
+
+  test.each([
+    ["an unknown field", `sed -i '/^own /s/}$/,"later":1}/' owned`, `sed -i 's/,"later":1//' owned`],
+    ["a newer format", "echo 99 >format", "rm format"],
+  ])("leaves a node alone whose state has %s", async (_what, write, restore) => {
+    await on(2, `cd /var/lib/rollcall && ${write}`);
+    const before = await snapshot(node(2));
+    const { code, stdout } = await repository.rollcall("apply", "n2");
+    expect([code === 0, stdout]).toEqual([false, expect.stringMatching(/update\s+rollcall/)]);
+    expect(compareSnapshots(before, await snapshot(node(2)))).toEqual([]);
+    await on(2, `cd /var/lib/rollcall && ${restore}`);
+  });
+});
