@@ -4,6 +4,7 @@ import { KeptPredictions } from "../adapters/files/kept-predictions.ts";
 import { KeptRecordFile } from "../adapters/files/kept-record.ts";
 import { actorName } from "../adapters/git/actor.ts";
 import { branchEditor } from "../adapters/git/branch-editor.ts";
+import { gitFolderOf } from "../adapters/git/git-folder.ts";
 import { gitHistory } from "../adapters/git/git-history.ts";
 import { fileOfMain, gitRepository } from "../adapters/git/git-repository.ts";
 import { KeptCommit } from "../adapters/git/kept-commit.ts";
@@ -92,7 +93,7 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
     history,
     /** For verbs that only show how things are: files that were checked in an earlier run are not read again (docs/decisions/035). */
     async recallChecks(): Promise<void> {
-      const head = build === null ? undefined : await history.commit("HEAD");
+      const head = build === null || gitFolderOf(folder) === null ? undefined : await history.commit("HEAD");
       if (build === null || head === undefined) return;
       const { followingDigests } = await import("../units/node-digest.ts");
       kept.open(build, head.id, followingDigests);

@@ -5,7 +5,7 @@ import { addressesOf } from "../desired/node-address.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { parseJson } from "../kit/parse-json.ts";
 import { type Marker, markerId } from "../model/record/marker.ts";
-import type { Heartbeat, NodeState } from "../model/record/node-record.ts";
+import { type Heartbeat, type NodeState, nodeStateSchema } from "../model/record/node-record.ts";
 import { HEARTBEATS, rolloutFolder } from "../model/record/observed-layout.ts";
 import { rolloutId, unitId } from "../model/unit.ts";
 import { planFleet } from "../plan/fleet/planner.ts";
@@ -76,7 +76,7 @@ export async function convertState(
 
   // 6bb5089 recorded no addresses, and identified a machine by its id alone.
   const addresses = addressesOf(current.nodes);
-  const states = new Map<string, NodeState>();
+  const states = new Map(documents(old.observed, isStatePath, nodeStateSchema).map(([, state]) => [state.node, state]));
   const context: LogContext = {
     digests,
     machineOf: (node) => ({

@@ -1,4 +1,5 @@
 import { parseJson } from "../kit/parse-json.ts";
+import { HEARTBEATS } from "../model/record/observed-layout.ts";
 import type { ObservedFiles } from "../ports.ts";
 
 /** On the observed branch of a migrated fleet. It lists the commits that the old refs pointed to. */
@@ -24,6 +25,7 @@ export function isLegacyState(files: ObservedFiles): boolean {
   const report = Object(parseJson(files.read(paths.find(isReportPath) ?? ""))) as Record<string, unknown>;
   return (
     has(paths.find(isStatePath), "verify_exit") ||
+    has(HEARTBEATS, "drift_seen") ||
     (report.v === 1 && "digests" in report && !("against" in report || "address" in report)) ||
     paths.some((path) => path.startsWith("rollouts/") && has(path, "second_look"))
   );

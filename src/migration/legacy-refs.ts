@@ -72,10 +72,12 @@ export async function storeConverted(
   const objection = await signed.objection();
   if (objection !== null) throw new Refused(objection);
   const message = `chore(observed): migrate to format ${FORMAT}\n${await signed.trailers(null)}`;
+  // The old audit takes no lock, so it can publish reports after the migration. Converting those must not replace the backup.
+  const earlier = stored.observed.read(MIGRATION_RECORD);
   const record = { v: FORMAT, observed: current.tips.observed, live: current.tips.live };
   const observedWrites = withBranchFormat(
     stored.observed,
-    new Map([...writes.observed, [MIGRATION_RECORD, `${stableJson(record, 1)}\n`]]),
+    new Map([...writes.observed, [MIGRATION_RECORD, earlier ?? `${stableJson(record, 1)}\n`]]),
   );
   const liveTree =
     current.tips.live === null ? undefined : await readerOf(folder).ask("info", `${current.tips.live}^{tree}`);
@@ -95,7 +97,8 @@ export async function storeConverted(
   const converted = { observed: await sign(observed), live: await sign(live), lock };
 
   const isClosed = legacy.lock.kind === "record" && legacy.lock.record.v === FORMAT;
-  await move(await fetchSet(folder, BACKUP), { ...current.tips, lock: isClosed ? null : legacy.tips.lock });
+  if (earlier === undefined)
+    await move(await fetchSet(folder, BACKUP), { ...current.tips, lock: isClosed ? null : legacy.tips.lock });
   if (!isClosed) await move(legacy, { observed: null, live: null, lock });
   await move(current, converted);
 }

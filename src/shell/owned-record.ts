@@ -73,6 +73,8 @@ function checkedLine(text: string): OwnedResource | null {
   return ownedResourceSchema.safeParse(parseJson(text)).data ?? null;
 }
 
+const SAVE_UNREADABLE = '(umask 077; cat "$rc_state/owned" >>"$rc_state/owned.unreadable")\n';
+
 /**
  * `rc_own_before` and `rc_own_after` for the runner: the record before the first step and after the last, written only where
  * it differs from what is there. `$rc_done` holds the numbers of the steps that were done, each between blanks.
@@ -94,7 +96,7 @@ rc_store owned "$1" && rc_owned=$1
 umask 022
 }
 rc_own_before() {
-${declareFormat(change)}rc_own ${quote(change.before.map(ownedLine).join("\n"))}
+${declareFormat(change)}${change.hasUnreadable ? SAVE_UNREADABLE : ""}rc_own ${quote(change.before.map(ownedLine).join("\n"))}
 }
 rc_own_after() {
 rc_own "$(

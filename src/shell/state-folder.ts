@@ -12,6 +12,7 @@
  *     staged            private folders beside files that are being written (functions/folders.ts)
  *     uploads/<sha256>  large files on their way to their place (upload.ts)
  *     owned             what rollcall created here, a resource a line (owned-record.ts)
+ *     owned.unreadable  earlier contents of `owned` that had corrupt lines
  *     undo/<unit>/      how the last visit for a unit is taken back (undo/undo-folder.ts)
  *     pending/<unit>    restarts and reloads that are due (pending-record.ts)
  */

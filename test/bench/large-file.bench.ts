@@ -6,7 +6,7 @@ import { FleetRepository, MAIN } from "../fleet/command-line.ts";
 import { startFleet } from "../fleet/fleet.ts";
 import type { FleetNode } from "../fleet/fleet-node.ts";
 
-const MEGABYTES = Number(process.env.ROLLCALL_BENCH_MB ?? 100);
+const MEGABYTES = Number(process.env.BENCH_FILE_MB ?? 100);
 const ROLE = "role: big\nversion: 1\ndescription: Big.\nresources:\n  - { type: file, path: /srv/big, source: big }\n";
 
 /** Prints the highest sum of resident KiB over all processes of the node, sampled until /run/done exists. */

@@ -28,10 +28,10 @@ async function run(
 }
 
 describe.skipIf(!existsSync(FULL))("a stream that cannot be written", () => {
-  it.each([[[]], [["--json"]]])("stdout is an internal error of two lines, no trace and no drift: %j", async (more) => {
+  it.each([[[]], [["--json"]]])("stdout is an error of two lines, no trace and no drift: %j", async (more) => {
     const { code, heard } = await run("stdout", ["validate", ...more]);
     expect(code).toBe(70);
-    expect(heard).toMatch(/^error internal-error: ENOSPC.*\n {2}.*\n$/);
+    expect(heard).toMatch(/^error disk-full: .*ENOSPC.*\n {2}.*\n$/);
   });
 
   it("stderr changes nothing: there is nobody to tell, and the run goes on", async () => {

@@ -1,6 +1,6 @@
 import type { RolloutDocument } from "../../model/document/rollout-document.ts";
-import { allowedSignals } from "../../plan/fleet/allowed-signals.ts";
-import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
+import { type AllowedSignal, allowedSignals } from "../../plan/fleet/allowed-signals.ts";
+import { isSettled, type UnitStatus } from "../../plan/fleet/unit-status.ts";
 import { wayOn } from "../../plan/rollout/fold-rollout-signal.ts";
 import { holderOf } from "../../plan/rollout/holder.ts";
 import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
@@ -98,7 +98,7 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
   )
     return {
       exitCode: exitOf(unit),
-      document: { rollout: null, status: unit, signals: [] },
+      document: { rollout: null, status: unit, signals: [], ...deprecatedFields(unit, []) },
       text: (paint) => renderUnitStatus(named.unit, unit, paint),
     };
   if (rollout === null) return refused(noRollout(named.unit), EXIT.failed);
@@ -108,9 +108,22 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
   const document = documentOf(rollout, view);
   return {
     exitCode: exitOf(status),
-    document: { rollout: document, status, signals },
+    document: { rollout: document, status, signals, ...deprecatedFields(status, signals) },
     text: (paint) => renderRolloutStatus(rollout, { status, signals, damaged: view.damaged }, paint),
   };
+}
+
+/** What the first release printed instead of `status` and `signals`. */
+function deprecatedFields(
+  status: UnitStatus | null,
+  signals: readonly AllowedSignal[],
+): { readonly waits_for: string | null; readonly next: readonly AllowedSignal[] } {
+  if (status === null || isSettled(status)) return { waits_for: null, next: signals };
+  const advised = status.hint
+    .split(", or ")
+    .filter(Boolean)
+    .map((command) => ({ command, effect: "the recommended next step" }));
+  return { waits_for: status.detail || "the next run", next: [...advised, ...signals] };
 }
 
 function exitOf(status: UnitStatus | null): number {

@@ -7,7 +7,7 @@ import { changesBy, compareNode, type DriftEntry } from "../../plan/drift/drift.
 import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.ts";
 import { type OwnedReading, releasedItems, releaseQuestions } from "../../plan/drift/released.ts";
 import { adoptCommand, authorityStanding, fleetName } from "../../plan/status/authority.ts";
-import type { Observation } from "../../ports.ts";
+import type { NodeFailure, Observation } from "../../ports.ts";
 import { STATE_FOLDER } from "../../shell/state-folder.ts";
 import { restartsBeside } from "./dependent-restarts.ts";
 import { itemWithoutSecrets } from "./masked.ts";
@@ -73,7 +73,7 @@ export function accepted(work: NodeWork, observation: Observation): Observation 
       `machine_id is ${node.machineId.slice(0, 12)}… in the roster, ${identity.machineId?.slice(0, 12) ?? "missing"}… on the node: wrong address, or reinstalled. If reinstalled, update machine_id`,
     );
   }
-  if (newerState !== undefined) return refused("unsupported-node", `${STATE_FOLDER}/${newerState}; update rollcall`);
+  if (newerState !== undefined) return newerStateFailure(newerState);
   const standing = authorityStanding(node, fleet, authority);
   if (authority === null || standing === "own") return observation;
   if (standing === "foreign") {
@@ -81,6 +81,10 @@ export function accepted(work: NodeWork, observation: Observation): Observation 
     return refused("foreign-fleet", message);
   }
   return { kind: "observed", facts: { ...observation.facts, owned: { resources: [], rejected: 0 } } };
+}
+
+export function newerStateFailure(newerState: string): NodeFailure {
+  return { kind: "failure", outcome: "unsupported-node", message: `${STATE_FOLDER}/${newerState}; update rollcall` };
 }
 
 /** The node obeys another fleet until a visit takes it over, whatever else there is to do. */

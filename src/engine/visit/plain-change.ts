@@ -3,16 +3,18 @@ import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import type { NodeFailure } from "../../ports.ts";
+import { newerStateFailure } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { FencingToken } from "./fencing-token.ts";
 
 /** A change of a node that belongs to no unit, and is neither declared nor recorded. `facts`: as it was read just now. */
 export async function plainChange(
   target: NodeTarget,
-  { fence, lastRun }: Pick<NodeFacts, "fence" | "lastRun">,
+  { fence, lastRun, newerState }: Pick<NodeFacts, "fence" | "lastRun" | "newerState">,
   change: Pick<ChangeRequest, "steps" | "leaves">,
   run: RunContext,
 ): Promise<readonly StepResult[] | NodeFailure> {
+  if (newerState !== undefined) return newerStateFailure(newerState);
   const epoch = await new FencingToken(run).above(fence);
   if (epoch === null) return busy(target, "another run took over the fleet lock and this node");
   const request = {

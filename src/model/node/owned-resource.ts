@@ -39,6 +39,8 @@ export interface OwnedFact {
 
 /** What a run makes of the record: a list before its first step and one after its last. */
 export interface OwnedChange {
+  /** The file has lines that this build cannot use, so it is saved before it is rewritten. */
+  readonly hasUnreadable?: true;
   /** On the disk before anything is done, so that a run that is cut off leaves nothing behind that is not recorded. */
   readonly before: readonly OwnedResource[];
   readonly after: readonly {

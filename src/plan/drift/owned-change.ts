@@ -39,7 +39,11 @@ export function ownedChange(plan: OwnedPlan): OwnedChange {
     .map(({ owned }) => ({ resource: owned, only: until(stepOf.get(owned)) }));
   const needed: After = reading.needed.map(({ owned }) => ({ resource: owned, only: null }));
   const after = [...leaving, ...needed, ...declaredEntries(plan, stepOf)];
-  return { before: [...release.settled, ...after.map(({ resource }) => resource)], after };
+  return {
+    before: [...release.settled, ...after.map(({ resource }) => resource)],
+    after,
+    ...(plan.facts.owned.rejected + reading.rejected > 0 && { hasUnreadable: true }),
+  };
 }
 
 function until(step: number | undefined): After[number]["only"] {

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { Board } from "../../../src/model/document/board.ts";
@@ -38,4 +39,33 @@ it("workflows --write replaces the first release's workflows, unless more than t
   fleet.edit(".github/workflows/audit.yml", "# ours\n", "");
   expect(fleet.rollcall(...write).code).toBe(0);
   for (const path of paths) expect(fleet.read(path)).toMatch(/^# Written by rollcall/);
+});
+
+it("the first release's action runs, and passes on ROLLCALL_TAKE_OVER_LOCK", () => {
+  const fleet = new ClonedFleet("c8a4ab4a");
+  // A new generation gives the run something to record, without work on a node.
+  for (const node of ["n1", "n2", "n3"]) fleet.rollcall("node", "set", node, "enabled=false");
+  fleet.push();
+  const lock = (): Record<string, unknown> => JSON.parse(fleet.remote.git("log", "--format=%B", "observed-lock"));
+  const held = JSON.stringify({ ...lock(), holder: "a workflow", expires_at: new Date(Date.now() + 300_000) });
+  fleet.git("push", "-qf", "origin", `${fleet.git("commit-tree", "-m", held, "HEAD^{tree}")}:refs/heads/observed-lock`);
+  const action = (reason: string): string => {
+    const env = {
+      PATH: process.env.PATH,
+      RUNNER_TEMP: `${fleet.folder}/.git`,
+      GITHUB_OUTPUT: `${fleet.folder}/.git/output`,
+      ROLLCALL_CI_COMMAND: "reconcile",
+      ROLLCALL_CI_DIRECTORY: fleet.folder,
+      ROLLCALL_CI_ARGUMENTS: "--budget\n50m",
+      ROLLCALL_ACCEPT_ESCALATION: "reviewed by hand",
+      ROLLCALL_TAKE_OVER_LOCK: reason,
+    };
+    return spawnSync("bash", [".github/actions/rollcall/run.sh"], { env, encoding: "utf8" }).output.join("");
+  };
+  expect(action("")).toMatch(
+    /action path is deprecated.*holds the fleet lock.*ROLLCALL_ACCEPT_ESCALATION is deprecated/s,
+  );
+  expect(fleet.read(".git/output")).toContain("exit-code=2");
+  expect(action("its runner died")).toContain("ROLLCALL_TAKE_OVER_LOCK is deprecated");
+  expect(lock()).toMatchObject({ holder: null, taken_over: expect.stringContaining("its runner died") });
 });

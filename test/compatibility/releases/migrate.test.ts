@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { Board } from "../../../src/model/document/board.ts";
 import { clone } from "../../git-remote/bare-remote.ts";
@@ -86,6 +87,24 @@ it("converts the files again if their changes were lost", () => {
   expect(fleet.rollcall("rollout", "list")).toEqual({ code: 2, said: NAMES_MIGRATE });
   expect(fleet.json("migrate")).toMatchObject({ needed: true, observed: null });
   expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
+});
+
+it("converts what an old audit published afterwards, and keeps the first backup", () => {
+  const fleet = new ClonedFleet("6bb5089");
+  const old = fleet.remote.refs();
+  fleet.rollcall("migrate");
+  fleet.push();
+  fleet.remote.git("update-ref", "refs/heads/observed-live", "refs/rollcall/before-migration/observed-live");
+  expect(fleet.rollcall("board")).toEqual({ code: 2, said: NAMES_MIGRATE });
+  expect(fleet.json("migrate")).toMatchObject({ needed: true, files: [] });
+  expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
+  expect(fleet.remote.refs()["refs/rollcall/before-migration/observed"]).toBe(old["refs/heads/observed"]);
+});
+
+it("validate works outside a git repository, as it did in the first release", () => {
+  const fleet = new ClonedFleet("6bb5089");
+  rmSync(`${fleet.folder}/.git`, { recursive: true });
+  expect(fleet.rollcall("validate")).toEqual({ code: 0, said: NAMES_MIGRATE });
 });
 
 it("pauses a rollout that had stopped for a reason that no longer stops one", () => {

@@ -113,12 +113,15 @@ describe.each(RELEASES)("a fleet that %s ran", (release) => {
   test("takes the next change, a resume and a retry", async () => {
     replace("host-roles/canceled.yaml", "three", "four");
     await merge();
-    await onAll("touch /srv/fixed");
+    await onAll("touch /srv/fixed; echo own corrupt >>/var/lib/rollcall/owned");
     await succeeds("rollout", "resume", "role:paused");
     await succeeds("rollout", "retry", "role:failing");
     await repository.rollcall("reconcile");
     expect(await onAll("cat /srv/canceled /srv/paused")).toEqual(["fournext", "fournext", "fournext"]);
-    expect(await onAll("grep -c failing /srv/runs")).toEqual(["3", "1", "0"]);
+    expect(cellsOf(await json("board"))).toContainEqual(
+      expect.objectContaining({ unit: "role:failing", applied: ["n1", "n2"] }),
+    );
+    expect(await on(1, "grep corrupt /var/lib/rollcall/owned.unreadable")).toBe("own corrupt");
     expect(await on(2, "cat /srv/edited /srv/manual")).toBe("by hand");
     expect(await on(2, "grep -cE 'app|hotfix' /srv/runs")).toBe("2");
     expect(forwarded.contacted).not.toContain("n4");
