@@ -5,12 +5,13 @@ import type { NodeFacts, NodeFence, StepResult } from "./model/node/node-facts.t
 import type { OutcomeCode } from "./model/node/node-outcome.ts";
 import type { NodeQuestions } from "./model/node/node-question.ts";
 import type { OwnedResource } from "./model/node/owned-resource.ts";
-import type { ImaginedFault, ImaginedNeeds, SeenItem } from "./model/node/simulated-machine.ts";
+import type { ImaginedFault, SimulatedPrerequisites } from "./model/node/simulated-machine.ts";
 import type { ConfirmedVisit, Undone } from "./model/node/undone.ts";
 import type { ProgressEvent } from "./model/progress-event.ts";
 import type { ForeignCommit } from "./model/record/foreign-commit.ts";
 import type { LockHolder } from "./model/record/lock-record.ts";
 import type { RecordCommits } from "./ports/earlier-runs.ts";
+import type { MemoryNode } from "./simulation/memory-node.ts";
 
 /**
  * The only ways to the world. Adapters behind them turn library errors into values; what they throw is a bug or a
@@ -279,16 +280,15 @@ export interface HeldLock {
  * second time what would happen. Nothing real is touched; the same needs give the same machine.
  */
 export interface Simulator {
-  imagine(needs: ImaginedNeeds): ImaginedMachine;
+  imagine(needs: SimulatedPrerequisites): SimulatedMachine;
   /** Reaches them by name. */
-  transport(machines: ReadonlyMap<string, ImaginedMachine>, faults: readonly ImaginedFault[]): Transport;
+  transport(machines: ReadonlyMap<string, SimulatedMachine>, faults: readonly ImaginedFault[]): Transport;
   /** A record that begins as these refs and is kept nowhere. */
   store(observed: ObservedFiles, live: ObservedFiles, clock: Clock): ObservedStore;
 }
 
-export interface ImaginedMachine {
+export interface SimulatedMachine {
   /** Its own record of what is rollcall's says these too, and nothing of what was adopted. */
   owns(resources: readonly OwnedResource[], adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[]): void;
-  /** From now on it is as a report saw it, as far as that can be imagined. */
-  asObserved(items: readonly SeenItem[]): void;
+  readonly node: MemoryNode;
 }

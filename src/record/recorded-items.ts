@@ -34,7 +34,7 @@ export function isSecretChange({ action_to_apply: { params } }: RecordedItem): b
 }
 
 function withoutHashes(item: DriftItem | RecordedItem): RecordedItem {
-  if (item.resource.type !== "env" || !isRecord(item.observed) || !isRecord(item.observed.vars)) return { ...item };
+  if (!isRecord(item.observed) || !isRecord(item.observed.vars)) return { ...item };
   const declared = isRecord(item.declared) && isRecord(item.declared.vars) ? item.declared.vars : {};
   const there = Object.entries(item.observed.vars).filter(([name]) => name.length <= LONGEST_NAME);
   // Whatever the repository does not say in clear itself may be a secret, whatever form it has.

@@ -4,6 +4,8 @@ import type { ResourceTypeName, Severity, Verb } from "../model/node/drift-item.
 import type { NodeEffect } from "../model/node/node-effect.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { NodeQuestions, UnitName } from "../model/node/node-question.ts";
+import type { Reported } from "../simulation/from-report.ts";
+import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 import type { ResourceDocs } from "./resource-docs.ts";
 
@@ -130,6 +132,17 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   readonly guards?: true;
   /** Applying it may create or overwrite anything, so later resources are compared again afterwards. */
   readonly hasSideEffects?: true;
+  /** What it puts on a node that other resources build on. */
+  readonly provides?: "file" | "directory" | "package" | "account" | "group";
+  /** What the plan shows beside the verb, such as a link's target. Empty: nothing. */
+  describe?(record: R, finding: Finding): string;
+  /**
+   * Prepares the simulated node of a plan with what the record takes for granted. `isLeaving`: it is newly declared
+   * absent, so it must be created here, or the plan would not show its removal.
+   */
+  seed?(node: MemoryNode, record: R, isLeaving: boolean): void;
+  /** Makes a simulated node as an audit saw it. Without this, the plan repeats the audit's item. */
+  replay?(node: MemoryNode, declared: Reported, observed: Reported | null): void;
   /** One line for the docs. */
   readonly summary: string;
   /** What is asked of the node, for the docs. */

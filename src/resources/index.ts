@@ -1,21 +1,18 @@
+import { compareText } from "../kit/compare-text.ts";
 import type { ResourceTypeName } from "../model/node/drift-item.ts";
-import { command } from "./command/command.ts";
-import type { ResourceType } from "./contract.ts";
-import { directory } from "./directory/directory.ts";
-import { env } from "./env/env.ts";
-import { file } from "./file/file.ts";
+import * as declarable from "./catalogue.ts";
+import type { ResourceRecord, ResourceType } from "./contract.ts";
 import { health } from "./health/health.ts";
-import { packageType } from "./package/package.ts";
 import { patch } from "./patch/patch.ts";
 import { procedure } from "./procedure/procedure.ts";
 import { session } from "./session/session.ts";
-import { systemdUnit } from "./systemd-unit/systemd-unit.ts";
 import { upgrade } from "./upgrade/upgrade.ts";
 import { upgradeConfig } from "./upgrade/upgrade-config.ts";
-import { user } from "./user/user.ts";
 
 /** What a role's manifest may declare. Schema, docs and JSON Schema follow from it. */
-export const RESOURCE_CATALOGUE = [packageType, file, directory, systemdUnit, env, command, user] as const;
+export const RESOURCE_CATALOGUE = (Object.values(declarable) as unknown as ResourceType[]).sort((a, b) =>
+  compareText(a.type, b.type),
+);
 
 const BY_NAME = new Map<ResourceTypeName, ResourceType>(
   [...RESOURCE_CATALOGUE, health, procedure, patch, session, upgrade, upgradeConfig].map((type) => [
@@ -29,4 +26,10 @@ export function resourceType(name: ResourceTypeName): ResourceType {
   const type = BY_NAME.get(name);
   if (type === undefined) throw new Error(`resource type ${name} is not in the catalogue`);
   return type;
+}
+
+export const TYPE_NAMES: readonly string[] = [...BY_NAME.keys()];
+
+export function provides(record: Pick<ResourceRecord, "type">, what: ResourceType["provides"]): boolean {
+  return resourceType(record.type).provides === what;
 }

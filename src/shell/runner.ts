@@ -1,9 +1,10 @@
 import type { ChangeRequest, NodeEffect, Step } from "../model/node/node-effect.ts";
 import { NO_HEALTH_DATA } from "../model/node/node-facts.ts";
-import { renderEffect } from "./effects/index.ts";
 import { SWEEP } from "./functions/folders.ts";
 import { KILL_AFTER_SECONDS, WORDS_KEPT } from "./library.ts";
+import { renderEffect } from "./operations/index.ts";
 import { ownedFunctions } from "./owned-record.ts";
+import stepScript from "./runner-step.sh";
 import { quote } from "./text.ts";
 import { renderSteps } from "./together.ts";
 import { undoFunctions } from "./undo/prepare-undo.ts";
@@ -109,37 +110,9 @@ function words(confidential: boolean): string {
  * `rc_step INDEX ROLE PROGRESS NEED…`; PROGRESS: `yes` prints that it begins. The body runs in a shell of its own that
  * answers `STATUS CODE DETAIL`; when the body ends that shell, there is no answer and its exit status counts.
  */
-const STEP = `rc_step() {
-rc_index=$1 rc_role=$2 rc_told=$3 rc_why=''
-shift 3
-for rc_need; do
-case " $rc_failed " in *" $rc_need "*) rc_why=blocked ;; esac
-done
-if [ -z "$rc_lost" ]; then
-rc_read_fence
-[ "$rc_fence" = "$rc_epoch $rc_run" ] || rc_lost=yes
-fi
-[ -z "$rc_lost" ] || rc_why=fenced
-if [ -n "$rc_why" ]; then rc_record "end $rc_index skipped $rc_why"; return; fi
-rc_record "start $rc_index"
-printf '%s\\n' "$rc_index" >>"$rc_begun"
-[ "$rc_told" = no ] || printf '\\n%s step %s\\n' "$rc_mark" "$rc_index" >&3
-printf '' >"$rc_log" || rc_log=/dev/null
-rc_said=$(
-exec 3>&- 9>&-
-rc_code='' rc_detail=''
-"rc_step_$rc_index" >>"$rc_log" 2>&1
-printf '%s %s %s' "$?" "\${rc_code:--}" "$rc_detail"
-)
-rc_left=$?
-[ -n "$rc_said" ] || rc_said="$rc_left - "
-rc_status=\${rc_said%% *} rc_said=\${rc_said#* }
-rc_code=\${rc_said%% *} rc_detail=\${rc_said#* }
-if [ "$rc_status" = 0 ]; then rc_done="$rc_done$rc_index " && rc_record "end $rc_index done"; return; fi
-[ "$rc_code" = ${NO_HEALTH_DATA} ] || rc_failed="$rc_failed $rc_role"
-rc_record "end $rc_index failed $rc_status $rc_code"
-if [ -n "$rc_detail" ]; then printf '%s\\n' "$rc_detail"; else tail -c ${WORDS_KEPT} "$rc_log"; fi | rc_words
-}`;
+const STEP = `rc_no_health_data=${NO_HEALTH_DATA}
+rc_words_kept=${WORDS_KEPT}
+${stepScript}`;
 
 /** A run that was killed could not empty its log, and a step may have printed a secret there. */
 const FORGET = `rc_forget() {

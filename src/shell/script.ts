@@ -1,6 +1,6 @@
+import { STATE_FOLDER } from "../model/node/state-folder.ts";
 import { openFrame } from "./framing.ts";
 import portableTools from "./portable-tools.sh";
-import { STATE_FOLDER } from "./state-folder.ts";
 
 /** What every script needs to know beside what it asks or does. */
 export interface ScriptSetting {

@@ -13,11 +13,6 @@ export function words(...all: readonly string[]): string {
   return all.map(quote).join(" ");
 }
 
-/** The folder of an absolute path: `/etc/a` → `/etc`, `/a` → `/`. */
-export function folderOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/")) || "/";
-}
-
 const CHUNK = 3 * 16_384;
 const LINE = 1024;
 

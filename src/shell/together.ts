@@ -1,10 +1,11 @@
+import { folderOf } from "../kit/paths.ts";
 import type { NodeEffect, Step } from "../model/node/node-effect.ts";
 import { FILE_FUNCTIONS, notKept } from "./functions/files.ts";
 import { TOGETHER_FUNCTIONS } from "./functions/together.ts";
 import { contentFunctions, makeDirectory, writeFile } from "./functions/write-file.ts";
 import { effectLibrary } from "./library.ts";
 import { pendingFile, pendingLine } from "./pending-record.ts";
-import { folderOf, quote } from "./text.ts";
+import { quote } from "./text.ts";
 
 type Placed = Extract<NodeEffect, { do: "write-file" | "make-directory" | "note-pending" }>;
 /** All names of a batch must fit into the arguments of one program. */

@@ -11,6 +11,7 @@ export interface SourceFile {
 const LAYERS: readonly (readonly string[])[] = [
   ["kit"],
   ["model"],
+  ["simulation"],
   ["ports"],
   ["shell", "templates", "proof"],
   ["resources", "gates", "strategies", "record"],
@@ -26,9 +27,9 @@ const LAYERS: readonly (readonly string[])[] = [
 
 /** Where a folder may look less far down than its row would allow, or to another side. */
 const NARROWER: Readonly<Record<string, readonly string[]>> = {
-  adapters: ["ports", "model", "shell", "kit"],
-  ports: ["model", "kit"],
-  shell: ["model", "kit"],
+  adapters: ["ports", "model", "simulation", "shell", "kit"],
+  ports: ["simulation", "model", "kit"],
+  shell: ["simulation", "model", "kit"],
   templates: ["model", "kit"],
   proof: ["model", "kit"],
 };
@@ -61,7 +62,7 @@ const CATALOGUES = [
   "src/strategies",
   "src/resources/upgrade/runtimes",
   "src/shell/questions",
-  "src/shell/effects",
+  "src/shell/operations",
 ];
 
 /** Complaints about imports that go the wrong way, `file: what is wrong`; none when the map of src/README.md holds. */
@@ -120,9 +121,14 @@ function catalogueProblems(edges: readonly Edge[]): string[] {
   return CATALOGUES.flatMap((folder) => {
     const index = `${folder}/index.ts`;
     const inside = (file: string) => file.startsWith(`${folder}/`) && file !== `${folder}/contract.ts`;
-    const members = new Set(edges.filter((edge) => edge.from === index && inside(edge.to)).map((edge) => edge.to));
+    const lists = [index, `${folder}/catalogue.ts`];
+    const members = new Set(
+      edges.filter((edge) => lists.includes(edge.from) && inside(edge.to)).map((edge) => edge.to),
+    );
     return edges
-      .filter((edge) => (members.has(edge.to) && edge.from !== index) || (members.has(edge.from) && edge.to === index))
+      .filter(
+        (edge) => (members.has(edge.to) && !lists.includes(edge.from)) || (members.has(edge.from) && edge.to === index),
+      )
       .map((edge) => `${edge.from}: imports ${edge.to}; members of a catalogue are reached through its index only`);
   });
 }

@@ -1,5 +1,5 @@
-import { type PackageFile, repositoryPackage } from "../../src/adapters/memory/packages/package-repository.ts";
 import { textContent } from "../../src/model/text-content.ts";
+import { type PackageFile, repositoryPackage } from "../../src/simulation/packages/package-repository.ts";
 
 const demoTool = ["1.2", "1.10", "2:0.9~rc1"].map((version) =>
   repositoryPackage({

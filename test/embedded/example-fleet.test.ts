@@ -27,7 +27,9 @@ describe("the example fleet", () => {
   it("converges in one apply, told of step by step; an upgrade finds its service in the next one", async () => {
     const result = await trial.apply(...names);
     const others = names.filter((name) => !name.startsWith("web-"));
-    expect(outcomes(result)).toMatchObject(Object.fromEntries(others.map((name) => [name, "converged"])));
+    expect(outcomes(result), JSON.stringify(result.outcomes)).toMatchObject(
+      Object.fromEntries(others.map((name) => [name, "converged"])),
+    );
     const steps = trial.progress.flatMap((event) =>
       event.kind === "acting" && event.node === "web-01" ? [event] : [],
     );

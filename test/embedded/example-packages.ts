@@ -1,9 +1,9 @@
+import { textContent } from "../../src/model/text-content.ts";
 import {
   type PackageFile,
   type RepositoryPackage,
   repositoryPackage,
-} from "../../src/adapters/memory/packages/package-repository.ts";
-import { textContent } from "../../src/model/text-content.ts";
+} from "../../src/simulation/packages/package-repository.ts";
 
 /** What apt offers to the nodes of the example fleet: as much of the real packages as the roles there can see. */
 export const EXAMPLE_PACKAGES: readonly RepositoryPackage[] = [

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { debianNode } from "../../src/adapters/memory/debian-node.ts";
-import { perform } from "../../src/adapters/memory/effects.ts";
-import type { MemoryNode } from "../../src/adapters/memory/memory-node.ts";
 import type { DesiredState } from "../../src/desired/desired-state.ts";
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import type { NodeEffect } from "../../src/model/node/node-effect.ts";
 import { textContent } from "../../src/model/text-content.ts";
+import { perform } from "../../src/shell/operations/index.ts";
+import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { REPOSITORY } from "../adapters/memory/fixture.ts";
 import { FLEET_WITH_SECRETS, textFiles } from "../desired/text-files.ts";
 

@@ -1,8 +1,8 @@
 import fc from "fast-check";
-import type { MemoryNode } from "../../src/adapters/memory/memory-node.ts";
 import type { MemoryFleet } from "../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../src/desired/desired-state.ts";
 import type { NodeEffect } from "../../src/model/node/node-effect.ts";
+import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { desired, type FleetSpec, fleetSpec, NODES, newNode, tamper, tampering } from "./generated-fleet.ts";
 import { run } from "./run-in-memory.ts";
 

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { MemoryNode } from "../../src/adapters/memory/memory-node.ts";
+import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { APP_FILES, doneByOthers, type FleetSpec, PROBER_FILES } from "./generated-fleet.ts";
 
 /** Each service that is to run was started after the last change of what it reads, or reloaded where that is enough. */

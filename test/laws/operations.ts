@@ -1,4 +1,4 @@
-import type { MemoryNode } from "../../src/adapters/memory/memory-node.ts";
+import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { BY_HAND } from "./honesty.ts";
 import type { Death } from "./world/controller.ts";
 import type { Declared } from "./world/declared.ts";

@@ -13,7 +13,7 @@ import { userInfo } from "node:os";
 import { describe, expect, it } from "vitest";
 import type { NodeEffect } from "../../src/model/node/node-effect.ts";
 import { textContent } from "../../src/model/text-content.ts";
-import { effectFunctions, renderEffect } from "../../src/shell/effects/index.ts";
+import { effectFunctions, renderEffect } from "../../src/shell/operations/index.ts";
 import { fakeTools } from "./fake-tools.ts";
 import { perform } from "./perform.ts";
 import { inFolder, SHELLS } from "./real-shells.ts";
@@ -207,7 +207,7 @@ describe("what is sent", () => {
       { do: "run-command", run: "x", creates: null },
       { do: "enable-unit", unit },
     ]);
-    const names: readonly string[] = functions.match(/^rc_\w+(?=\(\))/gm) ?? [];
+    const names: readonly string[] = functions.match(/(?<=^ *)rc_\w+(?=\(\))/gm) ?? [];
     // It is defined for the manager at hand, again and again.
     expect(names.filter((name, at) => names.indexOf(name) !== at)).toEqual(["rc_my_manage"]);
   });

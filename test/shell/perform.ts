@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import type { NodeEffect } from "../../src/model/node/node-effect.ts";
-import { effectFunctions, renderEffect } from "../../src/shell/effects/index.ts";
 import { effectLibrary } from "../../src/shell/library.ts";
+import { effectFunctions, renderEffect } from "../../src/shell/operations/index.ts";
 import { uploadsOf } from "../../src/shell/upload.ts";
 import { answerOf } from "./real-shells.ts";
 

@@ -1,4 +1,3 @@
-import { letTimePass } from "../../src/adapters/memory/passing-time.ts";
 import { MemoryRefs } from "../../src/adapters/memory/record/memory-refs.ts";
 import { memorySimulator } from "../../src/adapters/memory/simulator.ts";
 import { runApply } from "../../src/commands/nodes/apply.ts";
@@ -7,6 +6,7 @@ import { WHOLE_FLEET } from "../../src/commands/nodes/selectors.ts";
 import { runBoard } from "../../src/commands/plan/board.ts";
 import { runPlan } from "../../src/commands/plan/plan.ts";
 import { runRolloutStatus } from "../../src/commands/rollout/rollout-read.ts";
+import { letTimePass } from "../../src/simulation/passing-time.ts";
 import type { Operation } from "../laws/operations.ts";
 import { unitOf } from "../laws/world/declared.ts";
 import { editNode, renameNode } from "../laws/world/merges.ts";

@@ -1,4 +1,4 @@
-import type { MemoryNode } from "../../src/adapters/memory/memory-node.ts";
+import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { runs, upgradeFiles } from "./upgrade-files.ts";
 
 export const NAMES = ["n1", "n2", "n3"];

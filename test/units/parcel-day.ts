@@ -1,7 +1,7 @@
 import { debianNode } from "../../src/adapters/memory/debian-node.ts";
-import type { MemoryNode } from "../../src/adapters/memory/memory-node.ts";
 import type { Word } from "../../src/commands/rollout/rollout-signal.ts";
 import { sha256Hex } from "../../src/kit/digest.ts";
+import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { type Answer, FleetDesk, fleetFiles } from "../commands/rollout/fleet-desk.ts";
 
 export const NAMES = ["n1", "n2", "n3"] as const;

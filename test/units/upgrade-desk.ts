@@ -1,7 +1,7 @@
 import type { Fault } from "../../src/adapters/memory/faults.ts";
-import type { MemoryNode } from "../../src/adapters/memory/memory-node.ts";
 import { unitKey } from "../../src/model/node/node-question.ts";
 import { contentText } from "../../src/model/text-content.ts";
+import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { FleetDesk } from "../commands/rollout/fleet-desk.ts";
 import { installed, runs, type UpgradeCase, upgradeFiles } from "./upgrade-files.ts";
 

@@ -14,12 +14,12 @@ import {
   unitKey,
 } from "../../model/node/node-question.ts";
 import type { StepText } from "../../model/node/step.ts";
-import { accountFile } from "./accounts.ts";
-import type { LoadedUnit, MemoryNode, UnitRuntime } from "./memory-node.ts";
-import { packageFact } from "./packages/packages.ts";
+import { accountFile } from "../../simulation/accounts.ts";
+import type { LoadedUnit, MemoryNode, UnitRuntime } from "../../simulation/memory-node.ts";
+import { packageFact } from "../../simulation/packages/packages.ts";
+import { findUnit, isReferenced, needsReload, unitFileState } from "../../simulation/units/unit-lookup.ts";
+import { containerSays } from "../../simulation/upgrades/containers.ts";
 import { terminalsOf } from "./terminals.ts";
-import { findUnit, isReferenced, needsReload, unitFileState } from "./units/unit-lookup.ts";
-import { containerSays } from "./upgrades/containers.ts";
 
 /** The facts that a node answers. Reads only, but for payloads that come with the questions. */
 export function answer(node: MemoryNode, questions: NodeQuestions): NodeFacts {

@@ -1,9 +1,9 @@
 import { textContent } from "../../model/text-content.ts";
-import { putFile, putFolders } from "./files/file-effects.ts";
-import { FileTree } from "./files/file-tree.ts";
-import { MemoryNode } from "./memory-node.ts";
-import type { RepositoryPackage } from "./packages/package-repository.ts";
-import { unpack } from "./packages/packages.ts";
+import { putFile, putFolders } from "../../simulation/files/file-effects.ts";
+import { FileTree } from "../../simulation/files/file-tree.ts";
+import { MemoryNode } from "../../simulation/memory-node.ts";
+import type { RepositoryPackage } from "../../simulation/packages/package-repository.ts";
+import { unpack } from "../../simulation/packages/packages.ts";
 
 /** What a new node is beside plain Debian. */
 export interface NodeSeed {

@@ -12,14 +12,14 @@ import type {
   Patience,
   Transport,
 } from "../../ports.ts";
+import { runsProgram } from "../../shell/operations/index.ts";
 import { progressOf } from "../../shell/outcome-file.ts";
 import { isRunning, servicesToWatch, withReplaced } from "../../shell/services/health-wait.ts";
+import type { EffectResult, MemoryNode } from "../../simulation/memory-node.ts";
+import { letTimePass } from "../../simulation/passing-time.ts";
 import { answer } from "./answers.ts";
-import { runsProgram } from "./effects.ts";
 import { type Boundary, type CallMatch, CONNECT_FAULTS, ControllerKilled, type Fault, sameBoundary } from "./faults.ts";
-import type { EffectResult, MemoryNode } from "./memory-node.ts";
 import { isOwn, NodeRun, type RunHooks } from "./node-run.ts";
-import { letTimePass } from "./passing-time.ts";
 import { goBackAlone } from "./undo.ts";
 
 /** Nodes by name: they outlive the transports that reach them. */

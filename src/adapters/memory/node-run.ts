@@ -2,9 +2,9 @@ import type { ChangeRequest, NodeEffect, Step } from "../../model/node/node-effe
 import { NO_HEALTH_DATA, type NodeFence, type StepResult } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Undone } from "../../model/node/undone.ts";
-import { perform } from "./effects.ts";
+import { perform } from "../../shell/operations/index.ts";
+import type { EffectResult, MemoryNode, RunAtWork } from "../../simulation/memory-node.ts";
 import type { Boundary, Orphan } from "./faults.ts";
-import type { EffectResult, MemoryNode, RunAtWork } from "./memory-node.ts";
 import { prepareUndo, takeBack } from "./undo.ts";
 
 export interface RunHooks {

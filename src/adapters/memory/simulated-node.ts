@@ -1,16 +1,20 @@
 import { type UnitName, unitKey } from "../../model/node/node-question.ts";
-import { IMAGINED_VERSION, type ImaginedNeeds, type ImaginedPackage } from "../../model/node/simulated-machine.ts";
+import {
+  SIMULATED_VERSION,
+  type SimulatedPackage,
+  type SimulatedPrerequisites,
+} from "../../model/node/simulated-machine.ts";
 import { textContent } from "../../model/text-content.ts";
+import { putFile, putFolders } from "../../simulation/files/file-effects.ts";
+import { putUnread } from "../../simulation/from-report.ts";
+import type { MemoryNode } from "../../simulation/memory-node.ts";
+import { type RepositoryPackage, repositoryPackage } from "../../simulation/packages/package-repository.ts";
+import { plainName } from "../../simulation/packages/packages.ts";
+import { enableUnit, reloadDaemon, startUnit } from "../../simulation/units/unit-effects.ts";
 import { debianNode } from "./debian-node.ts";
-import { putFile, putFolders } from "./files/file-effects.ts";
-import { putUnread } from "./from-report.ts";
-import type { MemoryNode } from "./memory-node.ts";
-import { type RepositoryPackage, repositoryPackage } from "./packages/package-repository.ts";
-import { plainName } from "./packages/packages.ts";
-import { enableUnit, reloadDaemon, startUnit } from "./units/unit-effects.ts";
 
 /** A machine that has what its needs say and nothing else: the same for the same needs. */
-export function imaginedNode(needs: ImaginedNeeds): MemoryNode {
+export function simulatedNode(needs: SimulatedPrerequisites): MemoryNode {
   const { name, users, groups, packages, managers } = needs;
   const installed = packages.filter((one) => one.installed).map((one) => plainName(one.name));
   const node = debianNode({ name, users, groups, repository: packages.flatMap(offered), installed });
@@ -30,7 +34,7 @@ export function imaginedNode(needs: ImaginedNeeds): MemoryNode {
 }
 
 /** The one that nobody named last, since that is what apt takes when it is not told which. */
-function offered({ name, versions, units }: ImaginedPackage): RepositoryPackage[] {
+function offered({ name, versions, units }: SimulatedPackage): RepositoryPackage[] {
   const architecture = name.split(":")[1] ?? "all";
   const files = units.map(({ name: unit }) => ({
     path: `/lib/systemd/system/${fileName(unit)}`,
@@ -38,7 +42,7 @@ function offered({ name, versions, units }: ImaginedPackage): RepositoryPackage[
     mode: "0644",
     conffile: false,
   }));
-  return [...versions, IMAGINED_VERSION].map((version) =>
+  return [...versions, SIMULATED_VERSION].map((version) =>
     repositoryPackage({ name: plainName(name), version, architecture, files }),
   );
 }

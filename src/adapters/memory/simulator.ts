@@ -1,31 +1,26 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { ImaginedFault, ImaginedNeeds, SeenItem } from "../../model/node/simulated-machine.ts";
-import type { ImaginedMachine, ObservedFiles, Simulator, Transport } from "../../ports.ts";
+import type { ImaginedFault, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
+import type { ObservedFiles, SimulatedMachine, Simulator, Transport } from "../../ports.ts";
+import type { MemoryNode } from "../../simulation/memory-node.ts";
 import type { Fault } from "./faults.ts";
-import { putAsObserved } from "./from-report.ts";
-import type { MemoryNode } from "./memory-node.ts";
 import { MemoryTransport } from "./memory-transport.ts";
 import { type MemoryBranch, MemoryRefs } from "./record/memory-refs.ts";
 import { MemoryStore } from "./record/memory-store.ts";
-import { imaginedNode } from "./simulated-node.ts";
+import { simulatedNode } from "./simulated-node.ts";
 
-class Machine implements ImaginedMachine {
+class Machine implements SimulatedMachine {
   readonly node: MemoryNode;
 
-  constructor(needs: ImaginedNeeds) {
-    this.node = imaginedNode(needs);
+  constructor(needs: SimulatedPrerequisites) {
+    this.node = simulatedNode(needs);
   }
 
   owns(resources: readonly OwnedResource[], adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[]): void {
     const keyOf = ({ role, type, id }: Pick<OwnedResource, "role" | "type" | "id">): string => `${role} ${type} ${id}`;
     const theirs = new Set(adopted.map(keyOf));
     this.node.owned = [...this.node.owned.filter((one) => !theirs.has(keyOf(one))), ...resources];
-  }
-
-  asObserved(items: readonly SeenItem[]): void {
-    for (const item of items) putAsObserved(this.node, item);
   }
 }
 
@@ -66,7 +61,7 @@ function seeded(files: ObservedFiles): MemoryBranch {
   return { files: new Map(texts), commits };
 }
 
-function nodeOf(machine: ImaginedMachine): MemoryNode {
+function nodeOf(machine: SimulatedMachine): MemoryNode {
   if (!(machine instanceof Machine)) throw new Error("a machine of another simulator");
   return machine.node;
 }

@@ -1,6 +1,6 @@
 import { parseEnvironmentFile } from "../../kit/environment-file/environment-file.ts";
 import { HOLDER, TERMINALS_SERVICE, type TerminalSession, type Terminals } from "../../model/node/terminals.ts";
-import type { MemoryNode } from "./memory-node.ts";
+import type { MemoryNode } from "../../simulation/memory-node.ts";
 
 /** Each agent's service that runs has its session, and there are those that others made. */
 export function terminalsOf(node: MemoryNode): Terminals {

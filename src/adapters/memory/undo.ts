@@ -5,10 +5,10 @@ import { unitKey } from "../../model/node/node-question.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Undone } from "../../model/node/undone.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { perform } from "./effects.ts";
-import type { Entry } from "./files/file-tree.ts";
-import type { EffectResult, MemoryNode, UndoEntry } from "./memory-node.ts";
-import { stopUnit } from "./units/unit-effects.ts";
+import { perform } from "../../shell/operations/index.ts";
+import type { Entry } from "../../simulation/files/file-tree.ts";
+import type { EffectResult, MemoryNode, UndoEntry } from "../../simulation/memory-node.ts";
+import { stopUnit } from "../../simulation/units/unit-effects.ts";
 
 /** Before the first step. */
 export function prepareUndo(

@@ -1,9 +1,9 @@
 import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../../model/node/node-facts.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import type { ChangeResult, NodeFailure } from "../../ports.ts";
 import type { Verdict } from "../../shell/change-script.ts";
 import type { RunOutcome } from "../../shell/outcome-file.ts";
-import { STATE_FOLDER } from "../../shell/state-folder.ts";
 
 /** What the node said about a change, as the port's result; `said` is its last word on stderr, `: words` or nothing. */
 export function changeResult(

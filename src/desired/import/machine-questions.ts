@@ -1,8 +1,8 @@
+import { folderOf } from "../../kit/paths.ts";
+import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
-import { ACCOUNT_FILES } from "../../resources/user/accounts.ts";
-import { folderOf } from "../../shell/text.ts";
 import { namedPaths } from "./named-paths.ts";
 import { homesOf } from "./proposed-role.ts";
 

@@ -1,10 +1,10 @@
+import { folderOf } from "../../kit/paths.ts";
+import { type Account, accountOf } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 import type { FileWrite } from "../../ports.ts";
-import { type Account, accountOf } from "../../resources/user/accounts.ts";
-import { folderOf } from "../../shell/text.ts";
 import { plain } from "../edit/yaml-text.ts";
 import { roleFilesFolder, roleManifest } from "../layout.ts";
 import { readAtStart } from "./named-paths.ts";

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { STATE_FOLDER } from "../../shell/state-folder.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import type { Node } from "../desired-state.ts";
 
 export interface FirstBoot extends Pick<Node, "name" | "user" | "become"> {

@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { some } from "../../kit/text.ts";
 import type { ResourceRecord } from "../../resources/contract.ts";
-import { resourceType } from "../../resources/index.ts";
+import { provides, resourceType } from "../../resources/index.ts";
 import type { PathRecord } from "../../resources/paths/path-owner.ts";
 import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
@@ -126,7 +126,7 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly Entry<NodeFil
 
 /** `place`: how a sentence begins that says what to write there. */
 function dispute(record: ResourceRecord, file: string, whose: string, place: string): ProblemText | null {
-  const why = record.type === "directory" ? openFolder(record as PathRecord, file) : null;
+  const why = provides(record, "directory") ? openFolder(record as PathRecord, file) : null;
   if (why !== null) {
     const message = `no upgrade replaces ${file}: its folder ${why}, as ${whose} declares`;
     const hint = `${place} give the folder to root alone, and the service another one for what it writes.`;

@@ -1,11 +1,11 @@
 import { machineQuestions } from "../../desired/import/machine-questions.ts";
 import { namedPaths } from "../../desired/import/named-paths.ts";
+import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import type { NodeFailure, Transport } from "../../ports.ts";
-import { ACCOUNT_FILES } from "../../resources/user/accounts.ts";
 
 export interface MachineReading {
   readonly kind: "read";

@@ -8,14 +8,16 @@ import { ownerOf } from "../../model/unit.ts";
 import { checkItems } from "../../plan/document/check-items.ts";
 import { itemFromReport } from "../../plan/document/item-from-report.ts";
 import { plannedItem } from "../../plan/document/planned-item.ts";
-import { imaginedNeeds } from "../../plan/document/simulated-needs.ts";
+import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simulated-needs.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
 import { releasedItems } from "../../plan/drift/released.ts";
-import type { ImaginedMachine } from "../../ports.ts";
+import type { SimulatedMachine } from "../../ports.ts";
 import { itemKey } from "../../record/recorded-items.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import { valuesOf } from "../../simulation/from-report.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { type NodeWork, workOn } from "../node/node-work.ts";
 import { type NodeObservation, type ObservedNode, observedNode, observeNode } from "../node/observe-node.ts";
@@ -49,7 +51,7 @@ interface Known {
 /** A node made up as it is known. */
 interface MadeUp {
   readonly node: Node;
-  readonly machine: ImaginedMachine;
+  readonly machine: SimulatedMachine;
   readonly run: RunContext;
   readonly known: Known;
 }
@@ -71,13 +73,19 @@ export async function madeUp(
   const owned = imagined.left.flatMap(leftBehind);
   const gone = releasedItems(owned, []).released.flatMap((entry) => entry.gone ?? []);
   const after = [...assignmentsOf(node, input.head.state), { resources: gone }];
-  const machine = input.simulator.imagine(imaginedNeeds({ name: node.name, machineId }, before, after));
+  const machine = input.simulator.imagine(simulatedPrerequisites({ name: node.name, machineId }, before, after));
+  seedSimulation(machine.node, before, after);
   // An older state may know it by another name.
   const names = [...input.sources, input.head].flatMap(({ nodes }) => nodes.get(node.name)?.name ?? []);
   const run = imaginedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
   const beyond = await makeAsProved(imagined, input, run);
   machine.owns(owned, imagined.adopted);
-  machine.asObserved(imagined.grounds.flatMap(({ drift }) => drift));
+  for (const { resource, declared, observed } of imagined.grounds.flatMap(({ drift }) => drift))
+    resourceType(resource.type).replay?.(
+      machine.node,
+      valuesOf(declared),
+      observed === null ? null : valuesOf(observed),
+    );
   const proved = [...before.flatMap((role) => role.resources), ...gone];
   const known = {
     grounds: new Map(imagined.grounds.map((ground) => [ground.role, ground])),

@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { RolloutEvent } from "../../model/record/rollout-event.ts";
 import type { SimulatedFaults } from "../../plan/document/simulated-faults.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
-import type { ImaginedMachine, ObservedFiles, ObservedStore } from "../../ports.ts";
+import type { ObservedFiles, ObservedStore, SimulatedMachine } from "../../ports.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import { readRecord } from "../../record/read-record.ts";
 import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
@@ -54,8 +54,8 @@ export async function simulate(input: SimulationInput): Promise<Simulation> {
   return { runs, record: readRecord(observed, live) };
 }
 
-async function imaginedFleet(input: SimulationInput): Promise<ReadonlyMap<string, ImaginedMachine>> {
-  const machines = new Map<string, ImaginedMachine>();
+async function imaginedFleet(input: SimulationInput): Promise<ReadonlyMap<string, SimulatedMachine>> {
+  const machines = new Map<string, SimulatedMachine>();
   for (const { name, machineId } of input.state.nodes) {
     const known = input.record.reports.get(name)?.machine_id ?? input.record.states.get(name)?.machine_id ?? null;
     const made = await madeUp(imagination(name, [], input).imagination, input, machineId ?? known);
@@ -71,7 +71,7 @@ class Killed extends Error {
 async function oneRun(
   runId: string,
   store: ObservedStore,
-  machines: ReadonlyMap<string, ImaginedMachine>,
+  machines: ReadonlyMap<string, SimulatedMachine>,
   input: SimulationInput,
 ): Promise<SimulatedRun> {
   const { state, commit, simulator, faults, now } = input;

@@ -1,8 +1,8 @@
 import { inParallel } from "../../kit/in-parallel.ts";
 import { formatAuthorizedKey, parseAuthorizedKey } from "../../kit/ssh/authorized-key.ts";
+import { ACCOUNT_FILES, accountOf } from "../../model/node/accounts.ts";
 import type { Step } from "../../model/node/node-effect.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
-import { ACCOUNT_FILES, accountOf } from "../../resources/user/accounts.ts";
 import { writeKeyFile } from "../../resources/user/authorized-keys.ts";
 import type { KeyFile, Login } from "../../resources/user/login.ts";
 import { defaultKeyFile, loginOf, loginQuestion } from "../../resources/user/login.ts";

@@ -5,8 +5,8 @@ import { unitKey } from "../../model/node/node-question.ts";
 import type { RolloutTarget } from "../../model/record/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
+import { planRollback } from "../../plan/drift/rollback.ts";
 import { stepsFor } from "../../plan/drift/steps.ts";
-import { wayBackOf } from "../../plan/drift/way-back.ts";
 import type { NewReport } from "../../record/merge-report.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
@@ -100,7 +100,7 @@ function wayBack({ unit, target, attempt }: Part, steps: readonly Step[], facts:
   const own = steps.map((step) =>
     step.role === ownerOf(unit.id) ? step : { ...step, effects: step.effects.filter(isReload) },
   );
-  const planned = wayBackOf(own, facts, { unit, digest: target.digest, earlier: attempt.earlier });
+  const planned = planRollback(own, facts, { unit, digest: target.digest, earlier: attempt.earlier });
   return planned === null ? null : { ...planned, onFailure: false };
 }
 

@@ -4,7 +4,7 @@ import type { WayBack } from "../../model/node/node-effect.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { RolloutTarget } from "../../model/record/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { wayBackOf } from "../../plan/drift/way-back.ts";
+import { planRollback } from "../../plan/drift/rollback.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { SecretValues, VisitKind } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -145,7 +145,7 @@ export class Visits {
       return { outcome: alone, marker, look: look.look, drift: [driftReport(before, run, { dryRun: false })] };
     }
     const policy = { unit, digest: target.digest, earlier };
-    const visited = await convergeNode(before, run, (steps, facts) => [wayBackOf(steps, facts, policy)]);
+    const visited = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
     const isLeft = earlier?.digest === target.digest && earlier.result !== "converged";
     const converged = await afterNeededReboot(visited, unit, isLeft, run);
     const fought = unit.repeats

@@ -95,6 +95,8 @@ const item = z.strictObject({
   type: storedTypeName,
   kind: z.enum(ITEM_KINDS),
   verb: z.enum(VERBS),
+  /** What the resource's type says about the change, such as a link's target. */
+  detail: z.string().optional(),
   /** As in a drift item, without the reasons. */
   params: z.record(z.string(), z.unknown()),
   /** Every text of it that a shell of the node may run, whole. */

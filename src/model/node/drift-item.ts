@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { RESOURCE_TYPES } from "./resource-types.ts";
 
 /** host-state §4: the closed verb set. `noop` carries what cannot be acted on, with the reason. */
 export const VERBS = [
@@ -17,11 +18,7 @@ export const VERBS = [
 ] as const;
 export type Verb = (typeof VERBS)[number];
 
-/** `procedure` and what begins with `upgrade` is what parcels do, `session` an agent's terminal; a role's manifest may declare the others. */
-export const RESOURCE_TYPES = [
-  ...(["package", "file", "directory", "systemd_unit", "env", "command", "user"] as const),
-  ...(["procedure", "patch", "upgrade", "upgrade_config", "session", "health"] as const),
-] as const;
+export { RESOURCE_TYPES };
 export type ResourceTypeName = (typeof RESOURCE_TYPES)[number];
 
 /**

@@ -20,6 +20,8 @@ export type NodeEffect =
     }
   | UpgradeEffect
   | ContainerEffect
+  /** An operation that a resource type declares with `defineOperation`. It carries its own definition. */
+  | { readonly do: "own"; readonly name: string; readonly input: object; readonly operation: () => unknown }
   | PackageChange
   /** One transaction. `reverts`: it rolls one back, including the dependencies that changed with it. */
   | { readonly do: "change-packages"; readonly changes: readonly PackageChange[]; readonly reverts: boolean }

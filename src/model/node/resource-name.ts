@@ -18,7 +18,7 @@ export function resourceName({ type, id }: ResourceKey, declared: unknown): stri
   const record =
     typeof declared === "object" && declared !== null ? (declared as Readonly<Record<string, unknown>>) : {};
   const text = (key: string): string | null => (typeof record[key] === "string" ? (record[key] as string) : null);
-  const user = type === "systemd_unit" ? text("user") : null;
+  const user = "restart_on" in record ? text("user") : null;
   const name =
     text("path") ?? text("name") ?? text("creates") ?? text("run")?.trim().split("\n")[0]?.slice(0, 60).trim();
   return name === undefined ? id : `${type}:${name}${user === null ? "" : ` of ${user}`}`;

@@ -1,15 +1,14 @@
-import type { ResourceTypeName } from "./drift-item.ts";
 import type { UnitName } from "./node-question.ts";
 
 /**
  * A machine that is only imagined, for plans and simulations: plain Debian with what the manifests take for granted. What a
  * manifest says nothing of is imagined otherwise than the new one wants it, so that whatever might be done is shown.
  */
-export interface ImaginedNeeds {
+export interface SimulatedPrerequisites {
   readonly name: string;
   /** SHA-256 of its /etc/machine-id; null: one of its own. */
   readonly machineId: string | null;
-  readonly packages: readonly ImaginedPackage[];
+  readonly packages: readonly SimulatedPackage[];
   /** Folders that lead to declared paths, there from the beginning. */
   readonly folders: readonly string[];
   /** Regular files that are there from the beginning, since something is to take them away. */
@@ -24,7 +23,7 @@ export interface ImaginedNeeds {
   readonly groups: readonly string[];
 }
 
-export interface ImaginedPackage {
+export interface SimulatedPackage {
   /** As a manifest names it, with its architecture if it does. */
   readonly name: string;
   /** What apt has beside the one that nobody named. */
@@ -35,18 +34,10 @@ export interface ImaginedPackage {
 }
 
 /** Version of an imagined package of which no manifest names one. Older than all, and never shown. */
-export const IMAGINED_VERSION = "0~imagined";
+export const SIMULATED_VERSION = "0~imagined";
 
 /** What goes wrong in a simulation. */
 export type ImaginedFault =
   /** The first step about `resource`, or of all, fails. */
   | { readonly kind: "fails"; readonly node: string; readonly resource: string | null }
   | { readonly kind: "unreachable" | "slow" | "drops-link"; readonly node: string };
-
-/** Of a drift item, what was seen; it comes from a report and is not believed. */
-export interface SeenItem {
-  readonly resource: { readonly type: ResourceTypeName; readonly id: string };
-  readonly declared: unknown;
-  /** null: it was not there. */
-  readonly observed: unknown;
-}

@@ -3,8 +3,8 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import type { RecordedItem } from "../../record/recorded-items.ts";
 import type { Declared, Finding } from "../../resources/contract.ts";
-import { mayCutOff } from "../drift/way-in.ts";
-import { irreversibility, itemKind, readAndDiffered } from "./planned-item.ts";
+import { mayLockOut } from "../drift/lockout.ts";
+import { detailOf, irreversibility, itemKind, readAndDiffered } from "./planned-item.ts";
 
 const LEFT = "left so by the last change, which did not succeed";
 
@@ -24,13 +24,14 @@ export function itemFromReport(
     type: resource.type,
     kind: itemKind(finding, resource.type, false),
     verb: finding.verb,
+    ...detailOf(now, finding),
     params,
     runs: typeof params.run === "string" ? [{ step: "apply", text: params.run, as: "root" }] : [],
     severity,
     reasons,
     basis: halfway ? "desired" : "audit",
     why: finding.verb === "noop" ? "cannot be applied as declared" : halfway ? LEFT : readAndDiffered(resource.type),
-    guarded: mayCutOff(now),
+    guarded: mayLockOut(now),
     // The report may be about an earlier declaration, and a resource that is now absent has no content to write.
     ...(finding.verb === "run" || finding.verb === "remove" ? irreversibility({ resource: now, finding }, facts) : {}),
     content: null,

@@ -2,15 +2,15 @@ import type { Basis, ItemKind, PlannedContent, PlannedItem } from "../../model/d
 import type { ResourceTypeName, Verb } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import { IMAGINED_VERSION } from "../../model/node/simulated-machine.ts";
-import type { Finding } from "../../resources/contract.ts";
+import { SIMULATED_VERSION } from "../../model/node/simulated-machine.ts";
+import type { Declared, Finding } from "../../resources/contract.ts";
 import { DUE_REASONS } from "../../resources/due-restart.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
-import { resourceType } from "../../resources/index.ts";
+import { provides, resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { DriftEntry } from "../drift/drift.ts";
-import { whyIrreversible } from "../drift/way-back.ts";
-import { mayCutOff, serviceLoading } from "../drift/way-in.ts";
+import { mayLockOut, serviceLoading } from "../drift/lockout.ts";
+import { whyIrreversible } from "../drift/rollback.ts";
 
 /** What is known of the node that an item is about. */
 export interface ItemGround {
@@ -38,6 +38,7 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
     kind: basis === "unknown" && (kind === "create" || kind === "change") ? "unknown" : kind,
     verb: finding.verb,
     params: shownParams(finding.params),
+    ...detailOf(resource, finding),
     runs: RUNNING_VERBS.has(finding.verb)
       ? [...(resourceType(resource.record.type).runs?.(resource.record) ?? [])]
       : [],
@@ -45,7 +46,7 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
     reasons: [...finding.reasons],
     basis,
     why: `${guess ?? whyOf(entry, ground)}${loadingWords(entry)}`,
-    guarded: finding.verb !== "noop" && mayCutOff(resource),
+    guarded: finding.verb !== "noop" && mayLockOut(resource),
     ...irreversibility(entry, ground.facts),
     ...rechecks(entry, ground.entries),
     content,
@@ -76,6 +77,11 @@ export function irreversibility(
   return irreversible === null ? {} : { irreversible };
 }
 
+export function detailOf({ record }: Declared, finding: Finding): Pick<PlannedItem, "detail"> {
+  const detail = finding.verb === "noop" ? "" : (resourceType(record.type).describe?.(record, finding) ?? "");
+  return detail === "" ? {} : { detail };
+}
+
 function loadingWords({ resource, finding }: DriftEntry): string {
   const service = finding.verb === "noop" ? undefined : serviceLoading(declaredPath(resource) ?? "");
   return service === undefined ? "" : `; ${service} loads it at once`;
@@ -85,14 +91,14 @@ function loadingWords({ resource, finding }: DriftEntry): string {
 function guessAt({ finding, release }: DriftEntry, { basis, declaredBefore }: ItemGround): string | null {
   if (basis === "live" || basis === "audit" || release !== undefined) return null;
   const { verb, params } = finding;
-  if (verb === "upgrade" && params.from === IMAGINED_VERSION)
+  if (verb === "upgrade" && params.from === SIMULATED_VERSION)
     return "installed version unknown; none was declared before";
   if (declaredBefore || (verb !== "remove" && verb !== "stop" && verb !== "disable")) return null;
   return "unknown, not observed yet";
 }
 
 function shownParams(params: Finding["params"]): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(params).filter(([, value]) => value !== IMAGINED_VERSION));
+  return Object.fromEntries(Object.entries(params).filter(([, value]) => value !== SIMULATED_VERSION));
 }
 
 /** Exhaustive over the verbs of host-state §4. */
@@ -107,7 +113,9 @@ export function itemKind(finding: Finding, type: ResourceTypeName, released: boo
     case "disable":
       return released ? "remove" : "change";
     case "install":
-      return params.repair === true || (type === "package" && !reasons.includes("missing")) ? "change" : "create";
+      return params.repair === true || (provides({ type }, "package") && !reasons.includes("missing"))
+        ? "change"
+        : "create";
     case "write":
       return reasons.includes("missing") ? "create" : "change";
     case "start":

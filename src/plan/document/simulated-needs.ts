@@ -1,8 +1,9 @@
+import { folderOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-question.ts";
-import type { ImaginedNeeds, ImaginedPackage } from "../../model/node/simulated-machine.ts";
+import type { SimulatedPackage, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { Declared } from "../../resources/contract.ts";
-import { resourceType } from "../../resources/index.ts";
-import { folderOf } from "../../shell/text.ts";
+import { provides, resourceType } from "../../resources/index.ts";
+import type { MemoryNode } from "../../simulation/memory-node.ts";
 
 /** A role, as far as it says what is on a machine. */
 interface Declarations {
@@ -11,13 +12,13 @@ interface Declarations {
 
 /**
  * What a machine needs so that `before` (what it is taken to have proved) can be made so on it and `after` be compared with
- * it. Pure; see {@link ImaginedNeeds} for what is taken for granted.
+ * it. Pure; see {@link SimulatedPrerequisites} for what is taken for granted.
  */
-export function imaginedNeeds(
-  { name, machineId }: Pick<ImaginedNeeds, "name" | "machineId">,
+export function simulatedPrerequisites(
+  { name, machineId }: Pick<SimulatedPrerequisites, "name" | "machineId">,
   before: readonly Declarations[],
   after: readonly Declarations[],
-): ImaginedNeeds {
+): SimulatedPrerequisites {
   const known = before.flatMap((role) => role.resources);
   const wanted = after.flatMap((role) => role.resources);
   const all = [...known, ...wanted];
@@ -26,9 +27,9 @@ export function imaginedNeeds(
   const leaving = wanted.filter((resource) => isToGo(resource) && !claimsOf(resource).some((one) => claimed.has(one)));
   const units = unitSources(before, after);
   /** Not there before the role makes them. */
-  const made = new Set(all.filter((one) => one.record.type === "user" && !isToGo(one)).map(nameOf));
+  const made = new Set(all.filter((one) => provides(one.record, "account") && !isToGo(one)).map(nameOf));
   const named = all.map(({ record }) => field(record, "owner") ?? field(record, "user")).filter(isText);
-  const going = leaving.filter(({ record }) => record.type === "user").map(nameOf);
+  const going = leaving.filter(({ record }) => provides(record, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
   const groups = [...all.map(({ record }) => field(record, "group")).filter(isText), ...all.flatMap(groupsOf)];
   const presupposed = all.flatMap(({ record }) => resourceType(record.type).presupposes?.(record) ?? []);
@@ -39,7 +40,7 @@ export function imaginedNeeds(
     packages: packagesOf(all, leaving, units.packages),
     folders: foldersOf(known, wanted, leaving),
     files: [
-      ...leaving.filter(({ record }) => record.type === "file" || record.type === "env").map(pathOf),
+      ...leaving.filter(({ record }) => provides(record, "file")).map(pathOf),
       ...presupposed.flatMap((one) => one.files),
     ],
     units: [...units.own, ...services],
@@ -48,6 +49,20 @@ export function imaginedNeeds(
     managers: sorted(all.flatMap((one) => unitOf(one)?.user ?? [])),
     groups: sorted([...groups.filter((group) => !made.has(group)), ...accounts].filter(isName)),
   };
+}
+
+/** Lets each type add what it takes for granted, and what it is going to remove. */
+export function seedSimulation(
+  node: MemoryNode,
+  before: readonly Declarations[],
+  after: readonly Declarations[],
+): void {
+  const known = before.flatMap((role) => role.resources);
+  const claimed = new Set(known.flatMap(claimsOf));
+  for (const resource of [...known, ...after.flatMap((role) => role.resources)]) {
+    const isLeaving = isToGo(resource) && !claimsOf(resource).some((claim) => claimed.has(claim));
+    resourceType(resource.record.type).seed?.(node, resource.record, isLeaving);
+  }
 }
 
 function claimsOf({ record }: Declared): readonly string[] {
@@ -62,8 +77,8 @@ function packagesOf(
   all: readonly Declared[],
   leaving: readonly Declared[],
   units: ReadonlyMap<string, readonly UnitName[]>,
-): ImaginedPackage[] {
-  const packages = all.filter(({ record }) => record.type === "package");
+): SimulatedPackage[] {
+  const packages = all.filter(({ record }) => provides(record, "package"));
   const gone = new Set(leaving.map(({ record }) => field(record, "name")));
   return sorted(packages.map(({ record }) => field(record, "name") ?? "")).map((name) => {
     const named = packages.filter(({ record }) => field(record, "name") === name);
@@ -83,12 +98,12 @@ function packagesOf(
  */
 function foldersOf(known: readonly Declared[], wanted: readonly Declared[], leaving: readonly Declared[]): string[] {
   const proved = known.filter((resource) => !isToGo(resource));
-  const removed = leaving.filter(({ record }) => record.type === "directory").map(pathOf);
+  const removed = leaving.filter(({ record }) => provides(record, "directory")).map(pathOf);
   return sorted([...undeclaredParents(proved, known), ...undeclaredParents(wanted, [...known, ...wanted]), ...removed]);
 }
 
 function undeclaredParents(resources: readonly Declared[], among: readonly Declared[]): readonly string[] {
-  const declared = new Set(among.filter(({ record }) => record.type === "directory").map(pathOf));
+  const declared = new Set(among.filter(({ record }) => provides(record, "directory")).map(pathOf));
   const paths = resources.flatMap(({ record }) =>
     ["path", "unit_file"].map((key) => field(record, key)).filter(isText),
   );
@@ -120,7 +135,7 @@ function unitSources(before: readonly Declarations[], after: readonly Declaratio
     for (const [place, resource] of resources.entries()) {
       const unit = unitOf(resource);
       if (unit === undefined || fileNames(unit.name).some((file) => files.has(file))) continue;
-      const above = resources.slice(0, place).filter(({ record }) => record.type === "package");
+      const above = resources.slice(0, place).filter(({ record }) => provides(record, "package"));
       const names = above.map(({ record }) => field(record, "name") ?? "");
       const stem = unit.name.replace(/(@.*)?\.[a-z]+$/, "");
       const bringer = unit.user === null ? (names.find((name) => name === stem) ?? names.at(-1)) : undefined;

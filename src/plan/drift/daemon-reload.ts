@@ -1,5 +1,6 @@
 import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { writtenPaths } from "../../shell/operations/index.ts";
 
 const UNIT_FOLDERS =
   /^(\/etc|\/run|\/usr\/local\/lib|\/usr\/lib|\/lib)\/systemd\/(system|user)\/|\/\.config\/systemd\/user\//;
@@ -50,7 +51,7 @@ export function withDaemonReloads(steps: readonly Step[], facts: NodeFacts): Ste
 }
 
 function writesUnitFile(effect: NodeEffect): boolean {
-  return (effect.do === "write-file" || effect.do === "remove-file") && UNIT_FOLDERS.test(effect.path);
+  return writtenPaths(effect).some((path) => UNIT_FOLDERS.test(path));
 }
 
 function isUnitVerb(effect: NodeEffect): effect is Extract<NodeEffect, { unit: unknown }> {

@@ -1,5 +1,5 @@
 import type { Declared, ResourceRecord } from "../../resources/contract.ts";
-import { resourceType } from "../../resources/index.ts";
+import { provides, resourceType } from "../../resources/index.ts";
 import { isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 
@@ -24,7 +24,7 @@ export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
     declaredBy: (resource) => claimsOf(resource).flatMap((claim) => byClaim.get(claim) ?? [])[0],
     needs: (resource) =>
       claimsOf(resource).some(
-        (claim) => needed.has(claim) || (resource.record.type === "directory" && holdsSome(claim, needed)),
+        (claim) => needed.has(claim) || (provides(resource.record, "directory") && holdsSome(claim, needed)),
       ),
   };
 }

@@ -8,9 +8,9 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 import { withDaemonReloads } from "./daemon-reload.ts";
 import type { DriftEntry } from "./drift.ts";
+import { checksOf, mayLockOut, withConfigLoads } from "./lockout.ts";
 import { withPackageTransactions } from "./package-transactions.ts";
 import { blockedRoles, isGuarding, requirementsOf } from "./requirements.ts";
-import { checksOf, mayCutOff, withConfigLoads } from "./way-in.ts";
 
 /** Before the name of a role, in steps that let go of what it left. */
 export const LEAVING = "released:";
@@ -71,7 +71,7 @@ function stepsOf(
     ...{ role: name, resource: resource.record.id, needs },
     effects: [...(index === 0 ? before : []), ...action.effects, ...checksOf(action.effects)],
     ...(role.independent === true ? { independent: true } : {}),
-    ...(mayCutOff(resource) ? { confirm: true } : {}),
+    ...(mayLockOut(resource) ? { confirm: true } : {}),
     ...(actions.length === 1 ? {} : { action: action.name }),
     ...(action.phase === undefined ? {} : { phase: action.phase }),
     ...(action.timeoutMs === null ? {} : { timeoutMs: action.timeoutMs }),

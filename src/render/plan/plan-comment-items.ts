@@ -25,9 +25,9 @@ export function groupBlocks(groups: readonly PlannedGroup[], nodes: NodesByName,
 
 /** All that a fold says of a group, but for what files hold. */
 function looksOf({ items }: PlannedGroup): string {
-  const looks = items.map(({ role, resource, kind, verb, params, severity, reasons, basis, why, content }) => {
+  const looks = items.map(({ role, resource, kind, verb, params, severity, reasons, basis, why, content, detail }) => {
     const { sha256: _digest, size: _size, ...rest } = params;
-    return [role, resource, kind, verb, rest, severity, reasons, basis, why, content?.status ?? null];
+    return [role, resource, kind, verb, rest, severity, reasons, basis, why, detail, content?.status ?? null];
   });
   return JSON.stringify(looks);
 }
@@ -125,7 +125,7 @@ function verbCell(item: PlannedItem, detail: Detail): string {
   const text = (key: string) => (typeof params[key] === "string" ? (params[key] as string) : "");
   const owner = [text("owner"), text("group")].filter((part) => part !== "").join(":");
   const versions = [text("from"), text("version")].filter((part) => part !== "").join(" → ");
-  const change = [text("mode"), owner, versions].filter((part) => part !== "").join(" ");
+  const change = [text("mode"), owner, versions, item.detail ?? ""].filter((part) => part !== "").join(" ");
   const also = params.enable === true ? ", enable" : params.enable === false ? ", disable" : "";
   const back = params.downgrade === true ? " **(downgrade)**" : "";
   return `${verbWords(item)}${also}${change === "" ? "" : ` ${codeCell(cut(change, detail.characters))}`}${back}`;

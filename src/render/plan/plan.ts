@@ -200,7 +200,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
   const rows = items.map((item) => {
     const ground = groundWords(item);
     const why = [reasonsWords(item), ...(ground === shared ? [] : [ground])].filter((part) => part !== "");
-    return [item.kind, verbWords(item), visible(item.resource), visible(why.join(" · "))];
+    return [item.kind, verbWords(item), visible(item.resource), visible([item.detail ?? [], why].flat().join(" · "))];
   });
   const heads = groups.map(({ class: name, nodes }) => visible(`${name} · ${namesWords(nodes)}`)).join("; ");
   const told = [same, ...(shared === null ? [] : [visible(shared)])].join(" · ");

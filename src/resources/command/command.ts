@@ -2,8 +2,9 @@ import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, boolean, text } from "../../model/scalar.ts";
+import { replayPath } from "../../simulation/from-report.ts";
+import { commonKeys } from "../common-keys.ts";
 import type { Finding, Observed, Problem, ResourceType } from "../contract.ts";
-import { confirm, onlyFor, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { COMMAND_DOCS } from "./command-docs.ts";
@@ -23,9 +24,7 @@ export interface CommandRecord {
 const schema = z
   .strictObject({
     type: z.literal("command"),
-    id: resourceId,
-    confirm,
-    only: onlyFor,
+    ...commonKeys,
     run: z
       .string()
       .max(65_536)
@@ -58,6 +57,7 @@ export const command: ResourceType<CommandRecord> = {
   claims: (record) => (record.creates === undefined ? [] : [`created:${record.creates}`]),
   stands: ({ record }, facts) => hasRun(record, facts) === true,
   removal: () => "stays",
+  replay: (node, { creates }) => replayPath(node, { path: creates }, null),
   questions: (record) => ({
     ...NO_QUESTIONS,
     paths: record.creates === undefined ? [] : [{ path: record.creates, hash: false, entries: false }],

@@ -3,12 +3,13 @@ import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, mode } from "../../model/scalar.ts";
+import { replayPath } from "../../simulation/from-report.ts";
+import { commonKeys } from "../common-keys.ts";
 import type { CompareContext, Declared, Finding, Observed, ResourceType } from "../contract.ts";
 import { attributeFinding, missingFolder } from "../paths/path-comparison.ts";
 import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
-import { confirm, onlyFor, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
@@ -20,9 +21,7 @@ export interface DirectoryRecord extends PathRecord {
 const schema = z
   .strictObject({
     type: z.literal("directory"),
-    id: resourceId,
-    confirm,
-    only: onlyFor,
+    ...commonKeys,
     path: absolutePath.describe("Absolute path of the directory, without //, /./ or /../."),
     mode: mode.prefault("0755").describe('Octal, quoted: "0755".'),
     ...ownerKeys,
@@ -34,6 +33,8 @@ type Found = NonNullable<PathFact["found"]>;
 /** A directory itself, never what it holds (host-state §2, §3; DESIGN §3.2). */
 export const directory: ResourceType<DirectoryRecord> = {
   type: "directory",
+  replay: replayPath,
+  provides: "directory",
   summary: "A directory: its mode, owner and group, or its absence. Its content is not managed.",
   query: "lstat of all paths and their parent folders; for paths to be removed, whether they are empty",
   docs: DIRECTORY_DOCS,

@@ -4,11 +4,12 @@ import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, mode } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { textContent } from "../../model/text-content.ts";
+import { replayPath } from "../../simulation/from-report.ts";
+import { commonKeys } from "../common-keys.ts";
 import type { Binding, Declared, ResourceType } from "../contract.ts";
 import { fileEffects } from "../paths/file-effects.ts";
 import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
 import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
-import { confirm, onlyFor, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { compareEnv, observeEnv } from "./env-comparison.ts";
 import { ENV_DOCS } from "./env-docs.ts";
@@ -23,9 +24,7 @@ export interface EnvRecord extends PathRecord {
 const schema = z
   .strictObject({
     type: z.literal("env"),
-    id: resourceId,
-    confirm,
-    only: onlyFor,
+    ...commonKeys,
     path: absolutePath.describe("Absolute path of the file, without //, /./ or /../."),
     vars: z
       .record(z.string(), z.union([z.string(), z.strictObject({ secret_ref: secretRef.transform(secretRefText) })]))
@@ -41,6 +40,8 @@ const schema = z
 /** An environment file as systemd's EnvironmentFile= reads it (host-state §2, §3; DESIGN §3.2). */
 export const env: ResourceType<EnvRecord> = {
   type: "env",
+  replay: replayPath,
+  provides: "file",
   summary: "An environment file for systemd's EnvironmentFile=, with secrets by reference.",
   query: "lstat of all paths and their parent folders; the content of small regular files",
   docs: ENV_DOCS,

@@ -4,7 +4,9 @@ import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, boolean, mode } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
+import { replayPath } from "../../simulation/from-report.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
+import { commonKeys } from "../common-keys.ts";
 import type { Binding, CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
 import { fileEffects } from "../paths/file-effects.ts";
 import {
@@ -16,7 +18,6 @@ import {
 } from "../paths/path-comparison.ts";
 import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
 import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
-import { confirm, onlyFor, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCandidate, validationRuns } from "../validate-key.ts";
@@ -39,9 +40,7 @@ export interface FileRecord extends PathRecord {
 const schema = z
   .strictObject({
     type: z.literal("file"),
-    id: resourceId,
-    confirm,
-    only: onlyFor,
+    ...commonKeys,
     path: absolutePath.describe("Absolute path of the file, without //, /./ or /../."),
     content: z.string().optional().describe("The text, written as UTF-8. Use either content or source."),
     source: z
@@ -72,6 +71,8 @@ type Found = NonNullable<PathFact["found"]>;
 /** A regular file, bytes and all (host-state §2, §3; DESIGN §3.2). */
 export const file: ResourceType<FileRecord> = {
   type: "file",
+  replay: replayPath,
+  provides: "file",
   summary: "A regular file: its content, mode, owner and group, or its absence.",
   query: "lstat of all paths and their parent folders; sha256sum of regular files",
   docs: FILE_DOCS,

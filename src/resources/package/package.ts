@@ -2,8 +2,9 @@ import * as z from "zod";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts, PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { replayPackage } from "../../simulation/from-report.ts";
+import { commonKeys, presence } from "../common-keys.ts";
 import type { Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
-import { confirm, onlyFor, presence, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { compareDebianVersions } from "./debian-version.ts";
@@ -22,9 +23,7 @@ export interface PackageRecord {
 const schema = z
   .strictObject({
     type: z.literal("package"),
-    id: resourceId,
-    confirm,
-    only: onlyFor,
+    ...commonKeys,
     name: z
       .string()
       .max(200)
@@ -46,6 +45,8 @@ const schema = z
 /** An apt package (host-state §2, §3; DESIGN §3.2). */
 export const packageType: ResourceType<PackageRecord> = {
   type: "package",
+  replay: replayPackage,
+  provides: "package",
   summary: "A Debian package: installed in any version or an exact one, or absent.",
   query: "dpkg-query -W of all names; of all packages when a name may be virtual",
   docs: PACKAGE_DOCS,

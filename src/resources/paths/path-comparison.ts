@@ -1,5 +1,5 @@
+import { folderOf } from "../../kit/paths.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import { folderOf } from "../../shell/text.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 

@@ -1,6 +1,6 @@
 import { account } from "../../model/scalar.ts";
+import { presence } from "../common-keys.ts";
 import type { ResourceRecord, ResourceType } from "../contract.ts";
-import { presence } from "../resource-id.ts";
 import { type OwnedPath, standsAt } from "./path-comparison.ts";
 
 /** The record of a type that owns one path. */

@@ -1,4 +1,4 @@
-import { STATE_FOLDER } from "../../shell/state-folder.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import type { Problem } from "../contract.ts";
 
 /** Where nothing is kept on a disk: nothing can be renamed into place, and reading may never end. */

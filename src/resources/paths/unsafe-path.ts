@@ -1,6 +1,6 @@
+import { folderOf } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { PathQuestion } from "../../model/node/node-question.ts";
-import { folderOf } from "../../shell/text.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 

@@ -4,9 +4,9 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS, type UnitName, unitKey } from "../../model/node/node-question.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
+import { commonKeys } from "../common-keys.ts";
 import type { Action, Declared, Finding, Observed, ResourceType } from "../contract.ts";
 import { dueRestart } from "../due-restart.ts";
-import { confirm, onlyFor, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { validateCommand, validationRuns } from "../validate-key.ts";
 import { linkQuestions } from "./install-links.ts";
@@ -36,9 +36,7 @@ export interface UnitRecord {
 const schema = z
   .strictObject({
     type: z.literal("systemd_unit"),
-    id: resourceId,
-    confirm,
-    only: onlyFor,
+    ...commonKeys,
     name: z
       .string()
       .max(255)

@@ -1,6 +1,6 @@
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import type { Artifact, UpgradeEffect } from "../../model/upgrade-effect.ts";
 import { UNWATCHED } from "../../model/upgrade-effect.ts";
-import { STATE_FOLDER } from "../../shell/state-folder.ts";
 import type { UpgradeRecord } from "./upgrade-record.ts";
 
 /** Of the upgrade, as its effects name it. */

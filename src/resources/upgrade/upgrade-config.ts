@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { replayPath } from "../../simulation/from-report.ts";
 import type { ResourceType } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { UPGRADE_CONFIG_DOCS } from "./upgrade-docs.ts";
@@ -7,6 +8,7 @@ import type { UpgradeConfigRecord } from "./upgrade-record.ts";
 
 export const upgradeConfig: ResourceType<UpgradeConfigRecord> = {
   type: "upgrade_config",
+  replay: replayPath,
   summary: "A config file that an upgrade changes.",
   query: "its checksum",
   docs: UPGRADE_CONFIG_DOCS,

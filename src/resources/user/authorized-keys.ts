@@ -1,12 +1,12 @@
+import { folderOf } from "../../kit/paths.ts";
 import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
+import type { Account } from "../../model/node/accounts.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { textContent } from "../../model/text-content.ts";
-import { folderOf } from "../../shell/text.ts";
 import type { Finding } from "../contract.ts";
 import { notRegular, standsAt } from "../paths/path-comparison.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
-import type { Account } from "./accounts.ts";
 import { defaultHome, defaultKeyFile, type KeyFile, type Login, violatesStrictModes } from "./login.ts";
 
 interface KeyHolder {

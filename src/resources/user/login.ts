@@ -1,8 +1,8 @@
 import { namePattern } from "../../kit/name-pattern.ts";
+import { type Account, keysIn } from "../../model/node/accounts.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { Probe, ProbeQuestion } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
-import { type Account, keysIn } from "./accounts.ts";
 import script from "./login.sh";
 
 const LOGIN: Probe = { name: "login", script };

@@ -1,16 +1,16 @@
 import * as z from "zod";
+import { folderOf } from "../../kit/paths.ts";
 import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
+import { ACCOUNT_FILES, type Account, accountOf, sharesHome } from "../../model/node/accounts.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, account, boolean, positiveInteger } from "../../model/scalar.ts";
-import { folderOf } from "../../shell/text.ts";
+import { commonKeys, presence } from "../common-keys.ts";
 import type { Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
-import { confirm, onlyFor, presence, resourceId } from "../resource-id.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
-import { ACCOUNT_FILES, type Account, accountOf, sharesHome } from "./accounts.ts";
 import { differingKeyFiles, isSameSet, keyEffects, keyObstacle } from "./authorized-keys.ts";
 import type { Login } from "./login.ts";
 import { defaultHome, defaultKeyFile, loginOf, loginQuestion, otherCredentials, refusals } from "./login.ts";
@@ -42,9 +42,7 @@ const publicKey = z
 const schema = z
   .strictObject({
     type: z.literal("user"),
-    id: resourceId,
-    confirm,
-    only: onlyFor,
+    ...commonKeys,
     name: account.describe("Login name. A new account gets a group of the same name."),
     system: boolean
       .prefault("false")
@@ -68,6 +66,7 @@ const schema = z
 /** A local account. Accounts of a directory service are not managed. */
 export const user: ResourceType<UserRecord> = {
   type: "user",
+  provides: "account",
   summary: "A system or login account: its uid, home, shell, groups and the keys that may log in as it.",
   query: "/etc/passwd, /etc/group, sshd's effective settings, and every key file that sshd reads for the account",
   docs: USER_DOCS,

@@ -78,6 +78,7 @@ rc_pa_apt_is_clean() {
 rc_pa_apt_pins() {
   for rc_pa_pattern in "$@"; do
     rc_my_inventory | while IFS='=' read -r rc_pa_package rc_pa_version; do
+      # shellcheck disable=SC2254
       case ${rc_pa_package%%:*} in
         $rc_pa_pattern) printf 'Package: %s\nPin: version %s\nPin-Priority: 1001\n\n' "$rc_pa_package" "$rc_pa_version" ;;
       esac

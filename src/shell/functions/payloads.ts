@@ -1,6 +1,7 @@
+import { folderOf } from "../../kit/paths.ts";
+import { PAYLOAD_FOLDER } from "../../model/node/state-folder.ts";
 import type { Payload } from "../../model/node/step.ts";
-import { PAYLOAD_FOLDER } from "../state-folder.ts";
-import { folderOf, quote } from "../text.ts";
+import { quote } from "../text.ts";
 import { placeFiles } from "../together.ts";
 
 const OWNED = { mode: "0755", owner: "root", group: "root" } as const;

@@ -1,6 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import { PAYLOAD_FOLDER } from "../../model/node/state-folder.ts";
 import type { StepText } from "../../model/node/step.ts";
-import { PAYLOAD_FOLDER } from "../state-folder.ts";
 import { quote } from "../text.ts";
 
 /**

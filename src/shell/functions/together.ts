@@ -1,3 +1,5 @@
+import togetherFunctionsScript from "./together-functions.sh";
+
 /** From here on a flush of a whole file system waits for what others wrote. */
 const DIRTY_KILOBYTES = 65_536;
 
@@ -13,92 +15,5 @@ const DIRTY_KILOBYTES = 65_536;
  * `rc_all_made FOLDER…` makes those that are missing, `rc_all_staged FOLDER…` a private one in each; `rc_all_kept BUT FOLDER FILE…` what is kept of files there; `rc_all_same SUM FILE …` all bytes arrived;
  * `rc_flush FILE…` one flush for each file system, or of these files alone where much of others waits to be written.
  */
-export const TOGETHER_FUNCTIONS = `rc_all_free() {
-for rc_one; do [ ! -L "$rc_one" ] && { [ -f "$rc_one" ] || [ ! -e "$rc_one" ]; } || return 1; done
-}
-rc_all_folders() {
-for rc_one; do [ ! -L "$rc_one" ] && { [ -d "$rc_one" ] || [ ! -e "$rc_one" ]; } || return 1; done
-}
-rc_all_alone() {
-rc_count=$#
-while [ "$rc_count" -gt 0 ]; do
-rc_count=$((rc_count - 1)) rc_one=$1
-shift
-if [ -L "$rc_one" ]; then return 1; elif [ -e "$rc_one" ]; then set -- "$@" "$rc_one"; fi
-done
-rc_seen=$(stat -c '%u %a %d %n' -- "$@") || return 1
-while read -r rc_uid rc_bits rc_disk rc_one; do
-[ "$rc_uid" = 0 ] || return 1
-case $rc_bits in *[2367] | *[2367]?) return 1 ;; esac
-case $rc_known_disks in *" $rc_disk "*) ;; *) rc_known_disks="$rc_known_disks $rc_disk " rc_disks="$rc_disks $rc_one" ;; esac
-done <<RC_SEEN
-$rc_seen
-RC_SEEN
-}
-rc_all_made() {
-rc_count=$#
-while [ "$rc_count" -gt 0 ]; do
-rc_count=$((rc_count - 1)) rc_one=$1
-shift
-[ -d "$rc_one" ] || set -- "$@" "$rc_one"
-done
-[ $# -eq 0 ] || { mkdir -m 700 -- "$@" && rc_bare "$@"; }
-}
-rc_all_staged() {
-rc_folders="$rc_folders $*" rc_count=$#
-while [ "$rc_count" -gt 0 ]; do
-rc_count=$((rc_count - 1)) rc_one=$1/$rc_new
-shift
-printf 'alone %s\\n' "$rc_one" >>"$rc_state/staged" || return 1
-set -- "$@" "$rc_one"
-done
-mkdir -m 700 -- "$@" && rc_bare "$@"
-}
-rc_flush() {
-rc_kilobytes=0
-{ while read -r rc_word rc_kilobytes rc_rest && [ "$rc_word" != Dirty: ]; do :; done </proc/meminfo; } 2>/dev/null
-if [ "\${rc_kilobytes:-0}" -gt ${DIRTY_KILOBYTES} ]; then sync -- "$@"; else sync -f -- $rc_disks; fi
-}
-rc_all_kept() {
-rc_but=$1 rc_into=$2 rc_count=$(($# - 2))
-shift 2
-while [ "$rc_count" -gt 0 ]; do
-rc_count=$((rc_count - 1)) rc_one=$1
-shift
-[ ! -f "$rc_one" ] || set -- "$@" "$rc_one"
-done
-[ $# -eq 0 ] || rc_keep "$rc_but" "$rc_into/$rc_new" "$@"
-}
-rc_all_same() {
-rc_sums='' rc_count=$#
-while [ "$rc_count" -gt 0 ]; do
-rc_count=$((rc_count - 2)) rc_sum=$1 rc_one=$2
-shift 2
-rc_sums="$rc_sums
-$rc_sum  $rc_one"
-set -- "$@" "$rc_one"
-done
-[ "
-$(sha256sum -- "$@")" = "$rc_sums" ]
-}
-rc_together() {
-rc_every=$1 rc_batch=$2
-shift 2
-rc_read_fence
-[ -z "$rc_failed$rc_lost" ] && [ "$rc_fence" = "$rc_epoch $rc_run" ] && read -r rc_new </proc/sys/kernel/random/uuid || return 1
-rc_new=.rollcall.$rc_new
-printf '%s\\n' "$@" >>"$rc_begun"
-if "$rc_batch" >>"$rc_log" 2>&1 3>&- 9>&-; then
-umask 022
-for rc_index; do
-rc_done="$rc_done$rc_index "
-[ $((rc_index % rc_every)) != 0 ] || printf '\\n%s step %s\\n' "$rc_mark" "$rc_index" >&3
-rc_record "start $rc_index"
-rc_record "end $rc_index done"
-done
-return
-fi
-umask 022
-rc_sweep
-return 1
-}`;
+export const TOGETHER_FUNCTIONS = `rc_dirty_kilobytes=${DIRTY_KILOBYTES}
+${togetherFunctionsScript}`;

@@ -1,6 +1,7 @@
-import type { ChangeRequest, NodeEffect } from "../../model/node/node-effect.ts";
+import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { UnitFact } from "../../model/node/node-facts.ts";
 import type { UnitName } from "../../model/node/node-question.ts";
+import { mayStartServices } from "../operations/index.ts";
 import { awaitChecks } from "./await-checks.ts";
 import RUNNING_SERVICES from "./running-services.sh";
 import { DEPENDENT_PROPERTIES, onManagers } from "./service-managers.ts";
@@ -8,26 +9,13 @@ import { DEPENDENT_PROPERTIES, onManagers } from "./service-managers.ts";
 /** Section of a change's answer: the invocation of each service that ran when the wait began, a line each. */
 const RUNNING = "running";
 
-/** Packages and commands start services too. */
-const MAY_START = new Set<NodeEffect["do"]>([
-  "change-packages",
-  "install-package",
-  "patch-packages",
-  "reload-unit",
-  "remove-package",
-  "restart-unit",
-  "run-command",
-  "run-step",
-  "start-unit",
-]);
-
 /** Services that a visit may have started: then, and only then, the node is asked which of them are new. */
 export function servicesToWatch({ steps, questions, healthWait }: ChangeRequest): readonly UnitName[] {
   const effects = steps.flatMap((step) => step.effects);
   // An upgrade has watched its service already.
   if (effects.some((effect) => effect.do === "watch-service")) return [];
   if (healthWait === undefined) return [];
-  return healthWait.continues === true || effects.some((effect) => MAY_START.has(effect.do)) ? questions.units : [];
+  return healthWait.continues === true || effects.some((effect) => mayStartServices(effect)) ? questions.units : [];
 }
 
 /**

@@ -1,6 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
+import { RUN_ID } from "../../model/node/state-folder.ts";
 import type { UndoRecord } from "../../model/node/undone.ts";
-import { RUN_ID } from "../state-folder.ts";
 import { quote } from "../text.ts";
 
 /**

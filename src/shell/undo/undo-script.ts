@@ -1,11 +1,14 @@
 import type { ChangeRequest, UndoEffect, WayBack } from "../../model/node/node-effect.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { effectFunctions, renderEffect } from "../effects/index.ts";
 import { packageWords } from "../functions/packages.ts";
 import { effectLibrary } from "../library.ts";
+import { effectFunctions, renderEffect } from "../operations/index.ts";
 import { restoreOwned } from "../owned-record.ts";
 import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
+import readBegunScript from "./read-begun.sh";
+import takeBackScript from "./take-back.sh";
+import restoreScript from "./undo-script-restore.sh";
 
 /**
  * The script that takes one visit back, whoever starts it: the run itself, a later one, the guard, or a person. It needs nothing but
@@ -72,45 +75,9 @@ ${renderEffect({ do: "remove-file", path: effect.path })}`;
  * The link itself takes the file's place: same inode, so that owner, mode, ACL and label are right. On another file system it is a copy,
  * and a file that was never replaced stays: a full disk would have no room for it.
  */
-const RESTORE = `rc_is_there() { [ -e "$1" ] || [ -L "$1" ]; }
-rc_my_like() { stat -c '%f %u %g %s %y' -- "$1"; }
-rc_my_untouched() {
-[ ! "$1" -ef "$2" ] || return 0
-[ ! -L "$1" ] && [ "$(rc_my_like "$1")" = "$(rc_my_like "$2")" ] && cmp -s -- "$1" "$2"
-}
-rc_my_restore() {
-rc_my_untouched "$rc_attempt/before$1" "$rc_my_name" && return 0
-rc_my_in_the_way "$1" && return 1
-rc_my_stage || return 1
-{ cp -al -- "$rc_attempt/before$1" .rollcall.new 2>/dev/null || cp -a -- "$rc_attempt/before$1" .rollcall.new; } &&
-mv -f -T .rollcall.new "../$rc_my_name" && sync ..
-rc_my_left=$?
-rc_my_unstage
-return "$rc_my_left"
-}`;
+const RESTORE = restoreScript;
 
-const READ_BEGUN = `{ read -r rc_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
-while read -r rc_word; do rc_known="$rc_known $rc_word "; done <"$rc_attempt/begun"
-case $rc_known in " $rc_boot "*) ;; *) rc_known='' ;; esac
-rc_begun() {
-[ -n "$rc_known" ] || return 0
-for rc_index; do
-case $rc_known in *" $rc_index "*) return 0 ;; esac
-done
-return 1
-}
-rc_need() {
-rc_my_can_revert "$@" || exit 3
-}
-rc_back() {
-rc_number=$1
-shift
-rc_begun "$@" || return 0
-rc_code='' rc_detail=''
-"rc_undo_$rc_number" >&2 && return 0
-rc_bad=1
-printf '%s\\n' "\${rc_code:-command-failed}\${rc_detail:+: $rc_detail}"
-}`;
+const READ_BEGUN = readBegunScript;
 
 /**
  * `rc_drop_way_back FOLDER`, and `rc_drop_ways_back` of the stack `$rc_stack`, where a guard needs its own files until it has seen that
@@ -127,19 +94,4 @@ if [ -e "$rc_stack/state" ]; then rm -rf -- "$rc_stack"/[0-9]* "$rc_stack/before
  * gone afterwards. Sets `rc_undone` to an UndoResult and `rc_why` to the first reason.
  */
 export const TAKE_BACK = `${DROP_WAYS_BACK}
-rc_take_back() {
-rc_undone=undone rc_why='' rc_tops=''
-for rc_top in "$rc_stack"/[0-9]*/do; do [ ! -e "$rc_top" ] || rc_tops="\${rc_top%/do} $rc_tops"; done
-for rc_top in $rc_tops; do
-/bin/sh "$rc_top/do" >"$rc_top/why" 2>"$rc_top/log" 3>&- 7>&- 8>&- 9>&-
-case $? in
-0) rc_drop_way_back "$rc_top"; continue ;;
-3) rc_undone=stays ;;
-*) rc_undone=undo-failed ;;
-esac
-[ -n "$rc_why" ] || { IFS= read -r rc_why <"$rc_top/why"; } 2>/dev/null
-[ "$rc_why" != command-failed ] || rc_why=$(tail -n 1 "$rc_top/log")
-[ "$rc_undone" != stays ] || return 1
-done
-[ "$rc_undone" = undone ] && rm -rf -- "$rc_stack/before"
-}`;
+${takeBackScript}`;

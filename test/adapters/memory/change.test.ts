@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { textContent } from "../../../src/model/text-content.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { asking, node, nothing, path, portrait, reach, request, STEPS, step, target, unit, write } from "./fixture.ts";
 
 const prober = unit("gyrum-prober.service");

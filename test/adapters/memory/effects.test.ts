@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import { perform } from "../../../src/adapters/memory/effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
 import { textContent } from "../../../src/model/text-content.ts";
+import { perform } from "../../../src/shell/operations/index.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { asking, node, path, portrait, unit } from "./fixture.ts";
 
 const root = { owner: "root", group: "root" } as const;

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import { perform } from "../../../src/adapters/memory/effects.ts";
-import { putFile, putLink } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import { repositoryPackage } from "../../../src/adapters/memory/packages/package-repository.ts";
 import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
 import type { EffectFailure } from "../../../src/model/node/node-facts.ts";
 import { textContent } from "../../../src/model/text-content.ts";
+import { perform } from "../../../src/shell/operations/index.ts";
+import { putFile, putLink } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { asking, node, portrait, unit } from "./fixture.ts";
 
 const root = { owner: "root", group: "root" } as const;

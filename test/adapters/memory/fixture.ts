@@ -1,12 +1,12 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import type { Fault } from "../../../src/adapters/memory/faults.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
-import { repositoryPackage } from "../../../src/adapters/memory/packages/package-repository.ts";
 import type { NodeTarget } from "../../../src/model/node/node.ts";
 import type { ChangeRequest, NodeEffect, Step } from "../../../src/model/node/node-effect.ts";
 import { NO_QUESTIONS, type NodeQuestions, type UnitName } from "../../../src/model/node/node-question.ts";
 import { textContent } from "../../../src/model/text-content.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 
 export const PROBER_UNIT = `[Unit]
 Description=Gyrum prober

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { perform } from "../../../src/adapters/memory/effects.ts";
-import { putFile, putLink } from "../../../src/adapters/memory/files/file-effects.ts";
-import { FileTree } from "../../../src/adapters/memory/files/file-tree.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import { repositoryPackage } from "../../../src/adapters/memory/packages/package-repository.ts";
 import { contentText, textContent } from "../../../src/model/text-content.ts";
+import { perform } from "../../../src/shell/operations/index.ts";
+import { putFile, putLink } from "../../../src/simulation/files/file-effects.ts";
+import { FileTree } from "../../../src/simulation/files/file-tree.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { asking, node, PROBER_UNIT, path, REPOSITORY, unit } from "./fixture.ts";
 
 const install = (of: MemoryNode, name: string, version: string | null = null) =>

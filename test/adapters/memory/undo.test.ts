@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import type { Step, WayBack } from "../../../src/model/node/node-effect.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import { wayBackOf } from "../../../src/plan/drift/way-back.ts";
+import { planRollback } from "../../../src/plan/drift/rollback.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { node, reach, request, step, target, write } from "./fixture.ts";
 
 const UNIT = "role:web";
@@ -20,7 +20,7 @@ function prepared(steps: readonly Step[], confirmWaitMs = 180_000) {
   const paths = ["/etc/a", "/etc/new"].map((path) => ({ path, hash: false, entries: false }));
   const facts = answer(web, { ...NO_QUESTIONS, paths });
   const unit = { id: UNIT, onFailure: "rollback", confirmWaitMs, reversible: false } as const;
-  const wayBack = wayBackOf(steps, facts, { unit, digest: "d", earlier: undefined });
+  const wayBack = planRollback(steps, facts, { unit, digest: "d", earlier: undefined });
   return { web, way: reach(web), wayBack: wayBack as WayBack };
 }
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import { perform } from "../../../src/adapters/memory/effects.ts";
-import { putFile, putFolders, putLink } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import { letTimePass } from "../../../src/adapters/memory/passing-time.ts";
 import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
 import type { UnitName } from "../../../src/model/node/node-question.ts";
+import { perform } from "../../../src/shell/operations/index.ts";
+import { putFile, putFolders, putLink } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { letTimePass } from "../../../src/simulation/passing-time.ts";
 import { asking, node, unit } from "./fixture.ts";
 
 const LIB = "/lib/systemd/system";

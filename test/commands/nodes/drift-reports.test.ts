@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import type { CommandResult } from "../../../src/commands/result.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { fleetOf } from "../../laws/world/declared.ts";
 import { moveRole } from "../../laws/world/merges.ts";
 import { World } from "../../laws/world/world.ts";

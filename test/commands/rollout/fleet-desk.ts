@@ -1,7 +1,6 @@
 import { expect } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import type { Fault } from "../../../src/adapters/memory/faults.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { type MemoryBranch, MemoryRefs, snapshot } from "../../../src/adapters/memory/record/memory-refs.ts";
 import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
@@ -34,6 +33,7 @@ import type { Download } from "../../../src/ports/download.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
 import type { DesiredFiles, Repository } from "../../../src/ports.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
 import type { SentSteps } from "../../laws/foresight.ts";

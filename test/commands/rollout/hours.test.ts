@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { turnsOf } from "../../../src/engine/run/rollout-run.ts";
 import { NO_RECORD } from "../../../src/record/observed-record.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
 import { unitsOf } from "../../../src/units/index.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { FleetDesk } from "./fleet-desk.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { FleetDesk, fleetFiles } from "./fleet-desk.ts";
 
 const NAMES = ["n1", "n2"];

@@ -1,5 +1,5 @@
 import type { ExecResult, ResolvedCommandContext } from "just-bash";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import type { NodeFileSystem } from "../machine/file-system.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { NodeProcess } from "../machine/process.ts";

@@ -1,5 +1,5 @@
 import path from "node:path/posix";
-import type { Entry } from "../../../src/adapters/memory/files/file-tree.ts";
+import type { Entry } from "../../../src/simulation/files/file-tree.ts";
 import type { NodeFileSystem } from "../machine/file-system.ts";
 import { DONE, failed, type NodeCommand } from "./command.ts";
 import { readOptions } from "./options.ts";

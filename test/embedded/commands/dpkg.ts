@@ -1,6 +1,6 @@
 import type { ExecResult } from "just-bash";
-import type { EffectResult, InstalledPackage, MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import { installPackage, removePackage } from "../../../src/adapters/memory/packages/packages.ts";
+import type { EffectResult, InstalledPackage, MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { installPackage, removePackage } from "../../../src/simulation/packages/packages.ts";
 import { DONE, failed, joined, type NodeCommand, printed } from "./command.ts";
 import { type GivenOptions, readOptions } from "./options.ts";
 

@@ -1,9 +1,9 @@
 import type { ExecResult } from "just-bash";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import type { EffectResult, MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import * as units from "../../../src/adapters/memory/units/unit-effects.ts";
-import { findUnit } from "../../../src/adapters/memory/units/unit-lookup.ts";
 import { NO_QUESTIONS, type UnitName, unitKey } from "../../../src/model/node/node-question.ts";
+import type { EffectResult, MemoryNode } from "../../../src/simulation/memory-node.ts";
+import * as units from "../../../src/simulation/units/unit-effects.ts";
+import { findUnit } from "../../../src/simulation/units/unit-lookup.ts";
 import { DONE, failed, joined, type NodeCommand, printed } from "./command.ts";
 import { type GivenOptions, readOptions } from "./options.ts";
 

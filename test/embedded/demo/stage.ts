@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { contentText } from "../../../src/model/text-content.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { EXAMPLE_INSTALLED, EXAMPLE_OUTDATED, EXAMPLE_PACKAGES } from "../example-packages.ts";
 import { BROKEN_RELEASE } from "../example-releases.ts";
 import { type EmbeddedFleet, startEmbeddedFleet } from "../fleet.ts";

@@ -7,11 +7,11 @@ import { quote } from "../../../src/shell/text.ts";
  */
 const MEANINGLESS: readonly RegExp[] = [
   // From then on `read` in a loop would read the first line of its file for ever.
-  /^exec <\/dev\/null$/gm,
+  /^ *exec <\/dev\/null$/gm,
   // Files have no attributes here.
   /^ *cp --attributes-only .*$/gm,
   // In a command substitution it would close the descriptors of the whole script.
-  /^exec 3>&- 9>&-$/gm,
+  /^ *exec 3>&- 9>&-$/gm,
 ];
 
 /** Lines with patterns of `case`. */
@@ -46,7 +46,7 @@ function given(line: string): string {
 }
 
 /** A program is asked for its version by a shell of its own, which gets nothing of what was exported. */
-const WITHIN = /^timeout -k 2 20 sh -c (?=')/gm;
+const WITHIN = /^ *timeout -k 2 20 sh -c (?=')/gm;
 
 /** just-bash's own prints octal digits whatever it is told. */
 const IN_HEX = /\bod -An -v -tx1 -N20\b/g;

@@ -1,8 +1,8 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import path from "node:path/posix";
 import type { BufferEncoding, CpOptions, FileContent, FsStat, IFileSystem, MkdirOptions, RmOptions } from "just-bash";
-import type { Entry, FileTree } from "../../../src/adapters/memory/files/file-tree.ts";
 import { byteContent } from "../../../src/model/text-content.ts";
+import type { Entry, FileTree } from "../../../src/simulation/files/file-tree.ts";
 import type { NodeProcess } from "./process.ts";
 
 type ReadOptions = Parameters<IFileSystem["readFile"]>[1];

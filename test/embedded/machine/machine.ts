@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Bash, type Command, type CommandName, defineCommand } from "just-bash";
 import { debianNode, type NodeSeed } from "../../../src/adapters/memory/debian-node.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import { repositoryPackage } from "../../../src/adapters/memory/packages/package-repository.ts";
-import { unpack } from "../../../src/adapters/memory/packages/packages.ts";
-import { letTimePass } from "../../../src/adapters/memory/passing-time.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
+import { unpack } from "../../../src/simulation/packages/packages.ts";
+import { letTimePass } from "../../../src/simulation/passing-time.ts";
 import type { NodeSystem } from "../commands/command.ts";
 import { NODE_COMMANDS } from "../commands/index.ts";
 import { adaptScript } from "./dialect.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { portrait } from "../../adapters/memory/fixture.ts";
 import { run } from "../run-in-memory.ts";
 import { NODE, type RoleText, smallFleet } from "../small-fleet.ts";

@@ -1,7 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
@@ -9,6 +7,8 @@ import { check } from "../../../src/engine/run/check.ts";
 import type { NodeTarget } from "../../../src/model/node/node.ts";
 import { NO_QUESTIONS, type NodeQuestions, TEXT_LIMIT } from "../../../src/model/node/node-question.ts";
 import type { Observation } from "../../../src/ports.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { FLEET_WITH_SECRETS, node as nodeFile, textFiles } from "../../desired/text-files.ts";
 import { givenSecrets } from "../given-secrets.ts";
 import { applyWorks } from "../run/apply-works.ts";

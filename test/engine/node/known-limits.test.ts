@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { perform } from "../../../src/adapters/memory/effects.ts";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import { repositoryPackage } from "../../../src/adapters/memory/packages/package-repository.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { textContent } from "../../../src/model/text-content.ts";
+import { perform } from "../../../src/shell/operations/index.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { FLEET, node as nodeFile, textFiles } from "../../desired/text-files.ts";
 import { run } from "../run-in-memory.ts";
 

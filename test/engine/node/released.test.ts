@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import type { DriftItem } from "../../../src/model/node/drift-item.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { portrait, REPOSITORY } from "../../adapters/memory/fixture.ts";
 import { givenSecrets } from "../given-secrets.ts";
 import { applyWorks } from "../run/apply-works.ts";

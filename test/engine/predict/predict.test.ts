@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { memorySimulator } from "../../../src/adapters/memory/simulator.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
@@ -12,6 +11,7 @@ import type { NodePrediction } from "../../../src/engine/predict/prediction.ts";
 import { IMAGINED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
 import { convergeNode } from "../../../src/engine/visit/converge-node.ts";
 import type { ObservedRecord } from "../../../src/record/observed-record.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { desired, fleetSpec, newNode, tamper, tampering } from "../generated-fleet.ts";
 import { applyUntilKnown } from "../history.ts";
 import { PROPERTY_RUNS, run, runContext } from "../run-in-memory.ts";

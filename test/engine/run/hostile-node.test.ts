@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Fault } from "../../../src/adapters/memory/faults.ts";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { desiredFleet, file, World } from "./reconcile-world.ts";
 
 const HONEST = ["n0", "n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8"];

@@ -1,6 +1,5 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { ControllerKilled, type Fault } from "../../../src/adapters/memory/faults.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { committed, MemoryRefs } from "../../../src/adapters/memory/record/memory-refs.ts";
 import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
@@ -22,6 +21,7 @@ import type { HeldLock, Transport } from "../../../src/ports.ts";
 import type { ObservedRecord } from "../../../src/record/observed-record.ts";
 import { readRecord } from "../../../src/record/read-record.ts";
 import { nodeReportText } from "../../../src/record/record-files.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { REPOSITORY } from "../../adapters/memory/fixture.ts";
 import { inOneProcess } from "../../adapters/memory/one-process.ts";
 import { textFiles } from "../../desired/text-files.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Fault } from "../../../src/adapters/memory/faults.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { portrait } from "../../adapters/memory/fixture.ts";
 import { desired, fleetSpec, NODES } from "../generated-fleet.ts";
 import { applyUntilKnown, fleetWith, history } from "../history.ts";

@@ -1,5 +1,4 @@
 import type { Boundary, Fault, Orphan } from "../../../src/adapters/memory/faults.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
 import type { StoreFault } from "../../../src/adapters/memory/record/store-faults.ts";
@@ -7,6 +6,7 @@ import type { FileContent } from "../../../src/model/file-content.ts";
 import type { Step } from "../../../src/model/node/node-effect.ts";
 import type { NodeQuestions } from "../../../src/model/node/node-question.ts";
 import type { Transport } from "../../../src/ports.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { inOneProcess } from "../../adapters/memory/one-process.ts";
 import { effectOf } from "./declared.ts";
 import { nameOf } from "./kind.ts";

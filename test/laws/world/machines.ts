@@ -1,7 +1,7 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import { repositoryPackage } from "../../../src/adapters/memory/packages/package-repository.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { textOf } from "./controller.ts";
 import { type Declared, saying, serviceOf } from "./declared.ts";
 

@@ -1,5 +1,4 @@
 import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
 import { MemoryRefs, snapshot } from "../../../src/adapters/memory/record/memory-refs.ts";
 import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
@@ -18,6 +17,7 @@ import { nodeStatePath } from "../../../src/model/record/observed-layout.ts";
 import type { ObservedRecord } from "../../../src/record/observed-record.ts";
 import type { ReadBefore } from "../../../src/record/read-cache.ts";
 import { readRecord } from "../../../src/record/read-record.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../src/units/index.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
 import type { Told } from "../told.ts";

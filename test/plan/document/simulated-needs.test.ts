@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { imaginedNeeds } from "../../../src/plan/document/simulated-needs.ts";
+import { simulatedPrerequisites } from "../../../src/plan/document/simulated-needs.ts";
 import { stateOf } from "../recorded.ts";
 
 const conf = { type: "file", path: "/etc/shop/conf", content: "x\n" };
@@ -7,7 +7,7 @@ const service = { type: "systemd_unit", name: "shop.service", state: "started" }
 const needs = (before: readonly object[], after: readonly object[]) => {
   const [was, comes] = [before, after].map((resources) => stateOf({}, { shop: { resources } }).roles.get("shop"));
   if (comes === undefined) throw new Error("no role");
-  return imaginedNeeds({ name: "a", machineId: null }, was === undefined ? [] : [was], [comes]);
+  return simulatedPrerequisites({ name: "a", machineId: null }, was === undefined ? [] : [was], [comes]);
 };
 
 it("what was proved in a folder, or of a unit, was there before the role declared the folder and the unit's file", () => {

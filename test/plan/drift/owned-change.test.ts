@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../../src/adapters/memory/files/file-effects.ts";
-import type { MemoryNode } from "../../../src/adapters/memory/memory-node.ts";
-import { unpack } from "../../../src/adapters/memory/packages/packages.ts";
+import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { unpack } from "../../../src/simulation/packages/packages.ts";
 import { REPOSITORY } from "../../adapters/memory/fixture.ts";
 import { run } from "../../engine/run-in-memory.ts";
 import { NODE, smallFleet } from "../../engine/small-fleet.ts";

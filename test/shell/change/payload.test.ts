@@ -1,11 +1,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { expect, it } from "vitest";
+import { STATE_FOLDER } from "../../../src/model/node/state-folder.ts";
 import { payloadOf } from "../../../src/model/node/step.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { hasPayload, shipPayload } from "../../../src/shell/functions/payloads.ts";
 import { renderChecks } from "../../../src/shell/questions/checks.ts";
-import { STATE_FOLDER } from "../../../src/shell/state-folder.ts";
 import { fakeTools } from "../fake-tools.ts";
 import { answerOf, inFolder, SHELLS } from "../real-shells.ts";
 

@@ -1,0 +1,46 @@
+import type { NodeFacts } from "./node-facts.ts";
+
+/** Where a machine keeps its own accounts; those of a directory service are not ours. */
+export const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"] as const;
+
+export interface Account {
+  readonly uid: number;
+  /** Its own group, by name where it has one. */
+  readonly group: string;
+  readonly home: string;
+  readonly shell: string;
+  /** Others that it is a member of, sorted. */
+  readonly groups: readonly string[];
+}
+
+/** undefined: the machine did not say; null: it has no such account. */
+export function accountOf(name: string, { texts }: Pick<NodeFacts, "texts">): Account | null | undefined {
+  const [users, groups] = ACCOUNT_FILES.map((path) => rowsOf(texts.get(path) ?? null));
+  if (users === undefined || groups === undefined || users === null || groups === null) return undefined;
+  const row = users.find(([login]) => login === name);
+  if (row === undefined) return null;
+  const [, , uid = "", gid = "", , home = "", shell = ""] = row;
+  const member = groups.filter(([, , , members = ""]) => members.split(",").includes(name));
+  return {
+    ...{ uid: Number(uid), home, shell },
+    group: groups.find(([, , id]) => id === gid)?.[0] ?? gid,
+    groups: member.map(([group = ""]) => group).sort(),
+  };
+}
+
+export function sharesHome(name: string, facts: Pick<NodeFacts, "texts">): boolean {
+  const home = accountOf(name, facts)?.home;
+  return (rowsOf(facts.texts.get("/etc/passwd") ?? null) ?? []).some((row) => row[0] !== name && row[5] === home);
+}
+
+function rowsOf(bytes: Uint8Array | null): readonly (readonly string[])[] | null {
+  if (bytes === null) return null;
+  const lines = new TextDecoder().decode(bytes).split("\n");
+  return lines.map((line) => line.split(":"));
+}
+
+/** The keys of an `authorized_keys` file: its lines, without comments. */
+export function keysIn(bytes: Uint8Array | null): readonly string[] {
+  const lines = new TextDecoder().decode(bytes ?? new Uint8Array()).split("\n");
+  return lines.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));
+}

@@ -1,0 +1,82 @@
+import { groupBy } from "../../kit/group-by.ts";
+import type { Step, WayBack } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { Marker } from "../../model/record/marker.ts";
+import type { Action } from "../../resources/contract.ts";
+import type { RollbackStep } from "../../shell/operations/contract.ts";
+import { ROLLBACK_PHASES } from "../../shell/operations/contract.ts";
+import { inverse } from "../../shell/operations/index.ts";
+import type { Unit } from "../../units/contract.ts";
+import { LEAVING } from "./steps.ts";
+
+interface Undoing extends Pick<WayBack, "effects" | "keep"> {
+  /** Resources that nothing takes back, each with the reason: then the rest stays too, unless it is guarded. */
+  readonly lasting: readonly { readonly resource: string; readonly why: string }[];
+}
+
+/** From what will be done and what was found, the way back to what was found. */
+function undoOf(steps: readonly Step[], facts: NodeFacts): Undoing {
+  const found: (RollbackStep & { readonly step: number })[] = [];
+  const lasting = new Map<string, string>();
+  for (const [step, { resource, effects, undo }] of [...steps.entries()].reverse()) {
+    for (const effect of undo ?? []) found.push({ phase: "own", effect, step });
+    if (undo !== undefined) continue;
+    for (const effect of effects.toReversed()) {
+      const back = inverse(effect, facts);
+      if (typeof back === "string") lasting.set(resource, back);
+      else found.push(...back.map((one) => ({ ...one, step })));
+    }
+  }
+  const ordered = ROLLBACK_PHASES.flatMap((phase) => {
+    const latestFirst = found.filter((one) => one.phase === phase);
+    // A service may need those declared above it, so services come back in declared order.
+    return phase === "service" ? latestFirst.toReversed() : latestFirst;
+  });
+  const once = groupBy(ordered, ({ effect }) => JSON.stringify(effect));
+  return {
+    effects: [...once.values()].flatMap((same) =>
+      same.slice(0, 1).map(({ effect }) => ({ effect, steps: same.map(({ step }) => step) })),
+    ),
+    keep: [...new Set(ordered.flatMap(({ effect }) => (effect.do === "restore-file" ? [effect.path] : [])))],
+    lasting: [...lasting].map(([resource, why]) => ({ resource, why })),
+  };
+}
+
+/** Why a change with these actions cannot be rolled back, as the predicate of a sentence; null if it can. */
+export function whyIrreversible(actions: readonly Action[], facts: NodeFacts): string | null {
+  const effects = actions.flatMap((action) => (action.undo === null ? action.effects : []));
+  return effects.map((effect) => inverse(effect, facts)).find((back) => typeof back === "string") ?? null;
+}
+
+/** What of a unit decides how a visit for it is taken back. */
+interface UndoPolicy {
+  readonly unit: Pick<Unit, "id" | "onFailure" | "confirmWaitMs" | "reversible">;
+  /** Of this target: what it is asked to be. */
+  readonly digest: string;
+  /** How its last visit ended, before this one began. */
+  readonly earlier: Pick<Marker, "result" | "digest"> | undefined;
+}
+
+/** An upgrade whose run has died in the middle is taken back by its node after so many milliseconds: its service may be down. */
+const DEAD_RUN_MS = 5000;
+
+/** null: this visit cannot be taken back, and the node is left as it is. */
+export function planRollback(
+  steps: readonly Step[],
+  facts: NodeFacts,
+  { unit, digest, earlier }: UndoPolicy,
+): WayBack | null {
+  const { effects, keep, lasting } = undoOf(steps, facts);
+  // Mended drift is not wanted back, nor is what was released.
+  const isHeal = earlier?.result === "converged" && earlier.digest === digest;
+  const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(LEAVING));
+  const isGuarded = steps.some(({ confirm }) => confirm === true);
+  if (effects.length === 0 || !(isWhole || isGuarded)) return null;
+  const dead = unit.reversible ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
+  return {
+    ...{ unit: unit.id, effects, keep },
+    afresh: earlier?.result !== "begun" && earlier?.result !== "differs",
+    onFailure: isWhole && unit.onFailure === "rollback",
+    guard: isGuarded ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,
+  };
+}

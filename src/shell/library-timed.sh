@@ -1,0 +1,26 @@
+rc_clock() {
+  rc_now=
+  { read -r rc_now rc_rest </proc/uptime; } 2>/dev/null
+  rc_now=${rc_now%%.*}
+}
+
+rc_timed() {
+  rc_clock
+  rc_since=$rc_now
+  timeout -k "$rc_kill_after_seconds" "$rc_timeout" "$@"
+  rc_left=$?
+  case $rc_left in 124 | 137) ;; *) return "$rc_left" ;; esac
+  rc_clock
+  if [ -n "$rc_now" ]; then
+    if [ $((rc_now - rc_since)) -lt "$rc_timeout" ]; then return "$rc_left"; fi
+  elif [ "$rc_left" = 137 ]; then
+    return 137
+  fi
+  rc_fail step-timeout "still running after $rc_timeout seconds: $1"
+  return 124
+}
+
+rc_fail() {
+  [ "$rc_code" = step-timeout ] || { rc_code=$1 rc_detail=${2-}; }
+  return 1
+}

@@ -1,0 +1,74 @@
+import { accountOf } from "../../model/node/accounts.ts";
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import * as simulatedAccounts from "../../simulation/accounts.ts";
+import type { EffectBlock } from "../block.ts";
+import ACCOUNT_FUNCTIONS from "../functions/accounts.sh";
+import { quote, words } from "../text.ts";
+import type { Inverse, Operations } from "./contract.ts";
+
+/** Creates or changes an account. A null value keeps the current one, or the node's default. */
+const setAccount: EffectBlock<"set-account"> = (effect) => {
+  const { name, system, home, shell, groups, needsHome, uid, appends, password } = effect;
+  const number = uid === undefined ? "" : String(uid);
+  const directory = home ?? `/home/${name}`;
+  const common = [
+    ...(home === null ? [] : ["--home", home]),
+    ...(shell === null ? [] : ["--shell", shell]),
+    ...(groups === null ? [] : ["--groups", groups.join(",")]),
+  ];
+  const changed = [
+    ...common,
+    ...(appends === true && groups !== null ? ["--append"] : []),
+    ...(uid === undefined ? [] : ["--uid", number]),
+    ...(password === undefined ? [] : ["--password", password]),
+  ];
+  const created = [
+    ...common,
+    ...(system ? ["--system"] : []),
+    ...(shell === null ? ["--shell", system ? "/usr/sbin/nologin" : "/bin/bash"] : []),
+    needsHome ? "--create-home" : "--no-create-home",
+  ];
+  return `if rc_my_account ${quote(name)}; then
+${changed.length === 0 ? ":" : `rc_my_check_uid ${words(number, directory)} && rc_timed usermod ${words(...changed, "--", name)}`}
+else
+rc_my_add_account ${words(name, number, directory, system ? "yes" : "", ...created)}
+fi && rc_my_reopen_home ${quote(name)}`;
+};
+
+/** The home directory is kept, because it may hold the only copy of something. */
+const removeAccount: EffectBlock<"remove-account"> = ({ name }) => `rc_my_remove_account ${quote(name)}`;
+
+function accountBefore({ name, uid, password }: Extract<NodeEffect, { do: "set-account" }>, facts: NodeFacts): Inverse {
+  const was = accountOf(name, facts);
+  if (was === undefined) return "changes an account that could not be read";
+  if (was === null) return [{ phase: "gone", effect: { do: "remove-account", name } }];
+  const { home, shell, groups } = was;
+  const effect = {
+    do: "set-account",
+    name,
+    system: false,
+    home,
+    shell,
+    groups,
+    needsHome: false,
+    ...(uid === undefined ? {} : { uid: was.uid }),
+    ...(password === undefined ? {} : { password: "!" as const }),
+  } as const;
+  return [{ phase: "account", effect }];
+}
+
+export const ACCOUNT_OPERATIONS = {
+  "set-account": {
+    shell: setAccount,
+    functions: [ACCOUNT_FUNCTIONS],
+    simulate: simulatedAccounts.setAccount,
+    inverse: accountBefore,
+  },
+  "remove-account": {
+    shell: removeAccount,
+    functions: [ACCOUNT_FUNCTIONS],
+    simulate: simulatedAccounts.removeAccount,
+    inverse: () => "removes an account",
+  },
+} satisfies Partial<Operations>;

@@ -1,0 +1,53 @@
+import * as simulatedCommands from "../../simulation/commands.ts";
+import type { EffectBlock } from "../block.ts";
+import { FOLDER_FUNCTIONS } from "../functions/folders.ts";
+import { onFive, STEP_FUNCTIONS } from "../functions/steps.ts";
+import { runStep } from "../parcels/run-step.ts";
+import { quote } from "../text.ts";
+import type { Operations } from "./contract.ts";
+import { undeclaredRollback } from "./contract.ts";
+
+/**
+ * host-state §2 `command`: the line runs in a shell of its own, so that nothing in it (an open quote, an `exit`) reaches
+ * the rest of the script. `creates` stands for "it has run": when it is there, a link that leads nowhere included, nothing
+ * is done.
+ */
+const runCommand: EffectBlock<"run-command"> = ({ run, creates }) => {
+  const timed = `rc_timed /bin/sh -c "$rc_my_reader" ${onFive(run)}`;
+  if (creates === null) return timed;
+  const path = quote(creates);
+  return `if [ -e ${path} ] || [ -L ${path} ]; then return 0; fi\n${timed}`;
+};
+
+/** In a moment: this run must end first, and tell that it did. */
+const reboot: EffectBlock<"reboot"> = () =>
+  "systemd-run --quiet --collect --on-active=1s --timer-property=AccuracySec=100ms systemctl --no-block reboot || rc_fail manager-unreachable";
+
+export const COMMAND_OPERATIONS = {
+  "run-command": {
+    shell: runCommand,
+    functions: [STEP_FUNCTIONS],
+    simulate: simulatedCommands.runCommand,
+    inverse: () => "runs a command",
+    runsProgram: true,
+    mayStartServices: true,
+  },
+  "run-step": {
+    shell: runStep,
+    functions: [FOLDER_FUNCTIONS, STEP_FUNCTIONS],
+    simulate: simulatedCommands.runStep,
+    inverse: undeclaredRollback,
+    runsProgram: true,
+    mayStartServices: true,
+  },
+  reboot: {
+    shell: reboot,
+    simulate: (node) => {
+      node.boots += 1;
+      node.lastEndMs = node.nowMs;
+      node.rebootRequired = false;
+      return null;
+    },
+    inverse: () => "reboots the node",
+  },
+} satisfies Partial<Operations>;

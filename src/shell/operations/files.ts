@@ -1,0 +1,53 @@
+import * as simulatedCommands from "../../simulation/commands.ts";
+import * as simulatedFiles from "../../simulation/files/file-effects.ts";
+import type { EffectBlock } from "../block.ts";
+import { FILE_FUNCTIONS } from "../functions/files.ts";
+import { STEP_FUNCTIONS } from "../functions/steps.ts";
+import { candidateValidation } from "../functions/validation.ts";
+import { makeDirectory, writeFile } from "../functions/write-file.ts";
+import { quote } from "../text.ts";
+import type { Operations } from "./contract.ts";
+import { restoreDirectory, restoreFile } from "./contract.ts";
+
+/** Removes a file, or a link itself; what is anything else stays. */
+const removeFile: EffectBlock<"remove-file"> = ({ path }) => remove("rc_my_remove_file", path);
+
+/** Only an empty one: what it holds may be somebody's. */
+const removeDirectory: EffectBlock<"remove-directory"> = ({ path }) => remove("rc_my_remove_folder", path);
+
+/** Where the folder above it is gone too, there is nothing to go to. */
+function remove(verb: string, path: string): string {
+  const target = quote(path);
+  return `[ -e ${target} ] || [ -L ${target} ] || return 0\nrc_my_at 0 ${verb} ${target}`;
+}
+
+export const FILE_OPERATIONS = {
+  "write-file": {
+    shell: (effect) =>
+      `${effect.validate === undefined ? "" : candidateValidation(effect.validate)}${writeFile(effect)}`,
+    functions: [FILE_FUNCTIONS, STEP_FUNCTIONS],
+    simulate: (node, effect) =>
+      simulatedCommands.validate(node, effect.validate) ?? simulatedFiles.writeFile(node, effect),
+    inverse: ({ path }) => [restoreFile(path)],
+    writes: ({ path }) => [path],
+  },
+  "make-directory": {
+    shell: makeDirectory,
+    functions: [FILE_FUNCTIONS],
+    simulate: simulatedFiles.makeDirectory,
+    inverse: ({ path }, facts) => [restoreDirectory(path, facts)],
+  },
+  "remove-file": {
+    shell: removeFile,
+    functions: [FILE_FUNCTIONS],
+    simulate: (node, { path }) => simulatedFiles.removeFile(node, path),
+    inverse: ({ path }) => [restoreFile(path)],
+    writes: ({ path }) => [path],
+  },
+  "remove-directory": {
+    shell: removeDirectory,
+    functions: [FILE_FUNCTIONS],
+    simulate: (node, { path }) => simulatedFiles.removeDirectory(node, path),
+    inverse: ({ path }, facts) => [restoreDirectory(path, facts)],
+  },
+} satisfies Partial<Operations>;

@@ -1,0 +1,66 @@
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { EffectResult, MemoryNode } from "../../simulation/memory-node.ts";
+import { contentFunctions } from "../functions/write-file.ts";
+import { ACCESS_CONFIG_OPERATIONS } from "./access-config.ts";
+import { ACCOUNT_OPERATIONS } from "./accounts.ts";
+import { COMMAND_OPERATIONS } from "./commands.ts";
+import type { Inverse, Operation, Operations } from "./contract.ts";
+import { FILE_OPERATIONS } from "./files.ts";
+import { PACKAGE_OPERATIONS } from "./packages.ts";
+import { UNIT_OPERATIONS } from "./units.ts";
+import { UPGRADE_OPERATIONS } from "./upgrades.ts";
+
+/** The operations that several resource types, parcels or commands share. */
+const SHARED: Operations = {
+  ...FILE_OPERATIONS,
+  ...ACCOUNT_OPERATIONS,
+  ...PACKAGE_OPERATIONS,
+  ...UNIT_OPERATIONS,
+  ...ACCESS_CONFIG_OPERATIONS,
+  ...COMMAND_OPERATIONS,
+  ...UPGRADE_OPERATIONS,
+};
+
+function operationOf(effect: NodeEffect): Operation<object> {
+  return (effect.do === "own" ? effect.operation() : SHARED[effect.do]) as Operation<object>;
+}
+
+function inputOf(effect: NodeEffect): object {
+  return effect.do === "own" ? effect.input : effect;
+}
+
+/** The body of a shell function. {@link effectFunctions} must come before it. */
+export function renderEffect(effect: NodeEffect): string {
+  return operationOf(effect).shell(inputOf(effect));
+}
+
+/** The shell functions that these operations call, once each. */
+export function effectFunctions(effects: readonly NodeEffect[]): string {
+  const functions = effects.flatMap((effect) => operationOf(effect).functions ?? []);
+  return [...new Set([...functions, ...contentFunctions(effects)])].join("\n");
+}
+
+/** Applies an operation to a simulated node. */
+export function perform(node: MemoryNode, effect: NodeEffect): EffectResult {
+  node.nowMs += 1;
+  const result = operationOf(effect).simulate(node, inputOf(effect));
+  if (result === null) node.journal?.push({ atMs: node.nowMs, effect });
+  return result;
+}
+
+export function inverse(effect: NodeEffect, facts: NodeFacts): Inverse {
+  return operationOf(effect).inverse(inputOf(effect), facts);
+}
+
+export function writtenPaths(effect: NodeEffect): readonly string[] {
+  return operationOf(effect).writes?.(inputOf(effect)) ?? [];
+}
+
+export function runsProgram(effect: NodeEffect): boolean {
+  return operationOf(effect).runsProgram === true;
+}
+
+export function mayStartServices(effect: NodeEffect): boolean {
+  return operationOf(effect).mayStartServices === true;
+}

@@ -1,0 +1,74 @@
+import type { PackageChange } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import * as simulatedFiles from "../../simulation/files/file-effects.ts";
+import * as simulatedPackages from "../../simulation/packages/packages.ts";
+import type { EffectBlock } from "../block.ts";
+import { PACKAGE_FUNCTIONS, packageWords } from "../functions/packages.ts";
+import { PATCH_FUNCTIONS, patchPackages } from "../parcels/patch.ts";
+import { words } from "../text.ts";
+import type { Operations, RollbackStep } from "./contract.ts";
+
+/** Does exactly what the reviewer saw, in one transaction. It removes nothing else and lifts no hold. */
+const changePackages: EffectBlock<"change-packages"> = ({ changes, reverts }) => {
+  if (reverts) return `rc_my_revert_packages ${packageWords(changes)}`;
+  const installs = changes.filter((change) => change.do === "install-package");
+  const repair = installs.some((change) => change.repair) ? "repair" : "";
+  return `rc_my_change_packages ${words(repair, String(installs[0]?.recommends ?? ""))} ${packageWords(changes)}`;
+};
+
+function changePackage(change: PackageChange): string {
+  return changePackages({ do: "change-packages", changes: [change], reverts: false });
+}
+
+function packagesBefore(done: readonly PackageChange[], facts: NodeFacts): readonly RollbackStep[] {
+  const changes = done.map(({ name }) => packageBefore(name, facts));
+  return [{ phase: "package", effect: { do: "change-packages", changes, reverts: true } }];
+}
+
+function packageBefore(name: string, facts: NodeFacts): PackageChange {
+  const [plain = name, named] = name.split(":");
+  const was = (facts.packages.get(name) ?? facts.packages.get(plain))?.instances.find(
+    ({ status, native, architecture }) =>
+      status === "installed" && (named === undefined ? native : [named, "all"].includes(architecture)),
+  );
+  if (was === undefined) return { do: "remove-package", name };
+  return { do: "install-package", name, version: was.version, repair: false };
+}
+
+export const PACKAGE_OPERATIONS = {
+  "install-package": {
+    shell: changePackage,
+    functions: [PACKAGE_FUNCTIONS],
+    simulate: simulatedPackages.installPackage,
+    inverse: (effect, facts) => packagesBefore([effect], facts),
+    runsProgram: true,
+    mayStartServices: true,
+  },
+  "remove-package": {
+    shell: changePackage,
+    functions: [PACKAGE_FUNCTIONS],
+    simulate: (node, { name }) => simulatedPackages.removePackage(node, name),
+    inverse: (effect, facts) => packagesBefore([effect], facts),
+    runsProgram: true,
+    mayStartServices: true,
+  },
+  "change-packages": {
+    shell: changePackages,
+    functions: [PACKAGE_FUNCTIONS],
+    simulate: simulatedPackages.changePackages,
+    inverse: ({ changes }, facts) => packagesBefore(changes, facts),
+    runsProgram: true,
+    mayStartServices: true,
+  },
+  "patch-packages": {
+    shell: patchPackages,
+    functions: [PACKAGE_FUNCTIONS, PATCH_FUNCTIONS],
+    simulate: (node, { receipt }) => {
+      simulatedFiles.putFile(node, `${STATE_FOLDER}/${receipt}/done`, "simulated\n");
+      return null;
+    },
+    inverse: () => "installs updates",
+    mayStartServices: true,
+  },
+} satisfies Partial<Operations>;

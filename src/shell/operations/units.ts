@@ -1,0 +1,167 @@
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { UnitName } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-question.ts";
+import * as simulatedCommands from "../../simulation/commands.ts";
+import * as simulatedUnits from "../../simulation/units/unit-effects.ts";
+import type { EffectBlock } from "../block.ts";
+import { STEP_FUNCTIONS } from "../functions/steps.ts";
+import { UNIT_FUNCTIONS } from "../functions/units.ts";
+import { runValidation } from "../functions/validation.ts";
+import { pendingFile, pendingLine } from "../pending-record.ts";
+import { quote } from "../text.ts";
+import type { Inverse, Operations, RollbackStep } from "./contract.ts";
+
+interface OnUnit {
+  readonly unit: UnitName;
+}
+
+/** Failures are forgotten first: a start limit outlives the repair (pitfall 5). Waits until the unit is up or has failed. */
+const startUnit = ({ unit, forgiven = false }: OnUnit & { readonly forgiven?: boolean }): string =>
+  forgiven
+    ? `rc_my_manager ${who(unit)} || return 1
+rc_my_systemctl start -- ${quote(unit.name)} || rc_my_blame_unit ${quote(unit.name)}`
+    : `rc_my_run ${who(unit)} start ${quote(unit.name)}`;
+
+const restartUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} restart ${quote(unit.name)}`;
+
+/** Starts a unit that is down, and restarts one that cannot reload. */
+const reloadUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} reload-or-restart ${quote(unit.name)}`;
+
+/** Also what is only about to start (pitfall 2). */
+const stopUnit = ({ unit }: OnUnit): string => `rc_my_stop ${who(unit)} ${quote(unit.name)}`;
+
+/** By the unit's own name, since an alias is refused (pitfall 11); never cut at `@` (pitfall 12). */
+const enableUnit = ({ unit, anew = false }: OnUnit & { readonly anew?: boolean }): string =>
+  `rc_my_enable ${who(unit)} ${quote(unit.name)} ${anew ? "reenable" : "enable"}`;
+
+/** The links that last until the next boot go too. */
+const disableUnit = ({ unit }: OnUnit): string => `rc_my_disable ${who(unit)} ${quote(unit.name)}`;
+
+const reloadDaemon = ({ user }: { readonly user: string | null }): string => `rc_my_reload ${quote(user ?? "")}`;
+
+function who(unit: UnitName): string {
+  return quote(unit.user ?? "");
+}
+
+/** On the disk before what makes the restart due, so that a killed run never loses it (DESIGN §3.2). */
+const notePending: EffectBlock<"note-pending"> = ({ unit, how, because }) =>
+  `rc_store ${quote(pendingFile(unit))} ${quote(pendingLine(unit, { how, because }))} &&
+sync "$rc_state/pending" || rc_fail write-failed`;
+
+/** Not flushed: should it be back after a power cut, the unit is restarted once more. */
+const clearPending: EffectBlock<"clear-pending"> = ({ unit }) =>
+  `rm -f "$rc_state"/${quote(pendingFile(unit))} || rc_fail write-failed`;
+
+/** A service that is just starting, or starts again and again, is on. */
+const RUNNING = new Set(["active", "activating", "reloading"]);
+
+function enablementBefore(effect: NodeEffect & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+  const { unit } = effect;
+  const wasEnabled = facts.units.get(unitKey(unit))?.unitFileState === "enabled";
+  if (wasEnabled) return [{ phase: "enablement", effect: { do: "enable-unit", unit } }];
+  return [{ phase: "stop", effect: { do: "disable-unit", unit } }];
+}
+
+function activityBefore(effect: NodeEffect & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+  const { unit } = effect;
+  const wasUp = RUNNING.has(facts.units.get(unitKey(unit))?.activeState ?? "");
+  if (!wasUp) return [{ phase: "stop", effect: { do: "quiet-unit", unit } }];
+  return [
+    ...dependentsBefore(unit, facts),
+    { phase: "service", effect: { do: effect.do === "reload-unit" ? "reload-unit" : "restart-unit", unit } },
+  ];
+}
+
+/** systemd does not pass a restart on to a dependent that has stopped or failed meanwhile. */
+function dependentsBefore(unit: UnitName, facts: NodeFacts): readonly RollbackStep[] {
+  return (facts.units.get(unitKey(unit))?.dependents ?? [])
+    .map((name) => ({ name, user: unit.user }))
+    .filter((dependent) => facts.units.get(unitKey(dependent))?.subState === "running")
+    .map((dependent) => ({ phase: "dependent", effect: { do: "start-unit", unit: dependent } }));
+}
+
+function pendingBefore(effect: NodeEffect & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+  const { unit } = effect;
+  const record = facts.pending.get(unitKey(unit));
+  if (record === undefined) return [{ phase: "record", effect: { do: "clear-pending", unit } }];
+  return [{ phase: "record", effect: { do: "note-pending", unit, ...record } }];
+}
+
+export const UNIT_OPERATIONS = {
+  "reload-daemon": {
+    shell: reloadDaemon,
+    functions: [UNIT_FUNCTIONS],
+    simulate: (node, { user }) => simulatedUnits.reloadDaemon(node, user),
+    inverse: (effect) => [{ phase: "daemon", effect }],
+    runsProgram: true,
+  },
+  "enable-unit": {
+    shell: enableUnit,
+    functions: [UNIT_FUNCTIONS],
+    simulate: (node, { unit, anew }) => simulatedUnits.enableUnit(node, unit, anew),
+    inverse: enablementBefore,
+    runsProgram: true,
+  },
+  "disable-unit": {
+    shell: disableUnit,
+    functions: [UNIT_FUNCTIONS],
+    simulate: (node, { unit }) => simulatedUnits.disableUnit(node, unit),
+    inverse: enablementBefore,
+    runsProgram: true,
+  },
+  "start-unit": {
+    shell: startUnit,
+    functions: [UNIT_FUNCTIONS],
+    simulate: (node, { unit }) => simulatedUnits.startUnit(node, unit),
+    inverse: activityBefore,
+    runsProgram: true,
+    mayStartServices: true,
+  },
+  "stop-unit": {
+    shell: stopUnit,
+    functions: [UNIT_FUNCTIONS],
+    simulate: (node, { unit }) => simulatedUnits.stopUnit(node, unit),
+    inverse: activityBefore,
+    runsProgram: true,
+  },
+  "restart-unit": {
+    shell: restartUnit,
+    functions: [UNIT_FUNCTIONS],
+    simulate: (node, { unit }) => simulatedUnits.restartUnit(node, unit),
+    inverse: activityBefore,
+    runsProgram: true,
+    mayStartServices: true,
+  },
+  "reload-unit": {
+    shell: reloadUnit,
+    functions: [UNIT_FUNCTIONS],
+    simulate: (node, { unit }) => simulatedUnits.reloadUnit(node, unit),
+    inverse: activityBefore,
+    runsProgram: true,
+    mayStartServices: true,
+  },
+  "note-pending": {
+    shell: notePending,
+    simulate: (node, { unit, how, because }) => {
+      node.pending.set(unitKey(unit), { how, because });
+      return null;
+    },
+    inverse: pendingBefore,
+  },
+  "clear-pending": {
+    shell: clearPending,
+    simulate: (node, { unit }) => {
+      node.pending.delete(unitKey(unit));
+      return null;
+    },
+    inverse: pendingBefore,
+  },
+  "validate-unit": {
+    shell: ({ run }) => runValidation(run),
+    functions: [STEP_FUNCTIONS],
+    simulate: (node, { run }) => simulatedCommands.validate(node, run),
+    inverse: () => [],
+    runsProgram: true,
+  },
+} satisfies Partial<Operations>;

@@ -1,0 +1,154 @@
+import type { Replaced } from "../../model/container-effect.ts";
+import { UNWATCHED } from "../../model/upgrade-effect.ts";
+import type { EffectBlock } from "../block.ts";
+import { chosen } from "../functions/chosen-artifact.ts";
+import { watching } from "../functions/watching.ts";
+import { quote, seconds } from "../text.ts";
+import containerWatchFunctionsScript from "./container-watch-functions.sh";
+
+const begin = ({ container, backup }: Replaced) => `rc_ct_begin ${quote(container)} ${quote(backup)} || return 1`;
+
+export const keepContainer: EffectBlock<"keep-container"> = ({ container: name, backup, from, configs }) => {
+  // One that a rollback brings back may stand there.
+  const isWanted =
+    from === null
+      ? "false"
+      : `{ rc_up_backup ${quote(from)}; rc_ct_read id; rc_up_backup ${quote(backup)}; [ "$rc_ct_said" = "$rc_ct_bak" ]; }`;
+  return `${begin({ container: name, backup })}
+if rc_up_touched; then
+# An earlier run has begun to replace it: what it kept is how it was before. Else another one has its name since.
+if [ "$rc_ct_own" = "$rc_ct_made" ] || [ -z "$rc_ct_own" ]; then return 0; fi
+case "$rc_ct_old" in "$rc_ct_own" | "$rc_ct_bak") return 0 ;; esac
+rm -f -- "$rc_up_folder/stopped"
+fi
+[ -n "$rc_ct_own" ] || { rc_fail not-replaceable "there is no container ${name}"; return 1; }
+rc_ct_said=$(rc_ct_trouble ${name} | paste -s -d ';')
+[ -z "$rc_ct_said" ] || { rc_fail not-replaceable "$rc_ct_said"; return 1; }
+${configs.map((path) => `rc_ct_seen ${name} ${quote(path)} || return 1`).join("\n")}
+if [ -n "$rc_ct_bak" ] && ! ${isWanted}; then
+rc_ct_said=$(rc_ct_lost "$rc_ct_bak")
+if [ -n "$rc_ct_said" ] || ! grep -qsx "$rc_ct_bak" "$rc_state"/upgrade-backup/*/*/container/id; then
+rc_fail not-replaceable "${name}.bak is still there\${rc_ct_said:+, with files outside of its volumes: $rc_ct_said}; when nobody needs it: docker rm ${name}.bak"
+return 1
+fi
+rc_ct rm "$rc_ct_bak" >/dev/null || return 1
+fi
+rc_ct_into=$rc_up_folder/container
+rm -rf -- "$rc_ct_into"
+rc_ct_define ${name} "$rc_ct_into" &&
+echo "$rc_ct_own" >"$rc_ct_into/id" && sync -- "$rc_ct_into"/* "$rc_ct_into" || rc_fail not-replaceable`;
+};
+
+export const fetchImage: EffectBlock<"fetch-image"> = ({ artifacts, from }) =>
+  from === null
+    ? chosen(artifacts, ({ url }) => `rc_ct_pull ${quote(url)} ${quote(registryOf(url))} && rc_ct_fits ${quote(url)}`)
+    : `rc_up_backup ${quote(from)}\nrc_ct_fetch_again`;
+
+/** As `docker login` spells it. */
+function registryOf(url: string): string {
+  const [first = ""] = url.split("/");
+  return url.includes("/") && /[.:]|^localhost$/.test(first) ? first : "";
+}
+
+export const makeContainer: EffectBlock<"make-container"> = ({ container: name, backup, artifacts, from }) => {
+  const drop = `{ [ -z "$rc_ct_new" ] || rc_ct rm -f -v "$rc_ct_new" >/dev/null; }`;
+  const make =
+    from === null
+      ? `${chosen(artifacts, ({ url }) => `rc_ct_image=${quote(url)}`)}
+${drop} && rc_ct_create "$rc_up_folder/container" ${name}.new "$rc_ct_image"
+rc_ct_left=$?`
+      : `rc_up_backup ${quote(from)}
+rc_ct_read id
+# One that was kept for its files is used again.
+rc_ct_id=$rc_ct_said
+case "$rc_ct_said" in
+"$rc_ct_new") ;;
+"$rc_ct_bak") rc_ct rename "$rc_ct_bak" ${name}.new ;;
+*) ${drop} && rc_ct_again ${name}.new ;;
+esac
+rc_ct_left=$?
+rc_up_backup ${quote(backup)}`;
+  return `${begin({ container: name, backup })}
+[ -z "$rc_ct_own" ] || [ "$rc_ct_own" != "$rc_ct_made" ] || return 0
+${make}
+[ "$rc_ct_left" = 0 ] || { [ -n "$rc_code" ] || rc_fail not-replaceable; return 1; }
+echo "$rc_ct_id" >"$rc_up_folder/container/made" && sync "$rc_up_folder/container/made"`;
+};
+
+export const stopContainer: EffectBlock<"stop-container"> = (effect) => `${begin(effect)}
+: >"$rc_up_folder/${UNWATCHED}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" || { rc_fail write-failed; return 1; }
+[ -z "$rc_ct_bak" ] || rc_ct_quiet "$rc_ct_bak" -1 || return 1
+[ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" -1`;
+
+export const swapContainer: EffectBlock<"swap-container"> = (effect) => `${begin(effect)}
+[ -n "$rc_ct_new" ] || return 0
+[ -z "$rc_ct_own" ] || rc_ct rename "$rc_ct_own" ${effect.container}.bak || return 1
+rc_ct_still "\${rc_ct_own:-$rc_ct_bak}" -1 || return 1
+rc_ct rename "$rc_ct_new" ${effect.container}`;
+
+export const startContainer: EffectBlock<"start-container"> = (effect) => `${begin(effect)}
+rc_ct_start "$rc_ct_own"`;
+
+export const watchContainer: EffectBlock<"watch-container"> = (effect) => {
+  const { container: name, backup, version, says } = effect;
+  // Who says another version is taken back in a moment, and then the old one is still there.
+  const own = quote((version ?? "").replace(/^v(?=[0-9])/, ""));
+  return `rc_up_backup ${quote(backup)}
+${watching(name, effect, "rc_ct")}
+[ "$rc_ct_health" != starting ] || { rc_fail no-health-data "docker's own health check says nothing yet: it asks each $rc_ct_every, and health_wait was ${seconds(effect.waitMs)} s"; return 1; }
+${begin({ container: name, backup })}
+rm -f -- "$rc_up_folder/${UNWATCHED}"
+case $(timeout -k 2 30 sh -c ${quote(says)} </dev/null 2>&1) in *${own}*) ;; *[0-9].[0-9]*) return 0 ;; esac
+rc_ct_retire`;
+};
+
+const awaited = ({ container, backup }: Replaced) => `rc_ct_await ${quote(container)} ${quote(backup)} || return 1`;
+
+export const dropContainer: EffectBlock<"drop-container"> = ({ container: name, backup, from }) => {
+  const kept =
+    from === null
+      ? ""
+      : `rc_up_backup ${quote(from)}
+rc_ct_read id
+if [ "$rc_ct_new" = "$rc_ct_said" ]; then rc_ct rename "$rc_ct_new" ${name}.bak; return; fi\n`;
+  return `${awaited({ container: name, backup })}
+[ -n "$rc_ct_new" ] || return 0
+${kept}rc_ct rm -f -v "$rc_ct_new" >/dev/null`;
+};
+
+/** Of a container that the upgrade has not stopped there is nothing to take back. */
+const onceTouched = (effect: Replaced, then: string) => `rc_up_backup ${quote(effect.backup)}
+rc_up_touched || return 0
+${awaited(effect)}
+${then}`;
+
+export const undoContainerStart: EffectBlock<"undo-container-start"> = (effect) =>
+  onceTouched(effect, `[ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" 30`);
+
+export const undoContainerSwap: EffectBlock<"undo-container-swap"> = (effect) => {
+  const name = effect.container;
+  return onceTouched(
+    effect,
+    `[ "$rc_ct_own" != "$rc_ct_old" ] || return 0
+if [ -n "$rc_ct_own" ]; then
+rc_ct_quiet "$rc_ct_own" 30 || return 1
+[ -z "$rc_ct_new" ] || rc_ct rm -f -v "$rc_ct_new" >/dev/null || return 1
+rc_ct rename "$rc_ct_own" ${name}.new || return 1
+rc_ct_new=$rc_ct_own
+fi
+rc_ct_still "$rc_ct_new" 30 || return 1
+if [ -n "$rc_ct_bak" ]; then rc_ct rename "$rc_ct_bak" ${name}; return; fi
+# Somebody has cleaned up meanwhile: it is made again, on its own volumes.
+rc_ct_fetch_again && rc_ct_again ${name} && echo "$rc_ct_id" >"$rc_up_folder/container/id"`,
+  );
+};
+
+export const undoContainerStop: EffectBlock<"undo-container-stop"> = (effect) =>
+  onceTouched(
+    effect,
+    `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${effect.container} ${seconds(effect.waitMs)} &&
+rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${UNWATCHED}"`,
+  );
+
+/** As in watch-service.ts, in the words of systemd. */
+export const CONTAINER_WATCH_FUNCTIONS = containerWatchFunctionsScript;

@@ -1,0 +1,27 @@
+rc_up_process() {
+  rc_up_state='' rc_up_pid='' rc_up_again=0
+  for rc_up_line in $(rc_my_briefly systemctl show --no-pager -p ActiveState,MainPID,NRestarts,ExecMainStatus -- "$rc_up_name"); do
+    case $rc_up_line in
+      ActiveState=*) rc_up_state=${rc_up_line#*=} ;;
+      MainPID=*) rc_up_pid=${rc_up_line#*=} ;;
+      NRestarts=*) rc_up_again=${rc_up_line#*=} ;;
+      ExecMainStatus=*) rc_up_exit=${rc_up_line#*=} ;;
+    esac
+  done
+}
+
+rc_up_lasts() {
+  rc_up_name=$1
+  rc_up_process
+  rc_up_same=$rc_up_pid
+  sleep "$2"
+  rc_up_process
+  case $rc_up_state in active | reloading) [ "$rc_up_pid" != "$rc_up_same" ] || return 0 ;; esac
+  rc_up_sick "the version before does not last either"
+  return 1
+}
+
+rc_up_sick() {
+  rc_up_logs=$(journalctl --no-pager -q -o cat -n 3 _SYSTEMD_UNIT="$rc_up_name" 2>/dev/null | tr '\n' '|')
+  rc_fail unhealthy "$rc_up_name: $1 (exit status ${rc_up_exit:-unknown})${rc_up_logs:+; its log ends with: $rc_up_logs}"
+}

@@ -1,0 +1,24 @@
+{ read -r rc_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
+while read -r rc_word; do rc_known="$rc_known $rc_word "; done <"$rc_attempt/begun"
+case $rc_known in " $rc_boot "*) ;; *) rc_known='' ;; esac
+rc_begun() {
+  [ -n "$rc_known" ] || return 0
+  for rc_index; do
+    case $rc_known in *" $rc_index "*) return 0 ;; esac
+  done
+  return 1
+}
+
+rc_need() {
+  rc_my_can_revert "$@" || exit 3
+}
+
+rc_back() {
+  rc_number=$1
+  shift
+  rc_begun "$@" || return 0
+  rc_code='' rc_detail=''
+  "rc_undo_$rc_number" >&2 && return 0
+  rc_bad=1
+  printf '%s\n' "${rc_code:-command-failed}${rc_detail:+: $rc_detail}"
+}

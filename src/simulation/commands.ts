@@ -1,0 +1,26 @@
+import { putFile } from "./files/file-effects.ts";
+import type { EffectOf, EffectResult, MemoryNode } from "./memory-node.ts";
+
+/** A step is not run here. Unless data of the node says otherwise, it works, and its check passes from then on. */
+export function runStep(node: MemoryNode, { step, check, passes }: EffectOf<"run-step">): EffectResult {
+  const { exitCode, output, isIdle } = node.commands.get(step.run) ?? { exitCode: 0, output: "" };
+  if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
+  if (isIdle === true) return null;
+  if (passes) node.passing.add(check);
+  else node.passing.delete(check);
+  return null;
+}
+
+export function validate(node: MemoryNode, run: string | undefined): EffectResult {
+  const result = run === undefined ? undefined : node.commands.get(run);
+  return result === undefined || result.exitCode === 0 ? null : { code: "config-refused", detail: result.output };
+}
+
+/** A line is not run here: its outcome is data of the node, and what it creates is an empty file. */
+export function runCommand(node: MemoryNode, { run, creates }: EffectOf<"run-command">): EffectResult {
+  if (creates !== null && node.files.get(creates) !== undefined) return null;
+  const { exitCode, output } = node.commands.get(run) ?? { exitCode: 0, output: "" };
+  if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
+  if (creates !== null) putFile(node, creates, "");
+  return null;
+}

@@ -1,0 +1,91 @@
+import { folderOf } from "../kit/paths.ts";
+import { putFolders } from "./files/file-effects.ts";
+import type { Entry } from "./files/file-tree.ts";
+import type { MemoryNode } from "./memory-node.ts";
+
+/** Fields of a stored drift item. They come from a report and are not trusted. */
+export type Reported = Readonly<Record<string, unknown>>;
+
+/** Makes a path as a report saw it. A file whose bytes are unknown gets their digest, so that it differs as it did. */
+export function replayPath(node: MemoryNode, { path }: Reported, observed: Reported | null): void {
+  if (typeof path !== "string") return;
+  if (observed !== null) putFolders(node, folderOf(path));
+  const place = node.files.place(path);
+  if (place.kind !== "place") return;
+  if (observed === null) removeAll(node, place.path);
+  else node.files.put(place.path, entryOf(observed, node.files.get(path), node.nowMs));
+}
+
+/** The program and the version that ran there. */
+export function replayService(node: MemoryNode, declared: Reported, observed: Reported | null): void {
+  const { program, profile } = valuesOf(declared);
+  const { differs, version } = valuesOf(observed);
+  if (typeof program === "string" && Array.isArray(differs) && differs.includes("program")) putUnread(node, program);
+  if (typeof version === "string") node.saying.set(`version:${profile}`, version);
+}
+
+/** A regular file of which nobody knows what is in it, but perhaps its digest. */
+export function putUnread(node: MemoryNode, path: string, sha256?: string): void {
+  putFolders(node, folderOf(path));
+  const place = node.files.place(path);
+  if (place.kind === "place") node.files.put(place.path, entryOf({ sha256 }, undefined, node.nowMs));
+}
+
+function removeAll(node: MemoryNode, path: string): void {
+  for (const [below] of node.files.entries()) if (below.startsWith(`${path}/`)) node.files.remove(below);
+  node.files.remove(path);
+}
+
+function entryOf(observed: Readonly<Record<string, unknown>>, before: Entry | undefined, nowMs: number): Entry {
+  const text = (key: string, otherwise: string): string => {
+    const value = observed[key];
+    return typeof value === "string" ? value : otherwise;
+  };
+  const owned = {
+    mode: text("mode", "0644"),
+    owner: text("owner", "root"),
+    group: text("group", "root"),
+    immutable: false,
+  };
+  const type = text("type", "file");
+  if (type === "directory") return { ...owned, type };
+  if (type === "link") return { ...owned, type, target: text("target", "/nowhere") };
+  if (type !== "file") return { ...owned, type: "other" };
+  const kept = before?.type === "file" ? before.content : undefined;
+  const sha256 = text("sha256", "");
+  const same = kept !== undefined && kept.sha256 === sha256;
+  const content = same ? kept : { sha256: sha256 || "0".repeat(64), size: kept?.size ?? 0, bytes: () => UNKNOWN };
+  return { ...owned, type, content, readable: true, modifiedMs: nowMs };
+}
+
+/** No text that anybody would write, so that it is as good as unread. */
+const UNKNOWN = new Uint8Array([0]);
+
+export function valuesOf(record: unknown): Readonly<Record<string, unknown>> {
+  return typeof record === "object" && record !== null ? (record as Readonly<Record<string, unknown>>) : {};
+}
+
+export function replayPackage(node: MemoryNode, declared: Reported, observed: Reported | null): void {
+  const name = String(declared.name).split(":")[0];
+  const offered = node.repository.filter((one) => one.name === name).at(-1);
+  if (offered === undefined) return;
+  const key = `${offered.name}:${offered.architecture}`;
+  if (observed === null) {
+    node.packages.delete(key);
+    return;
+  }
+  const version = typeof observed.version === "string" ? observed.version : offered.version;
+  const status = typeof observed.status === "string" ? observed.status : "installed";
+  const want = observed.hold === true ? "hold" : "install";
+  const { architecture, provides } = offered;
+  node.packages.set(key, {
+    name: offered.name,
+    version,
+    architecture,
+    provides,
+    package: offered,
+    want,
+    flag: "ok",
+    status,
+  });
+}

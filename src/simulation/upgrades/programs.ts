@@ -1,0 +1,141 @@
+import { NO_HEALTH_DATA } from "../../model/node/node-facts.ts";
+import { unitKey } from "../../model/node/node-question.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { UNWATCHED, type Watched } from "../../model/upgrade-effect.ts";
+import { putFile, removeFile } from "../files/file-effects.ts";
+import type { Entry } from "../files/file-tree.ts";
+import type { EffectOf, EffectResult, MemoryNode } from "../memory-node.ts";
+import { letTimePass } from "../passing-time.ts";
+import { reloadDaemon, startUnit, stopUnit } from "../units/unit-effects.ts";
+
+export function keepBackup(node: MemoryNode, { backup, paths, profile }: EffectOf<"keep-backup">): EffectResult {
+  if (node.touched.has(backup)) return null;
+  const key = `version:${profile}`;
+  const files = new Map(paths.map((path) => [path, node.files.get(path)]));
+  node.backups.set(backup, { files, said: [key, node.saying.get(key)] });
+  return null;
+}
+
+export function fetchProgram(node: MemoryNode, { path, artifacts }: EffectOf<"fetch-program">): EffectResult {
+  if (node.fetchesNothing !== null) return { code: "no-downloader", detail: "it has neither curl nor wget" };
+  const own = artifacts.find(({ architecture }) => architecture === "any" || architecture === node.architecture);
+  if (own === undefined)
+    return { code: "wrong-program", detail: `the upgrade has no program for ${node.architecture}` };
+  const content = { sha256: own.sha256, size: 0, bytes: () => new Uint8Array() };
+  node.staged.set(path, staged(node, path, content, "0755"));
+  return null;
+}
+
+export function stageFile(node: MemoryNode, { path, content }: EffectOf<"stage-file">): EffectResult {
+  node.staged.set(path, staged(node, path, content, "0644"));
+  return null;
+}
+
+export function stageBackup(
+  node: MemoryNode,
+  { backup, paths, unedited = [] }: EffectOf<"stage-backup">,
+): EffectResult {
+  const kept = node.backups.get(backup);
+  if (kept === undefined) return { code: "backup-missing", detail: `there is no backup ${backup}` };
+  const sumOf = (entry: Entry | undefined): string | null => (entry?.type === "file" ? entry.content.sha256 : null);
+  const edited = unedited.filter(
+    ({ path, sha256 }) => ![null, sha256, sumOf(kept.files.get(path))].includes(sumOf(node.files.get(path))),
+  );
+  if (edited.length > 0)
+    return { code: "edited-since", detail: `changed after the upgrade: ${edited.map(({ path }) => path).join(" ")}` };
+  for (const path of paths) node.staged.set(path, kept.files.get(path) ?? null);
+  return null;
+}
+
+export function placeStaged(node: MemoryNode, { paths }: EffectOf<"place-staged">): EffectResult {
+  for (const path of paths) {
+    const entry = node.staged.get(path);
+    const place = node.files.place(path);
+    if (entry === undefined || place.kind !== "place") continue;
+    if (entry === null) node.files.remove(place.path);
+    else node.files.put(place.path, entry);
+    node.staged.delete(path);
+  }
+  return null;
+}
+
+export function dropStaged(node: MemoryNode, { paths }: EffectOf<"drop-staged">): EffectResult {
+  for (const path of paths) node.staged.delete(path);
+  return null;
+}
+
+export function stopService(node: MemoryNode, { unit, backup }: EffectOf<"stop-service">): EffectResult {
+  node.touched.add(backup);
+  putFile(node, unwatched(backup), "");
+  return stopUnit(node, unit);
+}
+
+const HEALTHY: ReadonlySet<string> = new Set(["ok", "degraded", "synced", "syncing"]);
+
+/** The service must last that long. */
+export function watchService(node: MemoryNode, effect: EffectOf<"watch-service">): EffectResult {
+  const { unit, backup, waitMs, restarts } = effect;
+  letTimePass(node, waitMs);
+  const running = node.runtime.get(unitKey(unit));
+  if (running?.activeState !== "active" || running.restarts >= restarts)
+    return { code: "unhealthy", detail: `${unit.name}: it ended; its log ends with: ${running?.crash?.says ?? ""}` };
+  return watched(node, backup, effect, unit.name);
+}
+
+/** What a service says that lasted as long as it was watched. */
+export function watched(node: MemoryNode, backup: string, effect: Watched, name: string): EffectResult {
+  const { check, version } = effect;
+  const said = version ?? node.backups.get(backup.replace(/back$/, "forward"))?.said[1];
+  if (said === undefined) node.saying.delete(check);
+  else node.saying.set(check, said);
+  const words = [effect.application, effect.sync].map((line) => node.commands.get(line ?? "")?.output ?? "ok");
+  if (words.some((word) => word === "critical" || word === "stalled"))
+    return { code: "unhealthy", detail: `${name}: ${words.join(", ")}` };
+  if (words.some((word) => !HEALTHY.has(word))) return { code: NO_HEALTH_DATA, detail: "a health check says nothing" };
+  removeFile(node, unwatched(backup));
+  return null;
+}
+
+export function undoStart(node: MemoryNode, { unit, backup }: EffectOf<"undo-start">): EffectResult {
+  return node.touched.has(backup) ? stopUnit(node, unit) : null;
+}
+
+export function undoFiles(node: MemoryNode, { backup, paths }: EffectOf<"undo-files">): EffectResult {
+  if (!node.touched.has(backup)) return null;
+  return stageBackup(node, { do: "stage-backup", backup, paths }) ?? placeStaged(node, { do: "place-staged", paths });
+}
+
+export function undoStop(node: MemoryNode, { unit, backup, waitMs }: EffectOf<"undo-stop">): EffectResult {
+  if (!node.touched.has(backup)) return null;
+  sayAsBefore(node, backup);
+  const result = reloadDaemon(node, null) ?? startUnit(node, unit);
+  if (result !== null) return result;
+  letTimePass(node, waitMs);
+  if (node.runtime.get(unitKey(unit))?.activeState !== "active")
+    return { code: "unhealthy", detail: `${unit.name}: the version before does not last either` };
+  node.touched.delete(backup);
+  removeFile(node, unwatched(backup));
+  return null;
+}
+
+export function sayAsBefore(node: MemoryNode, backup: string): void {
+  const [key = "", words] = node.backups.get(backup)?.said ?? [];
+  if (words === undefined) node.saying.delete(key);
+  else node.saying.set(key, words);
+}
+
+export function unwatched(backup: string): string {
+  return `${STATE_FOLDER}/upgrade-backup/${backup}/${UNWATCHED}`;
+}
+
+/** With mode and owner of what is there. */
+function staged(
+  node: MemoryNode,
+  path: string,
+  content: Extract<Entry, { type: "file" }>["content"],
+  mode: string,
+): Entry {
+  const old = node.files.get(path);
+  const owned = old?.type === "file" ? old : { mode, owner: "root", group: "root", immutable: false, readable: true };
+  return { ...owned, type: "file", content, modifiedMs: node.nowMs };
+}
