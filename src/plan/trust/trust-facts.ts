@@ -30,13 +30,21 @@ export function connectionFacts(node: Node): readonly TrustFact[] {
 }
 
 /** What people said of it, which a run believes. */
-export function statementFacts({ name: node, declines, claims, down, adopt }: Node): readonly TrustFact[] {
+export function statementFacts({ name: node, declines, claims, down, adopt, inactive }: Node): readonly TrustFact[] {
   return [
+    ...(inactive === undefined
+      ? []
+      : [{ code: "down" as const, node, subject: "", value: `${inactive} in its node file` }]),
     ...declines.map(({ unit, reason, by }) => ({
       ...{ code: "decline" as const, node, subject: unit, value: `"${reason}" (${by})` },
     })),
     ...claims.map(({ unit, digest, note, by }) => ({
-      ...{ code: "claim" as const, node, subject: `${unit} at ${digest.slice(0, 12)}`, value: `"${note}" (${by})` },
+      ...{
+        code: "claim" as const,
+        node,
+        subject: `${unit} at ${digest.slice(0, 12) || "every version"}`,
+        value: `"${note}" (${by})`,
+      },
     })),
     ...(down === null
       ? []
@@ -69,6 +77,7 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
     ...fact("fleet-home", identity?.home ?? null),
     ...fact("observed-branch", observedBranch),
     ...fact("signatures", signatures),
+    ...fact("setting", fleet.removeOnRelease?.join(", ") || null, "migrated.remove_on_release"),
     ...drift.ignore.map(({ host, resource, reason, until }) => ({
       ...{ code: "ignore" as const, node: host, subject: resource, value: `"${reason}", until ${until}` },
     })),

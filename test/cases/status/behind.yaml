@@ -5,6 +5,9 @@
   heartbeat: null
   log: [begin web-01, fail web-01]
   cell: { state: pending, reason: unsupported-os, hint: 'rollcall node decline web-01 role:edge --generation 42 --reason "…"' }
+- name: disabled in its node file
+  node: { inactive: disabled }
+  cell: { state: pending, reason: disabled, hint: rollcall node set web-01 enabled= --generation 42 }
 - name: with steps that only a person can carry out
   by_hand: it is a sentence
   cell:

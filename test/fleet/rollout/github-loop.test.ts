@@ -183,6 +183,7 @@ test("from a pull request to an issue that is closed again", async () => {
   git("fetch", "--quiet", remote.path, "main:refs/remotes/origin/main", "observed:refs/remotes/origin/observed");
   await remote.close();
   await node.exec("echo by hand >/etc/site");
+  repository.git("config", "rollcall.remoteRetrySeconds", "0");
   const away = await repository.rollcall("apply", node.name);
   expect([away.code, away.stdout]).toEqual([2, expect.stringContaining("--allow-unrecorded --reason")]);
   const anyway = await repository.rollcall("apply", node.name, "--allow-unrecorded", "--reason", "GitHub is down");

@@ -161,8 +161,8 @@ describe("a node", () => {
     const result = await runOn(transport, targetOf(node), "run-full", [commandStep("echo ran >>/root/out")]);
     await node.exec("umount /var/lib/rollcall");
     expect(result).toMatchObject({
-      outcome: "unsupported-node",
-      message: expect.stringContaining("cannot be written"),
+      outcome: "failed",
+      message: expect.stringContaining("disk-full"),
     });
     expect(await takeOutput(node)).toEqual([]);
   });

@@ -82,3 +82,9 @@ describe("a plan comment tells the story as it was accepted", () => {
     expect(text.length).toBeLessThanOrEqual(FORGE_BODY_LIMIT);
   });
 });
+
+it("shows a rollback of several lines as a code block, so that it can be pasted", async () => {
+  const document = await documentOf(storyOf("plan-comment/role-on-three-nodes"));
+  const units = document.units.map((unit) => ({ ...unit, rollback: { ...unit.rollback, how: "cd /srv\nrm flag\n" } }));
+  expect(planComment({ ...document, units }, FRAME)).toContain("\n  ```sh\n  cd /srv\n  rm flag\n  ```\n");
+});
