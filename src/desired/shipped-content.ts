@@ -17,7 +17,7 @@ export interface Shipped {
  * under the role's own folder. Whether it must have one of the two is for its type to say.
  */
 export function shippedContent(record: ResourceRecord, role: string, files: DesiredFiles): Shipped {
-  const { state, content, source }: ShippingKeys = record;
+  const { state, line, content = line, source }: ShippingKeys = record;
   if (state === "absent") return { content: null, problem: null };
   if (typeof content === "string") return { content: textContent(content), problem: null };
   return typeof source === "string" ? fromSource(source, role, files) : { content: null, problem: null };
@@ -25,6 +25,7 @@ export function shippedContent(record: ResourceRecord, role: string, files: Desi
 
 interface ShippingKeys extends ResourceRecord {
   readonly state?: unknown;
+  readonly line?: unknown;
   readonly content?: unknown;
   readonly source?: unknown;
 }

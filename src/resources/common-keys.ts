@@ -1,4 +1,6 @@
 import * as z from "zod";
+import type { ResourceTypeName } from "../model/node/drift-item.ts";
+import { resourceName } from "../model/node/resource-name.ts";
 import { boolean } from "../model/scalar.ts";
 
 /**
@@ -32,5 +34,46 @@ const confirm = boolean
     "true: it may lock rollcall out. The node takes the change back unless a new connection confirms it. Understood without it for sshd, network, firewall, sudo, PAM and keys.",
   );
 
+const unitNames = z
+  .array(z.string().regex(/^[\w:.\\@-]+\.[a-z]+$/, "must be a full unit name such as nginx.service"))
+  .optional();
+
 /** The keys that every type of a role has. */
-export const commonKeys = { id: resourceId, confirm, only: onlyFor };
+export const commonKeys = {
+  id: resourceId,
+  confirm,
+  only: onlyFor,
+  restarts: unitNames.describe(
+    "Units to restart when it changes. Each must be declared started, below or in another role of the node.",
+  ),
+  reloads: unitNames.describe("Units to reload when it changes, under the same rule."),
+};
+
+/** The last step of a type's schema: a resource without an id is called after what it is. */
+export function withDefaultId<W extends { readonly type: ResourceTypeName; readonly id?: string | undefined }>(
+  written: W,
+): W & { readonly id: string } {
+  return { ...written, id: written.id ?? resourceName({ type: written.type, id: written.type }, written) };
+}
+
+export const singleLine = z
+  .string()
+  .max(4000)
+  .regex(/^[^\p{Cc}]+$/u, "must be one line of text");
+
+export const environmentName = z.string().regex(/^[A-Za-z_]\w*$/, "must be a variable name");
+
+export const sourcePath = z
+  .string()
+  .regex(/^(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+$/u, "must be a path below the role's files folder");
+
+export function hasNoPassword(url: string): boolean {
+  return !/^\w+:\/\/[^/@]*:[^/@]*@/.test(url);
+}
+
+/** Plans and reports show it, so it must not hold credentials. */
+export const publicUrl = z
+  .string()
+  .max(2000)
+  .regex(/^(https?:\/\/|file:\/)[^\s\p{Cc}]+$/u, "must be an http, https or file URL")
+  .refine(hasNoPassword, "must not contain a password");

@@ -15,6 +15,14 @@ export interface ResourceRecord {
   readonly id: string;
   /** Its change may cut the way in, whatever it looks like. */
   readonly confirm?: boolean | undefined;
+  readonly restarts?: readonly string[] | undefined;
+  readonly reloads?: readonly string[] | undefined;
+}
+
+/** A resource as a manifest would write it. */
+export interface WrittenResource {
+  readonly type: ResourceTypeName;
+  readonly [key: string]: string | undefined;
 }
 
 /** A record at its place in a role, with the bytes it ships. */
@@ -79,6 +87,10 @@ export interface CompareContext {
   readonly earlierDrift: boolean;
   /** Some role of the node has a resource that puts something at this path. */
   readonly isDeclared: (path: string) => boolean;
+  /** The resources of all roles of the node. */
+  readonly everyResource?: readonly Declared[];
+  /** Every path that one of them names or writes. */
+  readonly declaredPaths?: () => readonly string[];
   /** Resources of the same role, in order. */
   readonly siblings: readonly Declared[];
 }
@@ -169,7 +181,21 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   runs?(record: R): readonly RunText[];
   /** What the record owns on a node, `path:/etc/x`, `unit:caddy.service`, `package:caddy`: two roles must not differ there. */
   claims(record: R): readonly string[];
-  questions(record: R): NodeQuestions;
+  /** Whether two roles of a node may declare these different records with the same claim. */
+  agrees?(one: R, other: R): boolean;
+  /** The resources that it stands for; null if it stands for itself. `list` names the files of a shipped directory. */
+  expand?(record: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
+  /** It changes part of a file that it does not own. */
+  readonly editsPath?: true;
+  /** Its operations depend on what is found, so the node is read again after an earlier package or command. */
+  readsEarlier?(record: R): boolean;
+  /** A new connection must confirm its change. */
+  mayLockOut?(record: R): boolean;
+  /** What will be at `shownPath`, if that is not the content that it ships. */
+  shownContent?(resource: Declared<R>, facts: NodeFacts): FileContent | null;
+  /** Shell of the repository that every check runs, by key. */
+  auditChecks?(record: R): Readonly<Record<string, string>>;
+  questions(record: R, secrets?: SecretValues): NodeQuestions;
   /** The observed-state record, reduced from the answers (host-state §3). */
   observe(resource: Declared<R>, facts: NodeFacts): Observed | null;
   /** Null: the node is as declared. */

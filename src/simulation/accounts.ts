@@ -27,7 +27,7 @@ export function removeAccount(node: MemoryNode, { name }: EffectOf<"remove-accou
 
 /** /etc/passwd and /etc/group as such a machine has them; undefined: another file. */
 export function accountFile(node: MemoryNode, path: string): string | undefined {
-  const numbers = new Map([...node.groups].map((group, index) => [group, index]));
+  const numbers = new Map([...node.groups].map((group, index) => [group, node.gids.get(group) ?? index]));
   if (path === "/etc/passwd") {
     const rows = [...node.users].map(([name, home], index) => {
       const shell = node.accounts.get(name)?.shell ?? "/bin/bash";

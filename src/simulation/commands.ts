@@ -19,6 +19,10 @@ export function validate(node: MemoryNode, run: string | undefined): EffectResul
 /** A line is not run here: its outcome is data of the node, and what it creates is an empty file. */
 export function runCommand(node: MemoryNode, { run, creates }: EffectOf<"run-command">): EffectResult {
   if (creates !== null && node.files.get(creates) !== undefined) return null;
+  return simulateCommand(node, run, creates);
+}
+
+export function simulateCommand(node: MemoryNode, run: string, creates: string | null): EffectResult {
   const { exitCode, output } = node.commands.get(run) ?? { exitCode: 0, output: "" };
   if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
   if (creates !== null) putFile(node, creates, "");

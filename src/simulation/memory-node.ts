@@ -29,6 +29,14 @@ export class MemoryNode {
     string,
     { readonly uid?: number | undefined; readonly shell: string; readonly groups: readonly string[] }
   >();
+  /** Group → its number, where one was declared. */
+  readonly gids = new Map<string, number>();
+  /** State that a resource type simulates for itself. */
+  readonly values = new Map<string, string>();
+  /** Files that are taken to exist although nothing here has created them. */
+  readonly assumed = new Map<string, Entry>();
+  /** What operations have saved for their rollback. */
+  readonly savedTrees = new Map<string, readonly (readonly [string, Entry])[]>();
   /** Users whose own service manager runs without a session. */
   readonly lingering = new Set<string>();
   /** dpkg's status, keyed by `name:architecture`. */
@@ -72,7 +80,7 @@ export class MemoryNode {
   hostKey = "";
   readonly architecture: string = "amd64";
   kernel = "Linux";
-  has: ReadonlySet<"dpkg" | "systemd"> = new Set(["dpkg", "systemd"]);
+  has: ReadonlySet<"dpkg" | "rpm" | "systemd"> = new Set(["dpkg", "systemd"]);
   /** It has neither curl nor wget: the machine that it is. */
   fetchesNothing: string | null = null;
   /** Bytes; null: as many as anybody wants. */

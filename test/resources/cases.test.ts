@@ -4,7 +4,8 @@ import type { Finding } from "../../src/resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../src/resources/index.ts";
 import { bound, caseContext, caseFacts, declare, type ResourceCase, readCases } from "./resource-case.ts";
 
-describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("%s", (name) => {
+// Every type has a case in the contract test on real nodes. These are for the comparisons that have many branches.
+describe.each(RESOURCE_CATALOGUE.map(({ type }) => type).filter((type) => readCases(type).length > 0))("%s", (name) => {
   const cases = readCases(name);
 
   it("has a case of every verb, each with a name of its own", () => {
@@ -53,6 +54,7 @@ function brief(finding: Finding | null): unknown {
 
 /** An effect in one line: `write-file /etc/a 0644 root:root "text"`, `start-unit a.service`. */
 function line(effect: NodeEffect): string {
+  if (effect.do === "own") return `${effect.name} ${Object.values(effect.input)[0]}`;
   const { do: kind, ...rest } = effect as NodeEffect & Record<string, unknown>;
   const words = Object.values(rest).map((value) => {
     if (typeof value !== "object" || value === null) return String(value);

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { NodeFacts, PackageFact, PathFact, PendingRecord, UnitFact } from "../../src/model/node/node-facts.ts";
 import { byteContent, textContent } from "../../src/model/text-content.ts";
@@ -44,6 +44,7 @@ interface CaseFacts {
 /** All cases of test/cases/<type>/*.yaml. Manifests are read as the product reads them: every scalar a string. */
 export function readCases(type: string): ResourceCase[] {
   const folder = new URL(`../cases/${type}/`, import.meta.url);
+  if (!existsSync(folder)) return [];
   const files = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
   return files.flatMap((name) => {
     const text = readFileSync(new URL(name, folder), "utf8");

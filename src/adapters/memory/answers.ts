@@ -13,8 +13,11 @@ import {
   type UnitName,
   unitKey,
 } from "../../model/node/node-question.ts";
+import type { ProbeAnswers, ProbeQuestion } from "../../model/node/probe.ts";
+import { probeKey } from "../../model/node/probe.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { accountFile } from "../../simulation/accounts.ts";
+import type { SimulatedProbe } from "../../simulation/assumptions.ts";
 import type { LoadedUnit, MemoryNode, UnitRuntime } from "../../simulation/memory-node.ts";
 import { packageFact } from "../../simulation/packages/packages.ts";
 import { findUnit, isReferenced, needsReload, unitFileState } from "../../simulation/units/unit-lookup.ts";
@@ -46,6 +49,7 @@ export function answer(node: MemoryNode, questions: NodeQuestions): NodeFacts {
       ]),
     ),
     terminals: questions.terminals ? terminalsOf(node) : null,
+    ...(questions.probes === undefined ? {} : { probes: probeAnswers(node, questions.probes) }),
     pending: new Map(node.pending),
     fence: node.fence,
     authority: node.authority,
@@ -73,18 +77,24 @@ function isOthers({ owner, authority }: MemoryNode): boolean {
   return owner !== null && owner !== authority?.fleet;
 }
 
+function probeAnswers(node: MemoryNode, questions: readonly ProbeQuestion[]): ProbeAnswers {
+  return new Map(
+    questions.map((one) => [probeKey(one), (one.probe as Partial<SimulatedProbe>).simulate?.(node, one.key) ?? []]),
+  );
+}
+
 function textAt(node: MemoryNode, path: string): Uint8Array | null {
   const accounts = accountFile(node, path);
   if (accounts !== undefined) return new TextEncoder().encode(accounts);
-  const entry = node.files.get(path);
+  const entry = node.files.get(path) ?? node.assumed.get(path);
   if (entry?.type !== "file" || !entry.readable || entry.content.size > TEXT_LIMIT) return null;
   return entry.content.bytes();
 }
 
 function pathFact(node: MemoryNode, question: PathQuestion): PathFact {
-  const entry = node.files.get(question.path);
+  const entry = node.files.get(question.path) ?? node.assumed.get(question.path);
   const place = node.files.place(question.path);
-  if (entry === undefined || place.kind !== "place") return { found: null };
+  if (entry === undefined) return { found: null };
   const { type, mode, owner, group } = entry;
   return {
     found: {
@@ -97,7 +107,10 @@ function pathFact(node: MemoryNode, question: PathQuestion): PathFact {
       size: entry.type === "file" ? entry.content.size : entry.type === "link" ? entry.target.length : 0,
       sha256: entry.type === "file" && question.hash && entry.readable ? entry.content.sha256 : null,
       target: entry.type === "link" ? entry.target : null,
-      empty: entry.type === "directory" && question.entries ? node.files.isEmpty(place.path) : null,
+      empty:
+        entry.type === "directory" && question.entries && place.kind === "place"
+          ? node.files.isEmpty(place.path)
+          : null,
     },
   };
 }

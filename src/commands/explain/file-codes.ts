@@ -61,6 +61,8 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "unknown-unit": "There is no such unit. They are written role:NAME or parcel:ID; rollcall board lists them.",
   "unquoted-mode": 'Quote file modes, as in mode: "0644".',
   "not-loaded": "A network setting is written, but nothing loads it, so no new connection can confirm it.",
+  "check-unprovable":
+    "A command's unless runs in every audit, so it must be able to fail and must not change the node.",
   "unused-file": "No resource ships this file.",
   "unused-role": "No node has this role. Add it: rollcall node set NAME roles+=ROLE.",
   "wrong-type": "The key wants another kind of value: text, a list, or a map.",

@@ -10,6 +10,7 @@ import { type RoleKeys, roleSchema } from "../schema/role.ts";
 import { shippedContent } from "../shipped-content.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
+import { expandComposites } from "./expand-composites.ts";
 
 /** A manifest as its file has it. */
 export interface RoleFile extends Omit<RoleKeys, "resources"> {
@@ -71,14 +72,17 @@ export function withShippedFiles(
   const known = alone.get(manifest);
   if (known !== undefined) return { value: known, diagnostics: [] };
   const diagnostics: Diagnostic[] = [];
-  const resources = manifest.resources.flatMap(({ index, record, only }): PlacedResource[] => {
+  const expanded = expandComposites(manifest.resources, role, files, ({ index }, problem) =>
+    diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem)),
+  );
+  const resources = expanded.flatMap(({ index, record, only }): PlacedResource[] => {
     const { content, problem } = shippedContent(record, role, files);
     if (problem === null)
       return [{ index, declared: { role, record, content, ...(only === undefined ? {} : { only }) } }];
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem));
     return [];
   });
-  const complete = manifest.complete && resources.length === manifest.resources.length;
+  const complete = manifest.complete && diagnostics.length === 0;
   const value = { ...manifest, resources, complete };
   if (manifest.resources.every(({ record }) => !("source" in record))) {
     alone.set(manifest, value);

@@ -38,6 +38,8 @@ function conflict(first: Claim, second: Claim, draft: Draft): Diagnostic[] {
     const isApart = both.every(({ only }) => only !== undefined) && meetOn(both, having, draft).length === 0;
     return isApart ? [] : sameRole(first, second);
   }
+  const [{ record: one }, { record: other }] = both;
+  if (one.type === other.type && resourceType(one.type).agrees?.(one, other) === true) return [];
   const others = new Set(nodesWith.get(second.role.stem));
   const shared = having.filter((node) => others.has(node));
   const nodes = meetOn(both, shared, draft).map(({ stem }) => stem);
@@ -66,7 +68,15 @@ function sameRole(first: Claim, second: Claim): Diagnostic[] {
 
 /** What a resource wants, whatever it is called and wherever its bytes come from. */
 function declaration({ declared: { record, content } }: PlacedResource): string {
-  return stableJson({ ...record, id: null, content: null, source: null, bytes: content?.sha256 ?? null });
+  return stableJson({
+    ...record,
+    id: null,
+    restarts: null,
+    reloads: null,
+    content: null,
+    source: null,
+    bytes: content?.sha256 ?? null,
+  });
 }
 
 /**

@@ -13,6 +13,7 @@ import { repeatedNames } from "./repeated-names.ts";
 import { requirements, requiresCycles, rolloutOrder } from "./requirements.ts";
 import { resourceIds } from "./resource-ids.ts";
 import { listedSecrets, resourceProblems } from "./resource-problems.ts";
+import { auditChecks, editedFiles, notifiedUnits } from "./resource-references.ts";
 import type { Rule } from "./rule.ts";
 import { templates } from "./templates.ts";
 import { unloadedNetwork } from "./unloaded-network.ts";
@@ -37,6 +38,9 @@ export const RULES: readonly Rule[] = [
   listedSecrets,
   knownSelectors,
   conflicts,
+  notifiedUnits,
+  editedFiles,
+  auditChecks,
   templates,
   unloadedNetwork,
   unusedFiles,

@@ -1,4 +1,5 @@
 import { type Changes, type Compared, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
+import { claimsOf } from "../../plan/drift/ownership.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -21,10 +22,16 @@ export function restartsBeside(
   );
   if (concerned.length === 0) return [];
   const ours = causesIn(work, released);
+  // Several roles may declare one unit. It restarts once.
+  const restarted = new Set(changes.changing);
+  const isFirst = ({ resource }: DriftEntry): boolean =>
+    claimsOf(resource).every((claim) => !restarted.has(claim) && restarted.add(claim));
   return concerned.flatMap((role) =>
-    compareNode([role], compared, changes).entries.filter(
-      (entry) => isService(entry) && (isRunningAndDue(entry, ours) || (isDown(entry) && watched.has(keyOf(entry)))),
-    ),
+    compareNode([role], compared, changes)
+      .entries.filter(
+        (entry) => isService(entry) && (isRunningAndDue(entry, ours) || (isDown(entry) && watched.has(keyOf(entry)))),
+      )
+      .filter(isFirst),
   );
 }
 

@@ -64,7 +64,7 @@ export function nodeWork(
   const roles = everyRole.map((role) => bind(role, { secrets, scope: nodeScope(node) }));
   // All of the node is asked about: one answer serves every role, and costs no process more.
   const questions = roles.flatMap((role) =>
-    role.resources.map(({ record }) => resourceType(record.type).questions(record)),
+    role.resources.map(({ record }) => resourceType(record.type).questions(record, secrets)),
   );
   const whole = {
     node,

@@ -57,7 +57,7 @@ export interface NodeIdentity {
   /** Kernel name as `uname -s` says it: `Linux`, `Darwin`. */
   readonly kernel: string;
   /** Package manager and service manager found, by program name. */
-  readonly has: ReadonlySet<"dpkg" | "systemd">;
+  readonly has: ReadonlySet<"dpkg" | "rpm" | "systemd">;
   /** Where it has neither curl nor wget: which machine it is, as `uname -m` says it. null: it has one. */
   readonly fetchesNothing: string | null;
 }

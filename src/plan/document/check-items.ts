@@ -39,6 +39,9 @@ export function checkItems(role: Conduct, known: readonly Declared[], items: rea
 
 function checksOf({ record }: Declared): readonly RunText[] {
   return (resourceType(record.type).runs?.(record) ?? []).filter(
-    ({ step }) => step === "health" || step === "validate",
+    ({ step }) =>
+      step === "health" ||
+      (step === "verify" && resourceType(record.type).auditChecks !== undefined) ||
+      step === "validate",
   );
 }

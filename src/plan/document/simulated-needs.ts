@@ -27,7 +27,9 @@ export function simulatedPrerequisites(
   const leaving = wanted.filter((resource) => isToGo(resource) && !claimsOf(resource).some((one) => claimed.has(one)));
   const units = unitSources(before, after);
   /** Not there before the role makes them. */
-  const made = new Set(all.filter((one) => provides(one.record, "account") && !isToGo(one)).map(nameOf));
+  const made = new Set(
+    all.filter((one) => (provides(one.record, "account") || provides(one.record, "group")) && !isToGo(one)).map(nameOf),
+  );
   const named = all.map(({ record }) => field(record, "owner") ?? field(record, "user")).filter(isText);
   const going = leaving.filter(({ record }) => provides(record, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
@@ -63,6 +65,9 @@ export function seedSimulation(
     const isLeaving = isToGo(resource) && !claimsOf(resource).some((claim) => claimed.has(claim));
     resourceType(resource.record.type).seed?.(node, resource.record, isLeaving);
   }
+  // What a role ships itself is not there before.
+  for (const one of after.flatMap((role) => role.resources))
+    if (provides(one.record, "file") && one.content !== null) node.assumed.delete(pathOf(one));
 }
 
 function claimsOf({ record }: Declared): readonly string[] {

@@ -29,6 +29,12 @@ export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly 
         )
     );
   };
-  const checkpoint = resources.findIndex((one, index) => index > first && !acted.has(one) && !isInBatch(index));
-  return checkpoint === -1 ? [] : resources.slice(checkpoint);
+  const checkpoint = resources.findIndex(
+    (one, index) =>
+      index > first &&
+      (resourceType(one.record.type).readsEarlier?.(one.record) === true || (!acted.has(one) && !isInBatch(index))),
+  );
+  // Independent units come last, and may require what is deferred.
+  const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));
+  return checkpoint === -1 ? [] : [...resources.slice(checkpoint), ...independents];
 }

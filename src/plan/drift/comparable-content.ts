@@ -39,7 +39,9 @@ export function comparableContents(
     if (path === undefined || (finding.verb !== "write" && finding.verb !== "remove")) return [];
     const found = facts.paths.get(path)?.found ?? null;
     if (found !== null && found.type !== "file") return [];
-    const declared = finding.verb === "write" ? asInGit(resource) : null;
+    const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
+    // The rest of an edited file is the node's, and may be secret. Only a simulated one is shown.
+    if (type.editsPath === true && !isImagined) return editedPart(role.name, resource, path);
     const mayHoldSecrets = before.has(path) || type.secretRefs !== undefined;
     return {
       role: role.name,
@@ -47,14 +49,19 @@ export function comparableContents(
       path,
       declared,
       onNode: found === null ? null : { size: found.size, sha256: found.sha256 },
-      hidden:
-        isImagined || found === null
-          ? null
-          : mayHoldSecrets
-            ? "it may hold secrets"
-            : hiddenByMode(found.mode, resource),
+      hidden: isImagined || found === null ? null : whyHidden(mayHoldSecrets, found.mode, resource),
     };
   });
+}
+
+function whyHidden(mayHoldSecrets: boolean, mode: string, resource: Declared): string | null {
+  return mayHoldSecrets ? "it may hold secrets" : hiddenByMode(mode, resource);
+}
+
+function editedPart(role: string, resource: Declared, path: string): ComparableContent[] {
+  const declared = asInGit(resource);
+  const hidden = "only a part of the file is managed";
+  return declared === null ? [] : [{ role, resource: resource.record.id, path, declared, onNode: null, hidden }];
 }
 
 /** With secrets by reference, also where the run knows them. */

@@ -4,6 +4,7 @@ import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { CompareContext, Declared, Finding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { noticeClaims } from "../../resources/unit-notices.ts";
 import type { Conduct } from "../../units/contract.ts";
 import { driftItem } from "./drift-item.ts";
 
@@ -49,6 +50,8 @@ export function compareNode(
 ): { readonly entries: readonly DriftEntry[]; readonly changes: Changes } {
   const isDeclared = (path: string): boolean =>
     everyRole.some(({ resources }) => resources.some((one) => isDeclaredPresent(one) && declaredPath(one) === path));
+  const everyResource = everyRole.flatMap(({ resources }) => resources);
+  const declaredPaths = (): readonly string[] => everyResource.flatMap(pathsOf);
   const entries: DriftEntry[] = [];
   const discovered = at.toISOString();
   const changing = new Set(before.changing);
@@ -62,6 +65,8 @@ export function compareNode(
         changingIds,
         earlierDrift,
         isDeclared,
+        everyResource,
+        declaredPaths,
         siblings: role.resources,
       };
       const finding = type.compare(resource, facts, context);
@@ -75,8 +80,8 @@ export function compareNode(
       });
       if (finding.verb === "noop" || role.mode === "observe") continue;
       changingIds.add(resource.record.id);
-      for (const claim of type.claims(resource.record)) changing.add(claim);
-      earlierDrift ||= type.claims(resource.record).length > 0;
+      for (const claim of changedClaims(resource)) changing.add(claim);
+      earlierDrift ||= type.hasSideEffects === true || type.claims(resource.record).length > 0;
     }
   }
   return { entries, changes: { changing, earlierDrift } };
@@ -85,7 +90,19 @@ export function compareNode(
 /** A package that goes brings no units, so only paths count. */
 function leavingPaths({ resource, release }: DriftEntry): readonly string[] {
   if (release?.ready !== true) return [];
-  return resourceType(resource.record.type)
-    .claims(resource.record)
-    .filter((claim) => claim.startsWith("path:"));
+  return [...pathsOf(resource).map((path) => `path:${path}`), ...noticeClaims(resource.record)];
+}
+
+function changedClaims(resource: Declared): readonly string[] {
+  const { record } = resource;
+  const path = declaredPath(resource);
+  return [
+    ...resourceType(record.type).claims(record),
+    ...(path === null ? [] : [`path:${path}`]),
+    ...noticeClaims(record),
+  ];
+}
+
+function pathsOf(resource: Declared): readonly string[] {
+  return changedClaims(resource).flatMap((claim) => /^(?:path|created):(.*)/s.exec(claim)?.[1] ?? []);
 }

@@ -1,5 +1,7 @@
 import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { Declared } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { writtenPaths } from "../../shell/operations/index.ts";
 import { claimsOf } from "./ownership.ts";
 
@@ -11,14 +13,16 @@ const CLAIMS = [
   /^path:\/etc\/(sudoers-rs|sudo\.conf|nologin|default\/(ssh|ufw)|sysconfig|crypto-policies|authselect|selinux|nftables|sssd|fail2ban)(\/|$)/,
   /^path:.*\/\.ssh(\/(authorized_keys2?|rc))?$/,
   /^path:\/(root|home(\/[^/]+)?)(\/\.(bashrc|zshenv|config\/fish\/config\.fish))?$/,
-  /^user:/,
+
   /^unit:(sshd?|networking|systemd-networkd|systemd-resolved|NetworkManager|nftables|iptables|netfilter-persistent|firewalld|ufw|sssd|fail2ban)\.(service|socket)$/,
   /^package:(openssh-server|sudo|sudo-rs|pam|NetworkManager|fail2ban|ifupdown|netplan\.io|network-manager|nftables|iptables|iptables-persistent|firewalld|ufw|libpam-[^:]*|sssd)(:|$)/,
 ];
 
 /** May a change of it lock rollcall out? */
 export function mayLockOut(resource: Declared): boolean {
-  return resource.record.confirm === true || claimsOf(resource).some(controlsAccess);
+  const { record } = resource;
+  if (record.confirm === true || resourceType(record.type).mayLockOut?.(record) === true) return true;
+  return [...claimsOf(resource), `path:${declaredPath(resource)}`].some(controlsAccess);
 }
 
 /** `path:/etc/ssh/sshd_config`, `unit:ssh.service`, `package:sudo`. */

@@ -1,6 +1,7 @@
+import { folderOf } from "../../kit/paths.ts";
 import type { Declared, ResourceRecord } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
-import { isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 
 /** What the roles of a node say is theirs there, so that nobody takes it away (DESIGN §3.2: released items). */
@@ -9,19 +10,27 @@ export interface DeclaredClaims {
   declaredBy(resource: Declared): Declared | undefined;
   /** Something declared needs it to be there, although nothing declares it. */
   needs(resource: Declared): boolean;
+  /** Its directory removes whatever is not declared. */
+  purges(resource: Declared): boolean;
 }
 
 /** `roles`: all that the node has, not only those that a run is about. */
 export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
   const byClaim = new Map<string, Declared>();
   const needed = new Set<string>();
+  const purged = new Set<string>();
   for (const resource of roles.flatMap((role) => role.resources)) {
     for (const claim of claimsOf(resource)) byClaim.set(claim, resource);
     if (!isDeclaredPresent(resource)) continue;
     for (const claim of [...claimsOf(resource), ...unitFileOf(resource)]) needed.add(claim);
+    const path = declaredPath(resource);
+    if (path === null) continue;
+    needed.add(meetingPoint(`path:${path}`));
+    if ("purge" in resource.record && resource.record.purge === true) purged.add(path);
   }
   return {
     declaredBy: (resource) => claimsOf(resource).flatMap((claim) => byClaim.get(claim) ?? [])[0],
+    purges: (resource) => purged.has(folderOf(declaredPath(resource) ?? "")),
     needs: (resource) =>
       claimsOf(resource).some(
         (claim) => needed.has(claim) || (provides(resource.record, "directory") && holdsSome(claim, needed)),

@@ -48,7 +48,7 @@ export function releaseDrift(
   const inScope = released.filter(({ owned }) => scope.only === null || scope.only.has(owned.role));
   for (const entry of inScope.toReversed()) {
     const { owned, gone } = entry;
-    const fated = isKeptElsewhere(entry, scope, kept) ? "keep" : fate(owned, scope);
+    const fated = fateOf(entry, scope, kept);
     const changing = changingOf.get(owned.role) ?? new Set<string>();
     changingOf.set(owned.role, changing);
     const finding = gone === null ? left([], fated) : judge(gone, fated, scope, facts, changing);
@@ -102,6 +102,12 @@ function entryOf(
 function keptClaims(released: readonly OwnedEntry[], scope: ReleaseScope): ReadonlySet<string> {
   const kept = released.filter(({ owned }) => fate(owned, scope) !== "remove");
   return new Set(kept.flatMap(({ gone }) => (gone === null ? [] : claimsOf(gone))));
+}
+
+function fateOf(entry: OwnedEntry, scope: ReleaseScope, kept: ReadonlySet<string>): Fate {
+  const own = fate(entry.owned, scope);
+  if (entry.isPurged && own !== "observe") return "remove";
+  return isKeptElsewhere(entry, scope, kept) ? "keep" : own;
 }
 
 function isKeptElsewhere({ owned, gone }: OwnedEntry, scope: ReleaseScope, kept: ReadonlySet<string>): boolean {

@@ -11,6 +11,8 @@ export interface OwnedEntry {
   readonly owned: OwnedResource;
   /** The resource as one that is to be gone; null: it cannot be taken away. */
   readonly gone: Declared | null;
+  /** The `purge` of its directory removes it. */
+  readonly isPurged?: true;
 }
 
 /** A record beside the roles of its node: whose each entry is now. */
@@ -68,6 +70,7 @@ function readOwned(owned: readonly OwnedResource[], { claims, byId }: Names): Ow
     if (entry === null) rejected += 1;
     else if (by !== undefined) declared.push({ entry, by });
     else if (entry.gone !== null && claims.needs(entry.gone)) needed.push(entry);
+    else if (entry.gone !== null && claims.purges(entry.gone)) released.push({ ...entry, isPurged: true });
     else released.push(entry);
   }
   return { released, declared, needed, rejected };
@@ -86,10 +89,20 @@ export function ownedResource({ record }: Declared, role: Pick<Conduct, "name" |
   if (known?.role === role.name && known.on_release === role.onRelease) return known;
   const removal = resourceType(record.type).removal(record);
   if (removal === null) return null;
-  const taking = removal === "stays" ? null : removal;
+  const taking =
+    removal === "stays" ? null : { ...removal, ...mapNotices(record, (units: readonly string[]) => units.join(" ")) };
   const owned = { role: role.name, type: record.type, id: record.id, removal: taking, on_release: role.onRelease };
   owning.set(record, owned);
   return owned;
+}
+
+/** A removal restarts and reloads what a change would. The node's record holds only text, so the lists are joined there. */
+function mapNotices<From, To>(
+  { restarts, reloads }: { readonly restarts?: From | undefined; readonly reloads?: From | undefined },
+  convert: (units: From) => To,
+): Readonly<Record<string, To>> {
+  const stated = Object.entries({ restarts, reloads }).filter(([, units]) => String(units ?? "") !== "");
+  return Object.fromEntries(stated.map(([key, units]) => [key, convert(units as From)]));
 }
 
 const WATCHED = "login:";
@@ -152,7 +165,12 @@ function read(owned: OwnedResource): OwnedEntry | null {
   const removal = isWatchedLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
   if (removal === null) return { owned, gone: null };
   const type = resourceType(owned.type);
-  const record = type.schema.safeParse({ ...removal, type: owned.type, id: owned.id }).data;
+  const record = type.schema.safeParse({
+    ...removal,
+    ...mapNotices(removal, (units: string) => units.split(" ")),
+    type: owned.type,
+    id: owned.id,
+  }).data;
   if (record === undefined || type.removal(record) !== null) return null;
   const gone = { role: owned.role, record, content: null };
   return type.problems(gone, []).some(({ severity }) => severity === "error") ? null : { owned, gone };

@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { type UnitName, unitKey } from "../../model/node/node-question.ts";
+import { TEXT_LIMIT, type UnitName, unitKey } from "../../model/node/node-question.ts";
 import type { Declared, Trigger } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -30,12 +30,38 @@ export function stepsFor(entries: readonly DriftEntry[], roles: readonly Conduct
   const pending = new PendingNotes(roles, facts);
   const lastOf = new Map<DriftEntry, number>();
   const steps: Step[] = [];
+  let current = facts;
   for (const entry of sideBySide(actedOn(entries, roles))) {
     const notes = pending.before(entry);
-    steps.push(...stepsOf(entry, roles, facts, notes));
+    const own = stepsOf(entry, roles, current, notes);
+    steps.push(...own);
+    current = own.flatMap(({ effects }) => effects).reduce(afterWriting, current);
     lastOf.set(entry, steps.length - 1);
   }
   return { steps: withDaemonReloads(withConfigLoads(withPackageTransactions(steps)), facts), lastOf };
+}
+
+/** An edit of a file builds on what earlier steps of the same run have made of it. */
+function afterWriting(facts: NodeFacts, effect: NodeEffect): NodeFacts {
+  if (effect.do !== "write-file" || !facts.texts.has(effect.path) || effect.content.size > TEXT_LIMIT) return facts;
+  const { path, content, mode, owner, group } = effect;
+  const acl = effect.keepsAcl ? { acl: facts.paths.get(path)?.found?.acl ?? [] } : {};
+  const found = {
+    type: "file",
+    mode,
+    owner,
+    group,
+    size: content.size,
+    sha256: content.sha256,
+    target: null,
+    empty: null,
+    ...acl,
+  } as const;
+  return {
+    ...facts,
+    texts: new Map(facts.texts).set(path, content.bytes()),
+    paths: new Map(facts.paths).set(path, { found }),
+  };
 }
 
 /** Of neighbours that are independent first what each has first, so that sixty of them cost little more than one: files, then services. */

@@ -8,8 +8,15 @@ export const COMMAND_DOCS: ResourceDocs = {
   verbs: [
     {
       verb: "run",
-      does: "runs it with sh as root, stdin closed; skipped where creates already exists",
-      params: { run: "as declared", creates: "as declared", reason: "why it is not idempotent" },
+      does: "runs it with sh, stdin closed",
+      params: {
+        because: "the ids that triggered it",
+        repeats: "true: only the trigger makes it run",
+        unverified: "true: nothing proves its result",
+        run: "as declared",
+        creates: "as declared",
+        reason: "why it is not idempotent",
+      },
     },
     { verb: "noop", does: "only reported: it has run", params: { reason: "why it is not idempotent" } },
   ],
@@ -20,6 +27,17 @@ export const COMMAND_DOCS: ResourceDocs = {
       severity: "warn",
       means: "declared idempotent: false, listed in every report; it runs when creates is missing or not declared",
     },
+    {
+      codes: ["unless-fails"],
+      severity: "drift",
+      means: "the check in `unless` fails; a check that depends on a file above needs `run_on` too",
+    },
+    {
+      codes: ["run-due"],
+      severity: "drift",
+      means: "a resource in `run_on` changes, or has changed since the command last ran",
+    },
+    { codes: ["secret-absent"], severity: "warn", means: "this run lacks a secret, so it is not checked" },
     NOT_OBSERVED,
   ],
 };

@@ -1,40 +1,63 @@
 import * as z from "zod";
+import { sha256Hex } from "../../kit/digest.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
-import { absolutePath, boolean, text } from "../../model/scalar.ts";
+import type { CheckQuestion, UnitName } from "../../model/node/node-question.ts";
+import { NO_QUESTIONS, unitKey } from "../../model/node/node-question.ts";
+import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
+import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
+import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { replayPath } from "../../simulation/from-report.ts";
-import { commonKeys } from "../common-keys.ts";
-import type { Finding, Observed, Problem, ResourceType } from "../contract.ts";
+import { commonKeys, environmentName, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, Declared, Finding, Problem, ResourceType, RunText } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import { isHealthCheck } from "../health-check.ts";
+import { inlineSecrets } from "../key-problems.ts";
+import { declaredPath } from "../paths/declared-path.ts";
+import { standsAt } from "../paths/path-comparison.ts";
+import { error } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
+import { validateCommand } from "../validate-key.ts";
 import { COMMAND_DOCS } from "./command-docs.ts";
-
-export interface CommandRecord {
-  readonly type: "command";
-  readonly id: string;
-  /** Shell lines, run by sh as root with stdin closed. */
-  readonly run: string;
-  /** What is there if and only if the command has run. */
-  readonly creates?: string | undefined;
-  readonly idempotent: boolean;
-  /** Why it is not idempotent; there if and only if it is not. */
-  readonly reason?: string | undefined;
-}
+import { commandStep, execute, scriptText } from "./command-script.ts";
 
 const schema = z
   .strictObject({
     type: z.literal("command"),
     ...commonKeys,
-    run: z
-      .string()
-      .max(65_536)
-      .regex(/^[^\0]*\S[^\0]*$/, "must be a command")
-      .describe("Shell lines, run by sh as root with stdin closed."),
-    creates: absolutePath
+    run: validateCommand.describe("Shell lines, run by sh with stdin closed."),
+    creates: absolutePath.optional().describe("A path that the command creates. It runs only while that is missing."),
+    unless: validateCommand
       .optional()
       .describe(
-        "A path that the command creates; when it exists, the command is not run. Required unless idempotent is false.",
+        "A read-only check, limited to 30 seconds. The command runs when it fails, and it must pass afterwards. Audits run it too.",
       ),
+    run_on: z
+      .array(text)
+      .min(1)
+      .optional()
+      .describe(
+        "Ids of resources above. The command also runs when one of them changes, even if that run is interrupted.",
+      ),
+    undo: validateCommand
+      .optional()
+      .describe(
+        "Reverses the command in a rollback, and must be safe to repeat. It runs first, or after the files are restored if only `run_on` caused the run.",
+      ),
+    user: account.optional().describe("Who runs `run`, `unless` and `undo`. Default: root."),
+    cwd: absolutePath.optional().describe("Their working directory. Default: `/`."),
+    env: z
+      .record(
+        environmentName,
+        z.union([
+          z.string().regex(/^[^\0]*$/, "must not contain NUL"),
+          z.strictObject({ secret_ref: secretRef.transform(secretRefText) }),
+        ]),
+      )
+      .optional()
+      .describe("Their environment: name → value, or `{ secret_ref: … }`."),
     idempotent: boolean
       .prefault("true")
       .describe(
@@ -42,89 +65,181 @@ const schema = z
       ),
     reason: text.optional().describe("Why idempotent is false, for whoever reads the warning."),
   })
-  .transform((written): CommandRecord => ({ ...written, id: written.id ?? `command:${nameOf(written)}` }));
+  .transform(withDefaultId);
 
-/** The escape hatch: a command that has run when what it creates is there (host-state §2, §5; DESIGN §3.2). */
+type CommandRecord = z.output<typeof schema>;
+
 export const command: ResourceType<CommandRecord> = {
   type: "command",
-  summary: "The escape hatch: a shell command, and the path that it creates.",
-  query: "lstat of creates",
+  summary: "A shell command, with the path that it creates, a check of its result, or the changes that trigger it.",
+  query: "lstat of creates; the exit status of unless",
   docs: COMMAND_DOCS,
   hasSideEffects: true,
   schema,
-  problems: ({ record }) => commandProblems(record),
-  runs: (record) => [{ step: "apply", text: record.run, as: "root" }],
-  claims: (record) => (record.creates === undefined ? [] : [`created:${record.creates}`]),
-  stands: ({ record }, facts) => hasRun(record, facts) === true,
+  problems: ({ record }, siblings) => [
+    ...conditionProblems(record),
+    ...triggerProblems(record, siblings),
+    ...inlineSecrets("env", record.env ?? {}),
+  ],
+  bind: (resource, { secrets }) => (resource.record.env === undefined ? resource : { ...resource, secrets }),
+  secretRefs,
+  runs,
+  auditChecks: ({ unless }) => (unless === undefined ? {} : { unless }),
+  claims: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
+  stands: (resource, facts) => hasRun(resource, facts) === true,
   removal: () => "stays",
-  replay: (node, { creates }) => replayPath(node, { path: creates }, null),
-  questions: (record) => ({
-    ...NO_QUESTIONS,
-    paths: record.creates === undefined ? [] : [{ path: record.creates, hash: false, entries: false }],
-  }),
-  observe: ({ record }, facts) => observe(record, facts),
-  compare: ({ record }, facts) => compare(record, facts),
-  actions: ({ record }, { verb }) =>
-    singleAction(verb, [{ do: "run-command", run: record.run, creates: record.creates ?? null }]),
+  questions: (record, secrets) => {
+    const resource = { role: "", record, content: null, ...(secrets === undefined ? {} : { secrets }) };
+    const check = missingSecrets(resource).length === 0 ? checkOf(resource) : null;
+    return {
+      ...NO_QUESTIONS,
+      paths: record.creates === undefined ? [] : [{ path: record.creates, hash: false, entries: false }],
+      checks: check === null ? [] : [check],
+    };
+  },
+  observe: (resource, facts) => ({ has_run: hasRun(resource, facts) }),
+  compare,
+  actions: (resource, finding) => singleAction(finding.verb, effects(resource, finding)),
+  trigger: (resource, other) =>
+    other.role === resource.role && resource.record.run_on?.includes(other.record.id)
+      ? { unit: triggerName(resource), how: "restart" }
+      : null,
+  describe: (_record, { params }) =>
+    params.unverified === true ? "unverified: neither unless nor a health check proves its result" : "",
+  replay: (node, { creates }) => {
+    if (typeof creates === "string") replayPath(node, { path: creates }, null);
+  },
 };
 
-function observe(record: CommandRecord, facts: NodeFacts): Observed | null {
-  return { has_run: hasRun(record, facts) };
+function secretRefs({ env = {} }: CommandRecord): readonly string[] {
+  return Object.values(env).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
 }
 
-/** null: nothing on the node tells. */
-function hasRun(record: CommandRecord, facts: NodeFacts): boolean | null {
-  const fact = record.creates === undefined ? undefined : facts.paths.get(record.creates);
-  return fact === undefined ? null : fact.found !== null;
+function missingSecrets({ record, secrets }: Declared<CommandRecord>): readonly string[] {
+  return secretRefs(record).filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
 }
 
-/**
- * A command that is not idempotent is named in every report, also when there is nothing to do (host-state §5): that the
- * node's state cannot prove it is what the reader must know. It runs when `creates` is missing or not declared.
- */
-function compare(record: CommandRecord, facts: NodeFacts): Finding | null {
-  const done = hasRun(record, facts);
-  const { run, creates, reason } = record;
-  const params = creates === undefined ? { run } : { run, creates };
-  if (!record.idempotent) {
-    const isDone = done === true;
-    const said = isDone ? { reason } : { ...params, reason };
-    return { verb: isDone ? "noop" : "run", severity: "warn", reasons: ["not-idempotent"], params: said };
-  }
-  if (done === null) return unsatisfiable("not-observed");
-  return done ? null : { verb: "run", severity: "drift", reasons: ["has-not-run"], params };
+function runs(record: CommandRecord): readonly RunText[] {
+  const steps = [
+    ["apply", record.run],
+    ["verify", record.unless],
+    ["rollback", record.undo],
+  ] as const;
+  return steps.flatMap(([step, lines]) =>
+    lines === undefined ? [] : { step, text: scriptText(lines, record, secretPlaceholder), as: record.user ?? "root" },
+  );
 }
 
-function commandProblems({ idempotent, creates, reason }: CommandRecord): readonly Problem[] {
+/** The key covers all that the check depends on, so that a plan expects a changed check to fail. */
+function checkOf(resource: Declared<CommandRecord>): CheckQuestion | null {
+  const { unless, user, cwd, env } = resource.record;
+  if (unless === undefined) return null;
+  return { key: `unless:${sha256Hex(stableJson({ unless, user, cwd, env }))}`, step: commandStep(unless, resource) };
+}
+
+/** A trigger is stored on the node like a pending restart, under a name that no unit can have. */
+function triggerName({ role, record }: Declared): UnitName {
+  return { name: `command-${sha256Hex(`${role} ${record.id}`).slice(0, 16)}`, user: null };
+}
+
+/** Null: nothing on the node tells. A check that was not run, as in the live plan of a pull request, has not passed. */
+function hasRun(resource: Declared<CommandRecord>, facts: NodeFacts): boolean | null {
+  const { creates } = resource.record;
+  const path = creates === undefined ? undefined : facts.paths.get(creates);
+  const check = checkOf(resource);
+  if (check === null) return path === undefined ? null : path.found !== null;
+  const result = facts.checks.get(check.key);
+  return result?.kind === "ran" && result.exit === 0 && path?.found !== null;
+}
+
+function compare(resource: Declared<CommandRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
+  const { run, creates, unless, run_on, idempotent } = resource.record;
+  const secrets = missingSecrets(resource);
+  if (secrets.length > 0) return { verb: "noop", severity: "warn", reasons: ["secret-absent"], params: { secrets } };
+  const done = hasRun(resource, facts);
+  const due = triggered(resource, done, facts, context);
+  if (due !== null) return due;
+  if (!idempotent) return notIdempotent(resource.record, done ?? run_on !== undefined);
+  if (done === null) return creates === undefined ? null : unsatisfiable("not-observed");
+  return done ? null : drifted("run", [unless === undefined ? "has-not-run" : "unless-fails"], { run, creates });
+}
+
+function triggered(
+  resource: Declared<CommandRecord>,
+  done: boolean | null,
+  facts: NodeFacts,
+  context: CompareContext,
+): Finding | null {
+  const { run, unless, run_on } = resource.record;
+  if (run_on === undefined) return null;
+  const pending = facts.pending.get(unitKey(triggerName(resource)))?.because ?? [];
+  const because = [...new Set([...pending, ...run_on.filter((id) => context.changingIds.has(id))])];
+  if (because.length === 0) return null;
+  const isVerified = unless !== undefined || context.siblings.some(({ record }) => isHealthCheck(record));
+  const inputs = context.siblings
+    .filter(({ record }) => because.includes(record.id))
+    .flatMap((one) => declaredPath(one) ?? []);
+  const repeats = done ?? inputs.every((path) => standsAt(path, facts));
+  return drifted("run", ["run-due"], { run, because, repeats, unverified: isVerified ? undefined : true });
+}
+
+/** It is named in every report, also when there is nothing to do, because the node's state cannot prove it. */
+function notIdempotent({ run, creates, reason }: CommandRecord, isDone: boolean): Finding {
+  const params = isDone ? { reason } : { run, creates, reason };
+  return { ...drifted(isDone ? "noop" : "run", ["not-idempotent"], params), severity: "warn" };
+}
+
+function effects(resource: Declared<CommandRecord>, { reasons, params }: Finding): readonly NodeEffect[] {
+  const { run, creates = null, unless, run_on, undo, user, cwd, env } = resource.record;
+  if ((unless ?? run_on ?? undo ?? user ?? cwd ?? env) === undefined) return [{ do: "run-command", run, creates }];
+  const unit = triggerName(resource);
+  const isTriggered = reasons.includes("run-due");
+  const execution = execute({
+    key: unit.name,
+    run: commandStep(run, resource),
+    creates,
+    unless: checkOf(resource),
+    isTriggered,
+    undo: undo === undefined ? null : commandStep(undo, resource),
+    undoesAfterFiles: params.repeats === true,
+  });
+  return isTriggered ? [execution, { do: "clear-pending", unit }] : [execution];
+}
+
+function conditionProblems({ idempotent, creates, unless, run_on, reason }: CommandRecord): readonly Problem[] {
   if (!idempotent) return reason === undefined ? [REASON_MISSING] : [];
-  return [...(creates === undefined ? [CREATES_MISSING] : []), ...(reason === undefined ? [] : [REASON_UNUSED])];
+  return [
+    ...((creates ?? unless ?? run_on) === undefined ? [CREATES_MISSING] : []),
+    ...(reason === undefined ? [] : [REASON_UNUSED]),
+  ];
 }
 
-const CREATES_MISSING: Problem = {
-  code: "creates-missing",
-  severity: "error",
-  key: "run",
-  message: "rollcall cannot tell whether this command has run",
-  hint: "add creates: /path with a path it creates, or idempotent: false with a reason",
-};
-const REASON_MISSING: Problem = {
-  code: "reason-missing",
-  severity: "error",
-  key: "idempotent",
-  message: "a command that is not idempotent needs a reason",
-  hint: 'add reason: "…"; every report repeats it',
-};
-const REASON_UNUSED: Problem = {
-  code: "reason-unused",
-  severity: "error",
-  key: "reason",
-  message: "only a command with idempotent: false has a reason",
-  hint: "remove it, or add idempotent: false",
-};
-
-/** One line that names it: what it creates, or how it begins. */
-function nameOf(record: { readonly run: string; readonly creates?: string | undefined }): string {
-  if (record.creates !== undefined) return record.creates;
-  const [first = ""] = record.run.trim().split("\n");
-  return first.slice(0, 60).trim();
+function triggerProblems({ id, run_on = [] }: CommandRecord, siblings: readonly Declared[]): readonly Problem[] {
+  const ids = siblings.map(({ record }) => record.id);
+  const above = ids.slice(0, ids.lastIndexOf(id));
+  return run_on.flatMap((wanted, index) => {
+    if (above.includes(wanted)) return [];
+    const meant = above.find((known) => known.endsWith(`:${wanted}`));
+    const hint = meant === undefined ? "name the id of a resource above in this role" : `did you mean ${meant}?`;
+    return error("unknown-resource", `run_on.${index}`, `no resource above this command has the id ${wanted}`, hint);
+  });
 }
+
+const CREATES_MISSING = error(
+  "creates-missing",
+  "run",
+  "rollcall cannot tell whether this command has run",
+  "add creates: /path, unless: with a check, run_on: with what triggers it, or idempotent: false with a reason",
+);
+const REASON_MISSING = error(
+  "reason-missing",
+  "idempotent",
+  "a command that is not idempotent needs a reason",
+  'add reason: "…"; every report repeats it',
+);
+const REASON_UNUSED = error(
+  "reason-unused",
+  "reason",
+  "only a command with idempotent: false has a reason",
+  "remove it, or add idempotent: false",
+);

@@ -16,21 +16,32 @@ export const DIRECTORY_DOCS: ResourceDocs = {
   verbs: [
     { verb: "install", does: "creates the directory, with its owner and mode", params: OWNED_PARAMS },
     ...ATTRIBUTE_VERBS,
-    { verb: "remove", does: "removes the directory, which must be empty", params: {} },
+    { verb: "remove", does: "removes the directory, which must be empty unless `purge` is set", params: {} },
+    {
+      verb: "write",
+      does: "applies `purge` and `recurse`, as the verbs above do too",
+      params: { purges: "the names that are removed", except: "the paths that `recurse` leaves out" },
+    },
   ],
   reasons: [
     MISSING_REASON,
     ...ATTRIBUTE_REASONS,
+    {
+      codes: ["undeclared-entries"],
+      severity: "drift",
+      means: "`purge` found something that no role of the node declares",
+    },
+    { codes: ["nested-attributes"], severity: "drift", means: "`recurse` found another owner, group or mode below it" },
     { codes: ["exists"], severity: "drift", means: "an empty directory exists, but absent is declared" },
     {
       codes: ["not-empty"],
       severity: "error",
-      means: "absent is declared, but the directory is not empty; rollcall never empties it",
+      means: "absent is declared, but the directory is not empty; only `purge` empties it",
     },
     {
       codes: ["unreadable"],
       severity: "error",
-      means: "absent is declared, but rollcall could not read whether it is empty",
+      means: "its entries could not be listed, or a name contains a control character",
     },
     ...PATH_OBSTACLES,
     NOT_OBSERVED,

@@ -2,19 +2,33 @@ import * as z from "zod";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
-import { absolutePath, mode } from "../../model/scalar.ts";
+import { absolutePath, boolean, mode } from "../../model/scalar.ts";
 import { replayPath } from "../../simulation/from-report.ts";
-import { commonKeys } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, Observed, ResourceType } from "../contract.ts";
-import { attributeFinding, missingFolder } from "../paths/path-comparison.ts";
-import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
-import { pathProblems } from "../paths/path-problems.ts";
+import { commonKeys, sourcePath, withDefaultId } from "../common-keys.ts";
+import type {
+  CompareContext,
+  Declared,
+  Finding,
+  Observed,
+  Problem,
+  ResourceType,
+  WrittenResource,
+} from "../contract.ts";
+import type { OwnedPath } from "../paths/path-comparison.ts";
+import { attributeFinding, missingFolder, withAttributeDefaults } from "../paths/path-comparison.ts";
+import type { PathDeclaration } from "../paths/path-owner.ts";
+import { pathOwner, statedOwnerKeys } from "../paths/path-owner.ts";
+import { error, pathProblems } from "../paths/path-problems.ts";
+import { removeTree } from "../paths/tree-operations.ts";
 import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
+import type { DirectoryContent } from "./directory-content.ts";
+import { contentEffects, contentQuestions, describeContent, withContent } from "./directory-content.ts";
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
 
-export interface DirectoryRecord extends PathRecord {
+export interface DirectoryRecord extends PathDeclaration, DirectoryContent {
+  readonly source?: string | undefined;
   readonly type: "directory";
 }
 
@@ -23,33 +37,117 @@ const schema = z
     type: z.literal("directory"),
     ...commonKeys,
     path: absolutePath.describe("Absolute path of the directory, without //, /./ or /../."),
-    mode: mode.prefault("0755").describe('Octal, quoted: "0755".'),
-    ...ownerKeys,
+    mode: mode.optional().meta({ default: "0755" }).describe('Octal, quoted: "0755".'),
+    ...statedOwnerKeys,
+    source: sourcePath
+      .optional()
+      .describe(
+        "A directory below `host-roles/<role>/files/`. Each of its files and directories becomes a resource with this owner and group.",
+      ),
+    purge: boolean
+      .optional()
+      .describe(
+        "true: remove everything in it that no role of the node declares. With `state: absent`, remove it with its content.",
+      ),
+    recurse: boolean
+      .optional()
+      .describe(
+        "true: the stated owner, group and mode, and only those, also apply to everything below it that has no declaration of its own.",
+      ),
+    file_mode: mode
+      .optional()
+      .describe(
+        'The mode of files below it. Default: `mode` with `recurse`, otherwise "0644" for the files of `source`.',
+      ),
   })
-  .transform((written): DirectoryRecord => ({ ...written, id: written.id ?? `directory:${written.path}` }));
+  .transform(
+    (written): DirectoryRecord => withDefaultId(written.recurse ? written : withAttributeDefaults(written, "0755")),
+  );
 
 type Found = NonNullable<PathFact["found"]>;
 
-/** A directory itself, never what it holds (host-state §2, §3; DESIGN §3.2). */
 export const directory: ResourceType<DirectoryRecord> = {
   type: "directory",
   replay: replayPath,
   provides: "directory",
-  summary: "A directory: its mode, owner and group, or its absence. Its content is not managed.",
-  query: "lstat of all paths and their parent folders; for paths to be removed, whether they are empty",
+  summary:
+    "A directory: its mode, owner and group, or its absence. Optionally a shipped tree, and what else it may contain.",
+  query:
+    "lstat of all paths and their parent folders; for paths to be removed, whether they are empty; `find` for purge and recurse",
   docs: DIRECTORY_DOCS,
   schema,
-  problems: ({ record }) => pathProblems(record.path),
+  problems: ({ record }) => [...pathProblems(record.path), ...contentProblems(record)],
   ...pathOwner,
+  expand,
+  describe: (record, finding) =>
+    finding.verb === "remove" && record.purge ? "with all that it contains" : describeContent(record, finding),
+  readsEarlier: ({ purge }) => purge === true,
   questions: (record) => ({
     ...NO_QUESTIONS,
+    probes: record.state === "absent" ? [] : contentQuestions(record),
     paths: [{ path: record.path, hash: false, entries: record.state === "absent" }, ...folderQuestions(record.path)],
   }),
   observe: ({ record }, facts) => observe(record, facts),
   compare: (resource, facts, context) =>
     onSafePath(resource.record.path, facts, context, compare(resource, facts, context)),
-  actions: (resource, finding) => singleAction(finding.verb, effects(resource, finding)),
+  actions: (resource, finding, facts) => singleAction(finding.verb, effects(resource, finding, facts)),
 };
+
+const SYSTEM_DIRECTORY = /^\/(s?bin|boot|etc|home|lib\w*|root|run|usr(\/(s?bin|lib\w*|share))?|var(\/lib)?)$/;
+
+function contentProblems({ path, purge, recurse, source, file_mode, state }: DirectoryRecord): readonly Problem[] {
+  if ((purge || recurse) && SYSTEM_DIRECTORY.test(path))
+    return [
+      error(
+        "not-ours",
+        purge ? "purge" : "recurse",
+        `the content of ${path} belongs to the system`,
+        "name a directory below it",
+      ),
+    ];
+  if (state === "absent" && source !== undefined)
+    return [error("content-of-absent", "source", "an absent directory has no content", "remove source")];
+  return file_mode === undefined || recurse
+    ? []
+    : [error("invalid-value", "file_mode", "file_mode applies to no file", "add source or recurse: true")];
+}
+
+/** Parents come before their content. Digests cover these parts, so their form must not change. */
+function expand(
+  record: DirectoryRecord,
+  list: (source: string) => readonly string[],
+): readonly WrittenResource[] | null {
+  const { path, source, mode: bits, owner, group, purge, recurse, file_mode } = record;
+  if (source === undefined || record.state === "absent") return null;
+  const names = list(source);
+  const parents = names.flatMap((name) =>
+    [...name.matchAll(/\//g)].map(({ index }) => `${path}/${name.slice(0, index)}`),
+  );
+  const options = { purge: purge?.toString(), ...(recurse ? { recurse: "true", file_mode } : {}) };
+  const fileMode = file_mode ?? (recurse ? bits : undefined);
+  return [
+    ...[...new Set([path, ...parents])].map(
+      (one): WrittenResource => ({ type: "directory", path: one, mode: bits, owner, group, ...options }),
+    ),
+    ...names.map(
+      (name): WrittenResource => ({
+        type: "file",
+        path: `${path}/${name}`,
+        source: `${source}/${name}`,
+        mode: fileMode,
+        owner,
+        group,
+      }),
+    ),
+  ];
+}
+
+/** An attribute that is not stated stays as it is. */
+function effective(record: DirectoryRecord, facts: NodeFacts): OwnedPath {
+  const found = facts.paths.get(record.path)?.found;
+  const { path, mode: bits = found?.mode, owner = found?.owner, group = found?.group } = record;
+  return withAttributeDefaults({ path, mode: bits, owner, group }, "0755");
+}
 
 function observe(record: DirectoryRecord, facts: NodeFacts): Observed | null {
   const fact = facts.paths.get(record.path);
@@ -71,8 +169,12 @@ function compare({ record }: Declared<DirectoryRecord>, facts: NodeFacts, contex
   const fact = facts.paths.get(record.path);
   if (fact === undefined) return unsatisfiable("not-observed");
   if (record.state === "absent") return compareAbsent(record, fact.found, context);
-  if (fact.found === null) return missingFolder(record.path, facts, context) ?? install(record);
-  return comparePresent(record, fact.found);
+  const wanted = effective(record, facts);
+  const own =
+    fact.found === null
+      ? (missingFolder(record.path, facts, context) ?? install(wanted))
+      : comparePresent(wanted, fact.found);
+  return withContent(own, record, facts, context);
 }
 
 /** Only an empty directory is removed; one that something before this empties is judged again afterwards. */
@@ -81,27 +183,38 @@ function compareAbsent(record: DirectoryRecord, found: PathFact["found"], contex
   if (found.type === "link") return unsatisfiable("link-in-the-way");
   if (found.type !== "directory") return unsatisfiable("special-in-the-way");
   const inside = `path:${record.path}/`;
-  const emptied = [...context.changing].some((claim) => claim.startsWith(inside));
+  const emptied = record.purge === true || [...context.changing].some((claim) => claim.startsWith(inside));
   if (found.empty === null && !emptied) return unsatisfiable("unreadable");
   if (found.empty === false && !emptied) return unsatisfiable("not-empty");
   return { verb: "remove", severity: "drift", reasons: ["exists"], params: {} };
 }
 
 /** host-state §4 has `install` for it: the verb that creates a directory, mode and owner with it. */
-function install({ mode: declaredMode, owner, group }: DirectoryRecord): Finding {
+function install({ mode: declaredMode, owner, group }: OwnedPath): Finding {
   const params = { mode: declaredMode, owner, group };
   return { verb: "install", severity: "drift", reasons: ["missing"], params };
 }
 
-function comparePresent(record: DirectoryRecord, found: Found): Finding | null {
+function comparePresent(record: OwnedPath, found: Found): Finding | null {
   if (found.type === "link") return unsatisfiable("link-in-the-way");
   if (found.type !== "directory") return unsatisfiable("special-in-the-way");
   return attributeFinding(record, found);
 }
 
-function effects({ record }: Declared<DirectoryRecord>, finding: Finding): readonly NodeEffect[] {
-  const { path, mode: declaredMode, owner, group } = record;
-  if (finding.verb === "remove") return [{ do: "remove-directory", path }];
+function effects({ record }: Declared<DirectoryRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
+  const { path, mode: declaredMode, owner, group } = effective(record, facts);
+  if (finding.verb === "remove") return [record.purge ? removeTree({ path }) : { do: "remove-directory", path }];
   const dropsAcl = finding.reasons.includes("acl");
-  return [{ do: "make-directory", path, mode: declaredMode, owner, group, ...(dropsAcl ? { dropsAcl } : {}) }];
+  const own: NodeEffect = {
+    do: "make-directory",
+    path,
+    mode: declaredMode,
+    owner,
+    group,
+    ...(dropsAcl ? { dropsAcl } : {}),
+  };
+  // An earlier step may create the directory together with its content.
+  const due =
+    record.recurse && finding.verb === "install" ? { ...finding, params: { except: [], ...finding.params } } : finding;
+  return [own, ...contentEffects(record, due)];
 }

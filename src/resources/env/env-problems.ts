@@ -1,6 +1,6 @@
 import { formatEnvironmentFile } from "../../kit/environment-file/environment-file-format.ts";
-import { secretReason } from "../../model/secret/secret.ts";
 import type { Problem } from "../contract.ts";
+import { inlineSecrets } from "../key-problems.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 
 interface EnvDeclaration {
@@ -11,10 +11,7 @@ interface EnvDeclaration {
 
 /** What the schema of an environment file cannot say: secrets in clear, and what no such file can carry (DESIGN §3.2). */
 export function envProblems({ path, vars, state }: EnvDeclaration): readonly Problem[] {
-  const plain = Object.entries(vars).flatMap(([name, value]) =>
-    typeof value === "string" ? [[name, value] as const] : [],
-  );
-  return [...pathProblems(path), ...absentProblems(state, vars), ...plain.flatMap(inlineSecret), ...unfit(vars)];
+  return [...pathProblems(path), ...absentProblems(state, vars), ...inlineSecrets("vars", vars), ...unfit(vars)];
 }
 
 function absentProblems(state: EnvDeclaration["state"], vars: EnvDeclaration["vars"]): readonly Problem[] {
@@ -23,14 +20,6 @@ function absentProblems(state: EnvDeclaration["state"], vars: EnvDeclaration["va
   return [
     { code: "content-of-absent", severity: "error", key: "vars", message: "an absent file has no variables", hint },
   ];
-}
-
-function inlineSecret([name, value]: readonly [string, string]): readonly Problem[] {
-  const reason = secretReason(name, value);
-  if (reason === null) return [];
-  const message = `${name} looks like a secret: ${reason}`;
-  const hint = `write { secret_ref: "env:${name}" }, and rotate the secret: it is in the git history now`;
-  return [{ code: "inline-secret", severity: "error", key: `vars.${name}`, message, hint }];
 }
 
 /** A secret's value is not known here; its name is judged with an empty one. */

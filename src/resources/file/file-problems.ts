@@ -1,8 +1,9 @@
 import { headOf, INLINE_LIMIT } from "../../model/file-content.ts";
 import type { Declared, Problem, ResourceRecord } from "../contract.ts";
+import type { StatedAttributes } from "../paths/path-comparison.ts";
 import { error, pathProblems } from "../paths/path-problems.ts";
 
-interface FileDeclaration extends ResourceRecord {
+interface FileDeclaration extends ResourceRecord, StatedAttributes {
   readonly path: string;
   readonly content?: string | undefined;
   readonly source?: string | undefined;
@@ -18,7 +19,7 @@ export function fileProblems({ record, content }: Declared<FileDeclaration>): re
   ];
 }
 
-function contentProblems({ state, content, source }: FileDeclaration): readonly Problem[] {
+function contentProblems({ state, content, source, mode, owner, group }: FileDeclaration): readonly Problem[] {
   if (state === "absent") {
     if (content === undefined && source === undefined) return [];
     const hint = "remove content and source, or set state: present";
@@ -27,7 +28,7 @@ function contentProblems({ state, content, source }: FileDeclaration): readonly 
     ];
   }
   const hint = 'write content: | with the text (content: "" for an empty file), or source: with a name below files/';
-  if (content === undefined && source === undefined)
+  if ((content ?? source ?? mode ?? owner ?? group) === undefined)
     return [error("content-missing", "content", "a file needs content or source", hint)];
   if (content !== undefined && source !== undefined)
     return [error("content-twice", "source", "a file has content or source, not both", "remove one of the two")];

@@ -4,27 +4,32 @@ import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, boolean, mode } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
+import { assumeFile } from "../../simulation/assumptions.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
-import { commonKeys } from "../common-keys.ts";
+import { commonKeys, sourcePath, withDefaultId } from "../common-keys.ts";
 import type { Binding, CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
 import { fileEffects } from "../paths/file-effects.ts";
+import type { OwnedPath, StatedAttributes } from "../paths/path-comparison.ts";
 import {
   attributeFinding,
   differingAttributes,
   fileToRemove,
   missingFolder,
   notRegular,
+  withAttributeDefaults,
 } from "../paths/path-comparison.ts";
-import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
+import type { PathDeclaration } from "../paths/path-owner.ts";
+import { pathOwner, statedOwnerKeys } from "../paths/path-owner.ts";
 import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCandidate, validationRuns } from "../validate-key.ts";
+import { attributeEffects, compareAttributes, isAttributesOnly } from "./file-attributes.ts";
 import { FILE_DOCS } from "./file-docs.ts";
 import { fileProblems } from "./file-problems.ts";
 
-export interface FileRecord extends PathRecord {
+export interface FileRecord extends PathDeclaration, StatedAttributes {
   readonly type: "file";
   /** The text itself; its bytes are its UTF-8. */
   readonly content?: string | undefined;
@@ -42,16 +47,19 @@ const schema = z
     type: z.literal("file"),
     ...commonKeys,
     path: absolutePath.describe("Absolute path of the file, without //, /./ or /../."),
-    content: z.string().optional().describe("The text, written as UTF-8. Use either content or source."),
-    source: z
+    content: z
       .string()
-      .regex(/^(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+$/u, "must be a path below the role's files folder")
+      .optional()
+      .describe(
+        "The text, written as UTF-8. Use either content or source. With neither, the file must exist, and only the stated mode, owner and group are managed.",
+      ),
+    source: sourcePath
       .optional()
       .describe(
         "A file of the repository, below `host-roles/<role>/files/`. May be binary. Use either source or content.",
       ),
-    mode: mode.prefault("0644").describe('Octal, quoted: "0644".'),
-    ...ownerKeys,
+    mode: mode.optional().meta({ default: "0644" }).describe('Octal, quoted: "0644".'),
+    ...statedOwnerKeys,
     template: boolean
       .prefault("false")
       .describe(
@@ -64,7 +72,10 @@ const schema = z
         "Create the file if it is missing, and never compare it afterwards: for what the service itself changes later.",
       ),
   })
-  .transform((written): FileRecord => ({ ...written, id: written.id ?? `file:${written.path}` }));
+  .transform(
+    (written): FileRecord =>
+      withDefaultId(isAttributesOnly(written) ? written : withAttributeDefaults(written, "0644")),
+  );
 
 type Found = NonNullable<PathFact["found"]>;
 
@@ -81,16 +92,29 @@ export const file: ResourceType<FileRecord> = {
   shownPath: (record) => record.path,
   runs: validationRuns,
   ...pathOwner,
+  removal: (record) => (isAttributesOnly(record) ? "stays" : pathOwner.removal(record)),
+  stands: (resource, facts) => isAttributesOnly(resource.record) || pathOwner.stands(resource, facts),
+  seed: (node, record) => {
+    if (isAttributesOnly(record)) assumeFile(node, record.path, "");
+  },
   bind,
   questions: (record) => ({
     ...NO_QUESTIONS,
-    paths: [{ path: record.path, hash: record.state === "present", entries: false }, ...folderQuestions(record.path)],
+    paths: [
+      { path: record.path, hash: record.state === "present" && !isAttributesOnly(record), entries: false },
+      ...folderQuestions(record.path),
+    ],
   }),
   observe: ({ record }, facts) => observe(record, facts),
   compare: (resource, facts, context) =>
     onSafePath(resource.record.path, facts, context, compare(resource, facts, context)),
   actions: ({ record, content }, finding, facts) =>
-    singleAction(finding.verb, fileEffects(record, content, finding, facts)),
+    singleAction(
+      finding.verb,
+      isAttributesOnly(record)
+        ? attributeEffects(record)
+        : fileEffects(withAttributeDefaults(record, "0644"), content, finding, facts),
+    ),
 };
 
 /** A node's own text. That every variable is defined is a rule of `validate`, so here it is a fault of ours. */
@@ -120,17 +144,19 @@ function observe(record: FileRecord, facts: NodeFacts): Observed | null {
 }
 
 function compare(resource: Declared<FileRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
-  const { record, content } = resource;
+  const { content } = resource;
+  const record = withAttributeDefaults(resource.record, "0644");
   const fact = facts.paths.get(record.path);
   if (fact === undefined) return unsatisfiable("not-observed");
   if (record.state === "absent") return fileToRemove(fact.found);
+  if (isAttributesOnly(record)) return compareAttributes(resource.record, fact.found, context);
   if (content === null) throw new Error(`${record.id} of role ${resource.role} is present and has no content`);
   if (fact.found === null) return missingFolder(record.path, facts, context) ?? write(record, content, ["missing"]);
   if (record.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
   return comparePresent(record, content, fact.found);
 }
 
-function comparePresent(record: FileRecord, content: FileContent, found: Found): Finding | null {
+function comparePresent(record: OwnedPath, content: FileContent, found: Found): Finding | null {
   const obstacle = notRegular(found);
   if (obstacle !== null) return obstacle;
   if (found.sha256 === null) return unsatisfiable("unreadable");
@@ -138,7 +164,7 @@ function comparePresent(record: FileRecord, content: FileContent, found: Found):
   return write(record, content, ["content", ...differingAttributes(record, found)]);
 }
 
-function write(record: FileRecord, content: FileContent, reasons: readonly string[]): Finding {
+function write(record: OwnedPath, content: FileContent, reasons: readonly string[]): Finding {
   const { mode: declaredMode, owner, group } = record;
   const { sha256, size } = content;
   return { verb: "write", severity: "drift", reasons, params: { mode: declaredMode, owner, group, sha256, size } };

@@ -30,6 +30,7 @@ export const PACKAGE_DOCS: ResourceDocs = {
         downgrade: "true: the declared version is older",
       },
     },
+    { verb: "write", does: "sets or lifts the hold", params: NAME },
     {
       verb: "remove",
       does: "removes it with apt; its configuration files stay",
@@ -56,7 +57,9 @@ export const PACKAGE_DOCS: ResourceDocs = {
       severity: "error",
       means: "the name is virtual: other packages provide it, so it has no version",
     },
-    { codes: ["no-dpkg"], severity: "error", means: "the node has no dpkg" },
+    { codes: ["no-dpkg"], severity: "error", means: "the node has neither dpkg nor dnf" },
+    { codes: ["hold"], severity: "drift", means: "its hold differs" },
+    { codes: ["hold-unsupported"], severity: "error", means: "dnf has no holds; pin `version` instead" },
     NOT_OBSERVED,
   ],
 };

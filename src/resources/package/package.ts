@@ -2,13 +2,18 @@ import * as z from "zod";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts, PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { boolean } from "../../model/scalar.ts";
 import { replayPackage } from "../../simulation/from-report.ts";
 import { commonKeys, presence } from "../common-keys.ts";
 import type { Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import { exclusiveKeys } from "../key-problems.ts";
+import { error } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { compareDebianVersions } from "./debian-version.ts";
 import { PACKAGE_DOCS } from "./package-docs.ts";
+import { withOptions } from "./package-options.ts";
 
 export interface PackageRecord {
   readonly type: "package";
@@ -17,38 +22,61 @@ export interface PackageRecord {
   readonly name: string;
   /** An exact Debian version, or `present` for any. */
   readonly version: string;
+  readonly names?: readonly string[] | undefined;
+  readonly hold?: boolean | undefined;
+  readonly purge?: boolean | undefined;
+  readonly recommends?: boolean | undefined;
   readonly state: "present" | "absent";
 }
+
+const packageName = z
+  .string()
+  .max(200)
+  .regex(/^(?:[A-Z]|[A-Za-z0-9][\w+.-]*[\w+.])(:[a-z0-9][\w-]*)?$/, "must be a package name, :architecture allowed");
 
 const schema = z
   .strictObject({
     type: z.literal("package"),
     ...commonKeys,
-    name: z
-      .string()
-      .max(200)
-      .regex(
-        /^[a-z0-9][a-z0-9+.-]*[a-z0-9+.](:[a-z0-9][a-z0-9-]*)?$/,
-        "must be a Debian package name, :architecture allowed",
-      )
-      .describe("Package name: `curl`, or `libc6:i386` for one architecture."),
+    name: packageName.optional().describe("Package name: `curl`, or `libc6:i386` for one architecture."),
+    names: z
+      .array(packageName)
+      .optional()
+      .describe("Or several names. Each becomes a resource with the other keys of this one."),
     version: z
       .string()
       .max(200)
-      .regex(/^(present|([0-9]+:)?[0-9][A-Za-z0-9.+~-]*)$/, "must be an exact Debian version, or present for any")
+      .regex(/^(present|([0-9]+:)?[0-9][\w.+~^-]*)$/, "must be an exact version, or present for any")
       .default("present")
-      .describe("An exact Debian version, epoch and revision included, or `present` for any."),
+      .describe("An exact version as dpkg or rpm prints it, epoch and revision included, or `present` for any."),
+    hold: boolean
+      .optional()
+      .describe(
+        "apt only. true keeps upgrades away from it, and false lifts a hold. If left out, a hold blocks changes.",
+      ),
+    purge: boolean
+      .optional()
+      .describe("With `state: absent`: also delete its configuration and data. With apt this cannot be rolled back."),
+    recommends: boolean
+      .optional()
+      .describe("Whether recommended packages are installed with it. Default: the node's own setting."),
     state: presence,
   })
-  .transform((written): PackageRecord => ({ ...written, id: written.id ?? `package:${written.name}` }));
+  .transform(
+    (written): PackageRecord => ({
+      ...written,
+      name: written.name ?? "",
+      id: written.id ?? `package:${written.name ?? ""}`,
+    }),
+  );
 
 /** An apt package (host-state §2, §3; DESIGN §3.2). */
 export const packageType: ResourceType<PackageRecord> = {
   type: "package",
   replay: replayPackage,
   provides: "package",
-  summary: "A Debian package: installed in any version or an exact one, or absent.",
-  query: "dpkg-query -W of all names; of all packages when a name may be virtual",
+  summary: "An apt or dnf package: installed in any version or an exact one, or absent.",
+  query: "dpkg-query or rpm -q of all names; of all packages when a name may be virtual",
   docs: PACKAGE_DOCS,
   hasSideEffects: true,
   schema,
@@ -59,15 +87,28 @@ export const packageType: ResourceType<PackageRecord> = {
     const fact = facts.packages.get(record.name);
     return fact !== undefined && (fact.providedBy.length > 0 || present(matching(record, fact)).length > 0);
   },
-  removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
+  removal: ({ name, state, hold }) =>
+    state === "absent" ? null : { name, state: "absent", ...(hold ? { hold: "false" } : {}) },
+  expand: ({ name, names, version, state, hold, purge, recommends }) => {
+    const options = { hold: hold?.toString(), purge: purge?.toString(), recommends: recommends?.toString() };
+    if (names === undefined || name !== "") return null;
+    return [...new Set(names)].map((one) => ({ type: "package", name: one, version, state, ...options }));
+  },
+  describe: ({ hold, purge, state }) =>
+    purge ? "purge" : hold === undefined || state === "absent" ? "" : `hold: ${hold}`,
   questions: (record) => ({ ...NO_QUESTIONS, packages: [record.name] }),
   observe: ({ record }, facts) => observe(record, facts),
   compare,
-  actions: (resource, finding, facts) => singleAction(finding.verb, effects(resource, finding, facts)),
+  actions: (resource, finding, facts) =>
+    singleAction(finding.verb, withOptions(resource.record, effects(resource, finding, facts), facts)),
   interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null),
 };
 
 function problems({ record }: Declared<PackageRecord>): readonly Problem[] {
+  if (record.name === "") return [error("missing-key", "name", "name is missing", "add name: or names:")];
+  if (record.names !== undefined) return exclusiveKeys({ name: record.name, names: record.names });
+  if (record.purge && record.state === "present")
+    return [error("invalid-value", "purge", "only a removal purges", "add state: absent, or remove purge")];
   if (record.state === "present" || record.version === "present") return [];
   return [
     {
@@ -100,16 +141,26 @@ function observe(record: PackageRecord, facts: NodeFacts): Observed | null {
 }
 
 function compare({ record }: Declared<PackageRecord>, facts: NodeFacts): Finding | null {
-  if (!facts.identity.has.has("dpkg")) return unsatisfiable("no-dpkg");
+  const { has } = facts.identity;
+  if (!has.has("dpkg") && !has.has("rpm")) return unsatisfiable("no-dpkg");
+  if (!has.has("dpkg") && record.hold === true) return unsatisfiable("hold-unsupported");
   const fact = facts.packages.get(record.name);
   if (fact === undefined) return unsatisfiable("not-observed");
-  return record.state === "absent" ? compareAbsent(record, fact) : comparePresent(record, fact);
+  return record.state === "absent"
+    ? compareAbsent(record, fact)
+    : (comparePresent(record, fact) ?? compareHold(record, fact));
+}
+
+function compareHold(record: PackageRecord, fact: PackageFact): Finding | null {
+  const isHeld = representative(record, fact)?.want === "hold";
+  return (record.hold ?? isHeld) === isHeld ? null : drifted("write", ["hold"], { name: record.name });
 }
 
 function compareAbsent(record: PackageRecord, fact: PackageFact): Finding | null {
-  const there = present(matching(record, fact));
+  const there = record.purge ? matching(record, fact) : present(matching(record, fact));
   if (there.length === 0) return null;
-  if (there.some((instance) => instance.want === "hold")) return unsatisfiable("package-held");
+  if (record.hold === undefined && there.some((instance) => instance.want === "hold"))
+    return unsatisfiable("package-held");
   return {
     verb: "remove",
     severity: "drift",
@@ -133,7 +184,7 @@ function comparePresent(record: PackageRecord, fact: PackageFact): Finding | nul
     return install(record, [instance.status], { repair: true });
   }
   if (pinned === null || pinned === instance.version) return null;
-  if (instance.want === "hold") return unsatisfiable("package-held", "version");
+  if (instance.want === "hold" && record.hold === undefined) return unsatisfiable("package-held", "version");
   const downgrade = compareDebianVersions(pinned, instance.version) < 0;
   return {
     verb: "upgrade",
@@ -151,7 +202,15 @@ function install(record: PackageRecord, reasons: readonly string[], more: Readon
 function effects({ record }: Declared<PackageRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
   if (finding.verb !== "remove") {
     const version = record.version === "present" ? null : record.version;
-    return [{ do: "install-package", name: record.name, version, repair: finding.params.repair === true }];
+    return [
+      {
+        do: "install-package",
+        name: record.name,
+        version,
+        repair: finding.params.repair === true,
+        ...(record.recommends === undefined ? {} : { recommends: record.recommends }),
+      },
+    ];
   }
   const fact = facts.packages.get(record.name) ?? { instances: [], providedBy: [] };
   return present(matching(record, fact)).map((instance) => ({ do: "remove-package", name: nameOf(record, instance) }));

@@ -80,3 +80,23 @@ export function attributeFinding(record: OwnedPath, found: Found): Finding | nul
 function sameAccount(declared: string, name: string, number: number | undefined): boolean {
   return declared === name || (number !== undefined && declared === String(number));
 }
+
+/** Attributes of which only the stated ones are managed. */
+export interface StatedAttributes {
+  readonly mode?: string | undefined;
+  readonly owner?: string | undefined;
+  readonly group?: string | undefined;
+}
+
+export function differingStated(stated: StatedAttributes, found: Found): readonly string[] {
+  const { mode = found.mode, owner = found.owner, group = found.group } = stated;
+  return differingAttributes({ path: "", mode, owner, group }, found).filter((reason) => reason !== "acl");
+}
+
+/** Fills in root as owner and group, and the given mode. */
+export function withAttributeDefaults<R extends StatedAttributes>(
+  record: R,
+  mode: string,
+): R & Omit<OwnedPath, "path"> {
+  return { ...record, mode: record.mode ?? mode, owner: record.owner ?? "root", group: record.group ?? "root" };
+}

@@ -67,3 +67,15 @@ export const NOT_OBSERVED: ReasonDoc = {
   severity: "error",
   means: "the node did not answer the question",
 };
+
+export const EXISTS_REASON: ReasonDoc = {
+  codes: ["exists"],
+  severity: "drift",
+  means: "it exists, but absent is declared",
+};
+
+export const FILE_MISSING: ReasonDoc = {
+  codes: ["file-missing"],
+  severity: "error",
+  means: "the file does not exist, and this resource does not create it",
+};

@@ -4,7 +4,10 @@ import type { ResourceRecord, ResourceType } from "../contract.ts";
 import { type OwnedPath, standsAt } from "./path-comparison.ts";
 
 /** The record of a type that owns one path. */
-export interface PathRecord extends ResourceRecord, OwnedPath {
+export type PathRecord = PathDeclaration & OwnedPath;
+
+export interface PathDeclaration extends ResourceRecord {
+  readonly path: string;
   readonly state: "present" | "absent";
 }
 
@@ -15,8 +18,15 @@ export const ownerKeys = {
   state: presence,
 };
 
+/** The same for a type that fills in the defaults itself, because some of its records manage only what they state. */
+export const statedOwnerKeys = {
+  owner: account.optional().meta({ default: "root" }).describe("A user of the node, by name or number."),
+  group: account.optional().meta({ default: "root" }).describe("A group of the node, by name or number."),
+  state: presence,
+};
+
 /** What each of them claims, finds and leaves. */
-export const pathOwner: Pick<ResourceType<PathRecord>, "claims" | "stands" | "removal"> = {
+export const pathOwner: Pick<ResourceType<PathDeclaration>, "claims" | "stands" | "removal"> = {
   claims: ({ path }) => [`path:${path}`],
   stands: ({ record }, facts) => standsAt(record.path, facts),
   removal: ({ path, state }) => (state === "absent" ? null : { path, state: "absent" }),

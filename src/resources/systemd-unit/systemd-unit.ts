@@ -7,6 +7,7 @@ import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
 import type { Action, Declared, Finding, Observed, ResourceType } from "../contract.ts";
 import { dueRestart } from "../due-restart.ts";
+import { agreeExceptFor } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { validateCommand, validationRuns } from "../validate-key.ts";
 import { linkQuestions } from "./install-links.ts";
@@ -98,6 +99,7 @@ export const systemdUnit: ResourceType<UnitRecord> = {
   trigger: (resource, other, facts, siblings) =>
     triggerOf(resource.record, resource.role, other, unitFact(resource.record, facts), siblings),
   unit: unitName,
+  agrees: (one, other) => agreeExceptFor(one, other, "restart_on", "reload_on", "validate"),
   interrupts: (change) => (change.verb === "stop" ? "stop" : dueRestart(change)),
   unread: ({ name, state, restart_on, reload_on }, changed) =>
     state === "started" && name.endsWith(".service")

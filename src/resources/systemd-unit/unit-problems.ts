@@ -72,7 +72,9 @@ function orderProblems(
 function unitFileProblems(record: UnitDeclaration, earlier: readonly Declared[]): readonly Problem[] {
   if (record.unit_file === undefined) return [];
   const present = earlier.filter(isDeclaredPresent);
-  const known = present.some((other) => other.record.type === "package" || declaredPath(other) === record.unit_file);
+  const known = present.some(
+    (other) => ["package", "download", "git"].includes(other.record.type) || declaredPath(other) === record.unit_file,
+  );
   if (known) return [];
   const message = `${record.unit_file} is neither a file above in this role nor shipped by a package above`;
   return [

@@ -1,6 +1,7 @@
 import type { UnitFact } from "../../model/node/node-facts.ts";
 import type { CompareContext, Declared, Trigger } from "../contract.ts";
 import { declaredPath } from "../paths/declared-path.ts";
+import { noticeFor, noticesAmong } from "../unit-notices.ts";
 import { environmentFiles, matchesGlob, readUnitSettings } from "./unit-settings.ts";
 
 /** Of a unit's record, what decides when it is restarted. */
@@ -35,6 +36,8 @@ export function triggerOf(
   const named = { name: unit.name, user: unit.user ?? null };
   const sameRole = other.role === role;
   if (sameRole && unit.restart_on.includes(other.record.id)) return { unit: named, how: "restart" };
+  const noticed = noticeFor(unit.name, other.record);
+  if (noticed !== null) return { unit: named, how: noticed };
   if (sameRole && unit.reload_on.includes(other.record.id)) return { unit: named, how: "reload" };
   const path = declaredPath(other);
   if (path === null) return null;
@@ -61,6 +64,8 @@ export function dueInThisRun(
     });
   const known = new Set(due.map(({ path }) => path));
   const elsewhere = changingPaths(context).filter((path) => !known.has(path) && isRead(path));
+  const notices = noticesAmong(context.changing, unit.name).filter(({ id }) => !due.some((one) => one.id === id));
+  due.push(...notices.map((notice) => ({ ...notice, path: null })));
   const because = [...due.map(({ id }) => id), ...elsewhere.map((path) => `file:${path}`)];
   if (because.length === 0) return null;
   return { how: elsewhere.length > 0 || due.some(({ how }) => how === "restart") ? "restart" : "reload", because };

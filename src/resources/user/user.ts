@@ -8,7 +8,8 @@ import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, account, boolean, positiveInteger } from "../../model/scalar.ts";
 import { commonKeys, presence } from "../common-keys.ts";
-import type { Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
+import type { CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
+import { agreeExceptFor } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { differingKeyFiles, isSameSet, keyEffects, keyObstacle } from "./authorized-keys.ts";
@@ -53,7 +54,12 @@ const schema = z
       .describe("Numeric user id. By default a new account gets one that no removed account had."),
     home: absolutePath.optional().describe("Home folder. Not managed when left out; files are not moved."),
     shell: absolutePath.optional().describe("Login shell. Not managed when left out."),
-    groups: z.array(account).optional().describe("All its other groups; they must exist. Not managed when left out."),
+    groups: z
+      .array(account)
+      .optional()
+      .describe(
+        "All its other groups; they must exist. Lists from several roles are merged. Not managed when left out.",
+      ),
     append: boolean.optional().describe("true: add the account to `groups` and keep its other memberships."),
     authorized_keys: z
       .array(publicKey)
@@ -87,6 +93,8 @@ export const user: ResourceType<UserRecord> = {
       !/\/(nologin|false)$/.test(account.shell) || loginOf(record, facts).own.some(({ keys }) => keys?.length !== 0)
     );
   },
+  mayLockOut: () => true,
+  agrees: (one, other) => agreeExceptFor(one, other, "groups", "append", "system"),
   stands: ({ record }, facts) => (accountOf(record.name, facts) ?? null) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),
   questions,
@@ -139,7 +147,16 @@ function observe({ record }: Declared<UserRecord>, facts: NodeFacts): Observed |
   };
 }
 
-function compare({ record }: Declared<UserRecord>, facts: NodeFacts): Finding | null {
+/** Each role requires its own groups and keeps those that another role of the node gives the account. */
+function withSharedGroups(record: UserRecord, found: Account, { everyResource = [] }: CompareContext): UserRecord {
+  if (record.groups === undefined) return record;
+  const shared = everyResource
+    .map((other) => other.record as UserRecord)
+    .flatMap(({ type, name, groups = [] }) => (type === record.type && name === record.name ? groups : []));
+  return { ...record, groups: [...new Set([...record.groups, ...shared.filter((one) => found.groups.includes(one))])] };
+}
+
+function compare({ record }: Declared<UserRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
   const found = accountOf(record.name, facts);
   if (found === undefined) return unsatisfiable("not-observed");
   const login = loginOf(record, facts);
@@ -153,7 +170,10 @@ function compare({ record }: Declared<UserRecord>, facts: NodeFacts): Finding | 
   }
   if (home === undefined && authorized_keys !== undefined && found.home !== defaultHome(record))
     return unsatisfiable("home-elsewhere");
-  return difference(record, found, login, facts) ?? loginWarning(record, found, login, facts);
+  return (
+    difference(withSharedGroups(record, found, context), found, login, facts) ??
+    loginWarning(record, found, login, facts)
+  );
 }
 
 function compareAbsent(found: Account | null, login: Login): Finding | null {
@@ -206,7 +226,8 @@ function stated(params: Readonly<Record<string, unknown>>): Readonly<Record<stri
 const ACCOUNT_REASONS = ["missing", "uid", "home", "shell", "groups", "account-locked"];
 
 function effects({ record }: Declared<UserRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
-  const { name, system, uid, home = null, shell = null, groups = null, append, authorized_keys } = record;
+  const { name, system, uid, home = null, shell = null, append, authorized_keys } = record;
+  const groups = (finding.params.groups as readonly string[] | undefined) ?? null;
   const login = loginOf(record, facts);
   if (finding.verb === "remove") return [{ do: "remove-account", name }, ...keyRemovals(name, login, facts)];
   const setAccount: NodeEffect = {

@@ -12,10 +12,15 @@ rc_my_parse_change() {
 
 rc_my_query() { dpkg-query -W -f='${Status}|${Version}|${Architecture}\n' "$1" 2>/dev/null; }
 rc_my_held() { rc_my_query "$1" | grep -q '^hold '; }
-rc_my_offered() { [ -n "$(apt-cache show --no-all-versions -- "$1" 2>/dev/null)" ]; }
+
+rc_my_offered() {
+  if rc_my_uses_dnf; then rc_my_rpm_offered "$1"; return; fi
+  [ -n "$(apt-cache show --no-all-versions -- "$1" 2>/dev/null)" ]
+}
 
 # Whether the node already is as CHANGE asks. A name without an architecture means the node's own.
 rc_my_satisfied() {
+  if rc_my_uses_dnf; then rc_my_rpm_satisfied "$1"; return; fi
   rc_my_parse_change "$1"
   rc_my_native=${rc_my_native:-$(dpkg --print-architecture)}
   rc_my_found=$(rc_my_query "$rc_my_package")
@@ -66,6 +71,7 @@ rc_my_refuse_side_effects() {
 }
 
 rc_my_try_transaction() {
+  if rc_my_uses_dnf; then rc_my_dnf_transaction; return; fi
   set -- --no-remove
   if [ -n "$rc_my_going" ]; then
     rc_my_refuse_side_effects || return 1
@@ -133,6 +139,7 @@ rc_my_explain_unknown() {
 
 # Prints NAME=VERSION of every package that is at least partly installed.
 rc_my_inventory() {
+  if rc_my_uses_dnf; then rc_my_rpm_inventory; return; fi
   dpkg-query -W -f='${db:Status-Status} ${binary:Package}=${Version}\n' | grep -vE '^(not-installed|config-files) ' | cut -d ' ' -f 2
 }
 
@@ -153,7 +160,7 @@ rc_my_change_packages() {
     rc_my_await_locks || return 1
     rc_my_inventory >"$rc_my_journal.new" && sync "$rc_my_journal.new" && mv -f "$rc_my_journal.new" "$rc_my_journal.before"
   fi
-  rc_my_apt_transaction "$@"
+  if rc_my_uses_dnf; then rc_my_dnf_transaction --refresh; else rc_my_apt_transaction "$@"; fi
   set -- $?
   [ -z "$rc_my_journal" ] || rc_my_inventory >"$rc_my_journal.after"
   return "$1"
@@ -187,7 +194,7 @@ rc_my_revert_packages() {
   rc_my_select "$@" $rc_my_along
   [ -n "$rc_my_due" ] || return 0
   # Naming a dependency makes apt mark it as manually installed.
-  rc_my_automatic=${rc_my_coming:+$(apt-mark showauto $rc_my_coming)}
+  rc_my_automatic=${rc_my_coming:+$(apt-mark showauto $rc_my_coming 2>/dev/null)}
   if rc_my_try_transaction; then
     [ -z "$rc_my_automatic" ] || apt-mark auto $rc_my_automatic
     return 0

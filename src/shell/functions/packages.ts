@@ -1,9 +1,10 @@
 import type { PackageChange } from "../../model/node/node-effect.ts";
 import { words } from "../text.ts";
 import apt from "./apt.sh";
+import dnf from "./dnf.sh";
 import transactions from "./package-transactions.sh";
 
-export const PACKAGE_FUNCTIONS: string = [apt, transactions].join("\n");
+export const PACKAGE_FUNCTIONS: string = [apt, dnf, transactions].join("\n");
 
 /** In apt's notation: `NAME`, `NAME=VERSION`, or `NAME-` for a removal. */
 export function packageWords(changes: readonly PackageChange[]): string {

@@ -51,7 +51,7 @@ export type Operations = {
   readonly [Do in Exclude<NodeEffect["do"], "own">]: Operation<NodeEffect & { readonly do: Do }>;
 };
 
-/** Declares an operation in the folder of the resource type that needs it, and returns the function that requests it. @public */
+/** Declares an operation in the folder of the resource type that needs it, and returns the function that requests it. */
 export function defineOperation<Input extends object>(
   name: string,
   operation: Operation<Input>,

@@ -36,7 +36,7 @@ if [ -r /etc/machine-id ]; then
 while IFS= read -r rc_line; do printf 'machine-id %s\\n' "$rc_line"; done </etc/machine-id
 printf 'machine-id-rest %s\\n' "$rc_line"
 fi
-if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; fi
+if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then echo 'has rpm'; fi
 if [ -d /run/systemd/system ] && command -v systemctl >/dev/null 2>&1; then echo 'has systemd'; fi
 command -v curl >/dev/null 2>&1 || command -v wget >/dev/null 2>&1 || printf 'fetches-nothing %s\\n' "$(uname -m)"
 rc_read_fence
@@ -82,7 +82,7 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
       rebootRequired: lines.includes("reboot-required"),
       kernel: values("kernel")[0] ?? "",
       fetchesNothing: values("fetches-nothing")[0] ?? null,
-      has: new Set(values("has").filter((program) => program === "dpkg" || program === "systemd")),
+      has: new Set(values("has").filter((program) => program === "dpkg" || program === "rpm" || program === "systemd")),
     },
     fence: parseFence(values("fence")[0] ?? ""),
     authority,

@@ -2,6 +2,7 @@ import { addTo } from "../../kit/group-by.ts";
 import type { PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
 import type { QuestionBlock } from "../block.ts";
 import { quote } from "../text.ts";
+import rpmQuery from "./rpm-query.sh";
 
 /**
  * What dpkg knows of names: one `dpkg-query` for all of them, and one more over all packages, with a `grep`, only when a
@@ -14,7 +15,10 @@ import { quote } from "../text.ts";
 export const packages: QuestionBlock<string, PackageFact> = {
   render(names) {
     const plain = [...new Set(names.map(nameOf))].map(quote);
-    return `rc_known=$(dpkg-query -W -f='\${Package}|\${Status}|\${Architecture}|\${Version}\\n' ${SENTINEL} ${plain.join(" ")} 2>/dev/null)
+    return `if ! command -v dpkg-query >/dev/null && command -v rpm >/dev/null; then
+set -- ${plain.join(" ")}
+${rpmQuery}else
+rc_known=$(dpkg-query -W -f='\${Package}|\${Status}|\${Architecture}|\${Version}\\n' ${SENTINEL} ${plain.join(" ")} 2>/dev/null)
 printf '%s\\n' "$rc_known"
 rc_unknown=''
 for rc_name in ${plain.join(" ")}; do
@@ -29,7 +33,8 @@ case \${rc_rest%%"|"*} in *" not-installed") ;; *) continue ;; esac ;;
 esac
 rc_unknown="$rc_unknown -e $rc_name"
 done
-[ -z "$rc_unknown" ] || dpkg-query -W -f='=\${Status}|\${Package}|\${Provides}\\n' 2>/dev/null | grep -F $rc_unknown`;
+[ -z "$rc_unknown" ] || dpkg-query -W -f='=\${Status}|\${Package}|\${Provides}\\n' 2>/dev/null | grep -F $rc_unknown
+fi`;
   },
   parse(section, names) {
     const { instances, providers, native } = read(section);

@@ -86,7 +86,7 @@ RC_UNIT
 ln -sf ../${name}.service /etc/systemd/system/multi-user.target.wants/${name}.service
 sync -f /etc/systemd/system
 systemd-run -q --no-block --collect -p Restart=on-failure -p RestartSec=1 --unit="${name}-$rc_run" \\
-/bin/sh "$rc_stack/guard" "$rc_state" "$rc_stack" 3>&- 9>&- || return 1
+/bin/sh "$rc_stack/guard" "$rc_state" "$rc_stack" 3>&- 9>&- || systemctl -q is-active "${name}-$rc_run" || return 1
 else
 setsid /bin/sh "$rc_stack/guard" "$rc_state" "$rc_stack" </dev/null >/dev/null 2>&1 3>&- 9>&- &
 fi`;

@@ -1,13 +1,14 @@
 rc_is_there() { [ -e "$1" ] || [ -L "$1" ]; }
 rc_my_like() { stat -c '%f %u %g %s %y' -- "$1"; }
 rc_my_untouched() {
+  [ ! -L "$1" ] && [ ! -L "$2" ] || return 1
   [ ! "$1" -ef "$2" ] || return 0
-  [ ! -L "$1" ] && [ "$(rc_my_like "$1")" = "$(rc_my_like "$2")" ] && cmp -s -- "$1" "$2"
+  [ "$(rc_my_like "$1")" = "$(rc_my_like "$2")" ] && cmp -s -- "$1" "$2"
 }
 
 rc_my_restore() {
   rc_my_untouched "$rc_attempt/before$1" "$rc_my_name" && return 0
-  rc_my_in_the_way "$1" && return 1
+  [ -L "$rc_my_name" ] || ! rc_my_in_the_way "$1" || return 1
   rc_my_stage || return 1
   { cp -al -- "$rc_attempt/before$1" .rollcall.new 2>/dev/null || cp -a -- "$rc_attempt/before$1" .rollcall.new; } &&
     mv -f -T .rollcall.new "../$rc_my_name" && sync ..

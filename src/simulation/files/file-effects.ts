@@ -9,6 +9,7 @@ type Owner = { readonly owner: string; readonly group: string };
 /** By a temp file beside it and a rename, so a link in the way is never written through (DESIGN §3.2). */
 export function writeFile(node: MemoryNode, effect: EffectOf<"write-file">): EffectResult {
   const { path, content, mode, owner, group } = effect;
+  adoptAssumed(node, path);
   const place = node.files.place(path);
   if (place.kind === "no-folder") return parentMissing(path);
   const existing = node.files.get(path);
@@ -156,4 +157,13 @@ function immutable(path: string): NonNullable<EffectResult> {
 
 function readOnly(path: string): NonNullable<EffectResult> {
   return failed("read-only", `${path} is on a read-only file system`);
+}
+
+/** Turns an assumed file into a real one, before it is changed. */
+export function adoptAssumed(node: MemoryNode, path: string): void {
+  const entry = node.assumed.get(path);
+  node.assumed.delete(path);
+  if (entry === undefined || node.files.get(path) !== undefined) return;
+  putFolders(node, folderOf(path));
+  put(node, path, entry);
 }

@@ -1,0 +1,61 @@
+import { addTo } from "../../kit/group-by.ts";
+import type { DesiredFiles } from "../../ports.ts";
+import type { ResourceRecord } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import { roleFilesFolder } from "../layout.ts";
+import type { ProblemText } from "../problem-at.ts";
+
+const REFERENCES = ["restart_on", "reload_on", "run_on"];
+
+/**
+ * Replaces each resource that stands for several, such as a list of packages or a shipped tree, by its parts. They keep
+ * its place and its common keys, and a reference to its id means all of them.
+ */
+export function expandComposites<Placed extends { readonly record: ResourceRecord }>(
+  resources: readonly Placed[],
+  role: string,
+  files: Pick<DesiredFiles, "paths">,
+  report: (resource: Placed, problem: ProblemText) => void,
+): readonly Placed[] {
+  const partsOf = new Map<string, string[]>();
+  const expanded = resources.flatMap((resource) => {
+    const list = (source: string): readonly string[] => {
+      const folder = `${roleFilesFolder(role)}${source}/`;
+      const found = files.paths.filter((path) => path.startsWith(folder)).map((path) => path.slice(folder.length));
+      if (found.length === 0)
+        report(resource, {
+          code: "source-missing",
+          message: `there are no files in ${folder}`,
+          hint: "Add them, or fix the directory's name.",
+        });
+      return found.sort();
+    };
+    const parts = resourceType(resource.record.type).expand?.(resource.record, list) ?? null;
+    if (parts === null) return resource;
+    return parts.flatMap((part) => {
+      const { data, error } = resourceType(part.type).schema.safeParse(stated(part));
+      if (data === undefined) {
+        report(resource, {
+          code: "invalid-value",
+          message: `${JSON.stringify(part.path)} ${error?.issues[0]?.message}`,
+          hint: "Rename it.",
+        });
+        return [];
+      }
+      const { id, confirm, restarts, reloads } = resource.record;
+      addTo(partsOf, id, data.id);
+      return { ...resource, record: { ...data, ...stated({ confirm, restarts, reloads }) } };
+    });
+  });
+  if (partsOf.size === 0) return expanded;
+  return expanded.map((resource) => {
+    const references = Object.entries(resource.record)
+      .filter(([key]) => REFERENCES.includes(key))
+      .map(([key, ids]) => [key, (ids as readonly string[]).flatMap((id) => partsOf.get(id) ?? id)]);
+    return { ...resource, record: { ...resource.record, ...Object.fromEntries(references) } };
+  });
+}
+
+function stated(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}

@@ -1,0 +1,85 @@
+import * as z from "zod";
+import { absolutePath } from "../../model/scalar.ts";
+import { assumeFile } from "../../simulation/assumptions.ts";
+import { commonKeys, singleLine, withDefaultId } from "../common-keys.ts";
+import type { Declared, ResourceType } from "../contract.ts";
+import type { Edit } from "../edits/file-edit.ts";
+import {
+  EDIT_REASONS,
+  EDIT_VERBS,
+  editKeys,
+  editProblems,
+  fileEditor,
+  fileLines,
+  insertion,
+} from "../edits/file-edit.ts";
+import { requiredWhenPresent } from "../key-problems.ts";
+import { error } from "../paths/path-problems.ts";
+
+const schema = z
+  .strictObject({
+    type: z.literal("block"),
+    ...commonKeys,
+    path: absolutePath.describe("Absolute path of the file."),
+    name: singleLine.max(200).describe("Identifies the block in its file."),
+    content: z.string().optional().describe("The lines between the markers."),
+    marker: singleLine
+      .regex(/\{mark\}/, "must contain {mark}")
+      .optional()
+      .describe("The marker lines, where `{mark}` becomes BEGIN and END. Default: `# {mark} rollcall NAME`."),
+    ...editKeys,
+  })
+  .transform(withDefaultId);
+
+type BlockRecord = z.output<typeof schema>;
+
+export const block: ResourceType<BlockRecord> = {
+  type: "block",
+  summary: "Several lines between two markers, in a file that a package or someone else owns.",
+  docs: {
+    example:
+      "- type: block\n  path: /etc/hosts\n  name: databases\n  content: |\n    192.0.2.10 db-01\n    192.0.2.11 db-02",
+    verbs: EDIT_VERBS,
+    reasons: [
+      ...EDIT_REASONS,
+      {
+        codes: ["broken-markers"],
+        severity: "error",
+        means:
+          "a marker is missing, repeated or out of order, so the block's extent is unknown; fix the lines that follow",
+      },
+    ],
+  },
+  schema,
+  problems: ({ record }) => [
+    ...editProblems(record),
+    ...requiredWhenPresent(record, "content"),
+    ...markers(record)
+      .filter((marker) => record.content?.split("\n").includes(marker))
+      .map(() => error("invalid-value", "content", "the content contains the block's own marker", "remove that line")),
+  ],
+  claims: (record) => [`block:${record.path} ${markers(record)[0]}`],
+  stands: ({ record }, facts) => fileLines(record.path, facts).includes(markers(record)[0]),
+  removal: ({ path, name, marker, state }) =>
+    state === "absent" ? null : { path, name, ...(marker === undefined ? {} : { marker }), state: "absent" },
+  ...fileEditor(edit),
+  seed: (node, record, isLeaving) =>
+    assumeFile(node, record.path, isLeaving ? `${markers(record).join("\n…\n")}\n` : ""),
+};
+
+function markers({ name, marker = `# {mark} rollcall ${name}` }: BlockRecord): readonly [string, string] {
+  return [marker.replace("{mark}", "BEGIN"), marker.replace("{mark}", "END")];
+}
+
+function edit({ record, content }: Declared<BlockRecord>, lines: readonly string[]): Edit {
+  const [begin, end] = markers(record);
+  const text = new TextDecoder().decode(content?.bytes() ?? new Uint8Array());
+  const body = text === "" ? [] : text.replace(/\r?\n$/, "").split(/\r?\n/);
+  const wanted = record.state === "absent" ? [] : [begin, ...body, end];
+  const at = lines.flatMap((line, index) => (line === begin || line === end ? index : []));
+  const [start, last = -1] = at;
+  if (start === undefined) return wanted.length === 0 ? [] : [insertion(record, lines, wanted)];
+  if (at.length !== 2 || lines[start] !== begin || lines[last] !== end) return { reason: "broken-markers", at };
+  const isSame = lines.slice(start, last + 1).join("\n") === wanted.join("\n");
+  return isSame ? [] : [{ start, count: last + 1 - start, lines: wanted }];
+}

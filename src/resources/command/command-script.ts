@@ -1,0 +1,95 @@
+import type { CheckQuestion } from "../../model/node/node-question.ts";
+import { CHECK_SECONDS } from "../../model/node/node-question.ts";
+import type { StepText } from "../../model/node/step.ts";
+import { callStep, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { quote } from "../../shell/text.ts";
+import { simulateCommand } from "../../simulation/commands.ts";
+import type { Declared, ResourceRecord } from "../contract.ts";
+
+/** Where and as whom the `run`, `unless` and `undo` of a command are executed. */
+export interface CommandSetting extends ResourceRecord {
+  readonly user?: string | undefined;
+  readonly cwd?: string | undefined;
+  readonly env?: Readonly<Record<string, string | { readonly secret_ref: string }>> | undefined;
+}
+
+/** The variables are part of the text, which travels on a descriptor, so that no secret appears in a process list. */
+export function scriptText(
+  text: string,
+  { cwd, env = {} }: CommandSetting,
+  secretOf: (reference: string) => string | null,
+): string {
+  const exports = Object.entries(env).map(
+    ([name, value]) =>
+      `export ${name}=${quote(typeof value === "string" ? value : (secretOf(value.secret_ref) ?? ""))}`,
+  );
+  return [...(cwd === undefined ? [] : [`cd ${quote(cwd)} || exit`]), ...exports.sort(), text].join("\n");
+}
+
+export function commandStep(text: string, { record, secrets }: Declared<CommandSetting>): StepText {
+  const run = scriptText(text, record, (reference) => secrets?.valueOf(reference) ?? null);
+  return { run, shell: "sh", runAs: record.user ?? null, parcel: "none", node: "", payload: null };
+}
+
+interface Execution {
+  /** Identifies the command on the node. */
+  readonly key: string;
+  readonly run: StepText;
+  readonly creates: string | null;
+  readonly unless: CheckQuestion | null;
+  /** It runs whatever `creates` and `unless` say. */
+  readonly isTriggered: boolean;
+  readonly undo: StepText | null;
+  /** It reacts to changed files, so its `undo` must find the old ones. */
+  readonly undoesAfterFiles: boolean;
+}
+
+function timed(step: StepText): string {
+  return `${callStep(step, '"$rc_timeout"')}
+set -- $?
+[ "$1" != 124 ] || rc_fail step-timeout "still running after $rc_timeout seconds"
+return "$1"`;
+}
+
+/** The conditions are tested again, because an earlier step may have started what `unless` asks. */
+export const execute = defineOperation<Execution>("execute", {
+  shell: ({ key, run, creates, unless, isTriggered }) => {
+    const conditions = [
+      ...(creates === null ? [] : [`{ [ -e ${quote(creates)} ] || [ -L ${quote(creates)} ]; }`]),
+      ...(unless === null ? [] : [`{ ${callStep(unless.step, String(CHECK_SECONDS))}\n} >/dev/null 2>&1`]),
+    ];
+    const skip = isTriggered || conditions.length === 0 ? "" : `${conditions.join(" && ")} && return 0\n`;
+    return `${skip}[ -z "$rc_attempt" ] || { : >"$rc_attempt/${key}" && sync "$rc_attempt"; } || return 1\n${timed(run)}`;
+  },
+  functions: [STEP_FUNCTIONS],
+  simulate: (node, { run, creates, unless }) => {
+    const failure = simulateCommand(node, run.run, creates);
+    if (failure === null && unless !== null) node.passing.add(unless.key);
+    return failure;
+  },
+  inverse: ({ key, undo, creates, unless, undoesAfterFiles }) => {
+    if (undo === null) return "runs a command";
+    const undone = undoesAfterFiles ? { creates: null, check: "" } : { creates, check: unless?.key ?? "" };
+    return [{ phase: undoesAfterFiles ? "service" : "command", effect: executeUndo({ key, undo, ...undone }) }];
+  },
+  runsProgram: true,
+  mayStartServices: true,
+});
+
+/** A command that was skipped is not undone: what it would have made was there before. */
+const executeUndo = defineOperation<{
+  readonly key: string;
+  readonly undo: StepText;
+  readonly creates: string | null;
+  readonly check: string;
+}>("execute-undo", {
+  shell: ({ key, undo }) => `[ -e "$rc_attempt/${key}" ] || return 0\n${timed(undo)}`,
+  functions: [STEP_FUNCTIONS],
+  simulate: (node, { creates, check }) => {
+    node.passing.delete(check);
+    if (creates !== null) node.files.remove(creates);
+    return null;
+  },
+  inverse: () => [],
+});

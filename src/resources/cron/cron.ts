@@ -1,0 +1,113 @@
+import * as z from "zod";
+import { mergeQuestions } from "../../model/node/node-question.ts";
+import { account } from "../../model/scalar.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { quote } from "../../shell/text.ts";
+import { assumeFile } from "../../simulation/assumptions.ts";
+import { commonKeys, environmentName, presence, singleLine, withDefaultId } from "../common-keys.ts";
+import type { ResourceType } from "../contract.ts";
+import { requiredWhenPresent } from "../key-problems.ts";
+import { standsAt } from "../paths/path-comparison.ts";
+import type { RegularFile } from "../paths/regular-file.ts";
+import {
+  compareRegularFile,
+  generatedFile,
+  observePath,
+  pathQuestions,
+  putRegularFile,
+  REGULAR_FILE_REASONS,
+  seedRegularFile,
+} from "../paths/regular-file.ts";
+import { singleAction } from "../single-action.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+import { isCronSchedule } from "./schedule.ts";
+
+const schema = z
+  .strictObject({
+    type: z.literal("cron"),
+    ...commonKeys,
+    name: z
+      .string()
+      .regex(/^[\w-]{1,100}$/, "must hold only letters, digits, _ and -, because cron ignores other file names")
+      .describe("Names the file, `/etc/cron.d/rollcall-NAME`."),
+    schedule: z
+      .string()
+      .refine(isCronSchedule, 'must be five fields such as "30 2 * * mon-fri", or a keyword such as "@daily"')
+      .optional()
+      .describe("Five cron fields, or a keyword such as `@daily`."),
+    run: singleLine.max(900).optional().describe("One line of shell. A `%` needs no escaping."),
+    user: account.default("root").describe("The user who runs it."),
+    env: z
+      .record(environmentName, z.string().regex(/^[^\p{Cc}"]*$/u, "must be one line without double quotes"))
+      .optional()
+      .describe("Variables such as `MAILTO` or `PATH`. Every user can read them."),
+    state: presence,
+  })
+  .transform(withDefaultId);
+
+type CronRecord = z.output<typeof schema>;
+
+const DAEMONS = ["/usr/sbin/cron", "/usr/sbin/crond", "/lib/systemd/system/cron.target"] as const;
+
+function fileOf({ name, schedule, run = "", user, env = {}, state }: CronRecord): RegularFile {
+  const variables = Object.entries(env)
+    .map(([key, value]) => `${key}="${value}"\n`)
+    .sort();
+  const text = `${variables.join("")}${schedule} ${user} ${run.replace(/\\?%/g, "\\%")}\n`;
+  return generatedFile(`/etc/cron.d/rollcall-${name}`, state === "absent" ? null : text);
+}
+
+/** cron ignores the job of an unknown user. */
+const requireUser = defineOperation<{ readonly user: string }>("require-user", {
+  shell: ({ user }) => `id -u -- ${quote(user)} || rc_fail no-such-owner ${quote(`there is no user ${user}`)}`,
+  simulate: () => null,
+  inverse: () => [],
+});
+
+export const cron: ResourceType<CronRecord> = {
+  type: "cron",
+  summary: "A cron job, in its own file in /etc/cron.d.",
+  query: "lstat and sha256sum of the files; lstat of the cron daemon",
+  docs: {
+    example:
+      '- type: cron\n  name: backup\n  schedule: "30 2 * * *"\n  user: postgres\n  run: pg_dumpall >/var/backups/db/$(date +%F).sql',
+    verbs: [
+      { verb: "write", does: "writes the job's file", params: {} },
+      { verb: "remove", does: "removes the job's file", params: {} },
+    ],
+    reasons: [
+      {
+        codes: ["no-cron"],
+        severity: "error",
+        means: "no cron daemon is installed; declare the package cron or cronie above",
+      },
+      ...REGULAR_FILE_REASONS,
+    ],
+  },
+  schema,
+  problems: ({ record }) => requiredWhenPresent(record, "schedule", "run"),
+  claims: (record) => [`path:${fileOf(record).path}`],
+  stands: ({ record }, facts) => standsAt(fileOf(record).path, facts),
+  removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
+  shownPath: (record) => fileOf(record).path,
+  shownContent: ({ record }) => fileOf(record).content,
+  runs: ({ run, user, state }) =>
+    run === undefined || state === "absent" ? [] : [{ step: "apply", text: run, as: user }],
+  questions: (record) =>
+    mergeQuestions([pathQuestions(fileOf(record).path, { hash: true }), ...DAEMONS.map((path) => pathQuestions(path))]),
+  observe: ({ record }, facts) => observePath(fileOf(record).path, facts),
+  compare: ({ record }, facts, context) => {
+    const canRun = record.state === "absent" || context.earlierDrift || DAEMONS.some((path) => standsAt(path, facts));
+    return canRun ? compareRegularFile(fileOf(record), facts, context) : unsatisfiable("no-cron");
+  },
+  actions: ({ record }, { verb }) =>
+    singleAction(verb, [
+      ...(verb === "remove" ? [] : [requireUser({ user: record.user })]),
+      putRegularFile(fileOf(record)),
+    ]),
+  describe: ({ schedule = "" }) => schedule,
+  seed: (node, record, isLeaving) => {
+    assumeFile(node, DAEMONS[0], "");
+    seedRegularFile(node, fileOf(record).path, isLeaving);
+  },
+};

@@ -1,0 +1,110 @@
+import { isWithin } from "../../kit/paths.ts";
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ProbeQuestion } from "../../model/node/probe.ts";
+import { answerTo } from "../../model/node/probe.ts";
+import { defineProbe } from "../../simulation/assumptions.ts";
+import type { CompareContext, Declared, Finding } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import { declaredPath } from "../paths/declared-path.ts";
+import type { StatedAttributes } from "../paths/path-comparison.ts";
+import type { Attributes } from "../paths/tree-operations.ts";
+import { attributesKey, removeTree, setAttributes } from "../paths/tree-operations.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+import script from "./mismatches.sh";
+
+export interface DirectoryContent extends StatedAttributes {
+  readonly path: string;
+  readonly purge?: boolean | undefined;
+  readonly recurse?: boolean | undefined;
+  readonly file_mode?: string | undefined;
+}
+
+/** A plan does not know what a directory contains, so this name represents it. */
+const STAND_IN = "(every undeclared entry)";
+const MOST_ENTRIES = 5000;
+
+const ENTRIES = defineProbe({
+  name: "entries",
+  script: `find "$@" -mindepth 1 -maxdepth 1 -name '*[[:cntrl:]]*' -printf 'entries %H\\t/\\n' -o -printf 'entries %H\\t%f\\n'`,
+  simulate: (node, path) => [
+    ...node.files.list(path),
+    ...(node.savedTrees.has(`${path}/${STAND_IN}`) ? [] : [STAND_IN]),
+  ],
+});
+
+/** A key is OWNER:GROUP:DIRECTORY_MODE:FILE_MODE:PATH. */
+const MISMATCHES = defineProbe({
+  name: "mismatches",
+  script: `rc_most=${MOST_ENTRIES}\n${script}`,
+  simulate: (node, key) => (node.values.get(`attributes ${key.slice(key.indexOf("/"))}`) === key ? [] : [STAND_IN]),
+});
+
+function attributesOf({ path, owner, group, mode, file_mode }: DirectoryContent): Attributes {
+  return { path, owner, group, directoryMode: mode, fileMode: file_mode ?? mode };
+}
+
+export function contentQuestions(record: DirectoryContent): readonly ProbeQuestion[] {
+  return [
+    ...(record.purge ? [{ probe: ENTRIES, key: record.path }] : []),
+    ...(record.recurse ? [{ probe: MISMATCHES, key: attributesKey(attributesOf(record)) }] : []),
+  ];
+}
+
+/** Adds what `purge` and `recurse` find to the finding about the directory itself. */
+export function withContent(
+  own: Finding | null,
+  record: DirectoryContent,
+  facts: NodeFacts,
+  context: CompareContext,
+): Finding | null {
+  if (own?.severity === "error" || !(record.purge || record.recurse)) return own;
+  const names = record.purge ? answerTo({ probe: ENTRIES, key: record.path }, facts) : [];
+  if (names.some((name) => /\/|^\.{0,2}$/.test(name))) return unsatisfiable("unreadable");
+  const purges = undeclaredNames(record.path, names, context);
+  const except = pathsBelow(
+    record.path,
+    (context.everyResource ?? []).filter((one) => "mode" in one.record || "owner" in one.record),
+  );
+  const found = record.recurse ? answerTo({ probe: MISMATCHES, key: attributesKey(attributesOf(record)) }, facts) : [];
+  const differs = found.some((name) => !except.some((other) => isWithin(`${record.path}/${name}`, other)));
+  const reasons = [...(purges.length > 0 ? ["undeclared-entries"] : []), ...(differs ? ["nested-attributes"] : [])];
+  if (reasons.length === 0) return own ?? (found.length < MOST_ENTRIES ? null : unsatisfiable("unreadable"));
+  return drifted(own?.verb ?? "write", [...(own?.reasons ?? []), ...reasons], {
+    ...own?.params,
+    purges: purges.length > 0 ? purges : undefined,
+    except: differs ? except : undefined,
+  });
+}
+
+function pathsBelow(path: string, resources: readonly Declared[]): readonly string[] {
+  return resources.flatMap((resource) => declaredPath(resource) ?? []).filter((other) => other.startsWith(`${path}/`));
+}
+
+function undeclaredNames(path: string, names: readonly string[], context: CompareContext): readonly string[] {
+  const below = (context.declaredPaths?.() ?? []).filter((other) => other.startsWith(`${path}/`));
+  const kept = new Set(["lost+found", ...below.map((other) => other.slice(path.length + 1).split("/")[0])]);
+  return names
+    .filter((name) => !kept.has(name))
+    .sort()
+    .slice(0, MOST_ENTRIES);
+}
+
+export function contentEffects(record: DirectoryContent, { params }: Finding): readonly NodeEffect[] {
+  const { purges = [], except } = params as {
+    readonly purges?: readonly string[];
+    readonly except?: readonly string[];
+  };
+  return [
+    ...purges.map((name) => removeTree({ path: `${record.path}/${name}` })),
+    ...(except === undefined ? [] : [setAttributes({ ...attributesOf(record), except })]),
+  ];
+}
+
+export function describeContent({ owner, group, mode, file_mode }: DirectoryContent, { params }: Finding): string {
+  const stated = Object.entries({ owner, group, mode, file_mode }).filter(([, value]) => value !== undefined);
+  return [
+    ...(Array.isArray(params.purges) ? [`removes ${params.purges.join(", ")}`] : []),
+    ...(params.except === undefined ? [] : [`sets ${stated.flat().join(" ")} recursively`]),
+  ].join("; ");
+}

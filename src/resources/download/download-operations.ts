@@ -1,0 +1,92 @@
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { answerTo } from "../../model/node/probe.ts";
+import { textContent } from "../../model/text-content.ts";
+import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
+import type { RollbackStep } from "../../shell/operations/contract.ts";
+import { defineOperation, restoreDirectory, restoreFile } from "../../shell/operations/contract.ts";
+import { words } from "../../shell/text.ts";
+import { defineProbe, setValue } from "../../simulation/assumptions.ts";
+import { writeFile } from "../../simulation/files/file-effects.ts";
+import asOwner from "../paths/as-owner.sh";
+import type { OwnedPath } from "../paths/path-comparison.ts";
+import script from "./download.sh";
+import probeScript from "./unpacked.sh";
+
+const functions = [FILE_FUNCTIONS, asOwner, script];
+
+interface Remote {
+  readonly url: string;
+  readonly sha256: string;
+}
+
+export interface Unpacked {
+  readonly path: string;
+  /** Names the node's record of the unpacked files. */
+  readonly key: string;
+}
+
+/** Answers with the unpacked version, then `created` if rollcall made the directory, then each modified `./path`. */
+export const UNPACKED = defineProbe({
+  name: "unpacked",
+  script: probeScript,
+  simulate: (node, key) => node.values.get(key)?.split("\n") ?? [],
+});
+
+export function unpackedKey({ key, path }: Unpacked): string {
+  return `${key} ${path}`;
+}
+
+export const downloadFile = defineOperation<Remote & OwnedPath>("download-file", {
+  shell: ({ url, sha256, path, owner, group, mode }) => `rc_my_fetch ${words(url, sha256)} || return 1
+rc_text_${sha256}() { cat "$rc_my_work/file"; }
+rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${words(path, owner, group, mode, sha256, "mode,")}`,
+  functions,
+  simulate: (node, { sha256, path, owner, group, mode }) =>
+    writeFile(node, { do: "write-file", path, owner, group, mode, content: { ...textContent("\0"), sha256 } }),
+  inverse: ({ path }) => [restoreFile(path)],
+  writes: ({ path }) => [path],
+  runsProgram: true,
+});
+
+export const stageArchive = defineOperation<Remote & { readonly strip: number; readonly version: string }>(
+  "stage-archive",
+  {
+    shell: ({ url, sha256, strip, version }) =>
+      `rc_my_fetch ${words(url, sha256)} && rc_my_stage_archive ${words(url, String(strip), version)}`,
+    functions,
+    simulate: () => null,
+    inverse: () => [],
+    runsProgram: true,
+  },
+);
+
+export const unpackArchive = defineOperation<Unpacked & { readonly version: string; readonly created: boolean }>(
+  "unpack-archive",
+  {
+    shell: ({ path, key, created }) => `rc_my_unpack ${words(path, key, created ? "yes" : "")}`,
+    functions,
+    simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
+    inverse: (input, facts) => [restoration(input, facts)],
+    writes: ({ path }) => [`${path}/`],
+  },
+);
+
+export const removeUnpacked = defineOperation<Unpacked>("remove-unpacked", {
+  shell: ({ path, key }) => `rc_my_remove_unpacked ${words(path, key)}`,
+  functions,
+  simulate: (node, input) => setValue(node, unpackedKey(input), undefined),
+  inverse: (input, facts) => [restoreDirectory(input.path, facts), restoration(input, facts)],
+  writes: ({ path }) => [`${path}/`],
+});
+
+const restoreUnpacked = defineOperation<Unpacked & { readonly version: string | undefined }>("restore-unpacked", {
+  shell: ({ path, key }) => `rc_my_restore_unpacked ${words(path, key)}`,
+  functions,
+  simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
+  inverse: () => [],
+});
+
+function restoration({ path, key }: Unpacked, facts: NodeFacts): RollbackStep {
+  const [version] = answerTo({ probe: UNPACKED, key: unpackedKey({ path, key }) }, facts);
+  return { phase: "path", effect: restoreUnpacked({ path, key, version }) };
+}

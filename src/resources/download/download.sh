@@ -1,0 +1,135 @@
+# $rc_state/downloads/KEY describes an unpacked archive: `version`, the lists `files` (with links) and `directories`,
+# and `sums` and `links` for drift detection. Files that are not listed belong to someone else and are never touched.
+
+# URL SHA256: fetches into $rc_my_work/file, where only root can reach it.
+rc_my_fetch() {
+  rc_my_work=$rc_state/download
+  rm -rf -- "$rc_my_work" && mkdir -m 700 -- "$rc_my_work" || return 1
+  printf 'alone %s\n' "$rc_my_work" >>"$rc_state/staged"
+  if command -v curl >/dev/null; then
+    rc_timed curl -gsSfL --retry 2 --connect-timeout 20 -o "$rc_my_work/file" -- "$1"
+  elif command -v wget >/dev/null; then
+    rc_timed wget -O "$rc_my_work/file" -- "$1"
+  else
+    rc_fail no-downloader "the node has neither curl nor wget; declare the package curl above"
+    return 1
+  fi || { rc_fail fetch-failed "$1: $(grep . "$rc_log" | tail -n 1)"; return 1; }
+  rc_my_sum=$(sha256sum <"$rc_my_work/file")
+  [ "${rc_my_sum%% *}" = "$2" ] || rc_fail content-mismatch "$1 has sha256 ${rc_my_sum%% *}, not $2"
+}
+
+rc_my_unzip() {
+  if command -v unzip >/dev/null; then
+    unzip -Z1 file >names && rc_my_check_names && rc_timed unzip -q file -d zip
+  elif busybox --list 2>/dev/null | grep -qx unzip; then
+    busybox unzip -lqq file | sed -E 's/^ *([^ ]+ +){3}//' >names && rc_my_check_names && rc_timed busybox unzip -q file -d zip
+  else
+    echo 'the node has no unzip; declare that package above'
+    return 1
+  fi
+}
+
+rc_my_check_names() {
+  rc_my_bad=$(grep -E '^/|(^|/)\.\.(/|$)' names | head -n 1)
+  [ -z "$rc_my_bad" ] || { echo "$rc_my_bad would land outside the directory"; return 1; }
+}
+
+# STRIP: extracts ./file into ./tree.
+rc_my_extract() {
+  mkdir tree zip record || return 1
+  if [ "$(head -c 2 file)" = PK ] && ! tar -tf file >/dev/null 2>&1; then
+    rc_my_unzip && tar -cf file -C zip . || return 1
+    set -- $(($1 + 1))
+  fi
+  tar -tPf file >names && rc_my_check_names || return 1
+  rc_timed tar -xf file -C tree --no-same-owner --no-same-permissions --strip-components="$1" || return 1
+  rc_my_bad=$(find tree '(' -name '*[[:cntrl:]]*' -o ! -type f ! -type d ! -type l ')' -printf '%P' -quit)
+  [ -z "$rc_my_bad" ] || { echo "$rc_my_bad is a special file or has a control character in its name"; return 1; }
+  [ -n "$(ls -A tree)" ] || { echo 'it is empty after strip_components'; return 1; }
+}
+
+# URL STRIP VERSION: extracts and lists the archive. Nothing outside $rc_my_work has changed when this fails.
+rc_my_stage_archive() {
+  cd "$rc_my_work" || return 1
+  rc_my_extract "$2" >said 2>&1 || { rc_fail content-mismatch "$1 cannot be unpacked: $(grep . said | head -n 1)"; return 1; }
+  cd tree && chmod -R u+r,ug-s . && find . -type d -exec chmod u+wx '{}' + &&
+    find . ! -type d >../record/files && find . -mindepth 1 -type d >../record/directories &&
+    find . -type f -exec sha256sum '{}' + >../record/sums && find . -type l -printf '%p\t%l\n' >../record/links &&
+    echo "$3" >../record/version
+}
+
+# Prints the listed paths that exist and are not reached through a link.
+rc_my_existing() {
+  cat -- "$@" 2>/dev/null | sort -u | while IFS= read -r rc_my_entry; do
+    [ -e "$rc_my_entry" ] || [ -L "$rc_my_entry" ] || continue
+    rc_my_above=${rc_my_entry%/*}
+    while [ "$rc_my_above" != . ] && [ ! -L "$rc_my_above" ]; do rc_my_above=${rc_my_above%/*}; done
+    [ "$rc_my_above" != . ] || printf '%s\0' "$rc_my_entry"
+  done
+}
+
+# RECORD: removes its files from the working directory, and its directories that become empty.
+rc_my_clear() {
+  rc_my_existing "$1/files" | rc_my_as_owner xargs -0 -r rm -f -- || return 1
+  rc_my_existing "$1/directories" | sort -rz | rc_my_as_owner xargs -0 -r rmdir -- 2>/dev/null
+  return 0
+}
+
+# PATH: refuses what someone else has put where the new archive needs something of another kind.
+rc_my_check_targets() {
+  while IFS= read -r rc_my_entry; do
+    [ -L "$rc_my_entry" ] || [ -f "$rc_my_entry" ] || continue
+    grep -qsxF -- "$rc_my_entry" "$rc_my_record/files" ||
+      rc_fail special-in-the-way "$1${rc_my_entry#.} is a link or a file, and the archive has a directory there" || return 1
+  done <"$rc_my_work/record/directories"
+  while IFS= read -r rc_my_entry; do
+    [ -d "$rc_my_entry" ] && [ ! -L "$rc_my_entry" ] || continue
+    grep -qsxF -- "$rc_my_entry" "$rc_my_record/directories" ||
+      rc_fail directory-in-the-way "$1${rc_my_entry#.} is a directory, and the archive has a file there" || return 1
+  done <"$rc_my_work/record/files"
+}
+
+# KEY [NEW_RECORD]: saves everything that is about to be removed or overwritten.
+rc_my_save_unpacked() {
+  rc_my_saved=$rc_attempt/download-$1
+  [ -n "$rc_attempt" ] && [ ! -e "$rc_my_saved/files.tar" ] || return 0
+  mkdir -p -- "$rc_my_saved" || return 1
+  [ ! -d "$rc_my_record" ] || cp -a -- "$rc_my_record" "$rc_my_saved/old" || return 1
+  [ -z "$2" ] || cp -a -- "$2" "$rc_my_saved/new" || return 1
+  rc_my_existing "$rc_my_saved"/*/files "$rc_my_saved"/*/directories |
+    rc_my_as_owner tar -c --no-recursion --null -T - -f - >"$rc_my_saved/partial" &&
+    sync "$rc_my_saved/partial" && mv -- "$rc_my_saved/partial" "$rc_my_saved/files.tar"
+}
+
+# PATH KEY CREATED
+rc_my_unpack() {
+  rc_my_record=$rc_state/downloads/$2
+  rc_my_enter "$1" && rc_my_check_targets "$1" && rc_my_save_unpacked "$2" "$rc_my_work/record" || return 1
+  [ -z "$3" ] || : >"$rc_my_work/record/created"
+  rc_my_clear "$rc_my_record" || return 1
+  # The record comes first, so that an interrupted run shows as drift and leaves no unlisted file.
+  mkdir -p -- "${rc_my_record%/*}" && rm -rf -- "$rc_my_record" && mv -- "$rc_my_work/record" "$rc_my_record" || return 1
+  cat "$rc_my_record/directories" "$rc_my_record/files" | tr '\n' '\0' |
+    tar -c -C "$rc_my_work/tree" --owner="+$(stat -c %u .)" --group="+$(stat -c %g .)" --numeric-owner --no-recursion --null -T - -f - |
+    rc_my_as_owner tar -xm --no-overwrite-dir -f - && sync -f . && rm -rf -- "$rc_my_work"
+}
+
+# PATH KEY
+rc_my_remove_unpacked() {
+  rc_my_record=$rc_state/downloads/$2
+  if [ -d "$1" ]; then
+    rc_my_enter "$1" && rc_my_save_unpacked "$2" '' && rc_my_clear "$rc_my_record" || return 1
+    [ ! -e "$rc_my_record/created" ] || rmdir -- "../${1##*/}" 2>/dev/null
+    cd / || return 1
+  fi
+  rm -rf -- "$rc_my_record"
+}
+
+# PATH KEY
+rc_my_restore_unpacked() {
+  rc_my_record=$rc_state/downloads/$2 rc_my_saved=$rc_attempt/download-$2
+  [ -e "$rc_my_saved/files.tar" ] && [ -d "$1" ] || return 0
+  rc_my_enter "$1" && rc_my_clear "$rc_my_saved/new" && rc_my_as_owner tar -xp -f - <"$rc_my_saved/files.tar" || return 1
+  cd / && rm -rf -- "$rc_my_record" || return 1
+  [ ! -d "$rc_my_saved/old" ] || cp -a -- "$rc_my_saved/old" "$rc_my_record"
+}

@@ -1,0 +1,174 @@
+import * as z from "zod";
+import { sha256Hex } from "../../kit/digest.ts";
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ProbeQuestion } from "../../model/node/probe.ts";
+import { answerTo } from "../../model/node/probe.ts";
+import { absolutePath, account, boolean, mode, sha256 } from "../../model/scalar.ts";
+import { putUnread } from "../../simulation/from-report.ts";
+import { commonKeys, presence, publicUrl, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, Finding, ResourceType } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import { requiredWhenPresent } from "../key-problems.ts";
+import { directoryObstacle, prepareDirectory, undeclared } from "../paths/filled-directory.ts";
+import type { OwnedPath } from "../paths/path-comparison.ts";
+import { differingStated, standsAt } from "../paths/path-comparison.ts";
+import { error, pathProblems } from "../paths/path-problems.ts";
+import { compareRegularFile, observePath, pathQuestions, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
+import { onSafePath } from "../paths/unsafe-path.ts";
+import { singleAction } from "../single-action.ts";
+import type { Unpacked } from "./download-operations.ts";
+import {
+  downloadFile,
+  removeUnpacked,
+  stageArchive,
+  UNPACKED,
+  unpackArchive,
+  unpackedKey,
+} from "./download-operations.ts";
+
+const schema = z
+  .strictObject({
+    type: z.literal("download"),
+    ...commonKeys,
+    url: publicUrl
+      .optional()
+      .describe("What the node fetches with curl or wget. With curl, `file:` names a file on the node."),
+    sha256: sha256.optional().describe("The checksum of the downloaded file. It is checked before anything changes."),
+    path: absolutePath.describe(
+      "The file, or with `unpack` the directory. Several archives may share one if each has an `id`.",
+    ),
+    unpack: boolean
+      .prefault("false")
+      .describe(
+        "true: extract a tar or zip archive. Files of the previous archive are removed, and all others are kept.",
+      ),
+    strip_components: z
+      .string()
+      .regex(/^\d{1,2}$/, "must be a number from 0 to 99")
+      .transform(Number)
+      .meta({ type: "integer", minimum: 0, pattern: undefined })
+      .optional()
+      .describe("How many leading directories to drop from each name in the archive."),
+    mode: mode
+      .optional()
+      .describe(
+        'Of `path`. Default: "0644" for a file, "0755" for a new directory. Unpacked files keep their modes, without set-id bits.',
+      ),
+    owner: account
+      .optional()
+      .describe("Of `path`; root by default. Unpacked files belong to the directory's owner and group."),
+    group: account.optional().describe("Of `path`; root by default."),
+    state: presence,
+  })
+  .transform(withDefaultId);
+
+type DownloadRecord = z.output<typeof schema>;
+
+export const download: ResourceType<DownloadRecord> = {
+  type: "download",
+  summary: "A file or an unpacked archive from a URL, pinned by its checksum.",
+  query: "lstat and sha256sum of the files; for each archive, one sha256sum over the files that it brought",
+  docs: {
+    example: `- type: download
+  url: https://releases.example.org/shop-1.4.0.tar.gz
+  sha256: 5f70bf18a086007016e948b04aed3b82103a36bea41755b6cddfaf10ace3c6ef
+  path: /opt/shop
+  unpack: true
+  strip_components: 1`,
+    verbs: [
+      {
+        verb: "write",
+        does: "fetches, checks and extracts it in a private directory, then puts it in place",
+        params: { modified: "some of the files that changed" },
+      },
+      { verb: "remove", does: "removes the file, or the files that the archive brought", params: {} },
+    ],
+    reasons: [
+      { codes: ["modified"], severity: "drift", means: "files that it brought were changed or deleted on the node" },
+      ...REGULAR_FILE_REASONS,
+    ],
+  },
+  schema,
+  hasSideEffects: true,
+
+  problems: ({ record }) => [
+    ...pathProblems(record.path),
+    ...requiredWhenPresent(record, "url", "sha256"),
+    ...(record.strip_components === undefined || record.unpack
+      ? []
+      : [error("invalid-value", "strip_components", "only an archive has components to strip", "add unpack: true")]),
+  ],
+  claims: (record) => [record.unpack ? `unpacked:${record.path} ${record.id}` : `path:${record.path}`],
+  stands: ({ record }, facts) => (record.unpack ? answers(record, facts).length > 0 : standsAt(record.path, facts)),
+  removal: ({ path, unpack, state }) => (state === "absent" ? null : { path, unpack: String(unpack), state: "absent" }),
+  questions: (record) => ({
+    ...pathQuestions(record.path, { hash: true }),
+    probes: record.unpack ? [question(record)] : [],
+  }),
+  observe: ({ record }, facts) => observePath(record.path, facts),
+  compare: ({ record }, facts, context) => {
+    const content = record.state === "absent" ? null : { sha256: record.sha256 ?? "" };
+    const finding = record.unpack
+      ? compareArchive(record, facts, context)
+      : compareRegularFile({ ...fileOf(record), content }, facts, context);
+    return onSafePath(record.path, facts, context, finding);
+  },
+  actions: ({ record }, finding, facts) => singleAction(finding.verb, effects(record, facts)),
+  describe: ({ url, sha256: sum }, { verb }) => (verb === "write" ? `${url} sha256:${sum}` : ""),
+  seed: (node, record, isLeaving) => {
+    if (isLeaving && record.unpack) node.values.set(question(record).key, "unknown");
+    else if (isLeaving) putUnread(node, record.path);
+  },
+};
+
+function fileOf({ path, mode: bits = "0644", owner = "root", group = "root" }: DownloadRecord): OwnedPath {
+  return { path, mode: bits, owner, group };
+}
+
+function placeOf({ path, id }: DownloadRecord): Unpacked {
+  return { path, key: sha256Hex(`${path}\n${id}`).slice(0, 24) };
+}
+
+function question(record: DownloadRecord): ProbeQuestion {
+  return { probe: UNPACKED, key: unpackedKey(placeOf(record)) };
+}
+
+function answers(record: DownloadRecord, facts: NodeFacts): readonly string[] {
+  return answerTo(question(record), facts);
+}
+
+function versionOf(record: DownloadRecord): string {
+  return `${record.sha256} ${record.strip_components ?? 0}`;
+}
+
+function compareArchive(record: DownloadRecord, facts: NodeFacts, context: CompareContext): Finding | null {
+  const { path } = record;
+  const [version, ...lines] = answers(record, facts);
+  if (record.state === "absent") return version === undefined ? null : drifted("remove", ["exists"]);
+  const obstacle = directoryObstacle(path, facts, context);
+  const found = facts.paths.get(path)?.found ?? null;
+  if (obstacle !== null || version === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
+  if (version !== versionOf(record)) return drifted("write", ["content"]);
+  const modified = undeclared(
+    lines.flatMap((line) => (line.startsWith("./") ? path + line.slice(1) : [])),
+    context,
+  );
+  if (modified.length > 0) return drifted("write", ["modified"], { modified: modified.slice(0, 10) });
+  const reasons = differingStated(record, found);
+  return reasons.length === 0 ? null : drifted("write", reasons);
+}
+
+function effects(record: DownloadRecord, facts: NodeFacts): readonly NodeEffect[] {
+  const { path, unpack, state } = record;
+  if (state === "absent") return [unpack ? removeUnpacked(placeOf(record)) : { do: "remove-file", path }];
+  const remote = { url: record.url ?? "", sha256: record.sha256 ?? "" };
+  if (!unpack) return [downloadFile({ ...remote, ...fileOf(record) })];
+  const version = versionOf(record);
+  const created = !standsAt(path, facts) || answers(record, facts).includes("created");
+  return [
+    stageArchive({ ...remote, strip: record.strip_components ?? 0, version }),
+    ...prepareDirectory(record, created, facts),
+    unpackArchive({ ...placeOf(record), version, created }),
+  ];
+}

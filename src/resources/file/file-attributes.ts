@@ -1,0 +1,38 @@
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { PathFact } from "../../model/node/node-facts.ts";
+import type { CompareContext, Finding } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import type { StatedAttributes } from "../paths/path-comparison.ts";
+import { differingStated, notRegular } from "../paths/path-comparison.ts";
+import { setAttributes } from "../paths/tree-operations.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+
+/** A `file` without content: someone else provides it, and only the stated attributes are managed. */
+interface AttributesRecord extends StatedAttributes {
+  readonly path: string;
+}
+
+export function isAttributesOnly(record: {
+  readonly state: string;
+  readonly content?: unknown;
+  readonly source?: unknown;
+}): boolean {
+  return record.state === "present" && record.content === undefined && record.source === undefined;
+}
+
+export function compareAttributes(
+  record: AttributesRecord,
+  found: PathFact["found"],
+  context: CompareContext,
+): Finding | null {
+  const { mode, owner, group } = record;
+  if (found === null && !context.earlierDrift) return unsatisfiable("file-missing");
+  const obstacle = found === null ? null : notRegular(found);
+  const reasons = found === null ? ["missing"] : differingStated(record, found);
+  if (obstacle !== null || reasons.length === 0) return obstacle;
+  return drifted((owner ?? group) === undefined ? "chmod" : "chown", reasons, { mode, owner, group });
+}
+
+export function attributeEffects({ path, mode, owner, group }: AttributesRecord): readonly NodeEffect[] {
+  return [setAttributes({ path, owner, group, fileMode: mode })];
+}

@@ -1,0 +1,187 @@
+import * as z from "zod";
+import { sha256Hex } from "../../kit/digest.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ProbeQuestion } from "../../model/node/probe.ts";
+import { answerTo } from "../../model/node/probe.ts";
+import { absolutePath, account } from "../../model/scalar.ts";
+import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { words } from "../../shell/text.ts";
+import { defineProbe, setValue } from "../../simulation/assumptions.ts";
+import { putFolders } from "../../simulation/files/file-effects.ts";
+import { commonKeys, hasNoPassword, presence, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, Finding, ResourceType } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import { requiredWhenPresent } from "../key-problems.ts";
+import asOwner from "../paths/as-owner.sh";
+import { directoryObstacle, prepareDirectory, undeclared } from "../paths/filled-directory.ts";
+import { differingStated } from "../paths/path-comparison.ts";
+import { EXISTS_REASON, MISSING_REASON, NOT_OBSERVED, PATH_OBSTACLES } from "../paths/path-docs.ts";
+import { pathOwner } from "../paths/path-owner.ts";
+import { pathProblems } from "../paths/path-problems.ts";
+import { observePath, pathQuestions } from "../paths/regular-file.ts";
+import { removeTree } from "../paths/tree-operations.ts";
+import { onSafePath } from "../paths/unsafe-path.ts";
+import { singleAction } from "../single-action.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+import probeScript from "./checkouts.sh";
+import script from "./git.sh";
+
+const schema = z
+  .strictObject({
+    type: z.literal("git"),
+    ...commonKeys,
+    repo: z
+      .string()
+      .regex(/^(?!\w+::)[\w/][^\s\p{Cc}]*$/u, "must be a git URL or an absolute path")
+      .refine(hasNoPassword, "must not contain a password")
+      .optional()
+      .describe("What the node fetches from, with the credentials of the directory's owner."),
+    path: absolutePath.describe(
+      "The directory of the checkout. Untracked files in it are kept. Submodules are not fetched.",
+    ),
+    commit: z
+      .string()
+      .regex(
+        /^([0-9a-f]{40}|[0-9a-f]{64})$/,
+        "must be a full commit hash; git ls-remote REPO NAME prints the one of a branch or tag",
+      )
+      .optional()
+      .describe("A full hash, so that the plan says exactly what will be there."),
+    owner: account.optional().describe("Owns the checkout and runs git. Default: root for a new directory."),
+    group: account.optional().describe("The checkout's group. Default: root for a new directory."),
+    state: presence,
+  })
+  .transform(withDefaultId);
+
+type GitRecord = z.output<typeof schema>;
+
+const HEAD_LINE = "# branch.oid ";
+
+const CHECKOUTS = defineProbe({
+  name: "checkout",
+  script: `${asOwner}\n${probeScript}`,
+  simulate: (node, key) => {
+    const path = key.slice(key.indexOf(" ") + 1);
+    const commit = node.values.get(`git ${path}`);
+    return commit === undefined || node.files.get(path) === undefined ? [] : [HEAD_LINE + commit];
+  },
+});
+
+function question({ path, state }: Pick<GitRecord, "path" | "state">): ProbeQuestion {
+  return { probe: CHECKOUTS, key: `${state === "absent" ? "normal" : "no"} ${path}` };
+}
+
+function checkoutOf(
+  record: Pick<GitRecord, "path" | "state">,
+  facts: NodeFacts,
+): { readonly commit: string | undefined; readonly changed: readonly string[] } {
+  const lines = answerTo(question(record), facts);
+  return {
+    commit: lines.find((line) => line.startsWith(HEAD_LINE))?.slice(HEAD_LINE.length, 80),
+    changed: lines
+      .filter((line) => !line.startsWith("#"))
+      .map((line) => `${record.path}/${line.replace(/^(1( \S+){7}|[?!]) /, "")}`),
+  };
+}
+
+const functions = [FILE_FUNCTIONS, asOwner, script];
+const journalOf = (path: string): string => `git-${sha256Hex(path).slice(0, 16)}`;
+
+const checkOut = defineOperation<{ readonly path: string; readonly repo: string; readonly commit: string }>(
+  "check-out",
+  {
+    shell: ({ path, repo, commit }) => `rc_my_check_out ${words(path, journalOf(path), repo, commit)}`,
+    functions,
+    simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
+    inverse: ({ path }, facts) => [
+      {
+        phase: "path",
+        effect: restoreCheckout({ path, commit: checkoutOf({ path, state: "present" }, facts).commit }),
+      },
+    ],
+    writes: ({ path }) => [`${path}/`],
+    runsProgram: true,
+  },
+);
+
+const restoreCheckout = defineOperation<{ readonly path: string; readonly commit: string | undefined }>(
+  "restore-checkout",
+  {
+    shell: ({ path }) => `rc_my_restore_checkout ${words(path, journalOf(path))}`,
+    functions,
+    simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
+    inverse: () => [],
+  },
+);
+
+export const git: ResourceType<GitRecord> = {
+  type: "git",
+  summary: "A checkout of one commit of a git repository.",
+  query: "lstat of the directories; `git status` of each checkout, as its owner",
+  docs: {
+    example:
+      "- type: git\n  repo: https://git.example.org/shop.git\n  path: /srv/shop\n  commit: 4b1f0c2e9d7a35868c0de1f2a3b4c5d6e7f80912",
+    verbs: [
+      {
+        verb: "write",
+        does: "fetches the commit and checks it out; local edits go to `git stash`",
+        params: { modified: "some of the files that changed" },
+      },
+      { verb: "remove", does: "removes the directory", params: {} },
+    ],
+    reasons: [
+      MISSING_REASON,
+      { codes: ["commit", "owner", "group"], severity: "drift", means: "it differs" },
+      { codes: ["modified"], severity: "drift", means: "files that it brought were changed or deleted on the node" },
+      EXISTS_REASON,
+      {
+        codes: ["local-files"],
+        severity: "error",
+        means: "the checkout has changed, untracked or ignored files, which a removal would lose",
+      },
+      ...PATH_OBSTACLES,
+      NOT_OBSERVED,
+    ],
+  },
+  schema,
+  hasSideEffects: true,
+
+  problems: ({ record }) => [...pathProblems(record.path), ...requiredWhenPresent(record, "repo", "commit")],
+  claims: ({ path }) => [`checkout:${path}`],
+  stands: ({ record }, facts) => checkoutOf(record, facts).commit !== undefined,
+  removal: pathOwner.removal,
+  questions: (record) => ({ ...pathQuestions(record.path), probes: [question(record)] }),
+  observe: ({ record }, facts) => {
+    const { commit } = checkoutOf(record, facts);
+    return commit === undefined ? null : { ...observePath(record.path, facts), commit };
+  },
+  compare: ({ record }, facts, context) => onSafePath(record.path, facts, context, compare(record, facts, context)),
+  actions: ({ record }, { verb }, facts) => {
+    const { path, repo = "", commit = "" } = record;
+    if (verb === "remove") return singleAction(verb, [removeTree({ path })]);
+    const isCheckout = checkoutOf(record, facts).commit !== undefined;
+    return singleAction(verb, [...prepareDirectory(record, isCheckout, facts), checkOut({ path, repo, commit })]);
+  },
+  describe: ({ repo, commit }, { verb }) => (verb === "write" ? `${repo} at ${commit}` : ""),
+  seed: (node, { path }, isLeaving) => {
+    if (!isLeaving) return;
+    putFolders(node, path);
+    node.values.set(`git ${path}`, "unknown");
+  },
+};
+
+function compare(record: GitRecord, facts: NodeFacts, context: CompareContext): Finding | null {
+  const { commit, changed } = checkoutOf(record, facts);
+  if (record.state === "absent" && commit === undefined) return null;
+  const obstacle = directoryObstacle(record.path, facts, context);
+  const found = facts.paths.get(record.path)?.found ?? null;
+  if (obstacle !== null || commit === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
+  if (record.state === "absent")
+    return changed.length > 0 ? unsatisfiable("local-files", ...changed.slice(0, 3)) : drifted("remove", ["exists"]);
+  if (commit !== record.commit) return drifted("write", ["commit"]);
+  const modified = undeclared(changed, context);
+  if (modified.length > 0) return drifted("write", ["modified"], { modified: modified.slice(0, 10) });
+  const reasons = differingStated(record, found);
+  return reasons.length === 0 ? null : drifted("write", reasons);
+}

@@ -1,0 +1,121 @@
+import * as z from "zod";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { account, boolean, positiveInteger } from "../../model/scalar.ts";
+import type { Inverse } from "../../shell/operations/contract.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { quote, words } from "../../shell/text.ts";
+import { commonKeys, presence, withDefaultId } from "../common-keys.ts";
+import type { ResourceType } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import { EXISTS_REASON, MISSING_REASON, NOT_OBSERVED } from "../paths/path-docs.ts";
+import { singleAction } from "../single-action.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+
+const schema = z
+  .strictObject({
+    type: z.literal("group"),
+    ...commonKeys,
+    name: account.describe("The group's name. Members are declared with `groups` of a user."),
+    gid: positiveInteger.optional().describe("Numeric id. Changing it does not change the group of existing files."),
+    system: boolean.prefault("false").describe("true: a new group gets an id from the system range."),
+    state: presence,
+  })
+  .transform(withDefaultId);
+
+type GroupRecord = z.output<typeof schema>;
+
+interface Group {
+  readonly name: string;
+  readonly gid?: number | undefined;
+  readonly system?: boolean;
+  readonly members?: string;
+}
+
+/** Undefined: the node did not answer. Null: there is no such group. */
+function find(name: string, facts: NodeFacts): Group | null | undefined {
+  const bytes = facts.texts.get("/etc/group") ?? null;
+  if (bytes === null) return undefined;
+  const row = new TextDecoder()
+    .decode(bytes)
+    .split("\n")
+    .find((line) => line.startsWith(`${name}:`));
+  const [, , gid, members = ""] = row?.split(":") ?? [];
+  return row === undefined ? null : { name, gid: Number(gid), members };
+}
+
+/** A group is restored before its members, and removed after them. */
+function inverse({ name }: Group, facts: NodeFacts): Inverse {
+  const before = find(name, facts);
+  return [before ? { phase: "own", effect: setGroup(before) } : { phase: "gone", effect: removeGroup({ name }) }];
+}
+
+const setGroup = defineOperation<Group>("set-group", {
+  shell: ({ name, gid, system, members }) => {
+    const named = words(...(gid === undefined ? [] : ["--gid", String(gid)]), "--", name);
+    const restored = members ? ` && rc_timed gpasswd --members ${words(members, name)}` : "";
+    return `if getent group ${quote(name)} >/dev/null; then rc_timed groupmod ${named}
+else rc_timed groupadd ${system ? "--system " : ""}${named}${restored}
+fi`;
+  },
+  simulate: (node, { name, gid }) => {
+    node.groups.add(name);
+    if (gid !== undefined) node.gids.set(name, gid);
+    return null;
+  },
+  inverse,
+});
+
+const removeGroup = defineOperation<Group>("remove-group", {
+  shell: ({ name }) => `! getent group ${quote(name)} >/dev/null || rc_timed groupdel -- ${quote(name)}`,
+  simulate: (node, { name }) => {
+    node.groups.delete(name);
+    return null;
+  },
+  inverse,
+});
+
+export const group: ResourceType<GroupRecord> = {
+  type: "group",
+  summary: "A local group.",
+  provides: "group",
+  query: "the content of /etc/group",
+  docs: {
+    example: "- type: group\n  name: deployers\n  gid: 2000",
+    verbs: [
+      { verb: "install", does: "creates the group", params: { gid: "as declared" } },
+      { verb: "write", does: "changes its id", params: { gid: "as declared" } },
+      { verb: "remove", does: "removes it; this fails while it is a user's primary group", params: {} },
+    ],
+    reasons: [
+      MISSING_REASON,
+      { codes: ["gid"], severity: "drift", means: "its id differs" },
+      EXISTS_REASON,
+      NOT_OBSERVED,
+    ],
+  },
+  schema,
+  problems: () => [],
+  claims: ({ name }) => [`group:${name}`],
+  mayLockOut: ({ state }) => state === "absent",
+  stands: ({ record }, facts) => Boolean(find(record.name, facts)),
+  removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
+  questions: () => ({ ...NO_QUESTIONS, texts: ["/etc/group"] }),
+  observe: ({ record }, facts) => {
+    const found = find(record.name, facts);
+    return found ? { exists: true, gid: found.gid } : null;
+  },
+  compare: ({ record: { name, gid, state } }, facts) => {
+    const found = find(name, facts);
+    if (found === undefined) return unsatisfiable("not-observed");
+    if (state === "absent") return found === null ? null : drifted("remove", ["exists"]);
+    if (found === null) return drifted("install", ["missing"], { gid });
+    return gid === undefined || gid === found.gid ? null : drifted("write", ["gid"], { gid });
+  },
+  actions: ({ record: { name, gid, system } }, { verb }) =>
+    singleAction(verb, [verb === "remove" ? removeGroup({ name }) : setGroup({ name, gid, system })]),
+  describe: ({ gid }) => (gid === undefined ? "" : `gid ${gid}`),
+  seed: (node, { name }, isLeaving) => {
+    if (isLeaving) node.groups.add(name);
+  },
+};

@@ -1,0 +1,40 @@
+import { stableJson } from "../kit/stable-json.ts";
+import { secretReason } from "../model/secret/secret.ts";
+import { commonKeys } from "./common-keys.ts";
+import type { Problem, ResourceRecord } from "./contract.ts";
+import { error } from "./paths/path-problems.ts";
+
+/** Keys that only a resource with `state: absent` may leave out. */
+export function requiredWhenPresent<R extends { readonly state: string }>(
+  record: R,
+  ...keys: readonly (keyof R & string)[]
+): readonly Problem[] {
+  const missing = record.state === "absent" ? [] : keys.filter((key) => record[key] === undefined);
+  return missing.map((key) => error("missing-key", key, `${key} is missing`, `add ${key}:`));
+}
+
+export function exclusiveKeys(values: Readonly<Record<string, unknown>>): readonly Problem[] {
+  const [first, ...others] = Object.keys(values).filter((key) => values[key] !== undefined);
+  return others.map((key) =>
+    error("invalid-value", key, `${first} and ${key} exclude each other`, "remove one of the two"),
+  );
+}
+
+/** Variables under `key` whose plain value looks like a secret. */
+export function inlineSecrets(key: string, variables: Readonly<Record<string, unknown>>): readonly Problem[] {
+  return Object.entries(variables).flatMap(([name, value]) => {
+    const reason = typeof value === "string" ? secretReason(name, value) : null;
+    if (reason === null) return [];
+    const hint = `write { secret_ref: "env:${name}" }, and rotate the secret: it is in the git history now`;
+    return error("inline-secret", `${key}.${name}`, `${name} looks like a secret: ${reason}`, hint);
+  });
+}
+
+/** Two records agree if every key that both state is equal, apart from the common keys and those that are merged. */
+export function agreeExceptFor<R extends ResourceRecord>(one: R, other: R, ...merged: readonly (keyof R)[]): boolean {
+  return (Object.keys(one) as (keyof R)[])
+    .filter(
+      (key) => !(key in commonKeys) && !merged.includes(key) && one[key] !== undefined && other[key] !== undefined,
+    )
+    .every((key) => stableJson(one[key]) === stableJson(other[key]));
+}

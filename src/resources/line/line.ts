@@ -1,0 +1,100 @@
+import * as z from "zod";
+import { absolutePath } from "../../model/scalar.ts";
+import { assumeFile } from "../../simulation/assumptions.ts";
+import { commonKeys, withDefaultId } from "../common-keys.ts";
+import type { Declared, ResourceType } from "../contract.ts";
+import type { Edit } from "../edits/file-edit.ts";
+import {
+  EDIT_REASONS,
+  EDIT_VERBS,
+  editKeys,
+  editProblems,
+  fileEditor,
+  fileLines,
+  insertion,
+  linePattern,
+  matchingLines,
+} from "../edits/file-edit.ts";
+import { requiredWhenPresent } from "../key-problems.ts";
+
+const schema = z
+  .strictObject({
+    type: z.literal("line"),
+    ...commonKeys,
+    path: absolutePath.describe("Absolute path of the file."),
+    line: z
+      .string()
+      .max(4000)
+      .regex(/^[^\0\r\n]+$/, "must be one line; use a block for several")
+      .optional()
+      .describe("The whole line, without its ending."),
+    match: linePattern
+      .optional()
+      .describe(
+        "A JavaScript regular expression for the one line to replace; a leading `(?i)` ignores case. With `state: absent`, all matching lines are deleted.",
+      ),
+    ...editKeys,
+  })
+  .transform(withDefaultId);
+
+type LineRecord = z.output<typeof schema>;
+
+export const line: ResourceType<LineRecord> = {
+  type: "line",
+  summary: "One line in a file that a package or someone else owns.",
+  docs: {
+    example: '- type: line\n  path: /etc/ssh/sshd_config\n  match: "^#?X11Forwarding "\n  line: X11Forwarding no',
+    verbs: EDIT_VERBS,
+    reasons: [
+      ...EDIT_REASONS,
+      {
+        codes: ["ambiguous-match"],
+        severity: "error",
+        means: "`match` fits several lines, whose numbers follow; make it more specific",
+      },
+    ],
+  },
+  schema,
+  problems: ({ record }) => [
+    ...editProblems(record),
+    ...requiredWhenPresent(record.match === undefined ? { ...record, state: "present" } : record, "line"),
+  ],
+  claims: ({ path, match, line: text }) =>
+    [match, text].flatMap((part, index) =>
+      part === undefined ? [] : `${index === 0 ? "match" : "line"}:${path} ${part}`,
+    ),
+  stands: (resource, facts) => locate(resource, fileLines(resource.record.path, facts)).length > 0,
+  removal: ({ path, line: text = "", match, state }) =>
+    state === "absent" ? null : { path, line: text, ...(match === undefined ? {} : { match }), state: "absent" },
+  ...fileEditor(edit),
+  seed: (node, { path, match, line: text }, isLeaving) =>
+    assumeFile(node, path, isLeaving ? `${match === undefined ? text : standIn(match)}\n` : ""),
+};
+
+/** A plan does not know the file, so this line represents whatever matches there. */
+function standIn(match: string): string {
+  return `(every line that matches ${match})`;
+}
+
+function wantedLine({ record, content }: Declared<LineRecord>): string | undefined {
+  return content === null ? record.line : new TextDecoder().decode(content.bytes());
+}
+
+function locate(resource: Declared<LineRecord>, lines: readonly string[]): readonly number[] {
+  const { match, state } = resource.record;
+  const matching = match === undefined ? [] : matchingLines(lines, match);
+  const texts = [wantedLine(resource), ...(match === undefined ? [] : [standIn(match)])];
+  const equal = lines.flatMap((one, index) => (texts.includes(one) ? index : []));
+  if (state === "absent") return [...new Set([...matching, ...equal])].sort((a, b) => a - b);
+  return matching.length > 0 ? matching : equal;
+}
+
+function edit(resource: Declared<LineRecord>, lines: readonly string[]): Edit {
+  const at = locate(resource, lines);
+  if (resource.record.state === "absent") return at.map((start) => ({ start, count: 1, lines: [] }));
+  const wanted = wantedLine(resource) ?? "";
+  const [start] = at;
+  if (start === undefined) return [insertion(resource.record, lines, [wanted])];
+  if (at.every((index) => lines[index] === wanted)) return [];
+  return at.length > 1 ? { reason: "ambiguous-match", at } : [{ start, count: 1, lines: [wanted] }];
+}

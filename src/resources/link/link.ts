@@ -1,0 +1,108 @@
+import * as z from "zod";
+import { folderOf } from "../../kit/paths.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { absolutePath, boolean } from "../../model/scalar.ts";
+import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
+import { defineOperation, restoreFile } from "../../shell/operations/contract.ts";
+import { words } from "../../shell/text.ts";
+import { putFolders, putLink } from "../../simulation/files/file-effects.ts";
+import { replayPath } from "../../simulation/from-report.ts";
+import { commonKeys, presence, singleLine, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, Finding, ResourceType } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import { requiredWhenPresent } from "../key-problems.ts";
+import { missingFolder, notRegular } from "../paths/path-comparison.ts";
+import {
+  DIRECTORY_IN_THE_WAY,
+  EXISTS_REASON,
+  MISSING_REASON,
+  NOT_OBSERVED,
+  PATH_OBSTACLES,
+} from "../paths/path-docs.ts";
+import { pathOwner } from "../paths/path-owner.ts";
+import { pathProblems } from "../paths/path-problems.ts";
+import { observePath, pathQuestions } from "../paths/regular-file.ts";
+import { onSafePath } from "../paths/unsafe-path.ts";
+import { singleAction } from "../single-action.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+import script from "./link.sh";
+
+const schema = z
+  .strictObject({
+    type: z.literal("link"),
+    ...commonKeys,
+    path: absolutePath.describe("Absolute path of the link."),
+    target: singleLine
+      .optional()
+      .describe("Where it points: absolute, or relative to the link's directory. It need not exist."),
+    force: boolean.prefault("false").describe("true: also replace a regular file. A directory is never replaced."),
+    state: presence,
+  })
+  .transform(withDefaultId);
+
+type LinkRecord = z.output<typeof schema>;
+
+const setLink = defineOperation<{ readonly path: string; readonly target: string }>("set-link", {
+  shell: ({ path, target }) => `rc_my_at 1 rc_my_set_link ${words(path, target)}`,
+  functions: [FILE_FUNCTIONS, script],
+  simulate: (node, { path, target }) => {
+    putLink(node, path, target);
+    return null;
+  },
+  inverse: ({ path }) => [restoreFile(path)],
+  writes: ({ path }) => [path],
+});
+
+export const link: ResourceType<LinkRecord> = {
+  type: "link",
+  summary: "A symbolic link, replaced atomically.",
+  query: "lstat of all paths and their parent directories",
+  docs: {
+    example: "- type: link\n  path: /etc/nginx/sites-enabled/shop\n  target: ../sites-available/shop",
+    verbs: [
+      { verb: "write", does: "creates a new link and renames it into place", params: { target: "as declared" } },
+      { verb: "remove", does: "removes the link, never its target", params: {} },
+    ],
+    reasons: [
+      MISSING_REASON,
+      { codes: ["target"], severity: "drift", means: "it points elsewhere" },
+      EXISTS_REASON,
+      { codes: ["file-in-the-way"], severity: "error", means: "the path is a regular file; `force: true` replaces it" },
+      DIRECTORY_IN_THE_WAY,
+      ...PATH_OBSTACLES.filter(({ codes }) => !codes.includes("link-in-the-way")),
+      NOT_OBSERVED,
+    ],
+  },
+  schema,
+  problems: ({ record }) => [...pathProblems(record.path), ...requiredWhenPresent(record, "target")],
+  ...pathOwner,
+  questions: ({ path }) => pathQuestions(path),
+  observe: ({ record }, facts) => observePath(record.path, facts),
+  compare: ({ record }, facts, context) => onSafePath(record.path, facts, context, compare(record, facts, context)),
+  actions: ({ record: { path, target = "" } }, { verb }) =>
+    singleAction(verb, [verb === "remove" ? { do: "remove-file", path } : setLink({ path, target })]),
+  describe: ({ target }, { verb }) => (verb === "write" ? `→ ${target}` : ""),
+  seed: (node, { path }, isLeaving) => {
+    if (!isLeaving) return;
+    putFolders(node, folderOf(path));
+    putLink(node, path, "/unknown");
+  },
+  replay: replayPath,
+};
+
+function compare(
+  { path, target, force, state }: LinkRecord,
+  facts: NodeFacts,
+  context: CompareContext,
+): Finding | null {
+  const found = facts.paths.get(path)?.found;
+  if (found === undefined) return unsatisfiable("not-observed");
+  if (found === null)
+    return state === "absent"
+      ? null
+      : (missingFolder(path, facts, context) ?? drifted("write", ["missing"], { target }));
+  if (found.type === "directory" || found.type === "other") return notRegular(found);
+  if (found.type === "file" && !force) return unsatisfiable("file-in-the-way");
+  if (state === "absent") return drifted("remove", ["exists"]);
+  return found.target === target ? null : drifted("write", ["target"], { target });
+}

@@ -1,0 +1,187 @@
+import * as z from "zod";
+import type { FileContent } from "../../model/file-content.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { mergeQuestions } from "../../model/node/node-question.ts";
+import { boolean } from "../../model/scalar.ts";
+import { textContent } from "../../model/text-content.ts";
+import { PACKAGE_FUNCTIONS } from "../../shell/functions/packages.ts";
+import type { Inverse } from "../../shell/operations/contract.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { quote } from "../../shell/text.ts";
+import { commonKeys, presence, publicUrl, sourcePath, withDefaultId } from "../common-keys.ts";
+import type { CompareContext, Declared, Finding, ResourceType } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import { exclusiveKeys, requiredWhenPresent } from "../key-problems.ts";
+import { standsAt } from "../paths/path-comparison.ts";
+import type { RegularFile } from "../paths/regular-file.ts";
+import {
+  compareRegularFile,
+  generatedFile,
+  observePath,
+  pathQuestions,
+  putRegularFile,
+  REGULAR_FILE_REASONS,
+  seedRegularFile,
+} from "../paths/regular-file.ts";
+import { singleAction } from "../single-action.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+
+const wordList = z.array(z.string().regex(/^[\w./+~$()-]+$/, "must be one word")).min(1);
+
+const schema = z
+  .strictObject({
+    type: z.literal("package_repository"),
+    ...commonKeys,
+    name: z
+      .string()
+      .regex(/^\w[\w.-]{0,99}$/, "must hold only letters, digits, _ . and -")
+      .describe("Names its files on the node."),
+    url: publicUrl.optional().describe("The base URL. dnf fills in `$releasever` and `$basearch`."),
+    suites: wordList
+      .optional()
+      .describe('For apt: such as `[bookworm]`, or `["./"]` for a flat repository. Leave it out for dnf.'),
+    components: wordList.optional().describe("For apt. Default: `[main]`, or none for a flat repository."),
+    architectures: wordList.optional().describe("For apt. Default: those of the node."),
+    key: z
+      .string()
+      .regex(
+        /^\s*-----BEGIN PGP PUBLIC KEY BLOCK-----/,
+        "must be an ASCII-armored public key; use source for a key file",
+      )
+      .optional()
+      .describe("The signing key, ASCII-armored."),
+    source: sourcePath
+      .optional()
+      .describe("Or a file with the key, below `host-roles/<role>/files/`. apt also takes a binary key."),
+    trusted: boolean
+      .prefault("false")
+      .describe("true: do not check signatures. Without this or a key, the node's own keys must verify it."),
+    state: presence,
+  })
+  .transform(withDefaultId);
+
+type RepositoryRecord = z.output<typeof schema>;
+
+function pathsOf({ name }: RepositoryRecord): Readonly<Record<"apt" | "dnf" | "armored" | "binary" | "rpm", string>> {
+  return {
+    apt: `/etc/apt/sources.list.d/${name}.sources`,
+    dnf: `/etc/yum.repos.d/${name}.repo`,
+    armored: `/usr/share/keyrings/rollcall-${name}.asc`,
+    binary: `/usr/share/keyrings/rollcall-${name}.gpg`,
+    rpm: `/etc/pki/rpm-gpg/rollcall-${name}.asc`,
+  };
+}
+
+function definitionPath(record: RepositoryRecord): string {
+  return pathsOf(record)[record.suites === undefined ? "dnf" : "apt"];
+}
+
+/** Every file that it can have, with its definition first. Those that this declaration does not need are absent. */
+function filesOf({ record, content }: Declared<RepositoryRecord>): readonly RegularFile[] {
+  const paths = pathsOf(record);
+  const wanted = new Map<string, FileContent | null>();
+  if (record.state === "present") {
+    const key = record.key === undefined ? content : textContent(`${record.key.trim()}\n`);
+    // apt tells the formats apart by the extension. A binary OpenPGP packet starts with its high bit set.
+    const aptKey = (key?.bytes()[0] ?? 0) >= 0x80 ? paths.binary : paths.armored;
+    const [keyPath, define] = record.suites === undefined ? [paths.rpm, dnfDefinition] : [aptKey, aptDefinition];
+    wanted.set(definitionPath(record), textContent(`${define(record, key === null ? null : keyPath).join("\n")}\n`));
+    wanted.set(keyPath, key);
+  }
+  const all = new Set([...wanted.keys(), ...Object.values(paths)]);
+  return [...all].map((path) => ({ ...generatedFile(path, null), content: wanted.get(path) ?? null }));
+}
+
+function aptDefinition(record: RepositoryRecord, keyPath: string | null): readonly string[] {
+  const { url, suites = [], components = ["main"], architectures, trusted } = record;
+  return [
+    "Types: deb",
+    `URIs: ${url}`,
+    `Suites: ${suites.join(" ")}`,
+    ...(suites[0]?.endsWith("/") ? [] : [`Components: ${components.join(" ")}`]),
+    ...(architectures === undefined ? [] : [`Architectures: ${architectures.join(" ")}`]),
+    ...(keyPath === null ? [] : [`Signed-By: ${keyPath}`]),
+    ...(trusted ? ["Trusted: yes"] : []),
+  ];
+}
+
+function dnfDefinition({ name, url, trusted }: RepositoryRecord, keyPath: string | null): readonly string[] {
+  const key = keyPath === null ? [] : [`gpgkey=file://${keyPath}`];
+  return [
+    `[${name}]`,
+    `name=${name}`,
+    `baseurl=${url}`,
+    `gpgcheck=${trusted ? 0 : 1}`,
+    "skip_if_unavailable=0",
+    ...key,
+  ];
+}
+
+/** Proves that the repository can be read. After a rollback it only restores the lists, as far as that is possible. */
+const refreshLists = defineOperation<{ readonly name: string; readonly mayFail: boolean }>("refresh-lists", {
+  shell: ({ name, mayFail }) => `rc_my_refresh_repository ${quote(name)}${mayFail ? " || :" : ""}`,
+  functions: [PACKAGE_FUNCTIONS],
+  simulate: () => null,
+  inverse: ({ name }): Inverse => [{ phase: "daemon", effect: refreshLists({ name, mayFail: true }) }],
+  runsProgram: true,
+});
+
+export const packageRepository: ResourceType<RepositoryRecord> = {
+  type: "package_repository",
+  summary: "An apt or dnf repository with its signing key.",
+  query: "lstat and sha256sum of the definitions and keys",
+  docs: {
+    example:
+      "- type: package_repository\n  name: vendor\n  url: https://packages.example.org/debian\n  suites: [bookworm]\n  source: vendor.asc",
+    verbs: [
+      {
+        verb: "write",
+        does: "writes the key and the definition, then refreshes the lists; it fails if they cannot be read",
+        params: {},
+      },
+      { verb: "remove", does: "removes both files; installed packages and keys that rpm imported stay", params: {} },
+    ],
+    reasons: [
+      {
+        codes: ["wrong-package-manager"],
+        severity: "error",
+        means: "a repository with `suites` needs apt, and one without needs dnf",
+      },
+      ...REGULAR_FILE_REASONS,
+    ],
+  },
+  schema,
+  problems: ({ record }) => [
+    ...requiredWhenPresent(record, "url"),
+    ...((record.components ?? record.architectures) === undefined ? [] : requiredWhenPresent(record, "suites")),
+    ...exclusiveKeys({ key: record.key, source: record.source, trusted: record.trusted || undefined }),
+  ],
+  claims: (record) => [`repository:${record.name}`, `path:${definitionPath(record)}`],
+  stands: ({ record }, facts) => standsAt(definitionPath(record), facts),
+  removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
+  questions: (record) =>
+    mergeQuestions(Object.values(pathsOf(record)).map((path) => pathQuestions(path, { hash: true }))),
+  observe: ({ record }, facts) => observePath(definitionPath(record), facts) ?? observePath(pathsOf(record).apt, facts),
+  compare,
+  actions: (resource, { verb }, facts) => {
+    const files = filesOf(resource).filter(({ path, content }) => content !== null || standsAt(path, facts));
+    const refresh = refreshLists({ name: resource.record.name, mayFail: verb === "remove" });
+    return singleAction(verb, [...files.toReversed().map(putRegularFile), refresh]);
+  },
+  describe: ({ url = "", suites = [], components = [], trusted }) =>
+    [url, ...suites, ...components, ...(trusted ? ["(signatures are not checked)"] : [])].join(" "),
+  seed: (node, record, isLeaving) => {
+    node.has = new Set([...node.has, "rpm"]);
+    for (const path of Object.values(pathsOf(record)))
+      seedRegularFile(node, path, isLeaving && path === definitionPath(record));
+  },
+};
+
+function compare(resource: Declared<RepositoryRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
+  const { state, suites } = resource.record;
+  if (state === "present" && !facts.identity.has.has(suites === undefined ? "rpm" : "dpkg"))
+    return unsatisfiable("wrong-package-manager");
+  const findings = filesOf(resource).flatMap((file) => compareRegularFile(file, facts, context) ?? []);
+  const first = findings.find(({ severity }) => severity === "error") ?? findings[0] ?? null;
+  return first?.verb === "remove" && state === "present" ? drifted("write", ["content"]) : first;
+}

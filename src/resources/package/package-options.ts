@@ -1,0 +1,53 @@
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { PACKAGE_FUNCTIONS } from "../../shell/functions/packages.ts";
+import type { Inverse } from "../../shell/operations/contract.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { quote } from "../../shell/text.ts";
+import { plainName } from "../../simulation/packages/packages.ts";
+
+interface PackageOptions {
+  readonly name: string;
+  readonly state: "present" | "absent";
+  readonly hold?: boolean | undefined;
+  readonly purge?: boolean | undefined;
+}
+
+/** A declared hold is lifted for the change and set again afterwards. rpm has neither holds nor leftovers to purge. */
+export function withOptions(
+  { name, state, hold, purge }: PackageOptions,
+  change: readonly NodeEffect[],
+  facts: NodeFacts,
+): readonly NodeEffect[] {
+  if (!facts.identity.has.has("dpkg")) return change;
+  const isHeld = facts.packages.get(name)?.instances.some(({ want }) => want === "hold") === true;
+  return [
+    ...(hold !== undefined && isHeld ? [setHold({ name, hold: false })] : []),
+    ...change,
+    ...(hold === true && state === "present" ? [setHold({ name, hold })] : []),
+    ...(purge === true ? [purgePackage({ name })] : []),
+  ];
+}
+
+const setHold = defineOperation<{ readonly name: string; readonly hold: boolean }>("set-hold", {
+  shell: ({ name, hold }) =>
+    `${hold ? "" : `! rc_my_held ${quote(name)} || `}rc_my_unlocked rc_timed apt-mark ${hold ? "hold" : "unhold"} ${quote(name)}`,
+  functions: [PACKAGE_FUNCTIONS],
+  simulate: (node, { name, hold }) => {
+    for (const [key, one] of node.packages)
+      if (one.name === plainName(name)) node.packages.set(key, { ...one, want: hold ? "hold" : "install" });
+    return null;
+  },
+  inverse: ({ name, hold }): Inverse => [{ phase: "package", effect: setHold({ name, hold: !hold }) }],
+});
+
+const purgePackage = defineOperation<{ readonly name: string }>("purge-package", {
+  shell: ({ name }) => `rc_my_unattended\nrc_my_unlocked rc_timed dpkg --purge ${quote(name)}`,
+  functions: [PACKAGE_FUNCTIONS],
+  simulate: (node, { name }) => {
+    for (const [key, one] of node.packages) if (one.name === plainName(name)) node.packages.delete(key);
+    return null;
+  },
+  inverse: () => "purges a package",
+  runsProgram: true,
+});

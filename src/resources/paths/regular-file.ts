@@ -1,0 +1,85 @@
+import { folderOf } from "../../kit/paths.ts";
+import type { FileContent } from "../../model/file-content.ts";
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeQuestions } from "../../model/node/node-question.ts";
+import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { textContent } from "../../model/text-content.ts";
+import { putFolders } from "../../simulation/files/file-effects.ts";
+import { putUnread } from "../../simulation/from-report.ts";
+import type { MemoryNode } from "../../simulation/memory-node.ts";
+import type { CompareContext, Finding, Observed } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
+import type { ReasonDoc } from "../resource-docs.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+import type { OwnedPath } from "./path-comparison.ts";
+import { differingAttributes, fileToRemove, missingFolder, notRegular } from "./path-comparison.ts";
+import {
+  ATTRIBUTE_REASONS,
+  DIRECTORY_IN_THE_WAY,
+  FILE_REMOVAL_REASONS,
+  MISSING_REASON,
+  NOT_OBSERVED,
+  PATH_OBSTACLES,
+} from "./path-docs.ts";
+import { folderQuestions } from "./unsafe-path.ts";
+
+/** A regular file that a resource owns, whatever its content is made from. */
+export interface RegularFile extends OwnedPath {
+  /** Null: the file must not exist. */
+  readonly content: FileContent | null;
+}
+
+/** A world-readable file of root's with generated text. */
+export function generatedFile(path: string, text: string | null): RegularFile {
+  return { path, content: text === null ? null : textContent(text), mode: "0644", owner: "root", group: "root" };
+}
+
+/** Asks for a path and for the directories that lead to it. */
+export function pathQuestions(
+  path: string,
+  wanted: { readonly hash?: boolean; readonly entries?: boolean } = {},
+): NodeQuestions {
+  return { ...NO_QUESTIONS, paths: [{ path, hash: false, entries: false, ...wanted }, ...folderQuestions(path)] };
+}
+
+export function observePath(path: string, facts: NodeFacts): Observed | null {
+  const found = facts.paths.get(path)?.found;
+  if (found === undefined) return { exists: null };
+  if (found === null) return null;
+  const { type, mode, owner, group, target } = found;
+  return { exists: true, type, mode, owner, group, ...(type === "link" ? { target } : {}) };
+}
+
+export function compareRegularFile(
+  file: OwnedPath & { readonly content: Pick<FileContent, "sha256"> | null },
+  facts: NodeFacts,
+  context: CompareContext,
+): Finding | null {
+  const { path, content } = file;
+  const found = facts.paths.get(path)?.found;
+  if (found === undefined) return unsatisfiable("not-observed");
+  if (content === null) return fileToRemove(found);
+  if (found === null) return missingFolder(path, facts, context) ?? drifted("write", ["missing"]);
+  const reasons = [...(found.sha256 === content.sha256 ? [] : ["content"]), ...differingAttributes(file, found)];
+  return notRegular(found) ?? (reasons.length === 0 ? null : drifted("write", reasons));
+}
+
+export function putRegularFile({ path, content, mode, owner, group }: RegularFile): NodeEffect {
+  return content === null ? { do: "remove-file", path } : { do: "write-file", path, content, mode, owner, group };
+}
+
+export function seedRegularFile(node: MemoryNode, path: string, isLeaving: boolean): void {
+  if (isLeaving) putUnread(node, path);
+  else putFolders(node, folderOf(path));
+}
+
+export const REGULAR_FILE_REASONS: readonly ReasonDoc[] = [
+  MISSING_REASON,
+  { codes: ["content"], severity: "drift", means: "the content differs" },
+  ...ATTRIBUTE_REASONS,
+  ...FILE_REMOVAL_REASONS,
+  DIRECTORY_IN_THE_WAY,
+  ...PATH_OBSTACLES,
+  NOT_OBSERVED,
+];

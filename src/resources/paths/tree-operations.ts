@@ -1,0 +1,91 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import { isWithin } from "../../kit/paths.ts";
+import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { quote, words } from "../../shell/text.ts";
+import { adoptAssumed } from "../../simulation/files/file-effects.ts";
+import type { Entry } from "../../simulation/files/file-tree.ts";
+import type { MemoryNode } from "../../simulation/memory-node.ts";
+import script from "./trees.sh";
+
+const functions = [FILE_FUNCTIONS, script];
+
+/** Removes whatever is at a path, with all that it contains. */
+export const removeTree = defineOperation<{ readonly path: string }>("remove-tree", {
+  shell: ({ path }) => `rc_my_at 0 rc_my_remove_tree ${quote(path)}`,
+  functions,
+  simulate: (node, { path }) => {
+    node.savedTrees.set(path, treeAt(node, path));
+    for (const [below] of treeAt(node, path)) node.files.remove(below);
+    return null;
+  },
+  inverse: ({ path }) => [{ phase: "path", effect: restoreTree({ path }) }],
+  writes: ({ path }) => [path],
+});
+
+const restoreTree = defineOperation<{ readonly path: string }>("restore-tree", {
+  shell: ({ path }) => `rc_my_at 1 rc_my_restore_tree ${quote(path)}`,
+  functions,
+  simulate: (node, { path }) => restoreSaved(node, path),
+  inverse: () => [],
+});
+
+export interface Attributes {
+  readonly path: string;
+  readonly owner?: string | undefined;
+  readonly group?: string | undefined;
+  readonly directoryMode?: string | undefined;
+  readonly fileMode?: string | undefined;
+  /** Paths below it that have a declaration of their own. */
+  readonly except?: readonly string[];
+}
+
+/** Sets the stated attributes of a file, or of a directory and all below it, in place. Links are left alone. */
+export const setAttributes = defineOperation<Attributes>("set-attributes", {
+  shell: ({ path, owner = "", group = "", directoryMode = "", fileMode = "", except = [] }) => {
+    const relative = (other: string): string => `.${other.slice(path.lastIndexOf("/"))}`.replace(/[\\*?[]/g, "\\$&");
+    const tests = except.flatMap((other) => ["-path", relative(other), "-prune", "-o"]);
+    return `rc_my_at 1 rc_my_set_attributes ${words(path, journalOf(path), owner, group, directoryMode, fileMode, ...tests)}`;
+  },
+  functions,
+  simulate: (node, attributes) => {
+    const { path, except = [] } = attributes;
+    adoptAssumed(node, path);
+    node.values.set(`attributes ${path}`, attributesKey(attributes));
+    const tree = treeAt(node, path).filter(([below]) => !except.some((other) => isWithin(below, other)));
+    node.savedTrees.set(journalOf(path), tree);
+    for (const [below, entry] of tree) node.files.put(below, withAttributes(entry, attributes));
+    return null;
+  },
+  inverse: ({ path }) => [{ phase: "path", effect: restoreAttributes({ journal: journalOf(path) }) }],
+});
+
+const restoreAttributes = defineOperation<{ readonly journal: string }>("restore-attributes", {
+  shell: ({ journal }) => `[ ! -e "$rc_attempt/${journal}" ] || rc_my_apply_records <"$rc_attempt/${journal}"`,
+  functions,
+  simulate: (node, { journal }) => restoreSaved(node, journal),
+  inverse: () => [],
+});
+
+export function attributesKey({ owner, group, directoryMode, fileMode, path }: Attributes): string {
+  return [owner, group, directoryMode, fileMode, path].join(":");
+}
+
+function withAttributes(entry: Entry, { owner, group, directoryMode, fileMode }: Attributes): Entry {
+  if (entry.type === "link") return entry;
+  const mode = (entry.type === "directory" ? directoryMode : fileMode) ?? entry.mode;
+  return { ...entry, owner: owner ?? entry.owner, group: group ?? entry.group, mode };
+}
+
+function journalOf(path: string): string {
+  return `attributes-${sha256Hex(path).slice(0, 16)}`;
+}
+
+function treeAt(node: MemoryNode, path: string): readonly (readonly [string, Entry])[] {
+  return node.files.entries().filter(([below]) => isWithin(below, path));
+}
+
+function restoreSaved(node: MemoryNode, key: string): null {
+  for (const [path, entry] of node.savedTrees.get(key) ?? []) node.files.put(path, entry);
+  return null;
+}

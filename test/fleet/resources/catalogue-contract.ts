@@ -1,0 +1,179 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { parse } from "yaml";
+import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
+import type { DriftItem } from "../../../src/model/node/drift-item.ts";
+import { itemName } from "../../../src/model/node/resource-name.ts";
+import { RESOURCE_CATALOGUE } from "../../../src/resources/index.ts";
+import { FAILING, type RoleFleet } from "../role-fleet.ts";
+
+type Resources = readonly Readonly<Record<string, unknown>>[];
+
+/** One entry of `test/cases/contract/<type>.yaml`. Expected texts are what `look` prints, with whitespace collapsed. */
+interface ContractCase {
+  /** Only for nodes with this package manager. */
+  readonly manager?: "apt" | "dnf";
+  /** Shell that prepares the node. Line N of its output replaces `SETUPN` in the case. */
+  readonly setup?: string;
+  /** Files below the role's `files/`. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Shell that prints the truth. */
+  readonly look: string;
+  readonly create: Resources;
+  readonly created: string;
+  readonly change: Resources;
+  readonly changed: string;
+  /** Shell that makes the node differ from `change`. */
+  readonly tamper: string;
+  /** Default: `create` with `state: absent`. */
+  readonly remove?: Resources;
+  /** Default: what `look` printed at first. */
+  readonly removed?: string;
+  /** The plan says that the removal is not rolled back. */
+  readonly removalIsFinal?: "true";
+  /** rollcall does not own the result, so `on_release: remove` leaves it. */
+  readonly adopts?: "true";
+}
+
+/** What the nodes of the contract test need besides the base image. */
+export const CONTRACT_PACKAGES = ["git", "cron", "unzip", "zip"];
+
+type Case = ContractCase & { readonly type: string };
+
+/** A type without a case file fails here. `CONTRACT_TYPE=link` tries one type alone. */
+function contractCases(manager: string): Case[] {
+  const types = RESOURCE_CATALOGUE.filter(({ type }) => (process.env.CONTRACT_TYPE ?? type) === type);
+  return types.flatMap(({ type }) => {
+    const text = readFileSync(`test/cases/contract/${type}.yaml`, "utf8");
+    const cases = (parse(text, { schema: "failsafe" }) as Case[]).filter((one) => (one.manager ?? manager) === manager);
+    expect(cases.flatMap(({ create }) => create.map((resource) => resource.type))).toContain(type);
+    return cases.map((one) => ({ ...one, type }));
+  });
+}
+
+/** Takes every type of the catalogue through its life on one node, all in one role. The tests depend on their order. */
+export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" = "apt"): void {
+  const cases: Case[] = [];
+  let initial: readonly string[] = [];
+  const all = (key: "create" | "change"): Resources => cases.flatMap((one) => one[key]);
+  const expected = (key: "created" | "changed"): string[] => cases.map((one) => `${one.type}: ${one[key]}`);
+  const removed = (): unknown[] =>
+    cases.map((one, at) => (one.removed === undefined ? initial[at] : `${one.type}: ${one.removed}`));
+  const look = async (): Promise<string[]> => {
+    const printed = await host().sh(cases.map((one) => `(${one.look}\n) 2>/dev/null; echo ====`).join("\n"));
+    return cases.map(({ type }, at) => `${type}: ${printed.split("====")[at]?.replace(/\s+/g, " ").trim()}`);
+  };
+  const step = (name: string, test: () => Promise<void>): void => it(name, test, 300_000);
+
+  step("a failed creation leaves nothing", async () => {
+    for (const one of contractCases(manager)) cases.push(await prepared(host(), one));
+    const { repository } = host().fleet;
+    repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}drift: { heal: true }\n` });
+    initial = await look();
+    await host().applies([]);
+    await rollsBack(host(), all("create"));
+    expect(await look()).toEqual(initial);
+  });
+
+  step("create, and repeat", async () => {
+    host().merge(all("create"));
+    await runsAsPlanned(host());
+    expect(await look()).toEqual(expected("created"));
+    host().merge(all("create"));
+    expect(await runsAsPlanned(host())).toEqual([]);
+  });
+
+  step("a failed change is rolled back", async () => {
+    await rollsBack(host(), all("change"));
+    expect(await look()).toEqual(expected("created"));
+  });
+
+  step("change", async () => {
+    host().merge(all("change"));
+    await runsAsPlanned(host());
+    expect(await look()).toEqual(expected("changed"));
+  });
+
+  step("tampering is found and repaired", async () => {
+    await host().sh(`set -e\n${cases.map(({ tamper }) => tamper).join("\n")}`);
+    expect((await look()).filter((seen, at) => seen === expected("changed")[at])).toEqual([]);
+    expect(await host().rollcall("audit")).toMatchObject({ code: 1 });
+    await runsAsPlanned(host());
+    expect(await look()).toEqual(expected("changed"));
+  });
+
+  step("revert", async () => {
+    host().merge(all("create"));
+    await runsAsPlanned(host());
+    expect(await look()).toEqual(expected("created"));
+  });
+
+  step("remove, after a failed removal was rolled back", async () => {
+    await rollsBack(
+      host(),
+      cases.flatMap((one) => (one.removalIsFinal ? one.create : removal(one))),
+    );
+    expect(await look()).toEqual(expected("created"));
+    host().merge(cases.flatMap(removal));
+    await runsAsPlanned(host());
+    expect(await look()).toEqual(removed());
+  });
+
+  step("on_release: remove", async () => {
+    await host().applies(
+      cases.flatMap((one) => (one.adopts ? [] : one.create)),
+      { on_release: "remove" },
+    );
+    host().merge([]);
+    await runsAsPlanned(host());
+    expect(await look()).toEqual(removed());
+  });
+}
+
+function removal({ remove, create }: Case): Resources {
+  return (
+    remove ?? create.toReversed().map(({ validate: _validate, ...resource }) => ({ ...resource, state: "absent" }))
+  );
+}
+
+async function prepared(host: RoleFleet, one: Case): Promise<Case> {
+  const lines = (await host.sh(`set -e; umask 022\n${one.setup ?? ""}`)).split("\n");
+  for (const [name, text] of Object.entries(one.files ?? {}))
+    host.fleet.repository.write({ [`host-roles/host/files/${name}`]: text });
+  return JSON.parse(JSON.stringify(one).replace(/SETUP(\d)/g, (_all, number) => lines[number - 1] ?? ""));
+}
+
+async function plan(host: RoleFleet): Promise<PlanDocument> {
+  const { stdout } = await host.fleet.repository.rollcall("plan", "--json");
+  const document: PlanDocument = JSON.parse(stdout);
+  expect(document.blocks, stdout.slice(0, 1000)).toEqual([]);
+  return document;
+}
+
+async function rollsBack(host: RoleFleet, resources: Resources): Promise<void> {
+  host.merge([...resources, FAILING]);
+  expect((await plan(host)).units[0]?.rollback).toMatchObject({ automatic: true });
+  const { text } = await host.rollcall("reconcile");
+  expect(text, text.slice(-600)).toMatch(/rolled-back:? file:\/srv\/failing/);
+}
+
+/** Compares the offline plan with the differences that the node really has, and with the steps that then run. */
+async function runsAsPlanned(host: RoleFleet): Promise<readonly string[]> {
+  const items = (await plan(host)).units.flatMap(({ groups }) => groups.flatMap((group) => group.items));
+  const checked = JSON.parse((await host.fleet.repository.rollcall("check", "--json")).stdout);
+  const found = (checked.reports[0].items as DriftItem[]).filter(({ severity }) => severity !== "warn");
+  const { code, text } = await host.rollcall("reconcile");
+  expect(code, text.slice(-600)).toBe(0);
+  const planned = items.filter(({ severity }) => severity !== "warn");
+  const verbOf = (resource: string, verb: string): string =>
+    // Of what was never declared, the plan cannot know whether it exists already.
+    planned.some((one) => one.resource === resource && one.why.startsWith("newly declared"))
+      ? resource
+      : `${resource} ${verb}`;
+  const expected = planned.map(({ resource, verb }) => verbOf(resource, verb)).sort();
+  expect.soft(found.map((item) => verbOf(itemName(item), item.action_to_apply.verb)).sort()).toEqual(expected);
+  const steps = [...text.matchAll(/ step \d+ of \d+:? (.{1,200}?)(?= \[\d|$)/g)].map(([, name = ""]) => name);
+  expect(steps.length > 0, text).toBe(found.length > 0);
+  expect.soft(steps.filter((name) => !found.some(({ resource }) => name.startsWith(resource.id)))).toEqual([]);
+  return expected;
+}
