@@ -4,6 +4,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { chmod, copyFile, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -33,7 +34,7 @@ const shared = {
     "process.env.LOG_TOKENS": "undefined",
     "process.env.LOG_STREAM": "undefined",
   },
-  plugins: [insteadOf(/\/digest\.ts$/, "src/native-digest.ts")],
+  plugins: [insteadOf(/\/digest\.ts$/, "src/native-digest.ts"), embeddedFiles()],
   // ssh2 tries its optional native helpers inside try/catch and works without them; just-bash is for the demo only.
   external: ["*.node", "cpu-features", "just-bash"],
   // CommonJS packages within ask for these (ssh2 for the folder of its Windows helper).
@@ -65,6 +66,20 @@ async function buildCommandLine() {
 function insteadOf(filter, file) {
   const setup = ({ onResolve }) => onResolve({ filter }, () => ({ path: join(root, file) }));
   return { name: file, setup };
+}
+/** `PACKAGE/FILE?text` and `PACKAGE/FILE?base64` import a package's file as a string. */
+function embeddedFiles() {
+  const setup = ({ onResolve, onLoad }) => {
+    onResolve({ filter: /\?(text|base64)$/ }, ({ path }) => {
+      const [file, loader] = path.split("?");
+      return { path: createRequire(import.meta.url).resolve(file), suffix: `?${loader}` };
+    });
+    onLoad({ filter: /minijinja/ }, async ({ path, suffix }) => ({
+      contents: await readFile(path),
+      loader: suffix.slice(1),
+    }));
+  };
+  return { name: "embedded files", setup };
 }
 const buildPart = (part) => build({ ...shared, ...part });
 await rm(outdir, { recursive: true, force: true });

@@ -10,3 +10,16 @@ interface TextDecoder {
 declare var TextDecoder: { new (label?: string, options?: { fatal?: boolean; ignoreBOM?: boolean }): TextDecoder };
 declare function btoa(binary: string): string;
 declare function atob(base64: string): string;
+
+// For the template sandbox alone, which has to stop a runaway template. The architecture test limits who imports them.
+declare module "node:vm" {
+  export function compileFunction(code: string, parameters: readonly string[]): (...args: unknown[]) => unknown;
+  export function createContext<Context extends object>(context: Context): Context;
+  export class Script {
+    constructor(code: string);
+    runInContext(context: object, options: { timeout: number }): unknown;
+  }
+}
+declare module "node:process" {
+  export function cpuUsage(before?: { user: number; system: number }): { user: number; system: number };
+}

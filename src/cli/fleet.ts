@@ -1,6 +1,5 @@
 import { desiredEditor } from "../adapters/files/desired-editor.ts";
 import { fleetFolder } from "../adapters/files/fleet-folder.ts";
-import { KeptPredictions } from "../adapters/files/kept-predictions.ts";
 import { KeptRecordFile } from "../adapters/files/kept-record.ts";
 import { actorName } from "../adapters/git/actor.ts";
 import { branchEditor } from "../adapters/git/branch-editor.ts";
@@ -48,7 +47,7 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
   const runId = newRunId(systemClock.now());
   const signing = recordSigning((path) => fileOfMain(folder, path), givenEnvironment);
   const kept = new KeptCommit(folder, checkedFiles);
-  const predictions = new KeptPredictions();
+
   const keptRecord = new KeptRecordFile();
   const repository = withConvertedCommits(gitRepository(folder, kept), folder);
   const history = gitHistory(folder);
@@ -95,13 +94,7 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
     async recallChecks(): Promise<void> {
       const head = build === null || gitFolderOf(folder) === null ? undefined : await history.commit("HEAD");
       if (build === null || head === undefined) return;
-      const { followingDigests } = await import("../units/node-digest.ts");
-      kept.open(build, head.id, followingDigests);
-    },
-    /** The same for what a plan has imagined. */
-    recallPredictions(): KeptPredictions {
-      if (build !== null) predictions.open(folder, build);
-      return predictions;
+      kept.open(build, head.id);
     },
     /** The same for the record: of one that was read before only that is read which has changed since. */
     recallRecord(): KeptRecordFile {
@@ -110,7 +103,7 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
     },
     keepForNextRun() {
       kept.save();
-      predictions.save();
+
       keptRecord.save();
     },
     /** What a verb that has read main does not know: commits here that are not there yet. null: there are none. */

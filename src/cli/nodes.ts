@@ -123,6 +123,7 @@ export interface SelectionFlags {
   readonly role?: readonly string[];
   readonly class?: readonly string[];
   readonly label?: readonly string[];
+  readonly group?: readonly string[];
   readonly unit?: string;
 }
 
@@ -148,11 +149,12 @@ function withSelection(command: Command): Command {
     .option("--node <pattern>", "nodes whose name matches, such as 'web-*' (repeatable)", collect)
     .option("--class <class>", "only nodes of this class (repeatable)", collect)
     .option("--label <key=value>", "only nodes with this label", collect)
+    .option("--group <name>", "only nodes of this group", collect)
     .option("--role <role>", "only this role, on the nodes that have it (repeatable)", collect)
     .option("--unit <unit>", "only this unit, role:<name>");
 }
 
 export function selection(nodes: readonly string[], flags: SelectionFlags): Selection {
   const { node = [], role = [], class: classes = [], label = [], unit = null } = flags;
-  return { nodes, patterns: node, roles: role, classes, labels: label, unit };
+  return { nodes, patterns: node, roles: role, classes, labels: label, groups: flags.group ?? [], unit };
 }

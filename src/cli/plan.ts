@@ -34,7 +34,7 @@ export function addPlanVerbs(program: Command, run: Run): void {
         if (!options.live) await fleet.recallChecks();
         if (options.simulate !== undefined) return runSimulation(ports, wish, options.simulate);
         if (!options.live) {
-          const known = { predictions: fleet.recallPredictions(), keptRecord: fleet.recallRecord() };
+          const known = { keptRecord: fleet.recallRecord() };
           return runPlan({ ...ports, ...known }, wish, options);
         }
         return fleet.overNodes((open) => runPlan({ ...ports, open }, wish, options));

@@ -46,6 +46,27 @@ export function addValidate(program: Command, run: Run): void {
         return runValidate(fleet, { base });
       }),
     );
+  program
+    .command("render")
+    .description("print a node's resources after variables, loops and templates")
+    .argument("<node>", "name or alias")
+    .argument("[role]", "only this role")
+    .action(
+      run(async (fleet, node: string, role: string | undefined) => {
+        const { runRender } = await import("../commands/roster/render-node.ts");
+        return runRender(await fleet.repository.workingTree(), node, role);
+      }),
+    );
+  program
+    .command("vars")
+    .description("print a node's variables, each with its file and line")
+    .argument("<node>", "name or alias")
+    .action(
+      run(async (fleet, node: string) => {
+        const { runVars } = await import("../commands/roster/node-variables.ts");
+        return runVars(await fleet.repository.workingTree(), node);
+      }),
+    );
 }
 
 /** The verbs that write what follows from the code (DESIGN §3, §3.2). */

@@ -7,6 +7,7 @@ import type { Fleet } from "./fleet.ts";
 import { addLeave } from "./nodes.ts";
 import { AT, asOf, collect, GENERATION, wholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
+import { addFacts } from "./roster/facts.ts";
 import { addImport } from "./roster/import.ts";
 
 interface Guard {
@@ -19,6 +20,7 @@ export function addRosterVerbs(program: Command, run: Run): void {
   addReaders(node, run);
   addLeave(node, run);
   addImport(node, run);
+  addFacts(node, run);
   addWriter(node, run, "add", "add a node");
   addWriter(node, run, "set", "change fields of a node: key=value, labels.key=value, list+=item, list-=item");
   node

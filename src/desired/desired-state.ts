@@ -1,8 +1,10 @@
 import type { Hours } from "../kit/hours.ts";
 import type { Notice } from "../model/document/cloud-event.ts";
+import type { Facts } from "../model/node/declared-facts.ts";
 import type { NodeTarget, NodeTransport } from "../model/node/node.ts";
 import type { SecretReach } from "../model/secret/secret-ref.ts";
 import type { Declared } from "../resources/contract.ts";
+import type { ValueMap } from "../templates/jinja/value.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import type { Profile } from "./schema/profile.ts";
 
@@ -26,6 +28,7 @@ export interface Fleet {
   /** Which fleet this is (DESIGN §3.7); null: it has no identity yet. */
   readonly identity: FleetIdentity | null;
   readonly observedBranch: string;
+  readonly vars: ValueMap;
   readonly defaults: {
     readonly user: string;
     readonly port: number;
@@ -98,7 +101,11 @@ export interface Node extends Omit<NodeTarget, "jump" | "connectTimeoutMs" | "st
   /** Kinds of service that run there, for upgrades. */
   readonly profiles: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
-  readonly vars: Readonly<Record<string, string>>;
+  /** Its own layer of variables, as written. */
+  readonly vars: ValueMap;
+  /** In rising priority. Their roles and facts are included in the node's. */
+  readonly groups: readonly string[];
+  readonly facts: Facts;
   /** Lower-case hex SHA-256 of /etc/machine-id; null: not pinned. */
   readonly machineId: string | null;
   readonly agents: readonly Agent[];
@@ -144,7 +151,21 @@ export interface RoleRollout extends Partial<Fleet["rollout"]> {
   readonly after?: readonly string[];
 }
 
+/** What a role with `syntax: jinja` was rendered from for a node. */
+export interface RoleRendering {
+  /** Equal for nodes with the same values of the variables that the role reads. */
+  readonly cohort: string;
+  /** The facts that it read. */
+  readonly facts: Facts;
+  /** Why the node cannot get the role yet: a fact is missing. */
+  readonly blockedBy: string | null;
+}
+
 export interface Role {
+  /** With `syntax: jinja`, the role as each node gets it. `resources` then has every distinct record of any node. */
+  readonly byNode?: ReadonlyMap<string, Role>;
+  /** Of an entry of `byNode`. */
+  readonly rendering?: RoleRendering;
   readonly name: string;
   readonly version: number;
   readonly description: string;

@@ -4,6 +4,7 @@ import type { DesiredFiles } from "../ports.ts";
 import { checkedFiles } from "./checked-files.ts";
 import type { Fleet } from "./desired-state.ts";
 import { FLEET_FILE, fileKind, roleManifest } from "./layout.ts";
+import { withGroups } from "./node-groups.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import { readParcel } from "./parcels/read-parcel.ts";
 import { problemAt, problemOf } from "./problem-at.ts";
@@ -11,8 +12,11 @@ import { type RoleFile, readManifest, withShippedFiles } from "./roles/read-role
 import { type Checked, checkAgainst } from "./schema/check.ts";
 import { withFleetDeprecations, withNodeDeprecations } from "./schema/deprecated.ts";
 import { fleetSchema } from "./schema/fleet.ts";
+import type { NodeGroup } from "./schema/group.ts";
+import { nodeGroupSchema } from "./schema/group.ts";
 import { type NodeFile, nodeSchema } from "./schema/node.ts";
 import { type Profile, profileSchema } from "./schema/profile.ts";
+import { withTypedVariables } from "./schema/variables.ts";
 import { LaterSource, readAnew, readYaml, type YamlReading, type YamlSource } from "./yaml/read-yaml.ts";
 
 /** A file that its own schema accepts. */
@@ -32,11 +36,13 @@ export interface Draft {
   readonly fleet: Entry<Fleet> | null;
   /** By file name, sorted. */
   readonly nodes: readonly Entry<NodeFile>[];
+  readonly groups: readonly Entry<NodeGroup>[];
   readonly profiles: readonly Entry<Profile>[];
   readonly roles: readonly Entry<RoleFile>[];
   readonly parcels: readonly Entry<Parcel>[];
   readonly names: {
     readonly nodes: ReadonlySet<string>;
+    readonly groups: ReadonlySet<string>;
     readonly profiles: ReadonlySet<string>;
     readonly roles: ReadonlySet<string>;
     readonly parcels: ReadonlySet<string>;
@@ -52,7 +58,7 @@ export function readDraft(files: DesiredFiles): Draft {
   };
   const found = files.paths.map((path) => ({ path, file: fileKind(path) }));
   const entries = <Value>(
-    kind: "node" | "profile" | "role" | "parcel",
+    kind: "node" | "group" | "profile" | "role" | "parcel",
     read: (path: string, name: string) => Read<Value>,
   ) => {
     const own = found.flatMap(({ path, file }) => (file.kind === kind ? [{ path, name: file.name }] : []));
@@ -62,7 +68,12 @@ export function readDraft(files: DesiredFiles): Draft {
   const fleet = keep(readFleet(files));
   const nodes = entries("node", (path, name) =>
     readOnce(files, path, name, (source) =>
-      withNodeDeprecations(checkAgainst(nodeSchema, source.value, source), source),
+      withNodeDeprecations(withTypedVariables(checkAgainst(nodeSchema, source.value, source), source), source),
+    ),
+  );
+  const groups = entries("group", (path, name) =>
+    readOnce(files, path, name, (source) =>
+      withTypedVariables(checkAgainst(nodeGroupSchema, source.value, source), source),
     ),
   );
   const profiles = entries("profile", (path, name) =>
@@ -75,9 +86,21 @@ export function readDraft(files: DesiredFiles): Draft {
   for (const { path, file } of found) if (file.kind === "stray") diagnostics.push(strayFile(path, file.hint));
   diagnostics.push(...(files.refused ?? []).map(({ path, reason }) => refusedFile(path, reason)));
   return {
-    ...{ files, fleet, diagnostics },
-    ...{ nodes: nodes.read, profiles: profiles.read, roles: roles.read, parcels: parcels.read },
-    names: { nodes: nodes.names, profiles: profiles.names, roles: roles.names, parcels: parcels.names },
+    files,
+    fleet,
+    diagnostics,
+    nodes: nodes.read.map((node) => withGroups(node, groups.read, roles.names)),
+    groups: groups.read,
+    profiles: profiles.read,
+    roles: roles.read,
+    parcels: parcels.read,
+    names: {
+      nodes: nodes.names,
+      groups: groups.names,
+      profiles: profiles.names,
+      roles: roles.names,
+      parcels: parcels.names,
+    },
   };
 }
 
@@ -90,7 +113,7 @@ export function readFleet(files: DesiredFiles): Read<Fleet> {
 function checkFleet(source: YamlSource): Checked<Fleet> {
   const version = Number(source.value.version);
   if (!Number.isInteger(version) || version <= 2)
-    return withFleetDeprecations(checkAgainst(fleetSchema, source.value, source), source);
+    return withFleetDeprecations(withTypedVariables(checkAgainst(fleetSchema, source.value, source), source), source);
   const message = `the file is of version ${version}, and this rollcall reads version 2`;
   const problem = { code: "invalid-value", message, hint: "To read it, update rollcall." };
   return { value: null, diagnostics: [problemAt(source, ["version"], "value", problem)] };

@@ -3,7 +3,7 @@ import { parseUnit, type UnitId, unitId } from "../model/unit.ts";
 /** What a path of the fleet repository is (DESIGN §3). */
 export type FileKind =
   | { readonly kind: "fleet" }
-  | { readonly kind: "node" | "profile" | "role" | "parcel"; readonly name: string }
+  | { readonly kind: "node" | "group" | "profile" | "role" | "parcel"; readonly name: string }
   | { readonly kind: "role-file"; readonly role: string }
   /** Looks like desired state and is read by nothing: a wrong ending, a wrong folder. */
   | { readonly kind: "stray"; readonly hint: string }
@@ -74,6 +74,7 @@ export function manifestOf(unit: string): string | null {
 
 const NAMED = [
   ["node", /^roster\/nodes\/([^/]+)\.yaml$/],
+  ["group", /^roster\/groups\/([^/]+)\.yaml$/],
   ["profile", /^roster\/profiles\/([^/]+)\.yaml$/],
   ["role", /^host-roles\/([^/]+)\.yaml$/],
   ["parcel", /^parcels\/([^/]+)\/parcel\.yaml$/],
@@ -95,5 +96,5 @@ function strayHint(path: string): string {
   if (!path.endsWith(".yaml")) return `Rename it to ${path.replace(/\.[^.]*$/, ".yaml")}, or move it elsewhere.`;
   if (path.startsWith("host-roles/"))
     return "Manifests are host-roles/<role>.yaml; shipped files lie in host-roles/<role>/files/.";
-  return "rollcall reads roster/fleet.yaml, roster/nodes/<name>.yaml and roster/profiles/<name>.yaml.";
+  return "rollcall reads roster/fleet.yaml, roster/nodes/<name>.yaml, roster/groups/<name>.yaml and roster/profiles/<name>.yaml.";
 }

@@ -2,7 +2,7 @@ import type { Node } from "./desired-state.ts";
 import { roleNamesOf } from "./roles/roles-of.ts";
 
 /** What a selector looks at. */
-export type Selectable = Pick<Node, "name" | "aliases" | "class" | "labels" | "os" | "roles" | "profiles">;
+export type Selectable = Pick<Node, "name" | "aliases" | "class" | "labels" | "os" | "roles" | "profiles" | "groups">;
 
 /**
  * Whether `all`, a name or alias, `class:NAME`, `role:NAME`, `profile:NAME` or `label:KEY=VALUE` stands for a node: in a parcel's `targets:` and a
@@ -14,6 +14,7 @@ export function selects(written: string, node: Selectable, roles: { has(name: st
   if (kind === undefined) return node.name === written || node.aliases.includes(written);
   if (kind === "class") return node.class === value;
   if (kind === "role") return roleNamesOf(node, roles).includes(value);
+  if (kind === "group") return node.groups.includes(value);
   if (kind === "profile") return node.profiles.includes(value);
   const at = value.indexOf("=");
   const key = value.slice(0, at);

@@ -22,6 +22,12 @@ export const positiveInteger = z
   .transform(Number)
   .meta({ type: "integer", minimum: 1, pattern: undefined });
 
+export const wholeNumber = z
+  .string()
+  .regex(/^(0|-?[1-9][0-9]{0,14})$/, "must be a whole number")
+  .transform(Number)
+  .meta({ type: "integer", pattern: undefined });
+
 /** 0 to 1. */
 export const fraction = z
   .string()

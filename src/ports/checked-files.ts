@@ -6,14 +6,6 @@ export interface CheckedFile {
   readonly value: object;
 }
 
-/** What follows from what a file says alone, as plain JSON. */
-export interface Follows {
-  /** undefined: nothing does. */
-  get(value: object): object | undefined;
-  /** As an earlier run found it. */
-  set(value: object, follows: object): unknown;
-}
-
 /** What files say, by their content: what was checked once, whatever commit or run it was for, is not checked again (docs/decisions/035). */
 export interface CheckedFiles {
   get(content: FileContent): CheckedFile | undefined;

@@ -15,7 +15,7 @@ const resourceId = z
   .describe("Name of the resource within its role. Default: type and name or path, such as `file:/etc/motd`.");
 
 /** On which nodes of the role it is asked for; `desired` takes it off the record, which says what is asked. */
-const onlyFor = z
+export const onlyFor = z
   .array(z.string().min(1))
   .min(1, "must name a node or a selector")
   .optional()

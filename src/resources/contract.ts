@@ -35,6 +35,12 @@ export interface Declared<R extends ResourceRecord = ResourceRecord> {
   readonly only?: readonly string[];
   /** Once bound to a run ({@link ResourceType.bind}): what its secrets are. */
   readonly secrets?: SecretValues;
+  /** References of the secrets that a template has marked in its record or content. */
+  readonly marked?: readonly string[];
+  /** Once such a resource is bound: the same with `<secret NAME>` in place of each value, for everything that is shown or stored. */
+  readonly shown?: Declared;
+  /** Rendered for one node alone, so it may contain that node's name or address. */
+  readonly isOwn?: true;
   /** Of a health check: how long it is retried after a change, in milliseconds. */
   readonly retryMs?: number;
   /** What its kind of unit calls a difference, where it has words of its own. */

@@ -2,6 +2,7 @@ import { compareText } from "../kit/compare-text.ts";
 import type { ResourceTypeName } from "../model/node/drift-item.ts";
 import * as declarable from "./catalogue.ts";
 import type { ResourceRecord, ResourceType } from "./contract.ts";
+import { factsType } from "./facts/facts.ts";
 import { health } from "./health/health.ts";
 import { patch } from "./patch/patch.ts";
 import { procedure } from "./procedure/procedure.ts";
@@ -15,7 +16,7 @@ export const RESOURCE_CATALOGUE = (Object.values(declarable) as unknown as Resou
 );
 
 const BY_NAME = new Map<ResourceTypeName, ResourceType>(
-  [...RESOURCE_CATALOGUE, health, procedure, patch, session, upgrade, upgradeConfig].map((type) => [
+  [...RESOURCE_CATALOGUE, health, factsType, procedure, patch, session, upgrade, upgradeConfig].map((type) => [
     type.type,
     type as unknown as ResourceType,
   ]),

@@ -1,3 +1,4 @@
+import type { ValueMap } from "./jinja/value.ts";
 import type { TemplateScope } from "./render-template.ts";
 
 /** What a template knows of the node it is rendered for. */
@@ -7,7 +8,14 @@ export interface TemplateNode {
   readonly class: string;
   readonly os: string;
   readonly labels: Readonly<Record<string, string>>;
-  readonly vars: Readonly<Record<string, string>>;
+  readonly vars: ValueMap;
+}
+
+/** The simple syntax prints a number or boolean as it was written, and knows no lists or maps. */
+export function scalarVariables({ vars }: TemplateNode): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    Object.entries(vars).flatMap(([name, value]) => (typeof value === "object" ? [] : [[name, String(value)]])),
+  );
 }
 
 /**
@@ -21,6 +29,6 @@ export function nodeScope(node: TemplateNode): TemplateScope {
     ["node.class", node.class],
     ["node.os", node.os],
     ...Object.entries(node.labels).map(([label, value]): [string, string] => [`node.labels.${label}`, value]),
-    ...Object.entries(node.vars).map(([name, value]): [string, string] => [`node.vars.${name}`, value]),
+    ...Object.entries(scalarVariables(node)).map(([name, value]): [string, string] => [`node.vars.${name}`, value]),
   ]);
 }

@@ -72,6 +72,8 @@ export interface Assignment extends Conduct {
   readonly digest: string;
   /** How long a service must run before it is read. */
   readonly healthWaitMs: number;
+  /** Equal for nodes whose results differ only by their names and addresses. Absent: `digest` is. */
+  readonly anonymousDigest?: string;
   /** RFC 3339: when it was registered; null: it is kept, not done once. */
   readonly registeredAt: string | null;
   /** No run may carry it out, so that none of its text runs there, not even what reads. */
@@ -179,4 +181,8 @@ export interface Pace {
 export interface UnitTarget extends RolloutTarget {
   readonly class: string;
   readonly os: string;
+  /** Targets that were rendered from the same values. A canary proves its own cohort only. */
+  readonly cohort?: string;
+  /** Why it cannot get the unit yet. */
+  readonly blocked?: { readonly detail: string; readonly hint: string };
 }

@@ -1,91 +1,100 @@
-import { knownDigests, type RoleDigests } from "../desired/checked-files.ts";
 import type { Node, Role } from "../desired/desired-state.ts";
-import { roleMadeOf } from "../desired/load-desired.ts";
 import { digestedRecord } from "../desired/roles/digest-form.ts";
+import { anonymize } from "../kit/anonymize.ts";
+import { cached } from "../kit/cached.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import type { Follows } from "../ports/checked-files.ts";
+import { TEXT_LIMIT } from "../model/node/node-question.ts";
 import type { Declared, SecretValues } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
+import { bindResource } from "../resources/marked-secrets.ts";
 import { nodeScope } from "../templates/node-scope.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 
 /**
- * What a role asks of one node (DESIGN §3.2): lower-case hex SHA-256 over its resources as they are for this node. Shipped
- * bytes count as rendered, whatever file or text they come from; secrets by the name of their reference. So does what becomes of
- * them when they leave, which the node records. `version`, description and rollout policy do not: they change nothing there.
- * `nameless`: what is asked of a machine, whatever it is called and wherever it stands.
+ * SHA-256 of what a role asks of one node: its resources, health checks and `on_release`. Content counts as rendered,
+ * wherever it comes from, and a secret by its reference. Version, description and rollout policy change nothing on a
+ * node and are left out. Observed state stores this digest, so the way it is computed must never change.
  */
-export function roleNodeDigest(role: Role, node: Node, nameless?: "nameless"): string {
-  const before = knownDigests.get(role)?.node ?? null;
-  if (before !== null) return before;
-  const known = remembered.get(role) ?? remember(role, nodeScope(node));
-  const isSame = known.variables.length === 0;
-  const scope = isSame ? NO_VARIABLES : nodeScope(nameless ? { ...node, name: "", address: "" } : node);
-  const key = isSame ? "" : JSON.stringify(known.variables.map((name) => scope.get(name)));
-  const digest = known.digests.get(key) ?? digestOf(known.parts, scope);
-  known.digests.set(key, digest);
-  return digest;
+export function roleNodeDigest(role: Role, node: Node): string {
+  return digestOf(role, () => nodeScope(node));
 }
 
-/** The digest on every node that is asked for all of the role; null: what it ships differs from node to node. `node`: one of them. */
-export function sameDigest(role: Role, node: Node): string | null {
-  const digest = roleNodeDigest(role, node);
-  return (remembered.get(role)?.variables.length ?? 0) === 0 ? digest : null;
+/** The same without the node's name and address. Equal for nodes whose results differ in nothing else. */
+export function anonymousDigest(role: Role, node: Node): string {
+  if (role.rendering === undefined) return digestOf(role, () => nodeScope({ ...node, name: "", address: "" }));
+  if (!role.resources.some(({ isOwn }) => isOwn)) return roleNodeDigest(role, node);
+  return sha256Hex(
+    role.resources
+      .map((resource) => (resource.isOwn ? anonymousPart(resource, node) : partsOf(resource).join()))
+      .join("\n"),
+  );
 }
 
-/** Of a role that some state has, for the next run; undefined: more than its manifest counts. */
-function digestsOf(manifest: object): RoleDigests | undefined {
-  const role = roleMadeOf(manifest);
-  if (role === undefined) return undefined;
-  const hasTemplates = role.resources.some(({ record }) => "template" in record && record.template === true);
-  const parts = hasTemplates ? null : (remembered.get(role) ?? remember(role, NO_VARIABLES)).parts;
-  return { unit: role.digest, node: parts === null ? null : digestOf(parts, NO_VARIABLES) };
+/** Ids and commands stay as they are: a plan shows each of them for every node. */
+function anonymousPart({ record, content }: Declared, node: Node): string {
+  const text =
+    content === null || content.size > TEXT_LIMIT ? (content?.sha256 ?? "") : new TextDecoder().decode(content.bytes());
+  const type = resourceType(record.type);
+  const fields = stableJson({ ...record, content: undefined });
+  return stableJson([
+    type.claims(record),
+    record.id,
+    type.runs?.(record),
+    type.shownPath === undefined ? fields : anonymize(fields, node),
+    anonymize(text, node),
+  ]);
 }
 
-export const followingDigests: Follows = {
-  get: digestsOf,
-  set: (manifest, digests) => knownDigests.set(manifest, digests as RoleDigests),
-};
-
-/** A resource whose bytes differ from node to node, or what is the same everywhere, as text. */
+/** Text that is the same on every node, or a template of the simple syntax, which is rendered for each. */
 type Part = string | Declared;
 
-/** 10,000 nodes render what differs between them, and no more often than it differs. */
-interface Remembered {
-  readonly parts: readonly Part[];
-  /** Names that some part reads, sorted. */
-  readonly variables: readonly string[];
-  /** By the values of these. */
-  readonly digests: Map<string, string>;
+const partsCache = new WeakMap<Declared, readonly Part[]>();
+
+function partsOf(resource: Declared): readonly Part[] {
+  return cached(partsCache, resource, () => {
+    const { record, content } = resource;
+    const fields = { ...digestedRecord(record), reason: undefined };
+    if (content === null) return [stableJson(fields)];
+    const isTemplate = "template" in record && record.template === true;
+    return [
+      stableJson({ ...fields, content: undefined, source: undefined, template: undefined }),
+      isTemplate ? resource : content.sha256,
+    ];
+  });
+}
+
+interface RoleDigests {
+  /** The names that its templates read. The simple syntax has no conditions, so one rendering finds them all. */
+  readonly names: readonly string[];
+  readonly byValues: Map<string, string>;
+}
+
+const digestCache = new WeakMap<Role, RoleDigests>();
+
+function digestOf(role: Role, scopeOf: () => TemplateScope): string {
+  const { names, byValues } = cached(digestCache, role, () => ({
+    names: namesRead(role, scopeOf),
+    byValues: new Map<string, string>(),
+  }));
+  const scope = names.length === 0 ? NO_VARIABLES : scopeOf();
+  return cached(byValues, JSON.stringify(names.map((name) => scope.get(name))), () => {
+    const parts = role.resources
+      .flatMap(partsOf)
+      .map((part) => (typeof part === "string" ? part : renderedDigest(part, scope)));
+    return sha256Hex([...parts, ...(role.onRelease === "remove" ? ["on_release: remove"] : [])].join("\n"));
+  });
 }
 
 const NO_VARIABLES: TemplateScope = new Map();
-const remembered = new WeakMap<Role, Remembered>();
 
-/** Templates have no conditions: they read the same variables on every node, so that one rendering tells which. */
-function remember(role: Role, scope: TemplateScope): Remembered {
-  const variables = new Set<string>();
-  const parts = role.resources.flatMap((resource): Part[] => {
-    // How bytes were written down makes no difference once they are known. What binding makes of the record alone, an
-    // environment file's text, is said by the record already.
-    const ships = resource.content !== null;
-    const said = stableJson({ ...digestedRecord(resource.record), ...WORDS, ...(ships ? SAID_BY_CONTENT : {}) });
-    if (!ships) return [said];
-    const reading = new ReadScope(scope);
-    const sha256 = renderedDigest(resource, reading);
-    for (const name of reading.names) variables.add(name);
-    return reading.names.size === 0 ? [said, sha256] : [said, resource];
-  });
-  if (role.onRelease === "remove") parts.push("on_release: remove");
-  const known = { parts, variables: [...variables].sort(), digests: new Map<string, string>() };
-  remembered.set(role, known);
-  return known;
+function namesRead({ resources }: Role, scopeOf: () => TemplateScope): readonly string[] {
+  const templates = resources.flatMap(partsOf).filter((part) => typeof part !== "string");
+  if (templates.length === 0) return [];
+  const scope = new ReadScope(scopeOf());
+  for (const template of templates) renderedDigest(template, scope);
+  return [...scope.names];
 }
-
-/** For people only: other words change nothing on a node. */
-const WORDS = { reason: undefined };
-const SAID_BY_CONTENT = { content: undefined, source: undefined, template: undefined };
 
 class ReadScope extends Map<string, string> {
   readonly names = new Set<string>();
@@ -96,20 +105,15 @@ class ReadScope extends Map<string, string> {
   }
 }
 
-function digestOf(parts: readonly Part[], scope: TemplateScope): string {
-  return sha256Hex(parts.map((part) => (typeof part === "string" ? part : renderedDigest(part, scope))).join("\n"));
-}
-
-/** Of the bytes that a resource ships, as the node gets them. */
 function renderedDigest(resource: Declared, scope: TemplateScope): string {
-  const bound = resourceType(resource.record.type).bind?.(resource, { secrets: NO_SECRETS, scope }) ?? resource;
-  if (bound.content === null) throw new Error(`${resource.record.id} of role ${resource.role} lost its content`);
-  return bound.content.sha256;
+  const { content } = bindResource(resource, { secrets: NO_SECRETS, scope });
+  if (content === null) throw new Error(`${resource.record.id} of role ${resource.role} lost its content`);
+  return content.sha256;
 }
 
 const NO_SECRETS: SecretValues = {
   valueOf: () => null,
   hash: () => {
-    throw new Error("a digest must not take a secret in");
+    throw new Error("a digest must not depend on a secret");
   },
 };

@@ -8,11 +8,13 @@ import { isAskedOf } from "../desired/selectors.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { addTo } from "../kit/group-by.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
+import type { Declared } from "../resources/contract.ts";
 import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
+import { secretRefsOf } from "../resources/marked-secrets.ts";
 import type { Assignment, EarlierState, Unit, UnitKind, UnitTarget } from "./contract.ts";
 import { KEPT_STATE } from "./kept-state.ts";
-import { roleNodeDigest, sameDigest } from "./node-digest.ts";
+import { anonymousDigest, roleNodeDigest } from "./node-digest.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /** Its manifest and what it ships. A role that had been retired is on no node: which ones get it back is for a person to say. */
@@ -62,7 +64,10 @@ function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
   const healthWaitMs = role.rollout.healthWaitMs ?? rollout.healthWaitMs;
   const healthTimeoutMs = role.rollout.healthTimeoutMs ?? rollout.healthTimeoutMs;
   const key = `${digest} ${healthWaitMs} ${healthTimeoutMs}`;
-  const made = known.get(key) ?? newAssignment(role, digest, healthWaitMs, healthTimeoutMs);
+  const made = known.get(key) ?? {
+    ...newAssignment(role, digest, healthWaitMs, healthTimeoutMs),
+    anonymousDigest: anonymousDigest(role, node),
+  };
   known.set(key, made);
   return made;
 }
@@ -70,10 +75,13 @@ function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
 function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs: number): Assignment {
   return {
     name: role.name,
-    mode: role.mode,
+    // A role that could not be rendered has no resources, and what it left on the node must not be removed for that.
+    mode: role.rendering?.blockedBy ? "observe" : role.mode,
     requires: role.requires,
     onRelease: role.onRelease,
-    resources: role.resources.map((resource) => (isHealthCheck(resource.record) ? { ...resource, retryMs } : resource)),
+    resources: [...factsGuard(role), ...role.resources].map((resource) =>
+      isHealthCheck(resource.record) ? { ...resource, retryMs } : resource,
+    ),
     unit: unitId("role", role.name),
     unitDigest: role.digest,
     digest,
@@ -88,14 +96,31 @@ function roleUnits(state: DesiredState): Unit[] {
   const having = nodesByRole(state);
   return inOrder(state.roles).map((role): Unit => {
     const nodes = having.get(role.name) ?? [];
-    const [first] = nodes;
-    const same = first !== undefined && roleOnNode(role, first, state) === role ? sameDigest(role, first) : null;
-    const digestOn = (node: Node, nameless?: "nameless") =>
-      same ?? roleNodeDigest(roleOnNode(role, node, state), node, nameless);
-    const targets = nodes.map((node) => unitTarget(node, "converge", digestOn(node)));
-    const asked = new Set(same === null ? nodes.map((node) => digestOn(node, "nameless")) : [same]);
-    return unitOf(role, sha256Hex([...asked].sort().join(" ")), targets, state.fleet);
+    const targets = nodes.map((node) => targetOf(roleOnNode(role, node, state), node));
+    // Values may be swapped between nodes, so a canary of a Jinja role counts for this very assignment of results.
+    const asked =
+      role.byNode === undefined
+        ? nodes.map((node) => anonymousDigest(roleOnNode(role, node, state), node))
+        : targets.map(({ node, digest }) => `${node}=${digest}`);
+    return unitOf(role, sha256Hex([...new Set(asked)].sort().join(" ")), targets, state.fleet);
   });
+}
+
+function targetOf(role: Role, node: Node): UnitTarget {
+  const target = unitTarget(node, "converge", roleNodeDigest(role, node));
+  if (role.rendering === undefined) return target;
+  const { cohort, blockedBy } = role.rendering;
+  return {
+    ...target,
+    cohort,
+    ...(blockedBy === null ? {} : { blocked: { detail: blockedBy, hint: "rollcall node facts --write" } }),
+  };
+}
+
+/** The node is asked whether the facts that the role was rendered with are true. */
+function factsGuard({ name, rendering }: Role): readonly Declared[] {
+  const record = { type: "facts", id: "facts:roster", stated: rendering?.facts ?? {} } as const;
+  return Object.keys(record.stated).length === 0 ? [] : [{ role: name, record, content: null }];
 }
 
 function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit {
@@ -128,7 +153,7 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
 }
 
 function secretsOf({ resources }: Role): readonly string[] {
-  return [...new Set(resources.flatMap(({ record }) => resourceType(record.type).secretRefs?.(record) ?? []))].sort();
+  return [...new Set(resources.flatMap(secretRefsOf))].sort();
 }
 
 /** A node may serve nobody for a moment. */
@@ -163,7 +188,9 @@ function inOrder(roles: ReadonlyMap<string, Role>): Role[] {
 const remembered = new WeakMap<Role, Map<string, Role>>();
 
 /** A role with what it asks of this node alone (`only:`, DESIGN §3.2): the same value for nodes that are asked for the same. */
-function roleOnNode(role: Role, node: Node, { roles }: Pick<DesiredState, "roles">): Role {
+export function roleOnNode(role: Role, node: Node, { roles }: Pick<DesiredState, "roles">): Role {
+  const expanded = role.byNode?.get(node.name);
+  if (expanded !== undefined) return expanded;
   const known = remembered.get(role) ?? new Map<string, Role>();
   remembered.set(role, known);
   // Most roles ask all their nodes for everything, and are not looked at twice.

@@ -40,8 +40,12 @@ const SEES_ADAPTERS = ["cli", "migration"];
 /** Packages of the pure part, each with the folders that may use it; all others only in {@link EFFECTFUL}. */
 const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   zod: ["model", "resources", "desired", "commands"],
-  yaml: ["desired", "commands"],
-  "@noble/hashes": ["kit"],
+  yaml: ["templates", "desired", "commands"],
+  "@noble/hashes": ["kit", "templates"],
+  "ipaddr.js": ["templates"],
+  "minijinja-js": ["templates"],
+  "node:vm": ["templates"],
+  "node:process": ["templates"],
   diff: ["plan"],
   unbash: ["proof"],
 };

@@ -58,6 +58,7 @@ describe("schemas/", () => {
       "profile.json",
       "role.json",
       "parcel.json",
+      "group.json",
       "registration.json",
       "board.v1.json",
       "plan.v1.json",

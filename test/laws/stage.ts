@@ -1,6 +1,6 @@
 import type { Search } from "./search.ts";
 import { fleetOf } from "./world/declared.ts";
-import { AGENT, type Kind } from "./world/kind.ts";
+import { AGENT, type Kind, VARIABLES } from "./world/kind.ts";
 
 interface NamedSearch extends Search {
   readonly name: string;
@@ -19,12 +19,20 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("operators' signals", "n1 n2 | a", "runs versions signals", 4, 50),
   search("killed runs", "n1 n2 | a", "runs versions killed", 3, 50),
   search("what leaves and returns", "n1 n2 | a | remove", "runs roles roster addresses hands", 3, 300),
+  search("changed variables", "n1 n2 d1 | a", "runs versions power", 3, 50, VARIABLES),
   search("secrets", "n1 n2 | a | secret", "runs versions secrets", 4, 100),
   search("claims and declines", "n1 n2 d1 | a", "runs versions words", 3, 200),
 ];
 
-function search(name: string, fleet: string, kinds: string, depth: number, states: number): NamedSearch {
-  return { name, fleet: fleetOf(fleet), kinds: kinds.split(" ") as Search["kinds"], depth, states };
+function search(
+  name: string,
+  fleet: string,
+  kinds: string,
+  depth: number,
+  states: number,
+  unitKind?: Kind,
+): NamedSearch {
+  return { name, fleet: fleetOf(fleet, unitKind), kinds: kinds.split(" ") as Search["kinds"], depth, states };
 }
 
 /** Random days beyond that depth, with the seeds from 1 on. */

@@ -10,7 +10,9 @@ mkdirSync(kept, { recursive: true });
 export async function resolve(specifier, context, next) {
   const found = await next(specifier, context);
   const again = new URL(context.parentURL ?? "file:").searchParams.get("again");
-  return again === null || !found.url.startsWith("file:") ? found : { ...found, url: `${found.url}?again=${again}` };
+  return again === null || !found.url.startsWith("file:") || found.url.includes("?")
+    ? found
+    : { ...found, url: `${found.url}?again=${again}` };
 }
 
 export async function load(url, context, next) {
@@ -18,10 +20,10 @@ export async function load(url, context, next) {
   const isPackage = file.pathname.includes("/node_modules/");
   if (!isPackage && file.pathname.endsWith(".ts"))
     return { format: "module", source: await withoutTypes(readFileSync(file, "utf8")), shortCircuit: true };
-  if (file.pathname.endsWith(".sh"))
+  if (file.pathname.endsWith(".sh") || file.search === "?text" || file.search === "?base64")
     return {
       format: "module",
-      source: `export default ${JSON.stringify(readFileSync(file, "utf8"))}`,
+      source: `export default ${JSON.stringify(readFileSync(file, file.search === "?base64" ? "base64" : "utf8"))}`,
       shortCircuit: true,
     };
   // GitHub's packages import JSON without saying so, which Node refuses.

@@ -31,6 +31,15 @@ const cases: readonly [keyof typeof scalar, readonly (readonly [string, unknown]
     ],
   ],
   [
+    "wholeNumber",
+    [
+      ["0", 0],
+      ["-3", -3],
+      ["03", undefined],
+      ["1.0", undefined],
+    ],
+  ],
+  [
     "positiveInteger",
     [
       ["1", 1],

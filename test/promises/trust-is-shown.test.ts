@@ -87,6 +87,7 @@ const NODE_KEYS: Readonly<Record<string, string | null>> = {
   roles: null,
   labels: null,
   vars: null,
+  facts: null,
   agents: null,
   profiles: null,
   address: "192.0.2.1",
@@ -105,6 +106,7 @@ const NODE_KEYS: Readonly<Record<string, string | null>> = {
 };
 const FLEET_KEYS: Readonly<Record<string, string | null>> = {
   version: null,
+  vars: null,
   generation: null,
   fleet: `{ id: ${"ab".repeat(16)}, home: mallory/fleet }`,
   observed_branch: "elsewhere",

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { type Packed, packed, unpacked } from "../../kit/packed.ts";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { CheckedFiles, Follows } from "../../ports/checked-files.ts";
+import type { CheckedFiles } from "../../ports/checked-files.ts";
 import type { DesiredFiles } from "../../ports.ts";
 import { isStaged } from "../files/atomic-write.ts";
 import { hasFilters, type WorkingTree } from "../files/desired-files.ts";
@@ -19,8 +19,8 @@ interface Kept {
   readonly commit: string;
   /** Nodes without a finding, as `Checked`. */
   readonly nodes: Packed;
-  /** All other files: what they say where they are checked and have no finding, and what follows from it. */
-  readonly others: readonly (readonly [path: string, value?: object, follows?: object])[];
+  /** All other files: what they say where they are checked and have no finding. */
+  readonly others: readonly (readonly [path: string, value?: object])[];
   /** Paths that had other bytes here, whatever git takes them for. */
   readonly differing: readonly string[];
 }
@@ -57,8 +57,7 @@ interface Compared {
 export class KeptCommit {
   readonly #root: string;
   readonly #checked: CheckedFiles;
-  #open: { readonly file: string; readonly version: string; readonly head: string; readonly follows: Follows } | null =
-    null;
+  #open: { readonly file: string; readonly version: string; readonly head: string } | null = null;
   #commit: string | null = null;
   #differing: readonly string[] = [];
   /** By path: what it says; undefined: nothing is known of that. */
@@ -75,18 +74,15 @@ export class KeptCommit {
   }
 
   /** `build`: of this program, whose schemas the values passed; `head`: the commit that is checked out. */
-  open(build: string, head: string, follows: Follows): void {
+  open(build: string, head: string): void {
     const folder = gitFolderOf(this.#root);
     if (folder === null) return;
     const [file, version] = [join(folder, NAME), JSON.stringify([build, this.#root])];
-    this.#open = { file, version, head, follows };
+    this.#open = { file, version, head };
     const kept = readKept<Kept>(file, version);
     if (kept === undefined) return;
     for (const { path, value } of unpacked(kept.nodes) as Checked[]) this.#values.set(path, value);
-    for (const [path, value, known] of kept.others) {
-      this.#values.set(path, value);
-      if (value !== undefined && known !== undefined) follows.set(value, known);
-    }
+    for (const [path, value] of kept.others) this.#values.set(path, value);
     this.#paths = [...this.#values.keys()].sort();
     this.#differing = kept.differing;
     this.#commit = kept.commit;
@@ -132,7 +128,7 @@ export class KeptCommit {
 
   save(): void {
     if (this.#open === null || this.#compared === null) return;
-    const { file, version, head: commit, follows } = this.#open;
+    const { file, version, head: commit } = this.#open;
     const { tree, paths } = this.#compared;
     if (hasFilters(this.#root, paths)) return;
     const differing = this.#compared.differing();
@@ -143,11 +139,10 @@ export class KeptCommit {
       const content = dirty.has(path) ? undefined : tree.read(path);
       const known = content === undefined ? undefined : this.#checked.get(content);
       if (known?.path !== path) others.push([path]);
-      else if (path.startsWith(NODES)) nodes.push({ path, value: known.value });
-      else {
-        const more = follows.get(known.value);
-        others.push(more === undefined ? [path, known.value] : [path, known.value, more]);
-      }
+      // Packing writes a reference as a list of one number, which a variable can be too.
+      else if (path.startsWith(NODES) && !/\[-?\d/.test(JSON.stringify(known.value)))
+        nodes.push({ path, value: known.value });
+      else others.push([path, known.value]);
     }
     writeKept(file, version, { commit, nodes: packed(nodes, OWN), others, differing } satisfies Kept);
   }

@@ -1,6 +1,19 @@
 /** What is wrong in a file of the repository. Each finding also names line and fix. */
 export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "after-cycle": "Parcels or roles wait for each other in a cycle. Remove one from after:.",
+  "empty-group": "No node is a member of a group. A node must fit every selector of match:, or be listed under nodes:.",
+  "group-conflict": "Two groups of a node set a variable or fact differently. Give one a higher priority:.",
+  "unknown-group": "No node is in a group of that name. Groups are the files of roster/groups/.",
+  "jinja-not-enabled": "A role contains Jinja, which is shipped as text. Add syntax: jinja to have it rendered.",
+  "missing-fact":
+    "A template reads a fact that the roster lacks, so the role waits there: rollcall node facts --write.",
+  "secret-misuse":
+    "A template uses a secret in a condition, path, command or filter. Its value is inserted only after rendering.",
+  "template-limit":
+    "A template exceeds the limit of steps, time, memory or output. Look for a runaway loop or recursion.",
+  "template-syntax": "A template is not valid Jinja, or uses a filter or function that rollcall does not have.",
+  "template-type": "A template uses a value of the wrong type. See the values with rollcall vars NODE.",
+  "variable-cycle": "Variables refer to each other in a cycle. Give one of them a plain value.",
   "health-unprovable":
     "A health check cannot fail, or changes the node. Write a read-only command whose exit status says whether the service works.",
   "alias-clash": "An alias is also the name or alias of another node.",

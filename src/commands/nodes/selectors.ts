@@ -14,6 +14,7 @@ export interface Selection {
   readonly classes: readonly string[];
   /** `key=value`. */
   readonly labels: readonly string[];
+  readonly groups?: readonly string[];
   /** Names of roles: only these are looked at, on the nodes that have them. */
   readonly roles: readonly string[];
   /** `role:<name>`; null for all units. */
@@ -39,6 +40,7 @@ export function criteriaOf(state: DesiredState, selection: Selection): readonly 
     ...selection.nodes.map((name) => byName(state, name)),
     ...selection.patterns.map((pattern) => byPattern(state, pattern)),
     ...selection.classes.map((name) => byClass(state, name)),
+    ...(selection.groups ?? []).map((name) => byGroup(state, name)),
     ...selection.labels.map((label) => byLabel(state, label)),
     ...(selection.unit === null ? [] : [byUnit(state, selection.unit)]),
     ...selection.roles.map((name) => byRole(state, name, `--role ${name}`)),
@@ -79,6 +81,13 @@ function byClass(state: DesiredState, name: string): Criterion | Refusal {
   const classes = [...new Set(state.nodes.map((node) => node.class))];
   const hint = nearOr(name, classes, "classes here", "none yet");
   return { code: "unknown-class", message: `no node has the class ${name}`, hint };
+}
+
+function byGroup(state: DesiredState, name: string): Criterion | Refusal {
+  const nodes = namesWhere(state, (node) => node.groups.includes(name));
+  if (nodes.size > 0) return { asked: `--group ${name}`, kind: "group", nodes };
+  const hint = nearOr(name, [...new Set(state.nodes.flatMap((node) => node.groups))], "groups here", "none yet");
+  return { code: "unknown-group", message: `no node is in the group ${name}`, hint };
 }
 
 function byLabel(state: DesiredState, label: string): Criterion | Refusal {

@@ -14,7 +14,7 @@ import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts"
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
-import type { KeptRecord, KnownPredictions } from "../../ports/earlier-runs.ts";
+import type { KeptRecord } from "../../ports/earlier-runs.ts";
 import type { History } from "../../ports/history.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
@@ -36,7 +36,6 @@ export type PlanPorts = Pick<Ports, "repository" | "simulator" | "clock"> & {
   /** null: whoever planned this before has verified them. */
   readonly signatures: SignatureVerifier | null;
   readonly open: OpenRun | null;
-  readonly predictions?: KnownPredictions;
   /** Left out: all of the record is read. */
   readonly keptRecord?: KeptRecord;
 };
@@ -155,7 +154,7 @@ interface Making {
 }
 
 async function planned(
-  { repository, simulator, clock, open, predictions }: PlanPorts,
+  { repository, simulator, clock, open }: PlanPorts,
   { state, record: before, base, source }: Making,
 ): Promise<
   | { readonly document: PlanDocument; readonly input: PredictionInput }
@@ -179,7 +178,7 @@ async function planned(
   const secrets = run === null ? null : await secretValues(state, run.secrets);
   if (secrets !== null && "kind" in secrets) return { refusal: secrets, exitCode: EXIT.refused };
   const live = run === null || secrets === null ? null : { run, secrets };
-  const input = { head, sources, record: known, simulator, now, ...(predictions && { known: predictions }) };
+  const input = { head, sources, record: known, simulator, now };
   const { items: expected, asked } = await planItems(visits, input, live);
   const items = await withPossibleItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
   const document = assemblePlan({

@@ -1,3 +1,4 @@
+import { withFacts } from "../../desired/edit/node-facts.ts";
 import { overlay } from "../../desired/edit/overlay.ts";
 import { nameFrom, nodeText } from "../../desired/import/node-text.ts";
 import {
@@ -16,6 +17,7 @@ import { secretValues } from "../../engine/node/secret-values.ts";
 import { authorityStanding } from "../../plan/status/authority.ts";
 import type { DesiredFiles, FileWrite } from "../../ports.ts";
 import { renderImportedNode } from "../../render/repository/imported-node.ts";
+import { machineFacts } from "../../shell/machine-facts.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { validity } from "../repository/validate.ts";
@@ -111,7 +113,7 @@ function nodeWrite(wanted: ImportedMachine, name: string, machine: MachineReadin
     labels: new Map(id === "" || version === "" ? [] : [[id, version]]),
     vars: new Map(),
   });
-  return { path: nodeFile(name), text };
+  return { path: nodeFile(name), text: machine === null ? text : withFacts(text, machineFacts(machine.facts)) };
 }
 
 interface NodeAndRole {

@@ -1,10 +1,12 @@
 import { readDraft } from "../../desired/draft.ts";
 import { nodeFile } from "../../desired/layout.ts";
-import { rolloutId } from "../../model/unit.ts";
+import { loadDesired } from "../../desired/load-desired.ts";
+import { ownerOf, rolloutId } from "../../model/unit.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { DesiredFiles } from "../../ports.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { EarlierState } from "../../units/contract.ts";
+import { assignmentsOf } from "../../units/index.ts";
 import type { Ports } from "../ports.ts";
 
 type HistoryPorts = Pick<Ports, "repository" | "history">;
@@ -46,6 +48,34 @@ export interface RevertedUnit {
   readonly name: string;
   readonly earlier: EarlierState;
   readonly record: ObservedRecord;
+}
+
+/** A variable or a group can change what a role does while its own files stay the same. Restoring those would not help. */
+export async function changedOutside(
+  { unit, name, earlier }: RevertedUnit,
+  now: DesiredFiles,
+  ports: HistoryPorts,
+): Promise<Ambiguity | null> {
+  const { roles, groups } = readDraft(now);
+  const isGiven = groups.some(({ value }) => value.roles.includes(ownerOf(unit)));
+  if (!isGiven && !roles.some(({ stem, value }) => stem === ownerOf(unit) && value.syntax === "jinja")) return null;
+  const resultsIn = (files: DesiredFiles): ReadonlyMap<string, string> => {
+    const { state } = loadDesired(files);
+    return new Map(
+      state?.nodes.flatMap((node) =>
+        assignmentsOf(node, state).flatMap((one) => (one.unit === unit ? [[node.name, one.digest] as const] : [])),
+      ),
+    );
+  };
+  for await (const { commit, before, after } of changesOf(["roster/", ...earlier.files(name, now)], "HEAD", ports)) {
+    const [had, has] = [resultsIn(before), resultsIn(after)];
+    if (isGiven && had.size === 0 && has.size > 0)
+      return { why: `a group gave ${unit} to its nodes`, commits: [commit] };
+    if (earlier.content(name, before) !== earlier.content(name, after)) return null;
+    if ([...has].some(([node, digest]) => (had.get(node) ?? digest) !== digest))
+      return { why: `the last change of ${unit} is a value outside the role`, commits: [commit] };
+  }
+  return null;
 }
 
 /** Refuses to restore a version that was itself reverted, or one that has only ever failed. */

@@ -17,7 +17,7 @@ import { type CommandResult, EXIT, meant, type Refusal, refused } from "../resul
 import { runEdit } from "./edit-result.ts";
 import { withReplaced } from "./replaced-roles.ts";
 import type { Ambiguity, RevertedUnit } from "./revert-ambiguity.ts";
-import { doubtfulReplacement, doubtfulVersion } from "./revert-ambiguity.ts";
+import { changedOutside, doubtfulReplacement, doubtfulVersion } from "./revert-ambiguity.ts";
 
 type RevertPorts = Pick<Ports, "repository" | "history" | "editor" | "store">;
 
@@ -118,6 +118,8 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   const { observed, live } = await ports.store(readDraft(now).fleet?.value.observedBranch ?? "observed").read();
   const record = readRecord(observed, live);
   const reverted = { unit, name, earlier, record };
+  const elsewhere = await changedOutside(reverted, now, ports);
+  if (elsewhere !== null) return ambiguous(elsewhere);
   const source = await sourceOf(ports, now, reverted);
   if ("code" in source) return source;
   const then = source.isFirst ? NO_FILES : await ports.repository.at(source.commit);

@@ -34,6 +34,7 @@ const HOST = `# The base role: every Linux machine has it without naming it.
 role: host
 version: 1
 description: What every machine carries.
+syntax: jinja
 resources:
   - type: file
     path: /etc/rollcall-managed

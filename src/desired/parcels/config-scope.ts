@@ -1,4 +1,4 @@
-import { nodeScope, type TemplateNode } from "../../templates/node-scope.ts";
+import { nodeScope, scalarVariables, type TemplateNode } from "../../templates/node-scope.ts";
 import type { TemplateScope } from "../../templates/render-template.ts";
 import type { Profile } from "../schema/profile.ts";
 
@@ -17,7 +17,7 @@ export function configScope(
     ...Object.entries(own).flatMap(([name, value]): [string, string][] =>
       value === undefined ? [] : [[`profile.${name}`, value]],
     ),
-    ...Object.entries({ ...vars, ...node.vars, ...overrides }).map(([name, value]): [string, string] => [
+    ...Object.entries({ ...vars, ...scalarVariables(node), ...overrides }).map(([name, value]): [string, string] => [
       `vars.${name}`,
       value,
     ]),

@@ -50,6 +50,10 @@ export function resolve(written: string, { nodes, names }: Roster): Resolved {
     const hint = meant(value, classes, "class", "Classes are written in roster/nodes/.");
     return answer(fits, isKnown, `no node has the class ${value}`, hint);
   }
+  if (kind === "group") {
+    const hint = meant(value, [...names.groups], "group", "Groups are the files of roster/groups/.");
+    return answer(fits, names.groups.has(value), `there is no group ${value}`, hint);
+  }
   if (kind === "role") {
     const hint = meant(value, [...names.roles], "role", "Roles are the files of host-roles/.");
     return answer(fits, names.roles.has(value), `there is no role ${value}`, hint);
@@ -67,7 +71,7 @@ export function resolve(written: string, { nodes, names }: Roster): Resolved {
     const hint = meant(value, labels, "label", "Write label:KEY=VALUE as it stands in roster/nodes/.");
     return answer(fits, isKnown, `no node has the label ${value}`, hint);
   }
-  const hint = "Write a node's name, all, class:NAME, role:NAME, profile:NAME or label:KEY=VALUE.";
+  const hint = "Write a node's name, all, class:NAME, role:NAME, group:NAME, profile:NAME or label:KEY=VALUE.";
   return { fits: [], problem: { message: `there is no selector ${kind}:`, hint } };
 }
 

@@ -2,11 +2,14 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports.ts";
 import type { Declared, ResourceType } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
-import { knownDigests } from "../checked-files.ts";
+import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import { mapValues } from "../../templates/jinja/value.ts";
+import { roleFilesFolder } from "../layout.ts";
 import { problemAt } from "../problem-at.ts";
 import { type Checked, checkAgainst } from "../schema/check.ts";
 import { didYouMean } from "../schema/nearest.ts";
-import { type RoleKeys, roleSchema } from "../schema/role.ts";
+import { expansionKeys, type RoleKeys, roleSchema } from "../schema/role.ts";
+import { typed, withTypedVariables } from "../schema/variables.ts";
 import { shippedContent } from "../shipped-content.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
@@ -18,6 +21,13 @@ export interface RoleFile extends Omit<RoleKeys, "resources"> {
   readonly resources: readonly PlacedResource[];
   /** False when some resource was left out: then what is not here may still be meant. */
   readonly complete: boolean;
+  /** With `syntax: jinja`, resources and health checks are here as written, and the lists above are empty. */
+  readonly unexpanded?: {
+    readonly resources: readonly ValueMap[];
+    readonly health: Value;
+    /** The digest of each file of the role, by path, because a template may name any of them. */
+    readonly files?: Readonly<Record<string, string | undefined>>;
+  };
 }
 
 export interface PlacedResource {
@@ -36,20 +46,68 @@ export interface RoleManifest extends Omit<RoleFile, "resources"> {
 }
 
 export function readManifest(source: YamlSource): Checked<RoleManifest> {
+  if (source.value.syntax === "jinja") return readJinjaManifest(source);
   const top = checkAgainst(roleSchema, source.value, source);
   const diagnostics: Diagnostic[] = [...top.diagnostics];
   const written = source.value.resources;
   const list: readonly YamlValue[] = Array.isArray(written) ? written : [];
   const resources = list.flatMap((value, index) => {
     const read = readResource(source, index, value);
-    diagnostics.push(...read.diagnostics);
+    diagnostics.push(...read.diagnostics.map(withJinjaHint));
     return read.value ?? [];
   });
   if (top.value === null) return { value: null, diagnostics };
   return { value: { ...top.value, resources, complete: resources.length === list.length }, diagnostics };
 }
 
-function readResource(source: YamlSource, index: number, value: YamlValue): Checked<RoleManifest["resources"][number]> {
+function readJinjaManifest(source: YamlSource): Checked<RoleManifest> {
+  const { health = [], ...keys } = source.value;
+  const top = withTypedVariables(checkAgainst(roleSchema, keys, source), source);
+  if (top.value === null) return { ...top, value: null };
+  const read = top.value.resources.map((value, index) =>
+    checkAgainst(expansionKeys, value as YamlValue, source, ["resources", index]),
+  );
+  const diagnostics = read.flatMap((one) => one.diagnostics);
+  if (diagnostics.length > 0) return { value: null, diagnostics };
+  const resources = read.map(({ value }, index) =>
+    mapValues(value as ValueMap, (field, key) =>
+      key === "for_each" ? typed(field, source, ["resources", index, key]) : field,
+    ),
+  );
+  return { value: { ...top.value, resources: [], complete: false, unexpanded: { resources, health } }, diagnostics };
+}
+
+/** One rendered resource of a Jinja role, read like a manifest that has only this one. */
+export function readShippedResource(
+  source: YamlSource,
+  index: number,
+  value: YamlValue,
+  role: string,
+  files: DesiredFiles,
+): { readonly value: readonly PlacedResource[]; readonly diagnostics: readonly Diagnostic[] } {
+  const read = readResource(source, index, value);
+  const shipped = shippedResources([read.value ?? []].flat(), source, role, files);
+  return { value: shipped.resources, diagnostics: [...read.diagnostics, ...shipped.diagnostics] };
+}
+
+/** Says what to do about a key that only a Jinja role has. */
+function withJinjaHint(diagnostic: Diagnostic): Diagnostic {
+  const { code, key } = diagnostic;
+  const isJinja =
+    (code === "unknown-key" && /\.(when|for_each)$/.test(key)) || (code === "wrong-type" && key.endsWith(".content"));
+  return isJinja
+    ? {
+        ...diagnostic,
+        hint: `${diagnostic.hint} Conditions, loops and a secret_ref as content need syntax: jinja in the role.`,
+      }
+    : diagnostic;
+}
+
+export function readResource(
+  source: YamlSource,
+  index: number,
+  value: YamlValue,
+): Checked<RoleManifest["resources"][number]> {
   const path = ["resources", index];
   const type = typeOf(source, path, value);
   if ("code" in type) return { value: null, diagnostics: [type] };
@@ -60,7 +118,7 @@ function readResource(source: YamlSource, index: number, value: YamlValue): Chec
 }
 
 /** Of manifests that ship no file: several states share them. */
-export const alone = new WeakMap<RoleManifest, RoleFile>();
+const alone = new WeakMap<RoleManifest, RoleFile>();
 
 /** With the files that it ships. `role` is the file's stem: they lie in the folder of that name. */
 export function withShippedFiles(
@@ -71,8 +129,25 @@ export function withShippedFiles(
 ): { readonly value: RoleFile; readonly diagnostics: readonly Diagnostic[] } {
   const known = alone.get(manifest);
   if (known !== undefined) return { value: known, diagnostics: [] };
+  const { resources, diagnostics } = shippedResources(manifest.resources, source, role, files);
+  const value = { ...manifest, resources, complete: manifest.complete && diagnostics.length === 0 };
+  if (manifest.unexpanded !== undefined) {
+    const folder = roleFilesFolder(role);
+    const own = files.paths.filter((path) => path.startsWith(folder)).map((path) => [path, files.read(path)?.sha256]);
+    return { value: { ...value, unexpanded: { ...manifest.unexpanded, files: Object.fromEntries(own) } }, diagnostics };
+  }
+  if (manifest.resources.every(({ record }) => !("source" in record))) alone.set(manifest, value);
+  return { value, diagnostics };
+}
+
+function shippedResources(
+  written: RoleManifest["resources"],
+  source: YamlSource,
+  role: string,
+  files: DesiredFiles,
+): { readonly resources: readonly PlacedResource[]; readonly diagnostics: readonly Diagnostic[] } {
   const diagnostics: Diagnostic[] = [];
-  const expanded = expandComposites(manifest.resources, role, files, ({ index }, problem) =>
+  const expanded = expandComposites(written, role, files, ({ index }, problem) =>
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem)),
   );
   const resources = expanded.flatMap(({ index, record, only }): PlacedResource[] => {
@@ -82,14 +157,7 @@ export function withShippedFiles(
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem));
     return [];
   });
-  const complete = manifest.complete && diagnostics.length === 0;
-  const value = { ...manifest, resources, complete };
-  if (manifest.resources.every(({ record }) => !("source" in record))) {
-    alone.set(manifest, value);
-    const digests = knownDigests.get(manifest);
-    if (digests !== undefined) knownDigests.set(value, digests);
-  }
-  return { value, diagnostics };
+  return { resources, diagnostics };
 }
 
 /** The type that reads a resource, or why there is none. */

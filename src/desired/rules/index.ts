@@ -1,4 +1,8 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { agents } from "../agents/agent-rules.ts";
+import type { Draft } from "../draft.ts";
+import type { Expansion } from "../expansion/expand-roles.ts";
+import { resourceViews } from "../expansion/resource-views.ts";
 import { drafts } from "../parcels/drafts.ts";
 import { registeredUpgrades } from "../parcels/upgrade-fit.ts";
 import { aliases } from "./aliases.ts";
@@ -8,6 +12,7 @@ import { healthChecks } from "./health-checks.ts";
 import { jumps } from "./jumps.ts";
 import { knownNames, knownSelectors } from "./known-names.ts";
 import { machines } from "./machines.ts";
+import { emptyGroups, groupConflicts } from "./node-groups.ts";
 import { ownNames } from "./own-names.ts";
 import { repeatedNames } from "./repeated-names.ts";
 import { requirements, requiresCycles, rolloutOrder } from "./requirements.ts";
@@ -17,10 +22,11 @@ import { auditChecks, editedFiles, notifiedUnits } from "./resource-references.t
 import type { Rule } from "./rule.ts";
 import { templates } from "./templates.ts";
 import { unloadedNetwork } from "./unloaded-network.ts";
+import { unrenderedJinja } from "./unrendered-jinja.ts";
 import { unusedFiles } from "./unused-files.ts";
 
 /** What must hold across files (DESIGN §3.2); a new rule is one file and one line here. */
-export const RULES: readonly Rule[] = [
+const RULES: readonly Rule[] = [
   ownNames,
   knownNames,
   repeatedNames,
@@ -32,18 +38,40 @@ export const RULES: readonly Rule[] = [
   requiresCycles,
   requirements,
   rolloutOrder,
+  knownSelectors,
+  templates,
+  groupConflicts,
+  emptyGroups,
+  unrenderedJinja,
+  drafts,
+  registeredUpgrades,
+];
+
+/** Rules about resources. Each gets drafts whose roles are expanded for their nodes. */
+const RESOURCE_RULES: readonly Rule[] = [
   healthChecks,
   resourceIds,
   resourceProblems,
   listedSecrets,
-  knownSelectors,
   conflicts,
   notifiedUnits,
   editedFiles,
   auditChecks,
-  templates,
   unloadedNetwork,
-  unusedFiles,
-  drafts,
-  registeredUpgrades,
 ];
+
+export function checkRules(draft: Draft, expansion: Expansion): readonly Diagnostic[] {
+  const [plain = [], ...expanded] = resourceViews(draft, expansion).map((view) =>
+    RESOURCE_RULES.flatMap((rule) => rule(view)),
+  );
+  const placeOf = ({ file, key, code }: Diagnostic): string => `${file} ${key} ${code}`;
+  const further = new Map(expanded.flat().map((diagnostic) => [placeOf(diagnostic), diagnostic]));
+  for (const diagnostic of plain) further.delete(placeOf(diagnostic));
+  return [
+    ...RULES.flatMap((rule) => rule(draft)),
+    ...expansion.diagnostics,
+    ...plain,
+    ...further.values(),
+    ...unusedFiles(draft, expansion),
+  ];
+}

@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Entry } from "../draft.ts";
+import type { Draft, Entry } from "../draft.ts";
 import { parcelManifest, profileFile } from "../layout.ts";
 import { resolve } from "../parcels/targets.ts";
 import { didYouMean } from "../schema/nearest.ts";
@@ -7,13 +7,17 @@ import type { NodeFile } from "../schema/node.ts";
 import { at, type Rule } from "./rule.ts";
 
 /** Whatever a file names must exist: roles of nodes, roles of roles, nodes of ignored drift, withdrawn parcels. */
-export const knownNames: Rule = ({ fleet, nodes, roles, names }) => {
+export const knownNames: Rule = ({ fleet, nodes, groups, roles, names }) => {
   const role = (name: string) => unknown("role", name, names.roles, `host-roles/${name}.yaml`);
   const node = (name: string) => unknown("node", name, names.nodes, `roster/nodes/${name}.yaml`);
   const profile = (name: string) => unknown("profile", name, names.profiles, profileFile(name));
   return [
     ...ofNodes(nodes, "roles", role),
     ...ofNodes(nodes, "profiles", profile),
+    ...groups.flatMap((entry) => [
+      ...each(entry, "roles", entry.value.roles, role),
+      ...each(entry, "nodes", entry.value.nodes, node),
+    ]),
     ...roles.flatMap((entry) => each(entry, "requires", entry.value.requires, role)),
     ...roles.flatMap((entry) => each(entry, "mutually_exclusive", entry.value.mutually_exclusive, role)),
     ...(fleet?.value.drift.ignore ?? []).flatMap(({ host }, index) => {
@@ -33,15 +37,22 @@ export const knownNames: Rule = ({ fleet, nodes, roles, names }) => {
  */
 export const knownSelectors: Rule = (draft) =>
   draft.roles.flatMap((role) =>
-    role.value.resources.flatMap(({ index, declared: { only = [] } }) =>
-      only.flatMap((selector, place) => {
-        const { problem } = resolve(selector, draft);
-        if (problem === null) return [];
-        const severity = /^(class|label):/.test(selector) ? "warning" : "error";
-        return at(role, ["resources", index, "only", place], { code: "unknown-target", severity, ...problem });
-      }),
-    ),
+    role.value.resources.flatMap(({ index, declared: { only = [] } }) => unknownSelectors(role, index, only, draft)),
   );
+
+export function unknownSelectors(
+  role: Entry<unknown>,
+  index: number,
+  only: readonly string[],
+  draft: Draft,
+): readonly Diagnostic[] {
+  return only.flatMap((selector, place) => {
+    const { problem } = resolve(selector, draft);
+    if (problem === null) return [];
+    const severity = /^(class|label):/.test(selector) ? "warning" : "error";
+    return at(role, ["resources", index, "only", place], { code: "unknown-target", severity, ...problem });
+  });
+}
 
 type Problem = ReturnType<typeof unknown>;
 

@@ -65,7 +65,10 @@ const referred = new WeakMap<RoleFile, readonly Referred[]>();
 function referencesOf(role: RoleFile): readonly Referred[] {
   const references =
     referred.get(role) ??
-    role.resources.flatMap(({ index, declared }) => referencesIn(declared.record, ["resources", index]));
+    role.resources.flatMap(({ index, declared }) => [
+      ...referencesIn(declared.record, ["resources", index]),
+      ...(declared.marked ?? []).map((reference) => ({ reference, place: ["resources", index] })),
+    ]);
   referred.set(role, references);
   return references;
 }

@@ -1,18 +1,31 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { hasJinja } from "../../templates/jinja/template.ts";
+import type { Draft } from "../draft.ts";
+import type { Expansion } from "../expansion/expand-roles.ts";
 import { fileKind, roleFilesFolder } from "../layout.ts";
 import { problemOf } from "../problem-at.ts";
-import type { Rule } from "./rule.ts";
 
 /** A file under `files/` that no resource names is shipped nowhere: a warning, since somebody thought it would be. */
-export const unusedFiles: Rule = ({ files, roles, names }) => {
-  const shipped = files.paths.filter((path) => path.startsWith("host-roles/") && path.includes("/files/"));
+export const unusedFiles = ({ files, roles, names }: Draft, { usedFiles }: Expansion): readonly Diagnostic[] => {
+  const shipped = files.paths.filter(
+    (path) => path.startsWith("host-roles/") && path.includes("/files/") && !usedFiles.includes(path),
+  );
   if (shipped.length === 0) return [];
   const known = new Map(
-    roles.filter(({ value }) => value.complete).map(({ stem, value }) => [stem, sources(stem, value)]),
+    roles.flatMap(({ stem, value }) => {
+      const records = value.unexpanded?.resources ?? value.resources.map(({ declared }) => declared.record);
+      const used = sources(stem, records);
+      // A source with a variable in it may name any file.
+      return (value.complete || value.unexpanded) && ![...used].some(hasJinja) ? [[stem, used] as const] : [];
+    }),
   );
   return shipped.flatMap((path) => {
     const file = fileKind(path);
     if (file.kind !== "role-file") return [];
-    const used = known.get(file.role)?.has(path) ?? names.roles.has(file.role);
+    const named = known.get(file.role);
+    const used =
+      (named && (named.has(path) || [...named].some((tree) => path.startsWith(`${tree}/`)))) ??
+      names.roles.has(file.role);
     if (used) return [];
     const message = names.roles.has(file.role)
       ? `no resource of the role ${file.role} names this file`
@@ -26,8 +39,6 @@ export const unusedFiles: Rule = ({ files, roles, names }) => {
   });
 };
 
-function sources(role: string, { resources }: { resources: readonly { declared: { record: object } }[] }): Set<string> {
-  return new Set(
-    resources.map(({ declared }) => `${roleFilesFolder(role)}${(declared.record as { source?: string }).source ?? ""}`),
-  );
+function sources(role: string, records: readonly object[]): Set<string> {
+  return new Set(records.map((record) => `${roleFilesFolder(role)}${"source" in record ? record.source : ""}`));
 }

@@ -4,10 +4,12 @@ import { planDocumentSchema } from "../../model/document/plan-document.ts";
 import { rolloutDocumentSchema } from "../../model/document/rollout-document.ts";
 import { driftItemSchema } from "../../model/node/drift-item.ts";
 import { fleetSchema } from "./fleet.ts";
+import { nodeGroupSchema } from "./group.ts";
+import { withJinjaForms } from "./jinja-forms.ts";
 import { nodeSchema } from "./node.ts";
 import { parcelSchema, registrationSchema } from "./parcel.ts";
 import { profileSchema } from "./profile.ts";
-import { wholeRoleSchema } from "./role.ts";
+import { expansionKeys, wholeRoleSchema } from "./role.ts";
 
 const SCHEMAS = [
   { file: "fleet.json", title: "roster/fleet.yaml", schema: fleetSchema },
@@ -15,6 +17,7 @@ const SCHEMAS = [
   { file: "profile.json", title: "roster/profiles/<profile>.yaml", schema: profileSchema },
   { file: "role.json", title: "host-roles/<role>.yaml", schema: wholeRoleSchema },
   { file: "parcel.json", title: "parcels/<id>/parcel.yaml", schema: parcelSchema },
+  { file: "group.json", title: "roster/groups/<name>.yaml", schema: nodeGroupSchema },
   { file: "registration.json", title: "parcels/<id>/registration.yaml", schema: registrationSchema },
   { file: "board.v1.json", title: "what `rollcall board --json` prints", schema: boardSchema },
   { file: "plan.v1.json", title: "plan.v1, what `rollcall plan --json` prints", schema: planDocumentSchema },
@@ -42,7 +45,10 @@ export function jsonSchemas(): ReadonlyMap<string, string> {
         target: "draft-7",
         override: forEditors,
       });
-      return [file, `${JSON.stringify({ $schema, title, ...body }, null, 2)}\n`];
+      return [
+        file,
+        `${JSON.stringify({ $schema, title, ...(schema === wholeRoleSchema ? withJinjaForms(body, z.toJSONSchema(expansionKeys, { io: "input", override: forEditors })) : body) }, null, 2)}\n`,
+      ];
     }),
   );
 }

@@ -3,6 +3,7 @@ import { NODE_OSES, NODE_TRANSPORTS } from "../../model/node/node.ts";
 import { account, boolean, hostAddress, moment, name, port, probe, sha256, text, unitId } from "../../model/scalar.ts";
 import type { Fleet, Node } from "../desired-state.ts";
 import { agentSchema } from "./agent.ts";
+import { declaredFacts, variables } from "./variables.ts";
 
 /** Of what is claimed to be in place: a claim says nothing of a later version. */
 const unitDigest = z.string().regex(/^[0-9a-f]{12,64}$/, "must be at least the first 12 digits of the unit's digest");
@@ -24,10 +25,10 @@ const nodeKeys = z.strictObject({
   roles: z.array(name).default([]).describe("Its roles beside `host`, in apply order."),
   profiles: z.array(name).default([]).describe("Kinds of services it runs, for upgrades: `roster/profiles/NAME.yaml`."),
   labels: z.record(name, text).default({}).describe("For selectors: `label:region=eu`."),
-  vars: z
-    .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "must hold only letters, digits and _"), z.string())
-    .default({})
-    .describe("For templates of files: `{{ vars.NAME }}`."),
+  vars: variables.describe(
+    "Its [variables](variables.md). They replace those of roles, the fleet and groups. A role without `syntax: jinja` reads them as `{{ node.vars.NAME }}`.",
+  ),
+  facts: declaredFacts,
   machine_id: sha256.optional().describe("SHA-256 of its /etc/machine-id: another machine at its address is refused."),
   enabled: boolean.optional().meta({ deprecated: true }),
   state: z.enum(["active", "retired"]).optional().meta({ deprecated: true }),
@@ -88,6 +89,8 @@ function toNodeFile(keys: z.output<typeof nodeKeys>): NodeFile {
     profiles: keys.profiles,
     labels: keys.labels,
     vars: keys.vars,
+    groups: [],
+    facts: keys.facts,
     machineId: keys.machine_id ?? null,
     agents: keys.agents,
     declines: keys.declines,

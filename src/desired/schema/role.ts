@@ -1,8 +1,10 @@
 import * as z from "zod";
-import { name, positiveInteger, text } from "../../model/scalar.ts";
+import { boolean, name, positiveInteger, text } from "../../model/scalar.ts";
+import { onlyFor } from "../../resources/common-keys.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { stepText, verifyReader } from "../../resources/procedure/verify.ts";
 import { rolloutOverrides } from "./rollout.ts";
+import { variables } from "./variables.ts";
 
 const ROLE_KEYS = {
   role: name.describe("The file's name without its ending. Nodes name it in `roles:`; every Linux node has `host`."),
@@ -28,6 +30,13 @@ const ROLE_KEYS = {
     .describe(
       "if-needed: a node is rebooted in its wave when its system asks for it after the change, and read again.",
     ),
+  syntax: z
+    .literal("jinja")
+    .optional()
+    .describe(
+      "jinja: resource fields, `health` and content with `template: true` are [Jinja2](templates.md), and resources take `when` and `for_each`.",
+    ),
+  vars: variables.describe("Defaults of its [variables](variables.md)."),
   rollout: rolloutOverrides,
   health: z
     .array(z.union([stepText, ...verifyReader.options]))
@@ -42,6 +51,20 @@ const ROLE_KEYS = {
  * their type, so that a wrong one is a finding about itself and not about six alternatives.
  */
 export const roleSchema = z.strictObject({ ...ROLE_KEYS, resources: z.array(z.unknown()) });
+
+/** The keys of a resource that decide whether, how often and how it is rendered. */
+export const expansionKeys = z.looseObject({
+  when: z
+    .union([text, z.array(text)])
+    .optional()
+    .describe("A Jinja condition, or a list of them that must all hold."),
+  for_each: z
+    .union([text, z.array(z.unknown()), z.record(z.string(), z.unknown())])
+    .optional()
+    .describe("One resource for each `item` of a list. A map gives `item.key` and `item.value`."),
+  template: boolean.optional().describe("Render the content."),
+  only: onlyFor,
+});
 
 export type RoleKeys = z.output<typeof roleSchema>;
 

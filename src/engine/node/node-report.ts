@@ -6,7 +6,7 @@ import type { Secrets } from "../../ports/secrets.ts";
 import type { NewReport } from "../../record/merge-report.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import { recordedItems, unitOfItem } from "../../record/recorded-items.ts";
-import { resourceType } from "../../resources/index.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { versionSaid } from "../../resources/upgrade/running-version.ts";
 import { versionIn } from "../../resources/upgrade/version-text.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -59,7 +59,7 @@ export function newReport({ work, facts, entries }: ObservedNode, secrets: Pick<
 }
 
 function lacksSecret({ resources }: Assignment): boolean {
-  return resources.some(({ record, secrets }) =>
-    (resourceType(record.type).secretRefs?.(record) ?? []).some((reference) => secrets?.valueOf(reference) === null),
+  return resources.some((resource) =>
+    secretRefsOf(resource).some((reference) => resource.secrets?.valueOf(reference) === null),
   );
 }

@@ -3,6 +3,7 @@ import type { NodeTarget } from "../../model/node/node.ts";
 import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
 import type { Binding, SecretValues, VisitKind } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { nodeScope } from "../../templates/node-scope.ts";
 import type { Assignment, Conduct } from "../../units/contract.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
@@ -98,9 +99,7 @@ export function workOn(whole: NodeWork, only: ReadonlySet<string>): NodeWork {
 }
 
 function isConfidential(roles: readonly Assignment[]): boolean {
-  return roles.some(({ resources }) =>
-    resources.some(({ record }) => (resourceType(record.type).secretRefs?.(record) ?? []).length > 0),
-  );
+  return roles.some(({ resources }) => resources.some((resource) => secretRefsOf(resource).length > 0));
 }
 
 /** The same, as one visit means it. */
@@ -120,9 +119,7 @@ function hasServices({ resources }: Assignment): boolean {
 }
 
 function bind(role: Assignment, binding: Binding): Assignment {
-  const resources = role.resources.map(
-    (resource) => resourceType(resource.record.type).bind?.(resource, binding) ?? resource,
-  );
+  const resources = role.resources.map((resource) => bindResource(resource, binding));
   return { ...role, resources };
 }
 

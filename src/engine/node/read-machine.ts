@@ -4,8 +4,9 @@ import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { mergeQuestions, NO_QUESTIONS } from "../../model/node/node-question.ts";
 import type { NodeFailure, Transport } from "../../ports.ts";
+import { MACHINE_FACTS } from "../../shell/machine-facts.ts";
 
 export interface MachineReading {
   readonly kind: "read";
@@ -30,6 +31,6 @@ export async function readMachine(target: NodeTarget, transport: Transport): Pro
     for (const path of unread) texts.set(path, named.facts.texts.get(path) ?? null);
     unread = namedPaths({ texts }).filter((path) => !texts.has(path));
   }
-  const all = await transport.observe(target, machineQuestions(survey, { texts }));
+  const all = await transport.observe(target, mergeQuestions([machineQuestions(survey, { texts }), MACHINE_FACTS]));
   return all.kind === "failure" ? all : { kind: "read", survey, facts: all.facts };
 }

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { SecretResolution, Secrets } from "../../ports/secrets.ts";
 import type { SecretValues } from "../../resources/contract.ts";
-import { resourceType } from "../../resources/index.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declarationsOf } from "../../units/index.ts";
 
 export type SecretProblem = Extract<SecretResolution, { kind: "problem" }>;
@@ -33,7 +33,7 @@ function namesIn({ nodes, roles, parcels, profiles }: DesiredState): readonly st
 
 function referencesOf(state: DesiredState): ReadonlySet<string> {
   const resources = [...declarationsOf(state).values()].flatMap((unit) => unit.resources);
-  return new Set(resources.flatMap(({ record }) => resourceType(record.type).secretRefs?.(record) ?? []));
+  return new Set(resources.flatMap(secretRefsOf));
 }
 
 /** References that some role names and this run has no value for. */

@@ -49,7 +49,14 @@ export function roleGrounds(node: string, sources: readonly Source[], record: Ob
       if (grounds.has(name) || (marker === undefined ? !read : marker.digest !== digest)) continue;
       const drift = driftOf(assignment, report);
       const halfway = marker === undefined && left.has(unit);
-      grounds.set(name, { role: name, source, digests: [unitDigest, digest], drift, read, halfway });
+      grounds.set(name, {
+        role: name,
+        source,
+        digests: [unitDigest, assignment.anonymousDigest ?? digest],
+        drift,
+        read,
+        halfway,
+      });
     }
   }
   return [...grounds.values()].sort((a, b) => (a.role < b.role ? -1 : 1));

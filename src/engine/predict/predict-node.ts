@@ -1,7 +1,9 @@
 import type { Node } from "../../desired/desired-state.ts";
+import { anonymize } from "../../kit/anonymize.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { TEXT_LIMIT } from "../../model/node/node-question.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Marker } from "../../model/record/marker.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -176,7 +178,11 @@ function itemsOf(
         seen && ground?.halfway !== true ? "audit" : ground === undefined && !isOther ? "unknown" : "desired";
       const declaredBefore = claimsOf(entry.resource).some((claim) => known.claimed.has(claim));
       const content = contents.get(contentKey(entry.role.name, entry.resource.record.id)) ?? null;
-      return plannedItem(entry, { basis, declaredBefore, facts, entries }, content);
+      return withExample(
+        plannedItem(entry, { basis, declaredBefore, facts, entries }, content),
+        entry.resource,
+        work.node,
+      );
     });
   const shown = new Set(entries.map(({ item }) => itemKey(item)));
   const unseen = work.roles.flatMap((own) =>
@@ -187,6 +193,16 @@ function itemsOf(
     }),
   );
   return [...items, ...unseen, ...work.roles.flatMap((own) => checkItems(own, known.applied, items))];
+}
+
+/** Names the node where the content has its name or address, since nodes that differ only in those share this item. */
+function withExample(item: PlannedItem, { isOwn, record, content }: Declared, { name, address }: Node): PlannedItem {
+  const isRendered = isOwn === true || ("template" in record && record.template === true);
+  if (!isRendered || item.content === null) return item;
+  const text =
+    JSON.stringify(item.content) +
+    (content === null || content.size > TEXT_LIMIT ? "" : new TextDecoder().decode(content.bytes()));
+  return anonymize(text, { name, address }) === text ? item : { ...item, example: { name, address } };
 }
 
 function declaredKey(role: string, { record }: Declared): string {

@@ -1,5 +1,3 @@
-import { sha256Hex } from "../../kit/digest.ts";
-import { stableJson } from "../../kit/stable-json.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { type RoleGround, roleGrounds, validMarkers } from "./known-state.ts";
@@ -23,31 +21,11 @@ export async function predict(
     kinds.set(key, alike);
   }
   const predictions = new Map<string, NodePrediction>();
-  const kindOf = keptKinds(input);
-  for (const [key, { first, nodes }] of kinds) {
-    const kind = kindOf(first, key);
-    const known = kind === null ? undefined : input.known?.get(kind);
-    const prediction = known ?? (await predictNode(first, input));
-    if (kind !== null && known === undefined) input.known?.set(kind, prediction);
+  for (const { first, nodes } of kinds.values()) {
+    const prediction = await predictNode(first, input);
     for (const node of nodes) predictions.set(node, prediction);
   }
   return predictions;
-}
-
-/**
- * Names a kind of which the same would be found in another run: nothing is known of its nodes, so that all follows from what is declared for
- * them, and from the fleet. Parcels are left out, since who may sign them is no part of their digest. null: it is none.
- */
-function keptKinds({ head, known }: PredictionInput): (first: Imagination, key: string) => string | null {
-  if (known === undefined) return () => null;
-  // Every change raises the generation.
-  const fleet = stableJson({ ...head.state.fleet, generation: null });
-  return ({ node, grounds, left, adopted }, key) => {
-    const declared = head.nodes.get(node);
-    const isBlank = declared !== undefined && [grounds, left, adopted].every((list) => list.length === 0);
-    const isKept = isBlank && assignmentsOf(declared, head.state).every(({ registeredAt }) => registeredAt === null);
-    return isKept ? sha256Hex(`${fleet}\n${key}`) : null;
-  };
 }
 
 export function imagination(
@@ -68,10 +46,17 @@ export function imagination(
   const wanted =
     declared === undefined
       ? []
-      : assignmentsOf(declared, head.state).map(({ unitDigest, digest }) => [unitDigest, digest]);
+      : assignmentsOf(declared, head.state).map(({ unitDigest, digest, anonymousDigest }) => [
+          unitDigest,
+          anonymousDigest ?? digest,
+        ]);
+  // Nodes that differ by name and address alone share one simulation, unless the change is to their name or address.
+  const moves = sources.map(({ nodes }) =>
+    nodes.get(node)?.address === declared?.address && nodes.get(node)?.name === node ? "" : nodes.get(node)?.address,
+  );
   const resources = left.map(({ unit, proved }) => [unit, proved?.resources]);
   // Keys of these stand in one order, since each is made in one place: sorting them for 10,000 nodes would cost more than the plan.
-  const key = JSON.stringify([visits, wanted, grounds.map(groundKey), resources, adopted]);
+  const key = JSON.stringify([visits, wanted, moves, grounds.map(groundKey), resources, adopted]);
   return { key, imagination: { node, visits, grounds, left, adopted } };
 }
 

@@ -1,5 +1,4 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
-import type { KnownPredictions } from "../../ports/earlier-runs.ts";
 import type { Simulator } from "../../ports.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { Source } from "./known-state.ts";
@@ -17,8 +16,6 @@ export interface PredictionInput {
   readonly record: ObservedRecord;
   readonly simulator: Simulator;
   readonly now: Date;
-  /** Left out: every kind of node is imagined anew. */
-  readonly known?: KnownPredictions;
 }
 
 /** By unit: what its visit would find to do. */

@@ -148,7 +148,7 @@ function evidenceOf({ work, facts }: ObservedNode): string {
 function resourcesOf({ work, facts }: ObservedNode): Proof["resources"] {
   return work.roles.flatMap((role) =>
     role.resources.flatMap((resource) => {
-      const made = ownedResource(resource, role);
+      const made = ownedResource(resource.shown ?? resource, role);
       if (made === null) return [];
       const { type, id, removal } = made;
       const owned = facts.owned.resources.find((one) => one.role === role.name && one.type === type && one.id === id);

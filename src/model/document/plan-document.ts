@@ -117,6 +117,8 @@ const item = z.strictObject({
   guarded: z.boolean(),
   /** Why this item prevents the rollback of a failed change, such as "runs a command". Absent if it does not. */
   irreversible: words.optional(),
+  /** The node whose content and params are shown. Others of its group differ at most by their own name and address. */
+  example: z.strictObject({ name: label, address: z.string() }).optional(),
   /** Later resources that need no change now. They are corrected in the same apply if this item changes them. */
   rechecks: z.array(z.string()).optional(),
   /** Of what writes or removes a file that people may see; null: there is nothing to show. */

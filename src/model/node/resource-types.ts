@@ -17,6 +17,7 @@ export const RESOURCE_TYPES = [
   "systemd_unit",
   "user",
   "health",
+  "facts",
   "procedure",
   "patch",
   "session",

@@ -7,6 +7,7 @@ import type { Declared, Finding } from "../../resources/contract.ts";
 import { DUE_REASONS } from "../../resources/due-restart.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { provides, resourceType } from "../../resources/index.ts";
+import { reportable } from "../../resources/marked-secrets.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { mayLockOut, serviceLoading } from "../drift/lockout.ts";
@@ -27,7 +28,8 @@ const RUNNING_VERBS: ReadonlySet<Verb> = new Set(["run", "start", "write", "chmo
 
 /** A drift entry as plans show it: without times, hashes of secrets and what was only imagined. */
 export function plannedItem(entry: DriftEntry, ground: ItemGround, content: PlannedContent | null): PlannedItem {
-  const { role, resource, finding } = entry;
+  const { role, finding } = entry;
+  const resource = entry.resource.shown ?? entry.resource;
   const guess = guessAt(entry, ground);
   const basis = guess === null ? ground.basis : "unknown";
   const kind = itemKind(finding, resource.record.type, entry.release !== undefined);
@@ -37,7 +39,7 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
     type: resource.record.type,
     kind: basis === "unknown" && (kind === "create" || kind === "change") ? "unknown" : kind,
     verb: finding.verb,
-    params: shownParams(finding.params),
+    params: shownParams(reportable(resource, finding.params)),
     ...detailOf(resource, finding),
     runs: RUNNING_VERBS.has(finding.verb)
       ? [...(resourceType(resource.record.type).runs?.(resource.record) ?? [])]

@@ -1,4 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { anonymize } from "../../kit/anonymize.ts";
+import { cached } from "../../kit/cached.ts";
 import { compareText } from "../../kit/compare-text.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { groupBy } from "../../kit/group-by.ts";
@@ -68,6 +70,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     notes: [
       ...unit.notes,
       ...recheckNotes(groups),
+      ...exampleNotes(groups),
       ...unreadFiles(unit.id, context.state, groups),
       ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
     ],
@@ -111,15 +114,10 @@ function groupsOf(
   attempted: ReadonlySet<string>,
   itemsOf: ReadonlyMap<string, readonly PlannedItem[]>,
 ): PlannedGroup[] {
-  const kinds = new Map<readonly PlannedItem[] | string, number>();
-  const kindOf = (items: readonly PlannedItem[]): number => {
-    const known = kinds.get(items);
-    if (known !== undefined) return known;
-    const text = JSON.stringify(items);
-    const kind = kinds.get(text) ?? kinds.size;
-    kinds.set(text, kind).set(items, kind);
-    return kind;
-  };
+  const digests = new Map<readonly PlannedItem[], string>();
+  const firsts = new Map<string, readonly PlannedItem[]>();
+  const kindOf = (items: readonly PlannedItem[]): string =>
+    cached(digests, items, () => sha256Hex(stableJson(items.map(comparable))));
   const targets = unit.targets.filter(({ node }) => attempted.has(node) && itemsOf.has(node));
   const alike = groupBy(targets, (target) => `${kindOf(itemsOf.get(target.node) ?? [])} ${target.class}`);
   const groups = [...alike.values()].flatMap((nodes): PlannedGroup[] => {
@@ -128,14 +126,34 @@ function groupsOf(
     if (first === undefined || items.length === 0) return [];
     return [
       {
-        same: sha256Hex(stableJson(items)),
+        same: kindOf(items),
         class: first.class,
         nodes: nodes.map(({ node }) => node).sort(),
-        items: [...items],
+        items: [...cached(firsts, kindOf(items), () => items)],
       },
     ];
   });
   return groups.sort((a, b) => b.nodes.length - a.nodes.length || compareText(a.nodes[0] ?? "", b.nodes[0] ?? ""));
+}
+
+/** Equal for items whose content differs only by the name or address of their node. */
+function comparable({ example, ...item }: PlannedItem): object {
+  if (example === undefined) return item;
+  const lines = JSON.stringify(item.content, (_, value: unknown) =>
+    typeof value === "string" ? anonymize(value, example) : value,
+  );
+  return { ...item, params: { ...item.params, sha256: null, size: null }, content: lines };
+}
+
+function exampleNotes(groups: readonly PlannedGroup[]): readonly string[] {
+  const notes = groups.flatMap(({ nodes, items }) =>
+    items.flatMap(({ resource, example }) =>
+      example === undefined || nodes.join() === example.name
+        ? []
+        : `${resource} is shown as on ${example.name}; each node gets its own name and address`,
+    ),
+  );
+  return [...new Set(notes)];
 }
 
 function pendingOf({ cells }: UnitPlan, attempted: ReadonlySet<string>): PlannedUnit["pending"] {

@@ -33,16 +33,17 @@ export function comparableContents(
   isImagined: boolean,
 ): ComparableContent[] {
   const before = pathsWithSecrets(facts);
-  return entries.flatMap(({ role, resource, finding }) => {
+  return entries.flatMap(({ role, resource: bound, finding }) => {
+    const resource = bound.shown ?? bound;
     const type = resourceType(resource.record.type);
     const path = type.shownPath?.(resource.record);
-    if (path === undefined || (finding.verb !== "write" && finding.verb !== "remove")) return [];
+    if (path === undefined || !["write", "remove"].includes(finding.verb)) return [];
     const found = facts.paths.get(path)?.found ?? null;
     if (found !== null && found.type !== "file") return [];
     const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
     // The rest of an edited file is the node's, and may be secret. Only a simulated one is shown.
     if (type.editsPath === true && !isImagined) return editedPart(role.name, resource, path);
-    const mayHoldSecrets = before.has(path) || type.secretRefs !== undefined;
+    const mayHoldSecrets = before.has(path) || canHoldSecrets(resource);
     return {
       role: role.name,
       resource: resource.record.id,
@@ -54,14 +55,18 @@ export function comparableContents(
   });
 }
 
-function whyHidden(mayHoldSecrets: boolean, mode: string, resource: Declared): string | null {
-  return mayHoldSecrets ? "it may hold secrets" : hiddenByMode(mode, resource);
-}
-
 function editedPart(role: string, resource: Declared, path: string): ComparableContent[] {
   const declared = asInGit(resource);
   const hidden = "only a part of the file is managed";
   return declared === null ? [] : [{ role, resource: resource.record.id, path, declared, onNode: null, hidden }];
+}
+
+function canHoldSecrets({ marked, record }: Declared): boolean {
+  return marked !== undefined || resourceType(record.type).secretRefs !== undefined;
+}
+
+function whyHidden(mayHoldSecrets: boolean, mode: string, resource: Declared): string | null {
+  return mayHoldSecrets ? "it may hold secrets" : hiddenByMode(mode, resource);
 }
 
 /** With secrets by reference, also where the run knows them. */

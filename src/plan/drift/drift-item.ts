@@ -1,5 +1,6 @@
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { Declared, Finding, Observed } from "../../resources/contract.ts";
+import { reportable } from "../../resources/marked-secrets.ts";
 
 /** The item that reports carry (host-state §4); `at` (RFC 3339) becomes `discovered_at`. */
 export function driftItem(of: {
@@ -10,15 +11,15 @@ export function driftItem(of: {
   readonly observed: Observed | null;
   readonly at: string;
 }): DriftItem {
-  const { record, codeOf } = of.resource;
+  const { record, codeOf } = of.resource.shown ?? of.resource;
   const { verb, params, reasons, severity } = of.finding;
   return {
     host: of.host,
     role: of.role,
     resource: { type: record.type, id: record.id },
     declared: { ...record },
-    observed: of.observed,
-    action_to_apply: { verb, params: { ...params, reasons } },
+    observed: reportable(of.resource, of.observed),
+    action_to_apply: { verb, params: { ...reportable(of.resource, params), reasons } },
     severity,
     ...(codeOf === undefined ? {} : { code: codeOf(of.finding) }),
     idempotent: !("idempotent" in record) || record.idempotent !== false,

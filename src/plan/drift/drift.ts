@@ -3,6 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { CompareContext, Declared, Finding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { absentSecrets } from "../../resources/marked-secrets.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { noticeClaims } from "../../resources/unit-notices.ts";
 import type { Conduct } from "../../units/contract.ts";
@@ -69,7 +70,7 @@ export function compareNode(
         declaredPaths,
         siblings: role.resources,
       };
-      const finding = type.compare(resource, facts, context);
+      const finding = absentSecrets(resource) ?? type.compare(resource, facts, context);
       if (finding === null) continue;
       const observed = type.observe(resource, facts);
       entries.push({

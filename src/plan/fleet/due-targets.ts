@@ -82,12 +82,13 @@ export function dueTarget(
   const halfway = isFirst || (marker !== null && !isSame && !silent && !hasFailedOften && !isOdd);
   const unfit = !isFirst && (isSame || hasFailedOften || isOdd);
   const candidate = { node, action, digest, class: ofClass, os, away, halfway, unfit, observedAt, silent };
-  return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadItself(unit, proof) };
+  return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadItself(unit, target, proof) };
 }
 
-function hadItself({ spec }: Unit, proof: ProofStanding): boolean {
+function hadItself({ spec }: Unit, { cohort, digest }: UnitTarget, proof: ProofStanding): boolean {
   if (proof.kind !== "lost" && proof.kind !== "unread" && proof.kind !== "unfinished") return false;
-  return proof.marker.proved?.spec === spec;
+  // The spec of a Jinja role changes with the values of any node, which must not delay a repair on this one.
+  return proof.marker.proved?.spec === spec || (cohort !== undefined && proof.marker.proved?.digest === digest);
 }
 
 function becauseOf({ action, digest }: UnitTarget, proof: ProofStanding): DueBecause {

@@ -8,6 +8,7 @@ import { backWords, failureWords } from "../rollout/fold-rollout.ts";
 import { wayOn, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import type { Failure, Rollout } from "../rollout/rollout.ts";
 import { waysOut } from "../rollout/taken-back.ts";
+import { unprovenCohorts, withCohortCanaries } from "./cohorts.ts";
 import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
 import type { UnitNext, UnitPlan } from "./fleet-plan.ts";
 
@@ -48,7 +49,12 @@ export function nextOf(given: Standing): UnitNext {
   const isForced = rollout?.forced === true;
   const hold = isForced ? null : isUnclear ? "unproved" : holdOf([...failures.keys(), ...silent], standing);
   // Who had it itself waits for no proof that is missing, only for a threshold that was passed.
+  const cohorts = unprovenCohorts(unit, standing.proved);
+  const failedCohorts = new Set(
+    [...failures.keys(), ...silent].flatMap(({ candidate }) => cohorts.get(candidate.node) ?? []),
+  );
   const able = due
+    .filter(({ isOwn, candidate }) => isOwn || standing.atOnce || !failedCohorts.has(cohorts.get(candidate.node) ?? ""))
     .filter((one) => !failures.has(one) && !one.candidate.away && !visited.has(one.candidate.node))
     .filter(({ isOwn, because }) => hold === null || (hold === "unproved" && isOwn && because !== "leaving"));
   if (able.length > 0) return claimedCanary(standing) ?? unapproved(standing) ?? startInHours(standing, due, able);
@@ -203,7 +209,11 @@ function wavesOf(
     return { ...alone, reasons: { ...alone.reasons, canary: "none needed, these nodes had this version before" } };
   }
   const proofs = isLeaving ? released : [...proved, ...own.map(({ candidate }) => candidate)];
-  const { waves, reasons } = strategy(name).waves({ ...input, candidates: others, proved: proofs });
+  const { waves: formed, reasons } = strategy(name).waves({ ...input, candidates: others, proved: proofs });
+  const waves =
+    name === "safe"
+      ? formed
+      : withCohortCanaries(formed, unprovenCohorts(unit, proofs), unit.policy.concurrent ? 2 : 1);
   const first = own.map(({ candidate: { node } }) => node).sort();
   if (isLeaving && unit.reversible)
     return {

@@ -58,6 +58,7 @@ function refused({ unit }: Behind): PendingCause | null {
 
 /** As its last look told. It is read again before each run. */
 function unqualified({ unit, target, node, compared }: Behind): PendingCause | null {
+  if (target.blocked !== undefined) return { reason: "not-qualified", since: null, ...target.blocked };
   if (!unit.reversible || target.action === "release") return null;
   const item = compared?.find(({ action_to_apply: { params } }) => WHY_NOT.has(reasonOf(params)));
   if (item === undefined) return null;

@@ -3,6 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
 import { resourceType } from "../../resources/index.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declarationsOf } from "../../units/index.ts";
 
 /** One thing that is trusted; several values of the same place are one set. */
@@ -140,14 +141,12 @@ export function keptGrantFacts(base: DesiredState, head: DesiredState): readonly
 /** Which secrets are written where. */
 export function secretFacts(state: DesiredState): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
-    resources.flatMap(({ record }) =>
-      (resourceType(record.type).secretRefs?.(record) ?? []).map((reference) => ({
-        ...{
-          code: "secret" as const,
-          node: null,
-          subject: reference,
-          value: `${resourceName(record, record)} (${name})`,
-        },
+    resources.flatMap((resource) =>
+      secretRefsOf(resource).map((reference) => ({
+        code: "secret" as const,
+        node: null,
+        subject: reference,
+        value: `${resourceName(resource.record, resource.record)} (${name})`,
       })),
     ),
   );

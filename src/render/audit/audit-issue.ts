@@ -1,6 +1,7 @@
 import { plural, some } from "../../kit/text.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import type { Finding } from "../../plan/status/set-aside.ts";
+import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { awayNodes, silentWords } from "../board/board-view.ts";
 import { cut } from "../plan/plan-comment-words.ts";
@@ -119,6 +120,12 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
       unmanagedLogins(view.reports),
       detail,
       (login) => `${markdownCode(login.account)} on ${markdownCode(some(login.nodes))}: ${text(login.text)}`,
+    ),
+    ...section(
+      "Stale facts",
+      staleFacts(view.reports),
+      detail,
+      (one) => `${markdownCode(one.node)}: ${text(one.detail)}`,
     ),
     ...section(
       "Not responding",

@@ -8,6 +8,7 @@ import type { SilentNode } from "../../plan/fleet/silent-nodes.ts";
 import type { NodeAtWork } from "../../plan/rollout/nodes-at-work.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
 import type { Finding } from "../../plan/status/set-aside.ts";
+import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { silentWords } from "../board/board-view.ts";
 import type { FleetView } from "../run/fleet-result.ts";
@@ -67,6 +68,12 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       paint.yellow("logins that differ from the repository"),
       unmanagedLogins(view.reports),
       ({ nodes, account, text }) => [some(nodes), visible(account), visible(text)],
+      paint,
+    ),
+    section(
+      paint.yellow("stale facts"),
+      staleFacts(view.reports),
+      ({ node, detail }) => [node, visible(detail)],
       paint,
     ),
     section(paint.red("not responding"), view.silence, silenceRow, paint),

@@ -1,7 +1,7 @@
 import * as real from "../../../src/desired/load-desired.ts";
 import type { DesiredFiles } from "../../../src/ports.ts";
 
-export { judgeDraft, roleMadeOf } from "../../../src/desired/load-desired.ts";
+export { assemble, judgeDraft } from "../../../src/desired/load-desired.ts";
 
 const known = new WeakMap<DesiredFiles, real.LoadedDesired>();
 

@@ -30,6 +30,8 @@ function kindIn(path: string): Kind {
 /** Agents need a unit beside them, which the stories do not know: they keep the laws alone. */
 export const AGENT = kindIn("test/laws/agent.yaml");
 
+export const VARIABLES = kindIn("test/laws/variables.yaml");
+
 export function kindNamed(name: string): Kind {
   const kind = KINDS.get(name);
   if (kind === undefined) throw new Error(`there is no test/kinds/${name}.yaml`);

@@ -1,0 +1,24 @@
+import type { Command } from "commander";
+import { GENERATION } from "../options.ts";
+import type { Run } from "../output.ts";
+
+export function addFacts(node: Command, run: Run): void {
+  node
+    .command("facts")
+    .description("read OS, addresses and size from machines, for templates")
+    .argument("[nodes...]", "names or aliases (default: all)")
+    .option("--write", "store them in the nodes' files")
+    .option(...GENERATION)
+    .action(
+      run(
+        async (
+          fleet,
+          nodes: string[],
+          { write = false, generation = null }: { write?: boolean; generation?: number | null },
+        ) => {
+          const { runNodeFacts } = await import("../../commands/roster/node-facts.ts");
+          return fleet.overNodes((open) => runNodeFacts({ ...fleet, open }, { nodes, write, generation }));
+        },
+      ),
+    );
+}

@@ -1,0 +1,100 @@
+import type { DesiredState, Node } from "../../desired/desired-state.ts";
+import { withFacts } from "../../desired/edit/node-facts.ts";
+import { nodeFile } from "../../desired/layout.ts";
+import { nodeWork } from "../../engine/node/node-work.ts";
+import { accepted } from "../../engine/node/observe-node.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
+import { inParallel } from "../../kit/in-parallel.ts";
+import { some } from "../../kit/text.ts";
+import type { FactName, Facts } from "../../model/node/declared-facts.ts";
+import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import { visible } from "../../render/text/printable.ts";
+import { MACHINE_FACTS, machineFacts } from "../../shell/machine-facts.ts";
+import { loadState } from "../load-state.ts";
+import type { Ports } from "../ports.ts";
+import { validity } from "../repository/validate.ts";
+import type { CommandResult } from "../result.ts";
+import { EXIT } from "../result.ts";
+import { runEdit } from "./edit-result.ts";
+import { unknownNode } from "./render-node.ts";
+
+export interface FactsOptions {
+  /** Names or aliases. Empty: every Linux node that is not marked down. */
+  readonly nodes: readonly string[];
+  readonly write: boolean;
+  readonly generation: number | null;
+}
+
+interface FactsReading {
+  readonly node: string;
+  readonly facts: Facts;
+  /** Those that the roster lacks or states differently. */
+  readonly changed: Facts;
+  readonly error: string | null;
+}
+
+/** `node facts [NODE…] [--write]`: reads facts from the machines, and changes nothing on them. */
+export async function runNodeFacts(
+  { repository, editor, open }: Pick<Ports, "repository" | "editor" | "open">,
+  { nodes: names, write, generation }: FactsOptions,
+): Promise<CommandResult> {
+  const state = loadState(await repository.workingTree());
+  if ("exitCode" in state) return state;
+  const isNamed = (node: Node, name: string): boolean => node.name === name || node.aliases.includes(name);
+  const unknown = names.find((name) => !state.nodes.some((node) => isNamed(node, name)));
+  if (unknown !== undefined)
+    return unknownNode(
+      unknown,
+      state.nodes.map(({ name }) => name),
+    );
+  const chosen = state.nodes.filter((node) =>
+    names.length === 0
+      ? node.os === "linux" && node.down === null && !node.inactive
+      : names.some((name) => isNamed(node, name)),
+  );
+  const run = open(state.fleet.rollout.parallel);
+  run.progress.event({ kind: "begin", task: "ask", nodes: chosen.map(({ name }) => name) });
+  const nodes = await inParallel(chosen, run.parallel, (node) => readFacts(state, node, run));
+  const exitCode = nodes.some(({ error }) => error !== null) ? EXIT.notObserved : EXIT.ok;
+  const lines = nodes.map(textOfReading).join("");
+  const outdated = nodes.filter(({ changed }) => Object.keys(changed).length > 0);
+  if (!write || outdated.length === 0) {
+    const next = outdated.length === 0 ? "" : `next: ${["rollcall node facts", ...names, "--write"].join(" ")}\n`;
+    return { exitCode, document: { nodes, changed: [] }, text: () => lines + next };
+  }
+  const wish = (files: DesiredFiles): { writes: FileWrite[] } => ({
+    writes: outdated.map(({ node, changed }) => ({
+      path: nodeFile(node),
+      text: withFacts(new TextDecoder().decode(files.read(nodeFile(node))?.bytes()), changed),
+    })),
+  });
+  return runEdit(editor, { generation }, wish, ({ ok, generation: next, writes, diagnostics }) => {
+    if (!ok) return validity(next, diagnostics);
+    const changed = writes.map(({ path }) => path);
+    return {
+      exitCode,
+      document: { nodes, generation: next, changed },
+      text: () => `${lines}wrote ${some(changed)}; review and commit them\n`,
+    };
+  });
+}
+
+async function readFacts(state: DesiredState, node: Node, { transport }: RunContext): Promise<FactsReading> {
+  const work = nodeWork(state, node, null, { valueOf: () => null, hash: () => "" });
+  const answer = accepted(work, await transport.observe(work.target, MACHINE_FACTS));
+  if (answer.kind === "failure")
+    return { node: node.name, facts: {}, changed: {}, error: `${answer.outcome}: ${answer.message}` };
+  const facts = machineFacts(answer.facts);
+  const changed = Object.fromEntries(
+    Object.entries(facts).filter(([name, value]) => node.facts[name as FactName] !== value),
+  );
+  return { node: node.name, facts, changed, error: null };
+}
+
+function textOfReading({ node, facts, changed, error }: FactsReading): string {
+  if (error !== null) return `${node}: ${visible(error)}\n`;
+  const lines = Object.entries(facts).map(
+    ([name, value]) => `  ${name}: ${value}${name in changed ? "  (new)" : ""}\n`,
+  );
+  return `${node}\n${lines.join("")}`;
+}

@@ -1,0 +1,84 @@
+import { readDraft } from "../../desired/draft.ts";
+import { ExpansionError } from "../../desired/expansion/expansion-error.ts";
+import type { Layer, Scope } from "../../desired/expansion/scope.ts";
+import { Scopes } from "../../desired/expansion/scopes.ts";
+import { roleNamesOf } from "../../desired/roles/roles-of.ts";
+import { compareText } from "../../kit/compare-text.ts";
+import { hasErrors } from "../../kit/diagnostic.ts";
+import type { DesiredFiles } from "../../ports.ts";
+import type { Paint } from "../../render/text/colour.ts";
+import { visible } from "../../render/text/printable.ts";
+import { shownSecrets } from "../../templates/jinja/secret-marks.ts";
+import type { Value } from "../../templates/jinja/value.ts";
+import { loadState } from "../load-state.ts";
+import type { CommandResult } from "../result.ts";
+import { EXIT } from "../result.ts";
+import { unknownNode } from "./render-node.ts";
+
+interface ShownVariable {
+  readonly name: string;
+  /** Set if the value holds for this role only. */
+  readonly role: string | null;
+  readonly value: Value;
+  readonly error: string | null;
+  readonly file: string;
+  readonly line: number;
+  /** The earlier layers that it replaces. */
+  readonly replaces: readonly { readonly file: string; readonly line: number }[];
+}
+
+/** `vars NODE`: each value with its file and line. It also works while a template has an error. */
+export function runVars(files: DesiredFiles, name: string): CommandResult {
+  const draft = readDraft(files);
+  const invalid = hasErrors(draft.diagnostics) ? loadState(files) : null;
+  if (invalid !== null && "exitCode" in invalid) return invalid;
+  const node = draft.nodes.find(({ stem, value }) => stem === name || value.aliases.includes(name));
+  if (node === undefined) return unknownNode(name, [...draft.names.nodes]);
+  const scopes = new Scopes(draft);
+  const names = roleNamesOf(node.value, draft.names.roles);
+  const common = variablesOf(scopes.of(node, null), null);
+  const ofRoles = draft.roles
+    .filter(({ stem }) => names.includes(stem))
+    .flatMap((role) => variablesOf(scopes.of(node, role), role.stem));
+  const keyOf = (one: ShownVariable): string => JSON.stringify({ ...one, role: null });
+  const own = ofRoles.filter((one) => !common.some((other) => keyOf(other) === keyOf(one)));
+  const rest = common.filter(
+    (one) =>
+      !own.some((other) => other.name === one.name) ||
+      (one.error === null && ofRoles.some((other) => keyOf(other) === keyOf(one))),
+  );
+  const vars = [...rest, ...own].sort((a, b) => compareText(a.name, b.name));
+  const { groups, facts } = node.value;
+  const factLines = Object.entries(facts).map(([fact, value]) => `facts.${fact} = ${JSON.stringify(value)}\n`);
+  return {
+    exitCode: EXIT.ok,
+    document: { node: node.stem, groups, facts, vars },
+    text: (paint) =>
+      [...vars.map((one) => lineOf(one, paint)), ...factLines].join("") || `${node.stem} has no variables\n`,
+  };
+}
+
+function variablesOf(scope: Scope, role: string | null): ShownVariable[] {
+  return scope.names.flatMap((name) => {
+    const placeOf = ({ source }: Layer): { file: string; line: number } => ({
+      file: source.file,
+      line: source.locate(["vars", name], "key").line,
+    });
+    const [place, ...replaces] = scope.layersWith(name).map(placeOf).reverse();
+    const found = scope.variable(name);
+    const result =
+      found instanceof ExpansionError
+        ? { value: null, error: found.message }
+        : { value: JSON.parse(shownSecrets(JSON.stringify(found))), error: null };
+    return place === undefined ? [] : { name, role, ...result, ...place, replaces };
+  });
+}
+
+function lineOf({ name, role, value, error, file, line, replaces }: ShownVariable, paint: Paint): string {
+  const notes = [
+    `${file}:${line}`,
+    ...(role === null ? [] : [`in role ${role}`]),
+    ...replaces.map((one) => `replaces ${one.file}:${one.line}`),
+  ];
+  return `${name} = ${error === null ? visible(JSON.stringify(value)) : paint.red(visible(error))}  ${paint.dim(`# ${notes.join(", ")}`)}\n`;
+}

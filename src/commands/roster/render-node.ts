@@ -1,0 +1,75 @@
+import { stringify } from "yaml";
+import type { Node, Role } from "../../desired/desired-state.ts";
+import { rolesOf } from "../../desired/roles/roles-of.ts";
+import type { FileContent } from "../../model/file-content.ts";
+import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
+import type { DesiredFiles } from "../../ports.ts";
+import type { SecretValues } from "../../resources/contract.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { bindResource } from "../../resources/marked-secrets.ts";
+import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
+import { nodeScope } from "../../templates/node-scope.ts";
+import { roleOnNode } from "../../units/role.ts";
+import { loadState } from "../load-state.ts";
+import type { CommandResult } from "../result.ts";
+import { EXIT, meant, refused } from "../result.ts";
+
+const BY_REFERENCE: SecretValues = { valueOf: secretPlaceholder, hash: () => "hidden" };
+
+/** `render NODE [ROLE]`: the expanded resources with their content. No node is contacted and no secret is read. */
+export function runRender(files: DesiredFiles, name: string, only: string | undefined): CommandResult {
+  const state = loadState(files);
+  if ("exitCode" in state) return state;
+  const node = state.nodes.find((one) => one.name === name || one.aliases.includes(name));
+  if (node === undefined)
+    return unknownNode(
+      name,
+      state.nodes.map((one) => one.name),
+    );
+  const all = rolesOf(node, state);
+  if (only !== undefined && !all.some((role) => role.name === only)) {
+    const names = all.map((role) => role.name);
+    return refused(
+      {
+        code: "unknown-role",
+        message: `${node.name} does not have the role ${only}`,
+        hint: meant(only, names, `its roles: ${names.join(", ") || "none"}`),
+      },
+      EXIT.refused,
+    );
+  }
+  const roles = all
+    .filter((role) => role.name === (only ?? role.name))
+    .map((role) => described(roleOnNode(role, node, state), node));
+  const text = roles.map((role) => stringify(role, { lineWidth: 0, aliasDuplicateObjects: false })).join("---\n");
+  return { exitCode: EXIT.ok, document: { node: node.name, roles }, text: () => text };
+}
+
+export function unknownNode(name: string, names: readonly string[]): CommandResult {
+  return refused(
+    { code: "unknown-node", message: `there is no node ${name}`, hint: meant(name, names, "rollcall node list") },
+    EXIT.refused,
+  );
+}
+
+function described({ name, resources, rendering }: Role, node: Node): object {
+  if (rendering?.blockedBy) return { role: name, blocked: rendering.blockedBy, health: [], resources: [] };
+  return {
+    role: name,
+    health: resources.flatMap(({ record }) => (isHealthCheck(record) ? [record.check] : [])),
+    resources: resources
+      .filter(({ record }) => !isHealthCheck(record))
+      .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, scope: nodeScope(node) }))
+      .map(({ record, content }) => ({
+        ...record,
+        template: undefined,
+        ...(content === null ? {} : { content: undefined, ...shownContent(content) }),
+      })),
+  };
+}
+
+function shownContent(content: FileContent): object {
+  const { size, sha256 } = content;
+  if (size > LONGEST_OUTPUT || content.bytes().includes(0)) return { size, sha256 };
+  return { content: new TextDecoder().decode(content.bytes()) };
+}

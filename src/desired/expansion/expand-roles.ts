@@ -1,0 +1,139 @@
+import { cached, Identities } from "../../kit/cached.ts";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { hasErrors } from "../../kit/diagnostic.ts";
+import type { RoleRendering } from "../desired-state.ts";
+import type { Draft, Entry } from "../draft.ts";
+import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
+import { unknownSelectors } from "../rules/known-names.ts";
+import { nodesByRole } from "../rules/rule.ts";
+import { checkAgainst } from "../schema/check.ts";
+import { roleSchema } from "../schema/role.ts";
+import { selects } from "../selectors.ts";
+import { attempt, ExpansionError, NodeDiagnostics } from "./expansion-error.ts";
+import { ResourceTemplate } from "./resource-template.ts";
+import type { Scope } from "./scope.ts";
+import { Scopes } from "./scopes.ts";
+import { writtenForm } from "./written-form.ts";
+
+/** A role with `syntax: jinja` as some nodes get it: with plain resources and health checks. */
+export interface Variant {
+  readonly role: Entry<RoleFile>;
+  readonly rendering: RoleRendering;
+}
+
+export interface Expansion {
+  /** By role, then by node. A node for which the role has an error is missing. */
+  readonly variants: ReadonlyMap<string, ReadonlyMap<string, Variant>>;
+  /** Paths of the files that were read as templates. */
+  readonly usedFiles: readonly string[];
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+/** Expands every role with `syntax: jinja` for each of its nodes. No later layer sees a variable, a loop or a condition. */
+export function expandRoles(draft: Draft): Expansion {
+  const scopes = new Scopes(draft);
+  const problems = new NodeDiagnostics();
+  // A broken file may be the one that defines a variable, which would make every use of it a second error.
+  const isReadable =
+    draft.fleet !== null &&
+    draft.groups.length === draft.names.groups.size &&
+    draft.nodes.length === draft.names.nodes.size;
+  const roles = isReadable ? draft.roles.filter(({ value }) => value.syntax === "jinja") : [];
+  const variants = new Map(roles.map((role) => [role.stem, expandRole(role, draft, scopes, problems)]));
+  return { variants, usedFiles: scopes.renderer.usedFiles, diagnostics: problems.list() };
+}
+
+function expandRole(
+  role: Entry<RoleFile>,
+  draft: Draft,
+  scopes: Scopes,
+  problems: NodeDiagnostics,
+): ReadonlyMap<string, Variant> {
+  const templates = (role.value.unexpanded?.resources ?? []).map(
+    (written, index) => new ResourceTemplate(role, index, written, draft.files, scopes.renderer),
+  );
+  problems.add(
+    templates.flatMap((template, index) => [
+      ...template.check(),
+      ...unknownSelectors(role, index, template.only ?? [], draft),
+    ]),
+  );
+  const identities = new Identities();
+  const distinct = new Map<string, Variant>();
+  const byNode = new Map<string, Variant>();
+  const healthLists = new Map<unknown, RoleFile["health"]>();
+  for (const node of nodesByRole(draft).get(role.stem) ?? []) {
+    const scope = scopes.of(node, role);
+    const { resources, diagnostics } = expandResources(templates, scope, (only) =>
+      only.some((selector) => selects(selector, node.value, draft.names.roles)),
+    );
+    const health = attempt(() => expandHealth(role, scope, healthLists));
+    if (health instanceof ExpansionError) diagnostics.push(...health.diagnostics);
+    problems.add(diagnostics, node.stem);
+    if (hasErrors(diagnostics)) continue;
+    const blockedBy = diagnostics[0]?.message ?? null;
+    const value =
+      blockedBy !== null || health instanceof ExpansionError
+        ? role.value
+        : { ...role.value, resources, health, complete: true };
+    const cohort = identities.keyOf([
+      ...[...scope.usedVariables].flat(),
+      ...new Set(resources.map(({ index }) => index)),
+    ]);
+    const key = identities.keyOf([
+      ...value.resources,
+      value.health,
+      cohort,
+      blockedBy,
+      JSON.stringify(scope.usedFacts),
+    ]);
+    byNode.set(
+      node.stem,
+      cached(distinct, key, () => ({
+        role: { ...role, value },
+        rendering: { cohort, facts: scope.usedFacts, blockedBy },
+      })),
+    );
+  }
+  return byNode;
+}
+
+function expandResources(
+  templates: readonly ResourceTemplate[],
+  scope: Scope,
+  isSelected: (only: readonly string[]) => boolean,
+): { resources: PlacedResource[]; diagnostics: Diagnostic[] } {
+  const resources: PlacedResource[] = [];
+  const diagnostics: Diagnostic[] = [];
+  const aliases = new Map<string, readonly string[]>();
+  for (const template of templates) {
+    const { only, alias } = template;
+    const expanded = only === undefined || isSelected(only) ? attempt(() => template.expand(scope, aliases)) : [];
+    if (expanded instanceof ExpansionError) {
+      diagnostics.push(...expanded.diagnostics);
+      continue;
+    }
+    resources.push(...expanded);
+    aliases.set(alias, [...(aliases.get(alias) ?? []), ...expanded.map(({ declared }) => declared.record.id)]);
+  }
+  return { resources, diagnostics };
+}
+
+function expandHealth(
+  { value, source }: Entry<RoleFile>,
+  scope: Scope,
+  cache: Map<unknown, RoleFile["health"]>,
+): RoleFile["health"] {
+  const origin = { source, path: ["health"] };
+  const rendered = scope.evaluate(value.unexpanded?.health ?? [], origin);
+  return cached(cache, rendered, () => {
+    const checked = checkAgainst(
+      roleSchema.shape.health,
+      writtenForm(rendered, origin, ["health"]),
+      source,
+      origin.path,
+    );
+    if (checked.value === null) throw new ExpansionError(checked.diagnostics);
+    return checked.value;
+  });
+}

@@ -1,0 +1,77 @@
+import { cached } from "../../kit/cached.ts";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { some } from "../../kit/text.ts";
+import type { TemplatePlace } from "../../templates/jinja/template-error.ts";
+import type { ProblemText } from "../problem-at.ts";
+import { problemAt } from "../problem-at.ts";
+import type { YamlPath } from "../yaml/place.ts";
+import type { YamlSource } from "../yaml/read-yaml.ts";
+
+/** Where a value is written. */
+export interface Origin {
+  readonly source: YamlSource;
+  readonly path: YamlPath;
+}
+
+export function below({ source, path }: Origin, step: string | number): Origin {
+  return { source, path: [...path, step] };
+}
+
+/** Ends the expansion of one resource for one node. */
+export class ExpansionError extends Error {
+  readonly diagnostics: readonly Diagnostic[];
+
+  constructor(diagnostics: readonly Diagnostic[]) {
+    super(diagnostics[0]?.message);
+    this.diagnostics = diagnostics;
+  }
+
+  /** Something has no value, which matters only if a template comes to use it. */
+  get isUndefined(): boolean {
+    return this.diagnostics.every(({ code }) => code === "undefined-variable" || code === "missing-fact");
+  }
+}
+
+/** `place` is a line of a template file, or of the text at `origin`. */
+export function errorAt(
+  { source, path }: Origin,
+  { code, message, hint, severity = "error" }: ProblemText,
+  place?: TemplatePlace,
+): ExpansionError {
+  const found = problemAt(source, path, "value", { code, message, hint, severity });
+  if (place === undefined) return new ExpansionError([found]);
+  if (place.file !== "") return new ExpansionError([{ ...found, ...place, column: 1 }]);
+  const isBlock = source.text.split("\n")[found.line - 1]?.[found.column - 1] === "|";
+  return new ExpansionError([isBlock ? { ...found, line: found.line + place.line, column: 1 } : found]);
+}
+
+export function attempt<Result>(task: () => Result): Result | ExpansionError {
+  try {
+    return task();
+  } catch (error) {
+    if (error instanceof ExpansionError) return error;
+    throw error;
+  }
+}
+
+/** Reports each problem once, with the nodes that have it. */
+export class NodeDiagnostics {
+  readonly #found = new Map<string, { readonly diagnostic: Diagnostic; readonly nodes: Set<string> }>();
+
+  add(diagnostics: readonly Diagnostic[], node?: string): void {
+    for (const diagnostic of diagnostics) {
+      const { file, line, column, code } = diagnostic;
+      const { nodes } = cached(this.#found, `${file} ${line} ${column} ${code}`, () => ({
+        diagnostic,
+        nodes: new Set<string>(),
+      }));
+      if (node !== undefined) nodes.add(node);
+    }
+  }
+
+  list(): Diagnostic[] {
+    return [...this.#found.values()].map(({ diagnostic, nodes }) =>
+      nodes.size === 0 ? diagnostic : { ...diagnostic, message: `${diagnostic.message} (for ${some([...nodes])})` },
+    );
+  }
+}

@@ -1,0 +1,109 @@
+import { cached, Identities } from "../../kit/cached.ts";
+import { sameBytes } from "../../kit/same-bytes.ts";
+import type { FileContent } from "../../model/file-content.ts";
+import type { DesiredFiles } from "../../ports.ts";
+import type { Globals } from "../../templates/jinja/engine.ts";
+import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
+import type { TemplateSource } from "../../templates/jinja/template.ts";
+import { Template } from "../../templates/jinja/template.ts";
+import { limitError, syntaxError, TemplateError } from "../../templates/jinja/template-error.ts";
+import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import { isList } from "../../templates/jinja/value.ts";
+import { roleFilesFolder } from "../layout.ts";
+
+/** Compiles each template once, and renders it once for each distinct set of the values that it reads. */
+export class Renderer {
+  readonly #files: DesiredFiles;
+  readonly #nodesOf: (selectors: readonly string[]) => Value;
+  readonly #templates = new Map<string, Template | TemplateError>();
+  readonly #results = new Map<string, Value>();
+  /** A template that hit a limit is not tried again for each further node. */
+  readonly #runaways = new Map<Template, TemplateError>();
+  readonly #identities = new Identities();
+  readonly #shared = new Map<string, Value>();
+  #nodeLists: ValueMap = {};
+
+  constructor(files: DesiredFiles, nodesOf: (selectors: readonly string[]) => Value) {
+    this.#files = files;
+    this.#nodesOf = nodesOf;
+  }
+
+  /** Every file that was compiled, as a template or as a part of one. */
+  get usedFiles(): readonly string[] {
+    return [...this.#templates.values()].flatMap((template) => (template instanceof Template ? template.files : []));
+  }
+
+  /** A YAML value. */
+  value(text: string): Template {
+    return this.#compiled(`value ${text}`, () => new Template({ text, file: "" }, { keepsType: true }));
+  }
+
+  /** The content of a file, which can include the other files of its role. `file` is empty for inline content. */
+  content(content: FileContent, file: string, role: string): Template {
+    const load = (name: string, from: string): TemplateSource | undefined => {
+      const paths = [from.replace(/[^/]*$/, ""), roleFilesFolder(role)]
+        .filter((folder) => folder !== "")
+        .map((folder) => folder + name.replace(/^\.\//, ""));
+      const [found] = paths.flatMap((path) => {
+        const part = path.includes("/../") ? undefined : this.#files.read(path);
+        return part === undefined ? [] : templateSource(part, path);
+      });
+      return found;
+    };
+    return this.#compiled(
+      `content ${role} ${file} ${content.sha256}`,
+      () => new Template(templateSource(content, file), { keepsType: false, load }),
+    );
+  }
+
+  #compiled(key: string, compile: () => Template): Template {
+    const template = cached(this.#templates, key, () => {
+      try {
+        return compile();
+      } catch (error) {
+        if (error instanceof TemplateError) return error;
+        throw error;
+      }
+    });
+    if (template instanceof TemplateError) throw template;
+    return template;
+  }
+
+  /** The one object for all lists or maps with these members, so that results can be cached by identity. */
+  shared<Collection extends ValueMap | readonly Value[]>(collection: Collection): Collection {
+    const key = this.#identities.keyOf([isList(collection), ...Object.entries(collection).flat()]);
+    return cached(this.#shared, key, () => collection) as Collection;
+  }
+
+  render(template: Template, values: Globals): Value {
+    const runaway = this.#runaways.get(template);
+    if (runaway !== undefined) throw runaway;
+    try {
+      return cached(this.#results, this.#identities.keyOf([template, ...Object.values(values)]), () =>
+        this.#render(template, values),
+      );
+    } catch (error) {
+      if (error instanceof TemplateError && error.code === "template-limit") this.#runaways.set(template, error);
+      throw error;
+    }
+  }
+
+  #render(template: Template, values: Globals): Value {
+    for (let round = 0; round < MOST_NODE_LISTS; round++) {
+      const rendering = template.render({ ...values, _nodes: this.#nodeLists });
+      if ("value" in rendering) return rendering.value;
+      const nodes = this.#nodesOf(rendering.selectors);
+      this.#nodeLists = { ...this.#nodeLists, [JSON.stringify(rendering.selectors)]: nodes };
+    }
+    throw limitError(`asks for more than ${MOST_NODE_LISTS} lists of nodes`);
+  }
+}
+
+const MOST_NODE_LISTS = 200;
+
+function templateSource(content: FileContent, file: string): TemplateSource {
+  if (content.size > LONGEST_OUTPUT) throw limitError("is larger than 4 MiB");
+  const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(content.bytes());
+  if (sameBytes(new TextEncoder().encode(text), content.bytes())) return { text, file };
+  throw syntaxError("a template must be UTF-8 text", { file, line: 1 }, "Save it as UTF-8, or remove template: true.");
+}

@@ -1,0 +1,204 @@
+import { cached, Identities } from "../../kit/cached.ts";
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { textContent } from "../../model/text-content.ts";
+import type { DesiredFiles } from "../../ports.ts";
+import type { Declared } from "../../resources/contract.ts";
+import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
+import { hasJinja } from "../../templates/jinja/template.ts";
+import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
+import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import { isList, isMap, mapValues, typeName } from "../../templates/jinja/value.ts";
+import type { Entry } from "../draft.ts";
+import { roleFilesFolder } from "../layout.ts";
+import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
+import { readResource, readShippedResource } from "../roles/read-role.ts";
+import { withSecretMarks } from "../secret-marks.ts";
+import { attempt, below, ExpansionError, errorAt, type Origin } from "./expansion-error.ts";
+import type { Renderer } from "./renderer.ts";
+import { isConstant, type Scope } from "./scope.ts";
+import { writtenForm } from "./written-form.ts";
+
+const MOST_ITEMS = 5000;
+
+/** One entry of the `resources` of a role with `syntax: jinja`. Nodes with equal results share the same objects. */
+export class ResourceTemplate {
+  readonly only: readonly string[] | undefined;
+  /** The id by which other resources name all of its instances, of which there may be none. */
+  readonly alias: string;
+  readonly #role: Entry<RoleFile>;
+  readonly #index: number;
+  readonly #origin: Origin;
+  readonly #files: DesiredFiles;
+  readonly #renderer: Renderer;
+  readonly #fields: ValueMap;
+  readonly #loop: Value | undefined;
+  readonly #conditions: readonly string[];
+  readonly #content: Value | undefined;
+  readonly #isTemplate: boolean;
+  readonly #identities = new Identities();
+  readonly #checked = new Map<string, readonly PlacedResource[]>();
+  readonly #rendered = new Map<string, PlacedResource>();
+
+  constructor(role: Entry<RoleFile>, index: number, written: ValueMap, files: DesiredFiles, renderer: Renderer) {
+    const { for_each, when = [], only, template, content, ...fields } = written;
+    this.#role = role;
+    this.#index = index;
+    this.#origin = { source: role.source, path: ["resources", index] };
+    this.#files = files;
+    this.#renderer = renderer;
+    this.#loop = for_each;
+    this.#conditions = [when]
+      .flat()
+      .map((condition) => `{{ true if (${String(condition).replace(/^\s*\{\{(.*)\}\}\s*$/s, "$1")}) else false }}`);
+    this.#content = content;
+    this.#isTemplate = template === true;
+    this.only = only as readonly string[] | undefined;
+    this.alias = String(fields.id ?? `${fields.type}:${fields.path ?? fields.name}`);
+    const sharesId = for_each !== undefined && isConstant(fields.id ?? null);
+    this.#fields = sharesId ? { ...fields, id: null } : fields;
+  }
+
+  /** What is wrong whatever the node is, so that it is found even if no node gets this resource. */
+  check(): readonly Diagnostic[] {
+    const problems = [
+      ...Object.entries({ ...this.#fields, when: this.#conditions, for_each: this.#loop ?? null }).map(([key, value]) =>
+        this.#compiles(key, () => this.#compileAll(value)),
+      ),
+      this.#compiles(this.#content === undefined ? "source" : "content", () => this.#compileContent()),
+    ].flat();
+    const content = this.#content === undefined ? null : "";
+    const { diagnostics } = readResource(
+      this.#role.source,
+      this.#index,
+      writtenForm({ ...this.#fields, content }, this.#origin),
+    );
+    return [
+      ...problems,
+      ...diagnostics.filter(
+        ({ code }) => code === "unknown-key" || code === "unknown-resource-type" || isConstant(this.#fields),
+      ),
+    ];
+  }
+
+  #compileAll(value: Value): void {
+    if (isConstant(value)) return;
+    if (typeof value === "string") this.#renderer.value(value);
+    else for (const member of Object.values(value ?? [])) this.#compileAll(member);
+  }
+
+  #compileContent(): void {
+    if (!this.#isTemplate) return;
+    const file = this.#content === undefined ? `${roleFilesFolder(this.#role.stem)}${this.#fields.source}` : "";
+    const content = typeof this.#content === "string" ? textContent(this.#content) : this.#files.read(file);
+    if (content !== undefined) this.#renderer.content(content, file, this.#role.stem);
+  }
+
+  #compiles(key: string, compile: () => void): readonly Diagnostic[] {
+    try {
+      compile();
+      return [];
+    } catch (error) {
+      if (error instanceof TemplateError) return errorAt(below(this.#origin, key), error, error.place).diagnostics;
+      throw error;
+    }
+  }
+
+  /** Loop, filter, render, and check the schema. `aliases` has the ids that earlier entries expanded to. */
+  expand(scope: Scope, aliases: ReadonlyMap<string, readonly string[]>): readonly PlacedResource[] {
+    const items = attempt(() => this.#items(scope));
+    if (items instanceof ExpansionError) {
+      // As in Ansible, `when: sites is defined` may guard a loop over `sites`.
+      if (items.isUndefined && attempt(() => this.#holds(scope, undefined)) === false) return [];
+      throw items;
+    }
+    let size = 0;
+    return items.flatMap((item) => {
+      const resources = this.#holds(scope, item) ? this.#instance(scope, item, aliases) : [];
+      if (this.#isTemplate) size += resources.reduce((sum, { declared }) => sum + (declared.content?.size ?? 0), 0);
+      if (size > 8 * LONGEST_OUTPUT)
+        throw errorAt(this.#origin, limitError("produces more than 32 MiB for all items together"));
+      return resources;
+    });
+  }
+
+  #items(scope: Scope): readonly (Value | undefined)[] {
+    if (this.#loop === undefined) return [undefined];
+    const origin = below(this.#origin, "for_each");
+    const value = scope.evaluate(this.#loop, origin);
+    const items = isMap(value)
+      ? Object.entries(value).map(([key, member]) => this.#renderer.shared({ key, value: member }))
+      : value;
+    if (!isList(items))
+      throw errorAt(
+        origin,
+        typeError(
+          `for_each needs a list or a map, found ${typeName(value)}`,
+          'Write a list, or "{{ name }}" with the name of one.',
+        ),
+      );
+    if (items.length > MOST_ITEMS) throw errorAt(origin, limitError(`loops over more than ${MOST_ITEMS} items`));
+    return items;
+  }
+
+  #holds(scope: Scope, item: Value | undefined): boolean {
+    return this.#conditions.every((condition) => scope.evaluate(condition, below(this.#origin, "when"), item) === true);
+  }
+
+  #instance(
+    scope: Scope,
+    item: Value | undefined,
+    aliases: ReadonlyMap<string, readonly string[]>,
+  ): readonly PlacedResource[] {
+    const rendered = scope.evaluate(this.#fields, this.#origin, item) as ValueMap;
+    // `restart_on`, `reload_on` and `run_on` list ids.
+    const fields = mapValues(rendered, (value, key) =>
+      key.endsWith("_on") && isList(value)
+        ? this.#renderer.shared(value.flatMap((id) => aliases.get(String(id)) ?? id))
+        : value,
+    );
+    const content = this.#inlineContent(scope, item);
+    const resources = cached(this.#checked, this.#identities.keyOf([...Object.values(fields), content]), () =>
+      this.#check({ ...fields, content }),
+    );
+    return resources.map((resource) => {
+      const text = this.#isTemplate && content === null ? this.#renderedFile(resource.declared, scope, item) : null;
+      return cached(this.#rendered, this.#identities.keyOf([resource, text]), () => {
+        const declared = text === null ? resource.declared : { ...resource.declared, content: textContent(text) };
+        return { ...resource, declared: withSecretMarks(declared, text ?? "", (fields.mode ?? null) !== null) };
+      });
+    });
+  }
+
+  #inlineContent(scope: Scope, item: Value | undefined): Value {
+    const content = this.#content ?? null;
+    const origin = below(this.#origin, "content");
+    if (typeof content !== "string") return scope.evaluate(content, origin, item);
+    if (!this.#isTemplate || !hasJinja(content)) return content;
+    return scope.render(() => this.#renderer.content(textContent(content), "", this.#role.stem), origin, item);
+  }
+
+  #renderedFile({ record, content }: Declared, scope: Scope, item: Value | undefined): string | null {
+    if (content === null || !("source" in record)) return null;
+    const role = this.#role.stem;
+    return String(
+      scope.render(
+        () => this.#renderer.content(content, `${roleFilesFolder(role)}${record.source}`, role),
+        below(this.#origin, "source"),
+        item,
+      ),
+    );
+  }
+
+  #check(fields: ValueMap): readonly PlacedResource[] {
+    const { source, stem } = this.#role;
+    const { value, diagnostics } = readShippedResource(
+      source,
+      this.#index,
+      writtenForm(fields, this.#origin),
+      stem,
+      this.#files,
+    );
+    if (diagnostics.length > 0) throw new ExpansionError(diagnostics);
+    return value;
+  }
+}

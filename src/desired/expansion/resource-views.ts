@@ -1,0 +1,55 @@
+import { cached, Identities } from "../../kit/cached.ts";
+import type { Declared } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import type { Draft, Entry } from "../draft.ts";
+import type { RoleFile } from "../roles/read-role.ts";
+import { roleNamesOf } from "../roles/roles-of.ts";
+import type { NodeFile } from "../schema/node.ts";
+import type { Expansion } from "./expand-roles.ts";
+
+/**
+ * The fleet as the rules about resources see it: one draft for the nodes without a Jinja role, and one for each set of
+ * nodes whose expanded roles are alike. Rendered content counts only where two roles declare the same thing, so ten
+ * thousand nodes that differ by a template are checked once.
+ */
+export function resourceViews(draft: Draft, { variants }: Expansion): readonly Draft[] {
+  const plain = new Map(draft.roles.filter(({ value }) => value.syntax !== "jinja").map((role) => [role.stem, role]));
+  if (plain.size === draft.roles.length) return [draft];
+  const expanded = [...variants.values()].flatMap((byNode) => [...new Set(byNode.values())].map(({ role }) => role));
+  const disputed = disputedClaims([...plain.values(), ...expanded]);
+  const identities = new Identities();
+  const shapes = new Map(
+    expanded.map((role) => {
+      const parts = role.value.resources.flatMap(({ declared }) => [
+        declared.record,
+        declared.marked?.join(),
+        claimsOf(declared).some((claim) => disputed.has(claim)) ? declared.content : null,
+      ]);
+      return [role, identities.keyOf([role.stem, role.value.health, ...parts])];
+    }),
+  );
+  const views = new Map([["", { roles: [...plain.values()], nodes: [] as Entry<NodeFile>[] }]]);
+  for (const node of draft.nodes) {
+    const names = roleNamesOf(node.value, draft.names.roles).toSorted();
+    const roles = names.flatMap((name) => plain.get(name) ?? variants.get(name)?.get(node.stem)?.role ?? []);
+    const key = names.every((name) => plain.has(name))
+      ? ""
+      : `roles ${roles.map((role) => shapes.get(role) ?? role.stem).join(" ")}`;
+    cached(views, key, () => ({ roles, nodes: [] })).nodes.push(node);
+  }
+  return [...views.values()].map((view) => ({ ...draft, ...view }));
+}
+
+function disputedClaims(roles: readonly Entry<RoleFile>[]): ReadonlySet<string> {
+  const firstRole = new Map<string, string>();
+  const resources = new Set(roles.flatMap(({ value }) => value.resources));
+  return new Set(
+    [...resources].flatMap(({ declared }) =>
+      claimsOf(declared).filter((claim) => cached(firstRole, claim, () => declared.role) !== declared.role),
+    ),
+  );
+}
+
+function claimsOf({ record }: Declared): readonly string[] {
+  return resourceType(record.type).claims(record);
+}

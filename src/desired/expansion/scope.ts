@@ -1,0 +1,223 @@
+import { cached } from "../../kit/cached.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { FACT_NAMES } from "../../model/node/declared-facts.ts";
+import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
+import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
+import { containsSecret, secretMark } from "../../templates/jinja/secret-marks.ts";
+import type { Template } from "../../templates/jinja/template.ts";
+import { hasJinja } from "../../templates/jinja/template.ts";
+import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
+import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import { isList, mapValues } from "../../templates/jinja/value.ts";
+import type { Entry } from "../draft.ts";
+import { didYouMean } from "../schema/nearest.ts";
+import type { NodeFile } from "../schema/node.ts";
+import { attempt, below, ExpansionError, errorAt, type Origin } from "./expansion-error.ts";
+import type { Renderer } from "./renderer.ts";
+
+/** A file with `vars`. */
+export type Layer = Entry<{ readonly vars: ValueMap }>;
+
+type Reads = readonly (readonly string[])[];
+
+const NODE_KEYS = ["name", "address", "class", "os", "labels", "groups", "roles", "facts", "vars"] as const;
+const LONGEST_CHAIN = 100;
+
+/** The variables of one node, for one role. A value is rendered when something first reads it. */
+export class Scope {
+  /** The variables that were read, each as it is written. */
+  readonly usedVariables = new Map<string, Value>();
+  readonly usedFacts: Record<string, string | number> = {};
+  readonly #node: NodeFile;
+  readonly #layers: readonly Layer[];
+  readonly #renderer: Renderer;
+  readonly #isPeer: boolean;
+  readonly #values = new Map<string, Value | ExpansionError>();
+  readonly #chain: string[] = [];
+
+  /** Later layers win. A peer is a node as `nodes()` lists it: without secrets, and without values that call `nodes()`. */
+  constructor(node: NodeFile, layers: readonly Layer[], renderer: Renderer, isPeer = false) {
+    this.#node = node;
+    this.#layers = layers;
+    this.#renderer = renderer;
+    this.#isPeer = isPeer;
+  }
+
+  get names(): readonly string[] {
+    return [...new Set(this.#layers.flatMap(({ value }) => Object.keys(value.vars)))].sort();
+  }
+
+  /** The layers that set a variable, the winning one last. */
+  layersWith(name: string): readonly Layer[] {
+    return this.#layers.filter(({ value }) => Object.hasOwn(value.vars, name));
+  }
+
+  variable(name: string): Value | ExpansionError | undefined {
+    const layer = this.layersWith(name).at(-1);
+    if (layer === undefined) return undefined;
+    const origin = { source: layer.source, path: ["vars", name] };
+    if (this.#chain.includes(name) || this.#chain.length > LONGEST_CHAIN) {
+      const cycle = [...this.#chain.slice(this.#chain.indexOf(name)), name].join(" → ");
+      return errorAt(origin, {
+        code: "variable-cycle",
+        message: `variables refer to each other without end: ${cycle}`,
+        hint: "A value replaces that of an earlier layer and cannot read it. Use a second name.",
+      });
+    }
+    return cached(this.#values, name, () => {
+      const written = layer.value.vars[name] ?? null;
+      this.usedVariables.set(name, written);
+      this.#chain.push(name);
+      const value = attempt(() => this.evaluate(written, origin));
+      this.#chain.pop();
+      return value;
+    });
+  }
+
+  /** Renders every text in a YAML value, and replaces each `secret_ref` by its mark. */
+  evaluate(value: Value, origin: Origin, item?: Value): Value {
+    if (isConstant(value)) return value;
+    if (typeof value === "string") return this.render(() => this.#renderer.value(value), origin, item);
+    const inner = (member: Value, step: string | number): Value => this.evaluate(member, below(origin, step), item);
+    const result = isList(value) ? value.map(inner) : mapValues(value as ValueMap, inner);
+    if (sizeOf(result) > LONGEST_OUTPUT) throw errorAt(origin, limitError("produces more than 4 MiB"));
+    if (isList(result) || result.secret_ref === undefined) return this.#renderer.shared(result);
+    const reference = secretRef.safeParse(result.secret_ref);
+    if (reference.success && Object.keys(result).length === 1) return secretMark(secretRefText(reference.data));
+    throw errorAt(origin, {
+      code: "invalid-value",
+      message: "this is not a reference to a secret",
+      hint: 'Write { secret_ref: "env:NAME" }, or use file:PATH or age:PATH.',
+    });
+  }
+
+  render(compile: () => Template, origin: Origin, item?: Value): Value {
+    try {
+      const template = compile();
+      const values = [...groupBy(template.reads, ([name = ""]) => name)].map(([name, reads]) => [
+        name,
+        name === "item" ? item : this.#global(name, reads),
+      ]);
+      return this.#renderer.render(template, Object.fromEntries(values));
+    } catch (error) {
+      throw error instanceof TemplateError ? this.#explained(error, origin) : error;
+    }
+  }
+
+  /** The whole of `node`. */
+  describe(): ValueMap {
+    return this.#nodeValue([["node"]]);
+  }
+
+  #global(name: string, reads: Reads): Value | undefined {
+    if (name === "node") return this.#nodeValue(reads);
+    if (name === "vars") return this.#variables(reads, 1);
+    if (name === "facts") return this.#facts(reads, 1);
+    if (name === "nodes" && this.#isPeer) throw typeError("a value of another node cannot call nodes()");
+    return this.#read(name);
+  }
+
+  /** A variable that reads an undefined name is undefined itself, as in Ansible. Other errors are reported at once. */
+  #read(name: string): Value | undefined {
+    const value = this.variable(name);
+    if (!(value instanceof ExpansionError)) return value;
+    if (value.isUndefined) return undefined;
+    throw value;
+  }
+
+  /** Only the keys that are read, so that nodes which agree in them share one rendering. */
+  #pick(
+    reads: Reads,
+    depth: number,
+    all: () => readonly string[],
+    get: (key: string, isNamed: boolean) => Value | undefined,
+  ): ValueMap {
+    const named = reads.flatMap((path) => path[depth] ?? []);
+    const keys = named.length < reads.length ? all() : named;
+    const entries = keys.map((key) => [key, get(key, named.includes(key))]);
+    return this.#renderer.shared(Object.fromEntries(entries.filter(([, value]) => value !== undefined)));
+  }
+
+  #variables(reads: Reads, depth: number): ValueMap {
+    return this.#pick(
+      reads,
+      depth,
+      () => this.names,
+      (name, isNamed) => {
+        const value = isNamed ? this.#read(name) : this.variable(name);
+        return value instanceof ExpansionError || (this.#isPeer && containsSecret(value ?? null)) ? undefined : value;
+      },
+    );
+  }
+
+  #facts(reads: Reads, depth: number): ValueMap {
+    const facts = new Map(Object.entries(this.#node.facts));
+    const picked = this.#pick(
+      reads,
+      depth,
+      () => FACT_NAMES,
+      (name) => facts.get(name),
+    );
+    Object.assign(this.usedFacts, picked);
+    return picked;
+  }
+
+  #nodeValue(reads: Reads): ValueMap {
+    return this.#pick(
+      reads,
+      1,
+      () => NODE_KEYS,
+      (written) => {
+        const key = NODE_KEYS.find((one) => one === written);
+        const inner = reads.filter((path) => (path[1] ?? key) === key);
+        if (key === "vars") return this.#variables(inner, 2);
+        if (key === "facts") return this.#facts(inner, 2);
+        const value = key === undefined ? undefined : this.#node[key];
+        return typeof value === "object" ? this.#renderer.shared(value) : value;
+      },
+    );
+  }
+
+  #explained(error: TemplateError, origin: Origin): ExpansionError {
+    const { subject, code, message, place } = error;
+    if (subject === undefined) return errorAt(origin, error, place);
+    const path: string[] = subject.match(/\w+/g) ?? [];
+    const fact = path.includes("facts") ? path[path.indexOf("facts") + 1] : undefined;
+    if (FACT_NAMES.some((name) => name === fact))
+      return errorAt(
+        origin,
+        {
+          code: "missing-fact",
+          severity: "warning",
+          message: `the fact ${subject} is not in the roster, so this role waits`,
+          hint: "Run rollcall node facts --write.",
+        },
+        place,
+      );
+    const [name = ""] = path.slice(path.indexOf("vars") + 1);
+    const cause = this.#values.get(name);
+    if (cause instanceof ExpansionError) return cause;
+    const hint =
+      fact === undefined
+        ? didYouMean(name, cause === undefined ? this.names : [], error.hint)
+        : `The facts are ${FACT_NAMES.join(", ")}.`;
+    return errorAt(origin, { code, message, hint }, place);
+  }
+}
+
+const constants = new WeakMap<object, boolean>();
+
+/** It is the same on every node. */
+export function isConstant(value: Value): boolean {
+  if (typeof value === "string") return !hasJinja(value);
+  if (typeof value !== "object" || value === null) return true;
+  return cached(constants, value, () => !("secret_ref" in value) && Object.values(value).every(isConstant));
+}
+
+const sizes = new WeakMap<object, number>();
+
+/** Lists that repeat each other are small in memory and huge once they are written out. */
+function sizeOf(value: Value): number {
+  if (typeof value !== "object" || value === null) return String(value).length + 8;
+  return cached(sizes, value, () => Object.values(value).reduce((sum: number, member) => sum + sizeOf(member), 8));
+}

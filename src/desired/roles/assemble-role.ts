@@ -1,0 +1,59 @@
+import { cached, Identities } from "../../kit/cached.ts";
+import type { Declared } from "../../resources/contract.ts";
+import { healthRecord } from "../../resources/health-check.ts";
+import type { Role } from "../desired-state.ts";
+import type { Variant } from "../expansion/expand-roles.ts";
+import type { RoleFile } from "./read-role.ts";
+import { roleDigest } from "./role-digest.ts";
+
+/** Several states share the files that did not change, and so the roles made of them. */
+const cache = new WeakMap<RoleFile, Role>();
+
+export function assembleRole(file: RoleFile, variants: ReadonlyMap<string, Variant> | undefined): Role {
+  const role = cached(cache, file, () => ({
+    name: file.role,
+    version: file.version,
+    description: file.description,
+    requires: file.requires,
+    mode: file.mode,
+    risk: file.risk,
+    onRelease: file.on_release,
+    reboot: file.reboot ?? "never",
+    rollout: file.rollout,
+    resources: resourcesOf(file),
+    digest: roleDigest(file),
+  }));
+  return variants === undefined ? role : withVariants(role, variants);
+}
+
+const healthCache = new WeakMap<RoleFile["health"], readonly Declared[]>();
+
+function resourcesOf({ role, resources, health }: RoleFile): readonly Declared[] {
+  const checks = cached(healthCache, health, () =>
+    health.map((check) => ({ role, record: healthRecord(check), content: null })),
+  );
+  return [...resources.map(({ declared }) => declared), ...checks];
+}
+
+function withVariants(role: Role, variants: ReadonlyMap<string, Variant>): Role {
+  const lists = new Map([...new Set(variants.values())].map((variant) => [variant, resourcesOf(variant.role.value)]));
+  const uses = new Map<Declared, number>();
+  for (const variant of variants.values())
+    for (const resource of lists.get(variant) ?? []) uses.set(resource, (uses.get(resource) ?? 0) + 1);
+  const marked = (resource: Declared): Declared => (uses.get(resource) === 1 ? { ...resource, isOwn: true } : resource);
+  const roles = new Map(
+    [...lists].map(([variant, resources]) => [
+      variant,
+      { ...role, resources: resources.map(marked), rendering: variant.rendering },
+    ]),
+  );
+  const identities = new Identities();
+  const distinct = new Map(
+    [...uses.keys()].map((resource) => [identities.keyOf([resource.record, resource.marked?.join()]), resource]),
+  );
+  return {
+    ...role,
+    resources: [...distinct.values()],
+    byNode: new Map([...variants].map(([node, variant]) => [node, roles.get(variant) ?? role])),
+  };
+}

@@ -1,0 +1,62 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import { some } from "../../kit/text.ts";
+import type { Entry } from "../draft.ts";
+import type { NodeGroup } from "../schema/group.ts";
+import type { NodeFile } from "../schema/node.ts";
+import { at, type Rule } from "./rule.ts";
+
+/** Two groups of a node that set one name differently need different priorities, unless something above them decides. */
+export const groupConflicts: Rule = ({ groups, nodes }) => {
+  const byName = new Map(groups.map((group) => [group.stem, group]));
+  const alike = groupBy(
+    nodes.filter(({ value }) => value.groups.length > 1),
+    ({ value }) => value.groups.join(" "),
+  );
+  return [...alike].flatMap(([names, members]) => {
+    const own = names.split(" ").flatMap((name) => byName.get(name) ?? []);
+    return [...disagreements("vars", own, members), ...disagreements("facts", own, members)];
+  });
+};
+
+/** `groups` are in rising priority. */
+function disagreements(
+  key: "vars" | "facts",
+  groups: readonly Entry<NodeGroup>[],
+  members: readonly Entry<NodeFile>[],
+): Diagnostic[] {
+  const settings = groups.flatMap((group) =>
+    Object.entries(group.value[key]).map(([name, value]) => ({ group, name, value: stableJson(value) })),
+  );
+  return [...groupBy(settings, ({ name }) => name)].flatMap(([name, all]) => {
+    const last = all.at(-1);
+    const other = all.find(
+      ({ group, value }) => group.value.priority === last?.group.value.priority && value !== last?.value,
+    );
+    if (last === undefined || other === undefined) return [];
+    const affected = members
+      .filter(({ source }) => !Object.keys(source.value[key] ?? {}).includes(name))
+      .map(({ stem }) => stem);
+    if (affected.length === 0) return [];
+    return at(last.group, [key, name], {
+      code: "group-conflict",
+      message: `the groups ${other.group.stem} and ${last.group.stem} set ${name} differently for ${some(affected)}`,
+      hint: "Give one of them a higher priority:, or set it on the node.",
+    });
+  });
+}
+
+export const emptyGroups: Rule = ({ groups, nodes }) => {
+  const used = new Set(nodes.flatMap(({ value }) => value.groups));
+  return groups
+    .filter(({ stem }) => !used.has(stem))
+    .map((group) =>
+      at(group, ["match"], {
+        code: "empty-group",
+        severity: "warning",
+        message: `the group ${group.stem} has no node`,
+        hint: "A node must fit every selector of match:, or be listed under nodes:.",
+      }),
+    );
+};

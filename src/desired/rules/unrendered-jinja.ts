@@ -1,0 +1,32 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { YamlPath } from "../yaml/place.ts";
+import { at, type Rule } from "./rule.ts";
+
+/** A role without `syntax: jinja` ships braces as they are, which somebody who comes from Ansible does not expect. */
+export const unrenderedJinja: Rule = ({ roles }) =>
+  roles.flatMap((role) => {
+    if (role.value.syntax === "jinja") return [];
+    const warn = (path: YamlPath, message: string): Diagnostic =>
+      at(role, path, {
+        code: "jinja-not-enabled",
+        severity: "warning",
+        message,
+        hint: "Add syntax: jinja to this role to have it rendered.",
+      });
+    const inResources = role.value.resources.flatMap(({ index, declared: { record, content } }) =>
+      Object.entries(record).flatMap(([key, value]) => {
+        const isLogic =
+          key === "template" &&
+          value === true &&
+          content !== null &&
+          /\{%[-+]?\s*[a-z]/.test(new TextDecoder().decode(content.bytes()));
+        if (isLogic) return warn(["resources", index, key], "{% … %} in this template reaches the node as text");
+        const isField =
+          key !== "content" && key !== "id" && /\{\{\s*(node|vars|facts|item)\./.test(JSON.stringify(value) ?? "");
+        return isField ? warn(["resources", index, key], `{{ … }} in ${key} reaches the node as text`) : [];
+      }),
+    );
+    return Object.keys(role.value.vars).length === 0
+      ? inResources
+      : [...inResources, warn(["vars"], "nothing reads these variables")];
+  });

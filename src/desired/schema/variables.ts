@@ -1,0 +1,59 @@
+import * as z from "zod";
+import type { FactName, Facts } from "../../model/node/declared-facts.ts";
+import { positiveInteger, text } from "../../model/scalar.ts";
+import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
+import type { YamlPath } from "../yaml/place.ts";
+import type { YamlSource } from "../yaml/read-yaml.ts";
+import type { Checked } from "./check.ts";
+
+const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "must hold only letters, digits and _");
+
+/** The `vars` of a role, the fleet, a group or a node. */
+export const variables = z
+  .record(variableName, z.unknown())
+  .transform((written) => written as ValueMap)
+  .prefault({});
+
+export const declaredFacts = z
+  .strictObject({
+    os_family: text.describe("`debian`, `redhat`, `suse`, or the distribution itself."),
+    distribution: text.describe("`ID` of /etc/os-release, such as `ubuntu`."),
+    release: text.describe("`VERSION_ID` of /etc/os-release, as text."),
+    codename: text.describe("`VERSION_CODENAME` of /etc/os-release."),
+    architecture: text.describe("As `uname -m` prints it."),
+    hostname: text.describe("The host name up to its first dot."),
+    fqdn: text.describe("The fully qualified host name."),
+    ipv4: text.describe("The IPv4 address of the default route, or the first global one."),
+    ipv6: text.describe("The same for IPv6."),
+    cpus: positiveInteger.describe("The number of processors."),
+    memory_mb: positiveInteger.describe("Total memory in MiB."),
+  } satisfies Record<FactName, z.ZodType>)
+  .partial()
+  .transform((written) => written as Facts)
+  .prefault({})
+  .describe("What templates may know about the machine. `rollcall node facts --write` fills them in.");
+
+/** Unquoted `true`, `false` and plain decimal integers get their type. Everything else stays text as written. */
+export function typed(value: Value, source: YamlSource, path: YamlPath): Value {
+  if (isList(value)) return value.map((item, index) => typed(item, source, [...path, index]));
+  if (isMap(value)) return mapValues(value, (item, key) => typed(item, source, [...path, key]));
+  if (typeof value !== "string" || !/^(true|false|0|-?[1-9]\d{0,14})$/.test(value)) return value;
+  return isQuoted(value, source, path) ? value : (JSON.parse(value) as Value);
+}
+
+function isQuoted(value: string, source: YamlSource, path: YamlPath): boolean {
+  // Finding a place parses the file again, which most files can be spared.
+  if (![`"${value}"`, `'${value}'`, "|-", ">-"].some((mark) => source.text.includes(mark))) return false;
+  const { line, column } = source.locate(path, "value");
+  return /["'|>]/.test(source.text.split("\n", line).at(-1)?.[column - 1] ?? "");
+}
+
+export function withTypedVariables<File extends { readonly vars: ValueMap }>(
+  checked: Checked<File>,
+  source: YamlSource,
+): Checked<File> {
+  const { value } = checked;
+  if (value === null || source.value.vars === undefined) return checked;
+  return { ...checked, value: { ...value, vars: typed(value.vars, source, ["vars"]) } };
+}

@@ -1,0 +1,38 @@
+import { groupBy } from "../../kit/group-by.ts";
+import type { Kin } from "../../strategies/contract.ts";
+import type { Unit } from "../../units/contract.ts";
+
+// Nodes of one role that are rendered from the same values form a cohort. A canary proves those values only, so each
+// cohort needs one of its own.
+
+/** The cohort of each node whose cohort has no successful canary yet. */
+export function unprovenCohorts({ targets, strategy }: Unit, proved: readonly Kin[]): ReadonlyMap<string, string> {
+  if (strategy === "safe") return new Map();
+  const provenNodes = new Set(proved.map(({ node }) => node));
+  const proven = new Set(targets.flatMap(({ node, cohort }) => (provenNodes.has(node) ? [cohort] : [])));
+  return new Map(
+    targets.flatMap(({ node, cohort }) => (cohort === undefined || proven.has(cohort) ? [] : [[node, cohort]])),
+  );
+}
+
+/** Where a cohort first appears, `canaries` of its nodes stay in that wave and the others move to the next. */
+export function withCohortCanaries(
+  waves: readonly (readonly string[])[],
+  cohorts: ReadonlyMap<string, string>,
+  canaries: number,
+): readonly (readonly string[])[] {
+  if (cohorts.size === 0) return waves;
+  const tried = new Set<string | undefined>([undefined]);
+  let postponed = new Set<string>();
+  const result = [...waves, []].map((wave) => {
+    const nodes = [...postponed, ...wave];
+    const untried = groupBy(
+      nodes.filter((node) => !tried.has(cohorts.get(node))),
+      (node) => cohorts.get(node),
+    );
+    postponed = new Set([...untried.values()].flatMap((members) => members.slice(canaries)));
+    for (const cohort of untried.keys()) tried.add(cohort);
+    return nodes.filter((node) => !postponed.has(node));
+  });
+  return result.filter((wave) => wave.length > 0);
+}

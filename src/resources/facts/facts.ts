@@ -1,0 +1,68 @@
+import * as z from "zod";
+import type { FactName, Facts } from "../../model/node/declared-facts.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { MACHINE_FACTS, machineFacts } from "../../shell/machine-facts.ts";
+import type { ResourceType } from "../contract.ts";
+
+interface FactsRecord {
+  readonly type: "facts";
+  readonly id: string;
+  /** The facts that the role's templates read, as the repository states them. */
+  readonly stated: Facts;
+}
+
+/** A role that was rendered for another system must not be applied. */
+const BINDING: ReadonlySet<string> = new Set(["os_family", "distribution", "release", "codename", "architecture"]);
+
+export const factsType: ResourceType<FactsRecord> = {
+  type: "facts",
+  guards: true,
+  summary: "The facts that a role was rendered with.",
+  query: "/etc/os-release, uname, addresses, processors and memory",
+  docs: {
+    example: "facts: { os_family: debian }",
+    verbs: [],
+    reasons: [
+      {
+        codes: ["wrong-system"],
+        severity: "error",
+        means:
+          "The machine's OS or architecture contradicts a fact that the role uses. Run `rollcall node facts --write`.",
+      },
+      {
+        codes: ["stale-fact"],
+        severity: "warn",
+        means: "Another fact that the role uses has changed. Run `rollcall node facts --write`.",
+      },
+    ],
+  },
+  // Built from what a role's templates read, never from its resources.
+  schema: z.custom<FactsRecord>(() => false),
+  problems: () => [],
+  claims: () => [],
+  stands: () => true,
+  removal: () => null,
+  questions: () => MACHINE_FACTS,
+  observe: ({ record }, facts) => contradicted(record, facts),
+  compare({ record }, facts) {
+    const found = contradicted(record, facts);
+    const names = Object.keys(found);
+    if (names.length === 0) return null;
+    const isWrong = names.some((name) => BINDING.has(name));
+    const detail = `the machine has ${Object.entries(found)
+      .map((fact) => fact.join(" "))
+      .join(", ")}; update the roster: rollcall node facts --write`;
+    return {
+      verb: "noop",
+      severity: isWrong ? "error" : "warn",
+      reasons: [isWrong ? "wrong-system" : "stale-fact"],
+      params: { detail },
+    };
+  },
+  actions: () => [],
+};
+
+function contradicted({ stated }: FactsRecord, facts: NodeFacts): Facts {
+  const found = Object.entries(machineFacts(facts));
+  return Object.fromEntries(found.filter(([name, value]) => (stated[name as FactName] ?? value) !== value));
+}

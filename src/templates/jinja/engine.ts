@@ -1,0 +1,135 @@
+import { fromEngine, toEngine } from "./engine-values.ts";
+import { callFunction, FUNCTIONS, TESTS } from "./functions/index.ts";
+import { newEnvironment, withTimeLimit } from "./sandbox.ts";
+import { limitError, syntaxError, TemplateError, type TemplatePlace, typeError } from "./template-error.ts";
+import { isList, isMap, type Value } from "./value.ts";
+
+/** Rewritten templates by the engine's name for them. The first is the one to render. */
+export interface Program {
+  readonly sources: ReadonlyMap<string, { readonly file: string; readonly code: string }>;
+  readonly trimBlocks: boolean;
+  readonly lstripBlocks: boolean;
+}
+
+/** A rendering either has a result, or asks for the nodes that fit these selectors and is then repeated. */
+export type Rendering = { readonly value: Value } | { readonly selectors: readonly string[] };
+
+export type Globals = Readonly<Record<string, Value | undefined>>;
+
+const INSTRUCTIONS = 3_000_000;
+const MOST_PROGRAMS = 2000;
+
+let engine: Engine | undefined;
+
+/** `globals._nodes` has the known lists of nodes, by their selectors as JSON. */
+export function run(program: Program, globals: Globals | null): Rendering {
+  if (engine === undefined || engine.programs.size > MOST_PROGRAMS) engine = new Engine();
+  return withTimeLimit(() => {
+    engine ??= new Engine();
+    return engine.run(program, globals);
+  }, discardEngine);
+}
+
+function discardEngine(): void {
+  engine = undefined;
+}
+
+class Engine {
+  readonly programs = new Set<string>();
+  readonly #environment = newEnvironment();
+  readonly #globals = new Map<string, Value>();
+  /** The first thing that a call from the engine had to report. An exception must not cross the engine's frames. */
+  #report: Rendering | TemplateError | undefined;
+
+  constructor() {
+    const environment = this.#environment;
+    // The guards decide where a name may be undefined.
+    environment.undefinedBehavior = "chainable";
+    // Debug output would print values.
+    environment.debug = false;
+    environment.fuel = INSTRUCTIONS;
+    environment.enablePyCompat();
+    environment.addFilter("_host", (args: unknown, name: string, file: string, line: number, named: unknown) =>
+      this.#call(name, args, named, { file, line }),
+    );
+    // `map`, `select` and `{% filter %}` look these up by name.
+    for (const name of Object.keys(FUNCTIONS))
+      environment.addFilter(name, (...args: unknown[]) => this.#call(name, args));
+    for (const name of Object.keys(TESTS))
+      environment.addTest(name, (...args: unknown[]) => this.#call(`is ${name}`, args) === true);
+  }
+
+  /** Without globals the program is only parsed. */
+  run(program: Program, globals: Globals | null): Rendering {
+    const [main = ""] = program.sources.keys();
+    this.#report = undefined;
+    let result: Rendering | TemplateError;
+    try {
+      if (!this.programs.has(main)) this.#load(main, program);
+      if (globals === null) return { value: null };
+      this.#setGlobals(globals);
+      result = { value: this.#environment.renderTemplate(main, {}) };
+    } catch (error) {
+      result = engineError(error as Error, program);
+    }
+    result = this.#report ?? result;
+    if (result instanceof TemplateError) throw result;
+    return result;
+  }
+
+  #load(main: string, { sources, trimBlocks, lstripBlocks }: Program): void {
+    Object.assign(this.#environment, { trimBlocks, lstripBlocks });
+    for (const [name, { code }] of sources) this.#environment.addTemplate(name, code);
+    this.programs.add(main);
+  }
+
+  /** A value that the engine already has is not copied again. `globals` lists every name that the program reads. */
+  #setGlobals(globals: Globals): void {
+    for (const [name, value] of Object.entries(globals)) {
+      if (this.#globals.get(name) === value) continue;
+      if (value === undefined) {
+        this.#globals.delete(name);
+        this.#environment.removeGlobal(name);
+      } else {
+        this.#globals.set(name, value);
+        this.#environment.addGlobal(name, toEngine(value));
+      }
+    }
+  }
+
+  #call(name: string, written: unknown, options?: unknown, place?: TemplatePlace): unknown {
+    if (this.#report !== undefined) return null;
+    try {
+      const [args, named] = [fromEngine(written), fromEngine(options)];
+      if (!isList(args)) return null;
+      if (name === "_nodes") return this.#nodesKey(args.map(String));
+      if (name !== "_result") return toEngine(callFunction(name, args, isMap(named) ? named : {}));
+      this.#report = { value: args[0] ?? null };
+    } catch (error) {
+      this.#report = error instanceof TemplateError ? error : typeError(`${name}: ${(error as Error).message}`);
+      this.#report.place = place;
+    }
+    return null;
+  }
+
+  #nodesKey(selectors: readonly string[]): string {
+    const key = JSON.stringify(selectors);
+    const known = this.#globals.get("_nodes");
+    if (!isMap(known) || known[key] === undefined) this.#report = { selectors };
+    return key;
+  }
+}
+
+/** The bindings give an error only as text: `KIND: DETAIL (in NAME:LINE)`, and its causes in the same form. */
+function engineError(error: Error, { sources }: Program): TemplateError {
+  if (error.name === "RuntimeError" || error instanceof RangeError) {
+    discardEngine();
+    return limitError("needs too much memory");
+  }
+  const [, message = error.message, name = "", line = "1"] =
+    [...error.message.matchAll(/(?:caused by: )?(.*) \(in (\w+):(\d+)\)/g)].at(-1) ?? [];
+  const place = { file: sources.get(name)?.file ?? "", line: Number(line) };
+  if (message.startsWith("syntax error: ")) return syntaxError(message.replace("syntax error: ", ""), place);
+  const isRunaway = /out of fuel|recursion limit|too many elements/.test(message);
+  return Object.assign(isRunaway ? limitError("takes too many steps") : typeError(message), { place });
+}

@@ -1,0 +1,76 @@
+import { containsSecret, filterMark, replaceMarks, secretMisuse } from "../secret-marks.ts";
+import { TemplateError, typeError } from "../template-error.ts";
+import { pythonText, type Value, type ValueMap } from "../value.ts";
+import { ADDRESS_FUNCTIONS } from "./addresses.ts";
+import { COLLECTION_FUNCTIONS } from "./collections.ts";
+import { ENCODING_FUNCTIONS } from "./encodings.ts";
+import { NUMBER_FUNCTIONS } from "./numbers.ts";
+import { PATTERN_FUNCTIONS } from "./patterns.ts";
+import { asList, type FunctionTable, isTrue } from "./signature.ts";
+import { TEST_FUNCTIONS } from "./tests.ts";
+import { TEXT_FUNCTIONS } from "./text.ts";
+
+/** What the guards call. */
+const GUARD_FUNCTIONS: FunctionTable = {
+  _undefined: {
+    run(name) {
+      const error = new TemplateError({
+        code: "undefined-variable",
+        message: `${name} is not defined`,
+        hint: "Define it under vars:, or give it a fallback with | default(…).",
+      });
+      throw Object.assign(error, { subject: String(name) });
+    },
+  },
+  _zero_division: {
+    run() {
+      throw typeError("division by zero");
+    },
+  },
+  _condition: { secrets: "kept", run: (input) => (isTrue(input) ? input : "") },
+  _items: { secrets: "kept", run: (input) => asList(input) },
+  _no_secret: { run: (input) => input },
+  _print: { run: (input) => pythonText(input ?? "") },
+};
+
+/** Filters by name, methods with a leading dot, and internal functions with a leading underscore. */
+export const FUNCTIONS: FunctionTable = {
+  ...GUARD_FUNCTIONS,
+  ...TEXT_FUNCTIONS,
+  ...PATTERN_FUNCTIONS,
+  ...COLLECTION_FUNCTIONS,
+  ...ENCODING_FUNCTIONS,
+  ...NUMBER_FUNCTIONS,
+  ...ADDRESS_FUNCTIONS,
+};
+
+export const TESTS = TEST_FUNCTIONS;
+
+/** A test is named `is NAME`. */
+export function callFunction(name: string, [input = null, ...positional]: readonly Value[], named: ValueMap): Value {
+  const called = name.startsWith("is ") ? TESTS[name.slice(3)] : FUNCTIONS[name];
+  if (called === undefined) throw typeError(`there is no filter ${name}`);
+  const hasSecret = called.secrets !== "kept" && containsSecret([input, positional, named]);
+  const misuse = (): Error =>
+    secretMisuse(name.startsWith("_") ? "compared, measured or converted" : `passed to ${name}`);
+  if (hasSecret && called.secrets !== "deferred") throw misuse();
+  if ("apply" in called) return called.apply(input, positional, named);
+  const args: (Value | undefined)[] = [...positional];
+  for (const [key, value] of Object.entries(named)) {
+    const index = called.parameters?.indexOf(key) ?? -1;
+    if (index === -1)
+      throw typeError(`${name} has no argument ${key}`, `Its arguments: ${called.parameters?.join(", ") ?? "none"}.`);
+    args[index] = value;
+  }
+  if (!hasSecret) return called.run(input, ...args);
+  const written = Array.from(args, (value) => JSON.stringify(value ?? null));
+  if (typeof input !== "string" || !written.every((word) => /^\w+$/.test(word))) throw misuse();
+  return filterMark([name, ...written], input);
+}
+
+/** Inserts the values of secrets and runs the deferred filters. */
+export function insertSecrets(text: string, valueFor: (reference: string) => string): string {
+  return replaceMarks(text, valueFor, ([name = "", ...args], input) => {
+    return pythonText(callFunction(name, [input, ...args.map((word) => JSON.parse(word) ?? undefined)], {}));
+  });
+}

@@ -1,0 +1,77 @@
+import { containsSecret, secretMisuse } from "../secret-marks.ts";
+import { limitError, typeError } from "../template-error.ts";
+import { isList, isMap, typeName, type Value, type ValueMap } from "../value.ts";
+
+/** A filter, method or test. */
+export interface TemplateFunction {
+  /** Names of the arguments after the input, so that they can be given by name. */
+  readonly parameters?: readonly string[];
+  /** `kept`: it moves values without reading them. `deferred`: it runs once the value is known. Otherwise secrets are refused. */
+  readonly secrets?: "kept" | "deferred";
+  run(input: Value, ...args: (Value | undefined)[]): Value;
+}
+
+/** A function with any number of arguments, which gets those that have names as a map. */
+export interface VariadicFunction extends Pick<TemplateFunction, "secrets"> {
+  apply(input: Value, args: readonly Value[], named: ValueMap): Value;
+}
+
+export type FunctionTable = Readonly<Record<string, TemplateFunction | VariadicFunction>>;
+
+/** A map stands for its keys. */
+export function asList(value: Value = null): readonly Value[] {
+  if (isList(value)) return value;
+  if (isMap(value)) return Object.keys(value);
+  if (value === "") return [];
+  throw typeError(`expected a list, found ${typeName(value)}`);
+}
+
+export function asMap(value: Value = null): ValueMap {
+  if (isMap(value)) return value;
+  throw typeError(`expected a map, found ${typeName(value)}`);
+}
+
+export function asNumber(value: Value = null): number {
+  if (typeof value === "number" || typeof value === "boolean") return Number(value);
+  throw typeError(`expected a number, found ${typeName(value)}`, "Convert it with | int or | float.");
+}
+
+/** A width or an indentation, bounded so that one call cannot fill the memory. */
+export function asWidth(value: Value = null): number {
+  if (asNumber(value) > 1000) throw typeError("a width can be at most 1000");
+  return asNumber(value);
+}
+
+export function isTrue(value: Value = null): boolean {
+  if (typeof value === "string" && containsSecret(value)) throw secretMisuse("used in a condition");
+  if (typeof value === "string" && /^(no|false|off)$/i.test(value))
+    throw typeError(
+      `the text "${value}" is tested for truth, and any text counts as true`,
+      "Write false without quotes, or convert it with | bool.",
+    );
+  return typeof value === "object" && value !== null ? Object.keys(value).length > 0 : Boolean(value);
+}
+
+export function compare(left: Value, right: Value = null): number {
+  if (typeof left === "string" && typeof right === "string") return left < right ? -1 : Number(left > right);
+  if (isList(left) && isList(right))
+    return (
+      left
+        .slice(0, right.length)
+        .map((item, index) => compare(item, right[index]))
+        .find((order) => order !== 0) ?? left.length - right.length
+    );
+  return asNumber(left) - asNumber(right);
+}
+
+export const LONGEST_OUTPUT = 4 * 1024 * 1024;
+
+/** Counts the pieces of a result as they are made. The engine's memory limit does not cover JavaScript. */
+export function growthLimit(): (piece: string) => string {
+  let length = 0;
+  return (piece) => {
+    length += piece.length;
+    if (length > LONGEST_OUTPUT) throw limitError("produces more than 4 MiB");
+    return piece;
+  };
+}

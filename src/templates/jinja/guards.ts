@@ -1,0 +1,76 @@
+import { limitError, type TemplatePlace } from "./template-error.ts";
+
+// MiniJinja lets an undefined name pass through comparisons and filters, sorts the keys of maps, and prints values
+// unlike Python. These functions build the MiniJinja code that closes those gaps.
+
+/** An expression as MiniJinja code. */
+export interface Code {
+  readonly code: string;
+  readonly place: TemplatePlace;
+  /** What it certainly evaluates to, so that a guard can be left out. */
+  readonly type?: "boolean" | "text" | "list" | "number";
+  /** Set if it may be undefined: how to name it then. */
+  readonly label?: string;
+  /** The value of a string literal. */
+  readonly literal?: string;
+}
+
+export interface Arguments {
+  readonly positional: readonly Code[];
+  readonly named: readonly (readonly [string, Code])[];
+}
+
+export const NO_ARGUMENTS: Arguments = { positional: [], named: [] };
+
+/** Guards repeat their operand, so nested ones grow exponentially. */
+const LONGEST_CODE = 1_000_000;
+
+/** Calls a function of ours. The place travels along for its errors. */
+export function hostCall(name: string, place: TemplatePlace, positional: readonly string[], named = "{}"): string {
+  return `([${positional.join(", ")}]|_host("${name}", ${JSON.stringify(place.file)}, ${place.line}, ${named}))`;
+}
+
+export function undefinedError(label: string, place: TemplatePlace): string {
+  return hostCall("_undefined", place, [JSON.stringify(label)]);
+}
+
+export function defined({ code, label, place }: Code): string {
+  if (code.length > LONGEST_CODE)
+    throw Object.assign(limitError("has an expression that is nested too deeply"), { place });
+  return label === undefined ? code : `(${code} if ${code} is defined else ${undefinedError(label, place)})`;
+}
+
+/** A call into JavaScript copies its arguments, so it is made only for values that need it. */
+function convertedIf(test: string, name: string, value: Code): string {
+  return `(${hostCall(name, value.place, [value.code])} if ${value.code} is ${test} else ${defined(value)})`;
+}
+
+export function condition(value: Code): string {
+  return value.type === "boolean" ? value.code : convertedIf("string", "_condition", value);
+}
+
+/** A map becomes its keys, in the order in which they were written. */
+export function sequence(value: Code): string {
+  return value.type === "list" ? value.code : convertedIf("mapping", "_keys", value);
+}
+
+export function text(value: Code): string {
+  if (value.type === "text" || value.type === "number") return value.code;
+  return `(${value.code} if ${value.code} is string or ${value.code} is float else ${hostCall("string", value.place, [defined(value)])})`;
+}
+
+/** Refuses a secret, whose placeholder would give another result than its value. */
+export function withoutSecret(value: Code): Code {
+  return value.literal !== undefined || (value.type ?? "text") !== "text"
+    ? value
+    : { code: convertedIf("string", "_no_secret", value), place: value.place };
+}
+
+export function argumentList({ positional, named }: Arguments, guard: (value: Code) => string = defined): string {
+  return `(${[...positional.map(guard), ...named.map(([name, value]) => `${name}=${guard(value)}`)].join(", ")})`;
+}
+
+export function hostFilter(name: string, input: Code, { positional, named }: Arguments): Code {
+  const options = `{${named.map(([key, value]) => `"${key}": ${defined(value)}`).join(", ")} }`;
+  return { code: hostCall(name, input.place, [input, ...positional].map(defined), options), place: input.place };
+}

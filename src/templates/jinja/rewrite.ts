@@ -1,0 +1,138 @@
+import { type ExpressionContext, ExpressionRewriter } from "./expression.ts";
+import { type Code, condition, defined, hostCall } from "./guards.ts";
+import { syntaxError, type TemplatePlace } from "./template-error.ts";
+import { Tokens } from "./tokens.ts";
+
+export interface RewriteContext extends Omit<ExpressionContext, "literalBackslashes"> {
+  readonly file: string;
+  /** A YAML value that is a single `{{ … }}` keeps its type. Content is always text. */
+  readonly keepsType: boolean;
+  /** The engine's name for an included template. */
+  include(name: string, place: TemplatePlace): string;
+}
+
+const OPENING = /\{[{%#][-+]?/g;
+const END_OF_RAW = /\{%[-+]?\s*endraw\s*[-+]?%\}/g;
+
+/** Jinja2 source as MiniJinja source with guards. Every line keeps its number. */
+export function rewrite(source: string, context: RewriteContext): string {
+  const { file } = context;
+  const parts: string[] = [];
+  let line = 1;
+  let offset = 0;
+  const advance = (end: number, replacement = source.slice(offset, end)): void => {
+    parts.push(replacement);
+    line += source.slice(offset, end).split("\n").length - 1;
+    offset = end;
+  };
+  for (let found = search(OPENING, source, 0); found !== null; found = search(OPENING, source, offset)) {
+    const [opening] = found;
+    advance(found.index);
+    const place = { file, line };
+    if (opening.startsWith("{#")) {
+      advance(endOf(/#\}/g, source, offset + 2, place, "{# starts a comment that is not closed"));
+      continue;
+    }
+    const tokens = new Tokens(source, offset + opening.length, place);
+    if (opening.startsWith("{%") && tokens.accept("raw")) {
+      // Jinja2 keeps the line break after this tag.
+      advance(tokens.end, `${opening} raw ${tokens.closing.text.padStart(3, "+")}`);
+      advance(endOf(END_OF_RAW, source, offset, place, "{% raw %} is not closed"));
+      continue;
+    }
+    const isWhole = context.keepsType && offset === 0 && /^\n?$/.test(source.slice(tokens.end));
+    const tag = opening.startsWith("{{")
+      ? output(opening, tokens, context, isWhole)
+      : `${opening} ${statement(tokens, context)}`;
+    if (!tokens.isDone) throw tokens.unexpected();
+    advance(tokens.end, `${tag}${"\n".repeat(tokens.closing.line - line)} ${tokens.closing.text}`);
+  }
+  advance(source.length);
+  return parts.join("");
+}
+
+function search(pattern: RegExp, source: string, offset: number): RegExpExecArray | null {
+  pattern.lastIndex = offset;
+  return pattern.exec(source);
+}
+
+function endOf(pattern: RegExp, source: string, offset: number, place: TemplatePlace, problem: string): number {
+  const found = search(pattern, source, offset);
+  if (found === null) throw syntaxError(problem, place);
+  return found.index + found[0].length;
+}
+
+function output(opening: string, tokens: Tokens, context: RewriteContext, isWhole: boolean): string {
+  const value = new ExpressionRewriter(tokens, { ...context, literalBackslashes: context.file === "" }).tuple();
+  const isText = isWhole ? "_out is string or _out is float" : "_out is string or _out is integer or _out is float";
+  const printed = hostCall(isWhole ? "_result" : "_print", value.place, ["_out"]);
+  return `{%${opening[2] ?? "+"} set _out = ${defined(value)} %}{{ _out if ${isText} else ${printed}`;
+}
+
+function statement(tokens: Tokens, context: RewriteContext): string {
+  const expressions = new ExpressionRewriter(tokens, { ...context, literalBackslashes: false });
+  const keyword = tokens.name();
+  const code = `${keyword} ${statementBody(keyword, tokens, expressions, context)}`;
+  // Jinja2 tolerates Python's colon.
+  tokens.accept(":");
+  return code;
+}
+
+function statementBody(
+  keyword: string,
+  tokens: Tokens,
+  expressions: ExpressionRewriter,
+  context: RewriteContext,
+): string {
+  switch (keyword) {
+    case "if":
+    case "elif":
+      return condition(expressions.expression());
+    case "for": {
+      const target = copyUntil(tokens, "in");
+      tokens.expect("in");
+      const items = loopItems(expressions.tuple(() => expressions.disjunction()));
+      const filter = tokens.accept("if") ? `if ${condition(expressions.expression())}` : "";
+      return `${target} in ${items} ${filter} ${tokens.accept("recursive") ?? ""}`;
+    }
+    case "set": {
+      const target = copyUntil(tokens, "=");
+      if (!tokens.accept("=")) return target;
+      return `${target.includes(",") ? `(${target})` : target} = ${defined(expressions.tuple())}`;
+    }
+    case "include":
+    case "import":
+    case "from":
+    case "extends": {
+      const { literal, place } = expressions.expression();
+      if (literal === undefined)
+        throw syntaxError(
+          `${keyword} needs a fixed file name`,
+          place,
+          "Write the name in quotes, and choose between files with {% if %}.",
+        );
+      return `"${context.include(literal, place)}" ${copyUntil(tokens).replace(/with(out)? context$/, "")}`;
+    }
+    case "call":
+      return `${tokens.peek().text === "(" ? `${copyUntil(tokens, ")")}${tokens.next().text}` : ""} ${expressions.expression().code}`;
+    default: {
+      // `with`, `macro` and `filter` have expressions only after an equals sign.
+      let code = copyUntil(tokens, "=", ":");
+      while (tokens.accept("=")) code += `=${defined(expressions.expression())}${copyUntil(tokens, "=", ":")}`;
+      return code;
+    }
+  }
+}
+
+/** A loop over text would run once for each character, which is never what a list variable meant. */
+function loopItems(items: Code): string {
+  if (items.type === "list") return items.code;
+  const { code, place } = items;
+  return `(${code} if ${code} is iterable and ${code} is not mapping and ${code} is not string and ${code} else ${hostCall("_items", place, [defined(items)])})`;
+}
+
+function copyUntil(tokens: Tokens, ...stops: readonly string[]): string {
+  const words: string[] = [];
+  while (!tokens.isDone && !stops.includes(tokens.peek().text)) words.push(tokens.next().text);
+  return words.join(" ");
+}

@@ -1,0 +1,65 @@
+import { cpuUsage } from "node:process";
+import { compileFunction, createContext, Script } from "node:vm";
+import type { Environment } from "minijinja-js";
+import BINDINGS from "minijinja-js/dist/node/minijinja_js.js?text";
+import WASM_BASE64 from "minijinja-js/dist/node/minijinja_js_bg.wasm?base64";
+import { limitError } from "./template-error.ts";
+
+/** 64 KiB each. */
+const MEMORY_PAGES = 1536;
+const CPU_LIMIT_MS = 1000;
+
+/**
+ * A new instance of MiniJinja. Its bindings are evaluated from their text because an instance is unusable once it has
+ * run out of memory or time, and the package offers no way to make a second one.
+ */
+export function newEnvironment(): Environment {
+  const modules: Readonly<Record<string, object>> = {
+    util: { TextDecoder, TextEncoder },
+    path: { join: () => "" },
+    fs: { readFileSync: boundedModule },
+  };
+  const module = { exports: {} as { Environment: typeof Environment } };
+  const load = compileFunction(BINDINGS, ["module", "require", "__dirname", "console"]);
+  load(module, (name: string) => modules[name], "", { error: () => {} });
+  return new module.exports.Environment();
+}
+
+const MEMORY_SECTION = 5;
+
+/** The WebAssembly module, with a maximum added to the declaration of its memory. */
+function boundedModule(): Uint8Array {
+  const binary = atob(WASM_BASE64);
+  let offset = 8;
+  const readSize = (): number => {
+    const byte = binary.charCodeAt(offset++);
+    return byte < 128 ? byte : byte - 128 + 128 * readSize();
+  };
+  while (binary.charCodeAt(offset++) !== MEMORY_SECTION) offset = readSize() + offset;
+  const head = binary.slice(0, offset);
+  const end = readSize() + offset;
+  // One memory, the flag for a maximum, the minimum as it was, and the maximum.
+  const section = `\x01\x01${binary.slice(offset + 2, end)}${String.fromCharCode((MEMORY_PAGES % 128) + 128, MEMORY_PAGES >> 7)}`;
+  const patched = `${head}${String.fromCharCode(section.length)}${section}${binary.slice(end)}`;
+  const bytes = new Uint8Array(patched.length);
+  for (let index = 0; index < bytes.length; index++) bytes[index] = patched.charCodeAt(index);
+  return bytes;
+}
+
+let runner: { readonly script: Script; readonly context: { task?: () => unknown } } | undefined;
+
+/** Stops a task that the engine's instruction count does not bound, such as a regular expression. `reset` discards the engine. */
+export function withTimeLimit<Result>(task: () => Result, reset: () => void, timeout = CPU_LIMIT_MS): Result {
+  runner ??= { script: new Script("task()"), context: createContext({}) };
+  runner.context.task = task;
+  const before = cpuUsage();
+  try {
+    return runner.script.runInContext(runner.context, { timeout }) as Result;
+  } catch (error) {
+    if ((error as { code?: string }).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+  }
+  reset();
+  // On a busy machine the task may hardly have run.
+  if (cpuUsage(before).user / 1000 < CPU_LIMIT_MS * 0.7) return withTimeLimit(task, reset, timeout * 3);
+  throw limitError("takes more than a second");
+}

@@ -1,0 +1,64 @@
+import { TemplateError } from "./template-error.ts";
+import type { Value } from "./value.ts";
+
+// A template never sees a secret's value. It sees a mark, `OPEN Secret:REFERENCE CLOSE`, and a filter that is allowed on
+// secrets wraps its input in another mark, `OPEN Filter NAME ARGUMENT…:INPUT CLOSE`. Digests contain these marks, so
+// their form is a stored format.
+const OPEN = "\uE000";
+const CLOSE = "\uE001";
+const INNERMOST = /\uE000(?:Secret|Filter ([\w ]+)):([^\uE000\uE001]*)\uE001/g;
+
+export function secretMark(reference: string): string {
+  return `${OPEN}Secret:${reference}${CLOSE}`;
+}
+
+export function filterMark(call: readonly Value[], input: string): string {
+  return `${OPEN}Filter ${call.join(" ")}:${input}${CLOSE}`;
+}
+
+const cache = new WeakMap<object, boolean>();
+
+export function containsSecret(value: Value): boolean {
+  if (typeof value === "string") return value.includes(`${OPEN}Secret:`);
+  if (typeof value !== "object" || value === null) return false;
+  const found = cache.get(value) ?? Object.entries(value).flat().some(containsSecret);
+  cache.set(value, found);
+  return found;
+}
+
+/** Replaces marks from the inside out. */
+export function replaceMarks(
+  text: string,
+  secret: (reference: string) => string,
+  filter: (call: readonly string[], input: string) => string,
+): string {
+  const replaced = text.replace(INNERMOST, (_, call: string | undefined, inner: string) =>
+    call === undefined ? secret(inner) : filter(call.split(" "), inner),
+  );
+  return replaced === text ? text : replaceMarks(replaced, secret, filter);
+}
+
+export function secretReferences(text: string): readonly string[] {
+  return [...new Set([...text.matchAll(/\uE000Secret:([^\uE001]*)/g)].map(([, reference = ""]) => reference))].sort();
+}
+
+/** As plans show it: `<secret NAME>`. */
+export function shownSecrets(text: string): string {
+  return replaceMarks(
+    text,
+    (reference) => `<secret ${reference}>`,
+    ([name], input) => `<${input} | ${name}>`,
+  );
+}
+
+export function assertIntactSecrets(text: string): void {
+  if (/[\uE000\uE001]/.test(shownSecrets(text))) throw secretMisuse("changed by this template");
+}
+
+export function secretMisuse(what: string): TemplateError {
+  return new TemplateError({
+    code: "secret-misuse",
+    message: `a secret cannot be ${what}`,
+    hint: "Its value is inserted after rendering. Print it into a file, optionally through quote, to_json, urlencode, b64encode, b64decode, indent or trim.",
+  });
+}

@@ -1,0 +1,133 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import { type Globals, type Program, type Rendering, run } from "./engine.ts";
+import { LONGEST_OUTPUT } from "./functions/signature.ts";
+import { withoutSecret } from "./guards.ts";
+import { rewrite } from "./rewrite.ts";
+import { assertIntactSecrets, containsSecret } from "./secret-marks.ts";
+import { limitError, syntaxError, type TemplatePlace } from "./template-error.ts";
+
+export interface TemplateSource {
+  readonly text: string;
+  /** Path in the repository; empty for a YAML value. */
+  readonly file: string;
+}
+
+export interface TemplateOptions {
+  /** A single `{{ … }}` gives a list, map, number or boolean instead of its text. */
+  readonly keepsType: boolean;
+  /** Finds a file that the file `from` includes. */
+  load?(name: string, from: string): TemplateSource | undefined;
+}
+
+const ENGINE_FUNCTIONS = new Set(["range", "dict", "namespace"]);
+
+export function hasJinja(text: string): boolean {
+  return /\{[{%#]/.test(text);
+}
+
+/** A Jinja2 template with Ansible's settings. The constructor and `render` throw `TemplateError`. */
+export class Template {
+  /** The names that any branch reads, each with the fixed keys after it. Names that the template sets are included. */
+  readonly reads: readonly (readonly string[])[];
+  /** This file and those that it includes. */
+  readonly files: readonly string[];
+  readonly #finalBreaks: number;
+  readonly #program: Program;
+  readonly #compileForSecrets: () => Program;
+  #programForSecrets: Program | undefined;
+
+  constructor(source: TemplateSource, options: TemplateOptions) {
+    const reads: string[][] = [];
+    this.#program = compile(source, options, reads, false);
+    this.#compileForSecrets = () => compile(source, options, [], true);
+    this.reads = [...new Map(reads.map((path) => [path.join("\0"), path])).values()];
+    this.files = [...this.#program.sources.values()].map(({ file }) => file);
+    this.#finalBreaks = finalBreaks(source.text.replaceAll("\r", ""));
+    run(this.#program, null);
+  }
+
+  render(values: Globals): Rendering {
+    // The engine keeps its globals, so a name without a value is passed too, to be removed.
+    const unset = this.reads.flatMap(([name = ""]) => (ENGINE_FUNCTIONS.has(name) ? [] : [[name, undefined]]));
+    const hasSecrets = Object.values(values).some((value) => value !== undefined && containsSecret(value));
+    if (hasSecrets) this.#programForSecrets ??= this.#compileForSecrets();
+    const result = run((hasSecrets && this.#programForSecrets) || this.#program, {
+      ...Object.fromEntries(unset),
+      ...values,
+    });
+    if (!("value" in result)) return result;
+    const text = typeof result.value === "string" ? result.value : JSON.stringify(result.value);
+    if (text.length > LONGEST_OUTPUT) throw limitError("produces more than 4 MiB");
+    if (hasSecrets) assertIntactSecrets(text);
+    if (typeof result.value !== "string") return result;
+    // Ansible ends the output with at least as many line breaks as the template has at its end.
+    return { value: text + "\n".repeat(Math.max(0, this.#finalBreaks - finalBreaks(text))) };
+  }
+}
+
+function finalBreaks(text: string): number {
+  let count = 0;
+  while (text[text.length - count - 1] === "\n") count++;
+  return count;
+}
+
+function compile(
+  main: TemplateSource,
+  { keepsType, load }: TemplateOptions,
+  reads: string[][],
+  hasSecrets: boolean,
+): Program {
+  const { text, ...settings } = withoutHeader(main);
+  const parts = [{ ...main, text }];
+  const include = (name: string, place: TemplatePlace): string => {
+    const part = load?.(name, place.file);
+    if (part === undefined)
+      throw syntaxError(`there is no template ${name}`, place, "A template can include the files of its own role.");
+    if (!parts.some(({ file }) => file === part.file)) parts.push(part);
+    return `${PROGRAM_ID}_${parts.findIndex(({ file }) => file === part.file)}`;
+  };
+  const rewritten: { file: string; code: string }[] = [];
+  for (const { file, text: written } of parts) {
+    const source = written.replace(/\r\n?/g, "\n");
+    const code = rewrite(source, {
+      file,
+      keepsType,
+      reads,
+      include,
+      inspect: hasSecrets ? withoutSecret : (value) => value,
+    });
+    rewritten.push({ file, code });
+  }
+  // The name has no extension, because one such as .html or .yaml would turn escaping on.
+  const id = `t${sha256Hex(JSON.stringify([rewritten, settings])).slice(0, 24)}`;
+  return {
+    ...settings,
+    sources: new Map(
+      rewritten.map(({ file, code }, index) => [`${id}_${index}`, { file, code: code.replaceAll(PROGRAM_ID, id) }]),
+    ),
+  };
+}
+
+/** Stands for the program's name until all of its parts are known. */
+const PROGRAM_ID = "\uE003";
+
+/** Ansible's first line `#jinja2: lstrip_blocks: True`. It becomes a comment, so that later lines keep their numbers. */
+function withoutHeader({
+  text,
+  file,
+}: TemplateSource): Pick<Program, "trimBlocks" | "lstripBlocks"> & { text: string } {
+  const [header, list] = /^#jinja2:(.*)\r?\n/.exec(text) ?? [];
+  const settings = { trimBlocks: true, lstripBlocks: false };
+  if (header === undefined || list === undefined) return { ...settings, text };
+  for (const setting of list.split(",")) {
+    const [, name, value] = /^\s*(trim|lstrip)_blocks\s*:\s*(\S+)\s*$/.exec(setting) ?? [];
+    if (name === undefined)
+      throw syntaxError(
+        `the setting ${setting.trim()} is not supported`,
+        { file, line: 1 },
+        "Only trim_blocks and lstrip_blocks can be set.",
+      );
+    settings[name === "trim" ? "trimBlocks" : "lstripBlocks"] = value !== "False";
+  }
+  return { ...settings, text: `${settings.trimBlocks ? "{##}\n" : "{#\n#}"}${text.slice(header.length)}` };
+}

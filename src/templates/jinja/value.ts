@@ -1,0 +1,46 @@
+/** What variables hold and expressions return. */
+export type Value = string | number | boolean | null | readonly Value[] | ValueMap;
+
+export interface ValueMap {
+  readonly [key: string]: Value;
+}
+
+export function isList(value: Value | undefined): value is readonly Value[] {
+  return Array.isArray(value);
+}
+
+export function isMap(value: Value | undefined): value is ValueMap {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function mapValues<From, To>(
+  map: Readonly<Record<string, From>>,
+  convert: (value: From, key: string) => To,
+): Record<string, To> {
+  return Object.fromEntries(Object.entries(map).map(([key, value]) => [key, convert(value, key)]));
+}
+
+/** For messages. The value itself is never named. */
+export function typeName(value: Value): string {
+  if (typeof value === "string") return "text";
+  if (value === null) return "none";
+  return isList(value) ? "a list" : isMap(value) ? "a map" : `a ${typeof value}`;
+}
+
+/** As Python's `str` prints it. */
+export function pythonText(value: Value): string {
+  return typeof value === "string" ? value : pythonLiteral(value);
+}
+
+function pythonLiteral(value: Value): string {
+  if (value === null) return "None";
+  if (typeof value === "boolean") return value ? "True" : "False";
+  if (typeof value === "number") return String(value);
+  if (isList(value)) return `[${value.map(pythonLiteral).join(", ")}]`;
+  if (isMap(value))
+    return `{${Object.entries(value)
+      .map((entry) => entry.map(pythonLiteral).join(": "))
+      .join(", ")}}`;
+  const escaped = JSON.stringify(value).slice(1, -1).replaceAll('\\"', '"');
+  return value.includes("'") && !value.includes('"') ? `"${escaped}"` : `'${escaped.replaceAll("'", "\\'")}'`;
+}
