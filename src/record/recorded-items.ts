@@ -30,7 +30,7 @@ export function isDrift({ severity }: Pick<RecordedItem, "severity">): boolean {
 
 /** Only values of secrets are others than the node was given: nothing was changed there. */
 export function isSecretChange({ action_to_apply: { params } }: RecordedItem): boolean {
-  return Array.isArray(params?.reasons) && params.reasons.includes("secret-rotated");
+  return params?.new_secret === true || (Array.isArray(params?.reasons) && params.reasons.includes("secret-rotated"));
 }
 
 function withoutHashes(item: DriftItem | RecordedItem): RecordedItem {

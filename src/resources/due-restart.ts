@@ -4,6 +4,7 @@ import type { Finding } from "./contract.ts";
 export const DUE_REASONS: ReadonlySet<string> = new Set([
   "restart-due",
   "reload-due",
+  "run-due",
   "enablement-due",
   "daemon-reload-needed",
 ]);

@@ -87,3 +87,10 @@ fi
 command -v setsid >/dev/null 2>&1 || setsid() { trap '' HUP; exec "$@"; }
 command -v base64 >/dev/null 2>&1 || base64() { tr -d '\n' | openssl base64 -d -A; }
 command -v sha256sum >/dev/null 2>&1 || sha256sum() { shasum -a 256 "$@" 2>/dev/null || openssl dgst -sha256 -r "$@"; }
+
+# The sync of uutils, which is one binary for all tools, flushes every file system unless it is given -d.
+for rc_po_bin in /usr/local/bin /usr/bin; do
+  if [ -z "$rc_portable" ] && [ -e "$rc_po_bin/sync" ] && [ "$rc_po_bin/sync" -ef "$rc_po_bin/stat" ]; then
+    sync() { { [ "$1" != -f ] && command sync -d "$@" 2>/dev/null; } || command sync "$@"; }
+  fi
+done

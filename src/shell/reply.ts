@@ -67,16 +67,24 @@ export function replyFailure(reply: Reply, become: NodeTarget["become"], changin
 function notBegun(reply: Reply, become: NodeTarget["become"]): ReplyFailure {
   const code = reply.exit?.code ?? null;
   if (!reply.frame.greeted) {
-    const message = `the account's login shell does not run commands (${ending(reply)}${lastWords(reply)}); give it one such as /bin/sh, and no forced command`;
+    const message = `the account's login shell does not run commands (${ending(reply)}${lastWords(reply)}); ${knownAdvice(reply) ?? "give it one such as /bin/sh, and no forced command"}`;
     return { outcome: "unsupported-node", message };
   }
   if (become === "sudo" && code === 1) {
-    const message = `sudo -n was refused${lastWords(reply)}; the account needs NOPASSWD for /bin/sh in sudoers, or become: none with a user that is root`;
+    const message = `sudo -n was refused${lastWords(reply)}; ${knownAdvice(reply) ?? "the account needs NOPASSWD for /bin/sh in sudoers, or become: none with a user that is root"}`;
     return { outcome: "sudo-refused", message };
   }
   const program = become === "sudo" ? "sudo or /bin/sh" : "/bin/sh";
   const trouble = code === 126 || code === 127 ? "cannot be run" : "did not run the script";
   return { outcome: "unsupported-node", message: `${program} ${trouble} (${ending(reply)}${lastWords(reply)})` };
+}
+
+/** These messages only choose the advice. The outcome never depends on them. */
+function knownAdvice({ stderr }: Reply): string | undefined {
+  if (/must have a tty/.test(stderr)) return "add Defaults:USER !requiretty to sudoers";
+  if (/password (has|is) expired|password change required/i.test(stderr))
+    return 'its password has expired; renew it, or run on the node: chage -d "$(date +%F)" -M -1 USER';
+  return undefined;
 }
 
 function ending(reply: Reply): string {

@@ -11,6 +11,8 @@ export interface FleetOptions {
   readonly light?: boolean;
   /** Debian packages beyond the image's own, such as docker.io; they make a layer of their own. */
   readonly extraPackages?: readonly string[];
+  /** The Debian release; default: bookworm. */
+  readonly suite?: string | undefined;
 }
 
 export interface Fleet {
@@ -41,6 +43,7 @@ const CHECKOUT = createHash("sha256").update(SCRIPT).digest("hex").slice(0, 6);
 export async function startFleet(options: FleetOptions): Promise<Fleet> {
   const id = `${options.id}-${CHECKOUT}`;
   const env: NodeJS.ProcessEnv = { ...process.env, ROLLCALL_FLEET_OWNER: String(process.pid) };
+  if (options.suite !== undefined) env.ROLLCALL_FLEET_SUITE = options.suite;
   if (options.extraPackages !== undefined) env.ROLLCALL_FLEET_EXTRA_PACKAGES = options.extraPackages.join(",");
 
   const verb = async (name: string, ...args: string[]): Promise<string> => {

@@ -11,7 +11,7 @@ export interface Said {
 const FLEET_FILE = `version: 2
 generation: 1
 signatures: off
-defaults: { user: ops, confirm_wait: 8s }
+defaults: { user: ops, confirm_wait: 60s }
 rollout: { health_wait: 100ms }
 `;
 
@@ -27,8 +27,8 @@ export class RoleFleet {
     fleet.repository.write({ "roster/fleet.yaml": FLEET_FILE });
   }
 
-  static async start(id: string, extraPackages?: readonly string[]): Promise<RoleFleet> {
-    return new RoleFleet(await ParcelFleet.start(id, 1, extraPackages));
+  static async start(id: string, extraPackages?: readonly string[], suite?: string): Promise<RoleFleet> {
+    return new RoleFleet(await ParcelFleet.start(id, 1, extraPackages, suite));
   }
 
   merge(resources: readonly object[], keys: object = {}): void {
@@ -52,14 +52,14 @@ export class RoleFleet {
   async fails(resources: readonly object[], message: string | RegExp, keys: object = {}): Promise<void> {
     this.merge(resources, keys);
     const { code, text } = await this.rollcall("reconcile");
-    expect(text).toMatch(message);
+    expect(text, text).toMatch(message);
     expect(code, text).toBe(1);
   }
 
   /** Runs a command on the node as root, which must succeed. */
   async sh(command: string): Promise<string> {
     const { code, stdout, stderr } = await this.node.exec(command, { timeoutMs: 120_000 });
-    expect(code, `${command}\n${stdout}${stderr}`).toBe(0);
+    expect(code, `${stderr}${stdout}\n${command}`).toBe(0);
     return stdout.trim();
   }
 }

@@ -38,6 +38,7 @@ interface CaseFacts {
   readonly paths?: Record<string, Partial<NonNullable<PathFact["found"]>> | null>;
   readonly units?: Record<string, Partial<UnitFact>>;
   readonly texts?: Record<string, string | null>;
+  readonly probes?: Record<string, readonly string[]>;
   readonly pending?: Record<string, PendingRecord>;
 }
 
@@ -118,6 +119,7 @@ export function caseFacts(facts: CaseFacts = {}): NodeFacts {
     units: map(facts.units, unitFact),
     texts: map(facts.texts, (text) => (text === null ? null : new TextEncoder().encode(text))),
     checks: new Map(),
+    probes: map(facts.probes, (lines) => lines),
     terminals: null,
     pending: map(facts.pending, (record) => record),
     fence: null,

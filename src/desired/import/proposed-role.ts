@@ -10,7 +10,7 @@ import { roleFilesFolder, roleManifest } from "../layout.ts";
 import { readAtStart } from "./named-paths.ts";
 
 /** Why something of a machine is not in its role: stable codes. */
-export type MissedReason = "secret" | "unreadable" | "failing" | "differs";
+export type MissedReason = "secret" | "unreadable" | "failing" | "differs" | "no-dpkg";
 
 export interface Missed {
   readonly what: string;
@@ -40,7 +40,7 @@ const EVERYWHERE = new Set([
 
 /** What a machine is, as resources in the order in which another would need them. Nothing of a secret is in it. */
 export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedRole {
-  const missed: Missed[] = [];
+  const missed: Missed[] = facts.identity.has.has("dpkg") ? [] : [{ what: "packages", reason: "no-dpkg", detail: "" }];
   const packages = survey.packages.map((name) => resource("package", "name", name, []));
   const paths = [...facts.texts.keys()].filter((path) => facts.paths.get(path)?.found?.type === "file");
   const files = paths.flatMap((path) => {

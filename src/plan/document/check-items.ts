@@ -41,7 +41,7 @@ function checksOf({ record }: Declared): readonly RunText[] {
   return (resourceType(record.type).runs?.(record) ?? []).filter(
     ({ step }) =>
       step === "health" ||
-      (step === "verify" && resourceType(record.type).auditChecks !== undefined) ||
+      Object.keys(resourceType(record.type).auditChecks?.(record) ?? {}).length > 0 ||
       step === "validate",
   );
 }

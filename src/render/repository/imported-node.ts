@@ -23,6 +23,7 @@ interface ImportedNodeAnswer {
 const WHY: Readonly<Record<MissedReason, string>> = {
   secret: "looks like a secret; write it as env or template with a secret_ref",
   unreadable: "larger than 256 KiB, or cannot be read",
+  "no-dpkg": "only dpkg's are imported; dnf repoquery --userinstalled lists those of an rpm system",
   failing: "this service has failed on the machine",
   differs: "changes by itself, or cannot be declared as it is",
 };

@@ -10,6 +10,7 @@ export const COMMAND_DOCS: ResourceDocs = {
       verb: "run",
       does: "runs it with sh, stdin closed",
       params: {
+        new_secret: "true: it has not run with these secrets yet, so this is a rollout and no drift",
         because: "the ids that triggered it",
         repeats: "true: only the trigger makes it run",
         unverified: "true: nothing proves its result",

@@ -22,6 +22,7 @@ import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCommand } from "../validate-key.ts";
 import { COMMAND_DOCS } from "./command-docs.ts";
 import { commandStep, execute, scriptText } from "./command-script.ts";
+import { hasNewSecrets, recordUsedSecrets, usedSecretsQuestion } from "./used-secrets.ts";
 
 const schema = z
   .strictObject({
@@ -95,6 +96,7 @@ export const command: ResourceType<CommandRecord> = {
       ...NO_QUESTIONS,
       paths: record.creates === undefined ? [] : [{ path: record.creates, hash: false, entries: false }],
       checks: check === null ? [] : [check],
+      probes: secretChecks(resource).map(usedSecretsQuestion),
     };
   },
   observe: (resource, facts) => ({ has_run: hasRun(resource, facts) }),
@@ -137,6 +139,12 @@ function checkOf(resource: Declared<CommandRecord>): CheckQuestion | null {
   return { key: `unless:${sha256Hex(stableJson({ unless, user, cwd, env }))}`, step: commandStep(unless, resource) };
 }
 
+/** Its check, if that depends on a secret. */
+function secretChecks(resource: Declared<CommandRecord>): readonly CheckQuestion[] {
+  const check = secretRefs(resource.record).length === 0 ? null : checkOf(resource);
+  return check === null ? [] : [check];
+}
+
 /** A trigger is stored on the node like a pending restart, under a name that no unit can have. */
 function triggerName({ role, record }: Declared): UnitName {
   return { name: `command-${sha256Hex(`${role} ${record.id}`).slice(0, 16)}`, user: null };
@@ -161,7 +169,13 @@ function compare(resource: Declared<CommandRecord>, facts: NodeFacts, context: C
   if (due !== null) return due;
   if (!idempotent) return notIdempotent(resource.record, done ?? run_on !== undefined);
   if (done === null) return creates === undefined ? null : unsatisfiable("not-observed");
-  return done ? null : drifted("run", [unless === undefined ? "has-not-run" : "unless-fails"], { run, creates });
+  if (done) return null;
+  const isRotation = secretChecks(resource).some((check) => hasNewSecrets(check, facts));
+  return drifted("run", [unless === undefined ? "has-not-run" : "unless-fails"], {
+    run,
+    creates,
+    new_secret: isRotation || undefined,
+  });
 }
 
 function triggered(
@@ -203,7 +217,8 @@ function effects(resource: Declared<CommandRecord>, { reasons, params }: Finding
     undo: undo === undefined ? null : commandStep(undo, resource),
     undoesAfterFiles: params.repeats === true,
   });
-  return isTriggered ? [execution, { do: "clear-pending", unit }] : [execution];
+  const done = [execution, ...secretChecks(resource).map(recordUsedSecrets)];
+  return isTriggered ? [...done, { do: "clear-pending", unit }] : done;
 }
 
 function conditionProblems({ idempotent, creates, unless, run_on, reason }: CommandRecord): readonly Problem[] {

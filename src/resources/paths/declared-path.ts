@@ -9,3 +9,8 @@ export function declaredPath({ record }: Declared): string | null {
 export function isDeclaredPresent({ record }: Declared): boolean {
   return !("state" in record) || record.state !== "absent";
 }
+
+/** The content of the file at its path; null also where it ships only a part of that file. */
+export function wholeContent({ record, content }: Declared): Declared["content"] {
+  return record.type === "line" || record.type === "block" ? null : content;
+}

@@ -1,7 +1,7 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { PathQuestion } from "../../model/node/node-question.ts";
 import type { Declared } from "../contract.ts";
-import { declaredPath } from "../paths/declared-path.ts";
+import { declaredPath, wholeContent } from "../paths/declared-path.ts";
 import { readUnitSettings } from "./unit-settings.ts";
 
 /** Targets that units are mostly wanted by: of these the links are looked at, since `is-enabled` is content with any one. */
@@ -28,7 +28,7 @@ export function hasOtherLinks(
   files: readonly Declared[],
   facts: NodeFacts,
 ): boolean {
-  const own = files.find((file) => declaredPath(file)?.endsWith(`/${name}`));
+  const own = files.find((file) => wholeContent(file) !== null && declaredPath(file)?.endsWith(`/${name}`));
   if (own === undefined || own.content === null || fact.id !== name) return false;
   const wanted = (readUnitSettings(own.content).get("Install.WantedBy") ?? []).flatMap((value) => value.split(/\s+/));
   return TARGETS.some((target) => {

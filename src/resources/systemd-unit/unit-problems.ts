@@ -1,5 +1,5 @@
 import type { Declared, Problem, ResourceRecord } from "../contract.ts";
-import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
+import { declaredPath, isDeclaredPresent, wholeContent } from "../paths/declared-path.ts";
 import { error } from "../paths/path-problems.ts";
 import { readUnitSettings } from "./unit-settings.ts";
 import { isOwnUnitFile, type TriggeredUnit, triggerOf } from "./unit-triggers.ts";
@@ -88,7 +88,10 @@ function installProblems(record: UnitDeclaration, siblings: readonly Declared[])
   const fragment = siblings.find((sibling) => {
     const path = declaredPath(sibling);
     return (
-      sibling.content !== null && path !== null && !path.endsWith(".conf") && isOwnUnitFile(path, record, undefined)
+      wholeContent(sibling) !== null &&
+      path !== null &&
+      !path.endsWith(".conf") &&
+      isOwnUnitFile(path, record, undefined)
     );
   });
   if (fragment === undefined || fragment.content === null) return [];

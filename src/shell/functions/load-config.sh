@@ -20,8 +20,11 @@ rc_my_load_sshd() {
   done
   [ $# -gt 0 ] || return 0
   systemctl reset-failed "$@" 2>/dev/null
-  # A reload would kill a socket-activated sshd. Open sessions survive a restart.
-  rc_timed systemctl restart "$@" || rc_fail unit-failed
+  # A reload would kill a socket-activated sshd, and a socket does not start while its service runs. Open sessions survive.
+  [ $# = 1 ] || rc_timed systemctl stop "$@"
+  for rc_my_unit; do
+    rc_timed systemctl restart "$rc_my_unit" || rc_fail unit-failed || return 1
+  done
 }
 
 # NAME DIRECTION. A firewall that starts at boot is started now, and a rollback stops it again.

@@ -6,10 +6,12 @@ rc_pa_patch() {
   rc_pa_name=$1 rc_pa_home=$rc_state/$1
   shift
   [ ! -e "$rc_pa_home/done" ] || return 0
-  if command -v apt-get >/dev/null; then
+  if rc_my_uses_dnf; then
+    rc_pa_with=rc_pa_dnf
+  elif command -v apt-get >/dev/null; then
     rc_pa_with=rc_pa_apt
   else
-    rc_fail package-failed "patch parcels need apt, which this node does not have"
+    rc_fail package-failed "patch parcels need apt or dnf, which this node does not have"
     return 1
   fi
   # A retry keeps the first inventory, so that the receipt covers every attempt.
@@ -103,4 +105,27 @@ rc_pa_apt_is_security() {
     if dpkg --compare-versions "$rc_pa_fixed" gt "$rc_pa_version"; then return 0; fi
   done
   return 1
+}
+
+rc_pa_dnf_inventory() { rc_my_rpm_inventory; }
+
+rc_pa_dnf_update() {
+  rc_pa_scope=$1
+  shift
+  for rc_pa_pattern in "$@"; do
+    shift
+    set -- "$@" "--exclude=$rc_pa_pattern"
+  done
+  set -- '--setopt=*.skip_if_unavailable=false' "$@"
+  rc_my_dnf "$1" makecache --refresh || return 1
+  if [ "$rc_pa_scope" = security ]; then
+    # Without advisories, as on CentOS Stream, dnf would report success and install nothing.
+    [ -n "$(dnf -q updateinfo list --all 2>/dev/null)" ] ||
+      rc_fail package-failed "no repository of the node publishes security advisories; use updates: all" || return 1
+    set -- --security "$@"
+  fi
+  rc_my_dnf upgrade "$@" || return 1
+  rc_pa_said=$(dnf -q check-update "$@" 2>&1) ||
+    rc_fail package-failed "updates are left: $(echo "$rc_pa_said" | xargs); install them by hand, or exclude them" || return 1
+  rc_pa_kept=$(dnf -q repoquery --upgrades --qf '%{name}\n' 2>/dev/null)
 }

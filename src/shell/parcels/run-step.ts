@@ -34,6 +34,11 @@ fi`,
     callStep(step, '"$rc_timeout"'),
     "rc_my_exit=$?",
     `[ "$rc_my_exit" != 124 ] || rc_fail step-timeout "still running after $rc_timeout seconds"`,
+    ...(step.payload === null ? [] : [EXPLAIN_NOEXEC]),
     "return $rc_my_exit",
   ].join("\n");
 };
+
+const EXPLAIN_NOEXEC = `if [ "$rc_my_exit" = 126 ] && findmnt -no OPTIONS -T "$PAYLOAD" 2>/dev/null | grep -qw noexec; then
+rc_fail command-failed "$(findmnt -no TARGET -T "$PAYLOAD" | tail -n 1) is mounted noexec; run a script with: "'sh "$PAYLOAD/FILE"'
+fi`;

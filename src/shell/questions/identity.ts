@@ -7,6 +7,7 @@ import { newerOwned, parseOwned } from "../owned-record.ts";
 import { newerPending, parsePending } from "../pending-record.ts";
 import { latin1Bytes } from "../text.ts";
 import { PRINT_UNDO_RECORDS, parseUndoRecords } from "../undo/undo-folder.ts";
+import rpmReboot from "./rpm-reboot.sh";
 
 /** The part of {@link NodeFacts} that is asked of every node. */
 export type IdentityFacts = Pick<
@@ -36,7 +37,9 @@ if [ -r /etc/machine-id ]; then
 while IFS= read -r rc_line; do printf 'machine-id %s\\n' "$rc_line"; done </etc/machine-id
 printf 'machine-id-rest %s\\n' "$rc_line"
 fi
-if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then echo 'has rpm'; fi
+if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then
+echo 'has rpm'
+${rpmReboot}fi
 if [ -d /run/systemd/system ] && command -v systemctl >/dev/null 2>&1; then echo 'has systemd'; fi
 command -v curl >/dev/null 2>&1 || command -v wget >/dev/null 2>&1 || printf 'fetches-nothing %s\\n' "$(uname -m)"
 rc_read_fence

@@ -181,6 +181,9 @@ function account(name: string | undefined, number: string | undefined): string {
 function targetOf(path: string, line: string): string | null {
   const quoted = /^"(?:[^"\\]|\\.)*" -> "((?:[^"\\]|\\.)*)"$/.exec(line)?.[1];
   if (quoted !== undefined) return textOf(unescapeC(quoted));
+  // uutils escapes nothing.
+  const unescaped = `"${path}" -> "`;
+  if (line.startsWith(unescaped)) return textOf(line.slice(unescaped.length, -1));
   const plain = `'${path}' -> '`;
   return line.startsWith(plain) && line.endsWith("'") ? textOf(line.slice(plain.length, -1)) : null;
 }

@@ -103,7 +103,7 @@ shift
 rc_shown=$($rc_manager show --no-pager -p ${PROPERTIES.join(",")} -- "$@" 2>/dev/null)
 { read -r rc_uptime rc_rest </proc/uptime; } 2>/dev/null
 printf 'manager %s %s\\n%s\\n' "$rc_index" "$rc_uptime" "$rc_shown"
-rc_number=0 rc_files='' rc_numbers='' rc_true=''
+rc_number=0 rc_files='' rc_numbers='' rc_true='' rc_early=''
 IFS='
 '
 set -f
@@ -112,9 +112,13 @@ case $rc_line in
 Id=*) rc_id=\${rc_line#*=} ;;
 ActiveState=*) rc_active=\${rc_line#*=} ;;
 SubState=*) rc_active=$rc_active/\${rc_line#*=} ;;
-NRestarts=*) rc_restarts=\${rc_line#*=} ;;
+NRestarts=*) rc_restarts=\${rc_line#*=}
+# systemd promises no order of properties, so a service is judged again if this one came last.
+[ -z "$rc_early" ] || { rc_judge "\${rc_early#=}"; rc_early='' rc_restarts=''; } ;;
 ActiveEnterTimestampMonotonic=*) rc_up=\${rc_line#*=} ;;
-InvocationID=*) rc_judge "\${rc_line#*=}"; rc_restarts='' ;;
+InvocationID=*) rc_judge "\${rc_line#*=}"
+[ "$rc_restarts\${rc_id##*.}" != service ] || rc_early="=\${rc_line#*=}"
+rc_restarts='' ;;
 esac
 case $rc_line in
 ${DEPENDENT_PROPERTIES.map((name) => `${name}=*`).join(" | ")}) rc_related="$rc_related \${rc_line#*=}" ;;

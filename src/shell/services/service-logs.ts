@@ -13,6 +13,7 @@ const BYTES = 4000;
 export const FIND_FAILED = `rc_failed=''
 rc_judge() {
 [ -n "$1" ] || return 0
+case $rc_failed in *" $1/"*) return 0 ;; esac
 case $rc_active in
 failed/* | activating/auto-restart*) ;;
 active/running) case "\${rc_ran- $1 }" in *" $1 "*) rc_is_unstable || return 0 ;; esac ;;

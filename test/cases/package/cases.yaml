@@ -196,19 +196,28 @@
 
 - name: refuses a name that apt would read otherwise
   declared: { type: package, name: curl* }
-  invalid: "name: must be a Debian package name"
+  invalid: "name: must be a package name"
 
-- name: refuses a name in capitals
-  declared: { type: package, name: Curl }
-  invalid: "name: must be a Debian package name"
+- name: an rpm name may have capitals, and dnf has no holds
+  declared: { type: package, name: NetworkManager, hold: true }
+  facts: { has: [rpm] }
+  finding: "error noop: hold-unsupported"
+- name: a hold that is missing
+  declared: { type: package, name: curl, hold: true }
+  facts: { packages: { curl: { instances: [install ok installed 1.0 amd64] } } }
+  finding: { "write: hold": { name: curl } }
+  effects: [install-package curl null false, set-hold curl]
+- name: neither name nor names
+  declared: { type: package }
+  problems: [missing-key]
 
 - name: refuses a name that apt would take for a removal
   declared: { type: package, name: curl- }
-  invalid: "name: must be a Debian package name"
+  invalid: "name: must be a package name"
 
 - name: refuses a word for a version
   declared: { type: package, name: curl, version: latest }
-  invalid: "version: must be an exact Debian version, or present"
+  invalid: "version: must be an exact version, or present"
 
 - name: refuses a key it does not know
   declared: { type: package, name: curl, ensure: latest }

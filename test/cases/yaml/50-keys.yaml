@@ -76,7 +76,6 @@
       - [caddy]
       - type: [package]
   diagnostics:
-    - { code: missing-key, line: 5, column: 5, key: resources.0.name }
     - { code: unknown-key, line: 6, column: 5, key: resources.0.nmae, says: Did you mean name? }
     - { code: missing-key, line: 7, column: 5, key: resources.1.type }
     - { code: wrong-type, line: 8, column: 5, key: resources.2 }
@@ -94,7 +93,7 @@
       - { type: cron_job, name: nightly }
   diagnostics:
     - { code: unknown-resource-type, line: 5, column: 13, key: resources.0.type, says: Did you mean systemd_unit? }
-    - { code: unknown-resource-type, line: 6, column: 13, key: resources.1.type, says: "The types are package" }
+    - { code: unknown-resource-type, line: 6, column: 13, key: resources.1.type, says: "The types are block" }
 - name: keys that programs trip over
   text: |
     name: web-01

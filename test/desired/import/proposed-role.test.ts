@@ -28,6 +28,7 @@ function facts(texts: Readonly<Record<string, string>>, units: readonly Partial<
     texts: new Map(Object.entries(texts).map(([path, text]) => [path, new TextEncoder().encode(text)])),
     paths: new Map(Object.keys(texts).map((path) => [path, { found: { ...found, target: null, empty: null } }])),
     units: new Map(units.map((unit) => [unit.id, { ...UNKNOWN_UNIT, reachable: true, loadState: "loaded", ...unit }])),
+    identity: { has: new Set(["dpkg"]) },
   };
   // The rest of a node's answer is not looked at.
   return known as unknown as NodeFacts;

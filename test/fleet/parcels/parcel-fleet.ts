@@ -31,10 +31,11 @@ export class ParcelFleet {
     id: string,
     nodes: number,
     extraPackages?: readonly string[],
+    suite?: string,
     light = false,
   ): Promise<ParcelFleet> {
     return new ParcelFleet(
-      await startFleet({ id, nodes, light, ...(extraPackages === undefined ? {} : { extraPackages }) }),
+      await startFleet({ id, nodes, suite, light, ...(extraPackages === undefined ? {} : { extraPackages }) }),
     );
   }
 

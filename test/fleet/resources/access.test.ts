@@ -112,6 +112,9 @@ describe("a lockout never counts as applied", () => {
 });
 
 it("a reboot behind a rate limit is judged after the boot has finished", async () => {
+  // The boot takes longer than the node waits for a confirmation.
+  const { repository } = host.fleet;
+  repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace("60s", "15s") });
   // This is the rule of `ufw limit`, with a counter instead of a ban.
   await host.sh(`cat >/etc/nftables.conf <<END
 table inet limited {

@@ -154,7 +154,7 @@ async function rollsBack(host: RoleFleet, resources: Resources): Promise<void> {
   host.merge([...resources, FAILING]);
   expect((await plan(host)).units[0]?.rollback).toMatchObject({ automatic: true });
   const { text } = await host.rollcall("reconcile");
-  expect(text, text.slice(-600)).toMatch(/rolled-back:? file:\/srv\/failing/);
+  expect(text, text).toMatch(/rolled-back:? file:\/srv\/failing/);
 }
 
 /** Compares the offline plan with the differences that the node really has, and with the steps that then run. */
@@ -163,7 +163,7 @@ async function runsAsPlanned(host: RoleFleet): Promise<readonly string[]> {
   const checked = JSON.parse((await host.fleet.repository.rollcall("check", "--json")).stdout);
   const found = (checked.reports[0].items as DriftItem[]).filter(({ severity }) => severity !== "warn");
   const { code, text } = await host.rollcall("reconcile");
-  expect(code, text.slice(-600)).toBe(0);
+  expect(code, text).toBe(0);
   const planned = items.filter(({ severity }) => severity !== "warn");
   const verbOf = (resource: string, verb: string): string =>
     // Of what was never declared, the plan cannot know whether it exists already.

@@ -14,17 +14,18 @@ const TRIES = 3;
 /** `TYPE BASE64` of a certificate that lets this key in as `user`. Throws a {@link SignerError}. */
 export async function sign({ url, environment }: Signer, key: string, user: string): Promise<string> {
   const address = addressOf(url);
-  const token = await identityToken(address.origin, environment);
+  const token = (): Promise<string> => identityToken(address.origin, environment);
   const [, mount, role] = /^\/v1\/(.+)\/sign\/([^/]+)$/.exec(address.pathname) ?? [];
   if (mount === undefined) {
     const [, base64] = key.split(" ");
-    const request = { publicKey: base64, ott: token, certType: "user", principals: [user] };
+    // step-ca accepts each token once, so every attempt asks for a new one.
+    const request = async () => ({ publicKey: base64, ott: await token(), certType: "user", principals: [user] });
     const wire = textAt(await post(address, request), "crt");
     return `${publicKey(Buffer.from(wire, "base64"))?.type} ${wire}`;
   }
-  const login = await post(new URL("/v1/auth/jwt/login", address), { role, jwt: token });
+  const login = await post(new URL("/v1/auth/jwt/login", address), async () => ({ role, jwt: await token() }));
   const request = { public_key: key, valid_principals: user, cert_type: "user" };
-  return textAt(await post(address, request, textAt(login, "auth", "client_token")), "data", "signed_key");
+  return textAt(await post(address, async () => request, textAt(login, "auth", "client_token")), "data", "signed_key");
 }
 
 /** One line that names no token. */
@@ -46,20 +47,22 @@ async function identityToken(audience: string, environment: NodeJS.ProcessEnv): 
   }
   const address = new URL(url);
   address.searchParams.set("audience", audience);
-  return textAt(await ask(address, { headers: { authorization: `bearer ${secret}` } }), "value");
+  return textAt(await ask(address, async () => ({ headers: { authorization: `bearer ${secret}` } })), "value");
 }
 
-function post(address: URL, body: object, token?: string): Promise<unknown> {
+function post(address: URL, body: () => Promise<object>, token?: string): Promise<unknown> {
   const headers = { "content-type": "application/json", ...(token === undefined ? {} : { "x-vault-token": token }) };
-  return ask(address, { method: "POST", headers, body: JSON.stringify(body) });
+  return ask(address, async () => ({ method: "POST", headers, body: JSON.stringify(await body()) }));
 }
 
 /** Asked again while nobody answers or the server is in trouble: signing twice harms nobody. */
-async function ask(address: URL, request: RequestInit): Promise<unknown> {
+async function ask(address: URL, request: () => Promise<RequestInit>): Promise<unknown> {
   for (let attempt = 1; ; attempt++) {
-    const answer = await fetch(address, { ...request, redirect: "error", signal: AbortSignal.timeout(WAIT_MS) }).catch(
-      (error: Error & { cause?: { code?: string } }) => error.cause?.code ?? error.name,
-    );
+    const answer = await fetch(address, {
+      ...(await request()),
+      redirect: "error",
+      signal: AbortSignal.timeout(WAIT_MS),
+    }).catch((error: Error & { cause?: { code?: string } }) => error.cause?.code ?? error.name);
     if (typeof answer !== "string" && answer.ok) return answer.json().catch(() => null);
     const isFinal = typeof answer !== "string" && answer.status < 500;
     if (isFinal || attempt === TRIES) {

@@ -122,7 +122,10 @@ function hostKeyAlgorithms(identity: HostIdentity): ServerHostKeyAlgorithm[] {
 function handshakeFailure(target: NodeTarget, phase: ConnectPhase, error: SshError, keys: PrivateKeys): ConnectFailure {
   if (error.level === "client-authentication") return keysRefused(target, keys.offers, null);
   if (error.level === "handshake") {
-    return connectFailure("unsupported-node", `no common SSH algorithm with ${place(target)}: ${error.message}`);
+    return connectFailure(
+      "unsupported-node",
+      `no common SSH algorithm with ${place(target)}: ${error.message}; transport: openssh supports more, such as post-quantum key exchange`,
+    );
   }
   if (phase === "authentication" && typeof error.code === "number") {
     return connectFailure("auth-failed", `${place(target)} ended the login of ${target.user}: ${error.message}`);

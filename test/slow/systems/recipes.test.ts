@@ -1,0 +1,67 @@
+import { readFileSync } from "node:fs";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { parse } from "yaml";
+import { FleetRepository, fleetFile } from "../../fleet/command-line.ts";
+import { type Fleet, startFleet } from "../../fleet/fleet.ts";
+
+const PACKAGES = ["postgresql", "python3-venv", "docker.io", "docker-compose", "iptables"];
+
+/** The node has no route out, so it builds the wheel and the image that the recipes name. */
+const OFFLINE = `set -e; mkdir -p /srv/wheels/shop-1.0.dist-info; cd /srv/wheels/shop-1.0.dist-info
+printf 'Metadata-Version: 2.1\\nName: shop\\nVersion: 1.0\\n' >METADATA; printf 'Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\n' >WHEEL; : >RECORD
+cd ..; echo 'print("imported")' >shop.py; python3 -m zipfile -c shop-1.0-py3-none-any.whl shop.py shop-1.0.dist-info
+printf '[global]\\nno-index = true\\nfind-links = /srv/wheels\\n' >/etc/pip.conf
+tar -ch /bin/busybox $(ldd /bin/busybox | grep -o '/[^ ]*') | docker import -c 'CMD ["/bin/busybox", "sleep", "9999"]' - shop:1.0`;
+
+let fleet: Fleet;
+let repository: FleetRepository;
+const environment = { DB_PASSWORD: "first 'password'" };
+
+const sh = async (command: string): Promise<string> =>
+  (await fleet.nodes[0].exec(command, { timeoutMs: 120_000 })).stdout.trim();
+const login = (password: string): Promise<string> =>
+  sh(`PGPASSWORD="${password}" psql -h 127.0.0.1 -U shop -Atc 'select current_database()'`);
+
+async function succeeds(...words: string[]): Promise<void> {
+  const { code, stdout, stderr } = await repository.rollcall(...words);
+  expect(code, (stdout + stderr).replace(/\s+/g, " ")).toBe(0);
+  expect(stdout + stderr).not.toContain(environment.DB_PASSWORD);
+}
+
+beforeAll(async () => {
+  fleet = await startFleet({ id: "recipes", nodes: 1, extraPackages: PACKAGES });
+  repository = new FleetRepository(fleet, environment);
+  expect(await sh(OFFLINE)).toMatch(/^sha256:/);
+});
+afterAll(async () => {
+  repository?.remove();
+  await fleet?.stop();
+});
+
+it("every recipe of the docs works", async () => {
+  const blocks = [...readFileSync("docs/recipes.md", "utf8").matchAll(/^```yaml\n(.*?)^```/gms)];
+  const resources = blocks.flatMap(([, text]) => parse(text, { schema: "failsafe" }));
+  repository.writeFleet({ host: JSON.stringify({ role: "host", version: "1", description: "Recipes.", resources }) });
+  repository.write({
+    "roster/fleet.yaml": fleetFile().replace("APP_KEY", "DB_PASSWORD").replace(" 2s", " 20s").replace("60s", "180s"),
+  });
+  repository.commit();
+  await succeeds("reconcile");
+  expect(await login(environment.DB_PASSWORD)).toBe("shop");
+  expect(await sh("uname -n; date +%Z; /opt/venv/bin/python -c 'import shop'")).toBe("web-01\nJST\nimported");
+  await expect.poll(() => sh("docker ps --format '{{.Image}}'"), { timeout: 60_000, interval: 500 }).toBe("shop:1.0");
+});
+
+it("a rotated password really changes", async () => {
+  const old = environment.DB_PASSWORD;
+  environment.DB_PASSWORD = "second-password";
+  await succeeds("reconcile");
+  expect([await login(old), await login(environment.DB_PASSWORD)]).toEqual(["", "shop"]);
+});
+
+it("flushed firewall rules are found and restored", async () => {
+  await sh("nft delete table inet host");
+  expect(await repository.rollcall("audit")).toMatchObject({ code: 1 });
+  await succeeds("apply", "n1");
+  expect(await sh("nft list table inet host")).toContain("policy drop");
+});
