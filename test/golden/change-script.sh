@@ -101,6 +101,13 @@ command -v setsid >/dev/null 2>&1 || setsid() { trap '' HUP; exec "$@"; }
 command -v base64 >/dev/null 2>&1 || base64() { tr -d '\n' | openssl base64 -d -A; }
 command -v sha256sum >/dev/null 2>&1 || sha256sum() { shasum -a 256 "$@" 2>/dev/null || openssl dgst -sha256 -r "$@"; }
 
+# The sync of uutils, which is one binary for all tools, flushes every file system unless it is given -d.
+for rc_po_bin in /usr/local/bin /usr/bin; do
+  if [ -z "$rc_portable" ] && [ -e "$rc_po_bin/sync" ] && [ "$rc_po_bin/sync" -ef "$rc_po_bin/stat" ]; then
+    sync() { { [ "$1" != -f ] && command sync -d "$@" 2>/dev/null; } || command sync "$@"; }
+  fi
+done
+
 rc_my_step() {
 PARCEL=$4 NODE=$5 STATE=$rc_state/undo/parcel:$4 PAYLOAD=''
 [ "$6" = none ] || PAYLOAD=/var/lib/rollcall-payload/$6
@@ -147,58 +154,77 @@ printf '%s\n' "$2" >"$rc_to.new" && sync "$rc_to.new" && mv -f -- "$rc_to.new" "
 rm -f -- "$rc_to.new"
 return 1
 }
-rc_clock() { rc_now=; { read -r rc_now rc_rest </proc/uptime; } 2>/dev/null; rc_now=${rc_now%%.*}; }
+rc_kill_after_seconds=10
+rc_clock() {
+  rc_now=
+  { read -r rc_now rc_rest </proc/uptime; } 2>/dev/null
+  rc_now=${rc_now%%.*}
+}
+
 rc_timed() {
-rc_clock
-rc_since=$rc_now
-timeout -k 10 "$rc_timeout" "$@"
-rc_left=$?
-case $rc_left in 124 | 137) ;; *) return "$rc_left" ;; esac
-rc_clock
-if [ -n "$rc_now" ]; then
-if [ $((rc_now - rc_since)) -lt "$rc_timeout" ]; then return "$rc_left"; fi
-elif [ "$rc_left" = 137 ]; then return 137
-fi
-rc_fail step-timeout "still running after $rc_timeout seconds: $1"
-return 124
+  rc_clock
+  rc_since=$rc_now
+  timeout -k "$rc_kill_after_seconds" "$rc_timeout" "$@"
+  rc_left=$?
+  # Older uutils report a timeout as 125.
+  case $rc_left in 124 | 125 | 137) ;; *) return "$rc_left" ;; esac
+  rc_clock
+  if [ -n "$rc_now" ]; then
+    if [ $((rc_now - rc_since)) -lt "$rc_timeout" ]; then return "$rc_left"; fi
+  elif [ "$rc_left" != 124 ]; then
+    return "$rc_left"
+  fi
+  rc_fail step-timeout "still running after $rc_timeout seconds: $1"
+  return 124
 }
+
 rc_fail() {
-[ "$rc_code" = step-timeout ] || { rc_code=$1 rc_detail=${2-}; }
-return 1
+  [ "$rc_code" = step-timeout ] || { rc_code=$1 rc_detail=${2-}; }
+  return 1
 }
+
 rc_record() { printf '%s\n' "$1" >>"$rc_outcome"; printf '%s\n' "$1"; }
 rc_words() { trap : PIPE; while IFS= read -r rc_line || [ -n "$rc_line" ]; do rc_record "log $rc_line"; done; }
+rc_no_health_data=no-health-data
+rc_words_kept=2000
 rc_step() {
-rc_index=$1 rc_role=$2 rc_told=$3 rc_why=''
-shift 3
-for rc_need; do
-case " $rc_failed " in *" $rc_need "*) rc_why=blocked ;; esac
-done
-if [ -z "$rc_lost" ]; then
-rc_read_fence
-[ "$rc_fence" = "$rc_epoch $rc_run" ] || rc_lost=yes
-fi
-[ -z "$rc_lost" ] || rc_why=fenced
-if [ -n "$rc_why" ]; then rc_record "end $rc_index skipped $rc_why"; return; fi
-rc_record "start $rc_index"
-printf '%s\n' "$rc_index" >>"$rc_begun"
-[ "$rc_told" = no ] || printf '\n%s step %s\n' "$rc_mark" "$rc_index" >&3
-printf '' >"$rc_log" || rc_log=/dev/null
-rc_said=$(
-exec 3>&- 9>&-
-rc_code='' rc_detail=''
-"rc_step_$rc_index" >>"$rc_log" 2>&1
-printf '%s %s %s' "$?" "${rc_code:--}" "$rc_detail"
-)
-rc_left=$?
-[ -n "$rc_said" ] || rc_said="$rc_left - "
-rc_status=${rc_said%% *} rc_said=${rc_said#* }
-rc_code=${rc_said%% *} rc_detail=${rc_said#* }
-if [ "$rc_status" = 0 ]; then rc_done="$rc_done$rc_index " && rc_record "end $rc_index done"; return; fi
-[ "$rc_code" = no-health-data ] || rc_failed="$rc_failed $rc_role"
-rc_record "end $rc_index failed $rc_status $rc_code"
-if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else tail -c 2000 "$rc_log"; fi | rc_words
+  rc_index=$1 rc_role=$2 rc_told=$3 rc_why=''
+  shift 3
+  for rc_need; do
+    case " $rc_failed " in *" $rc_need "*) rc_why=blocked ;; esac
+  done
+  if [ -z "$rc_lost" ]; then
+    rc_read_fence
+    [ "$rc_fence" = "$rc_epoch $rc_run" ] || rc_lost=yes
+  fi
+  [ -z "$rc_lost" ] || rc_why=fenced
+  if [ -n "$rc_why" ]; then
+    rc_record "end $rc_index skipped $rc_why"
+    return
+  fi
+  rc_record "start $rc_index"
+  printf '%s\n' "$rc_index" >>"$rc_begun"
+  [ "$rc_told" = no ] || printf '\n%s step %s\n' "$rc_mark" "$rc_index" >&3
+  printf '' >"$rc_log" || rc_log=/dev/null
+  rc_said=$(
+    exec 3>&- 9>&-
+    rc_code='' rc_detail=''
+    "rc_step_$rc_index" >>"$rc_log" 2>&1
+    printf '%s %s %s' "$?" "${rc_code:--}" "$rc_detail"
+  )
+  rc_left=$?
+  [ -n "$rc_said" ] || rc_said="$rc_left - "
+  rc_status=${rc_said%% *} rc_said=${rc_said#* }
+  rc_code=${rc_said%% *} rc_detail=${rc_said#* }
+  if [ "$rc_status" = 0 ]; then
+    rc_done="$rc_done$rc_index " && rc_record "end $rc_index done"
+    return
+  fi
+  [ "$rc_code" = "$rc_no_health_data" ] || rc_failed="$rc_failed $rc_role"
+  rc_record "end $rc_index failed $rc_status $rc_code"
+  if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else tail -c "$rc_words_kept" "$rc_log"; fi | rc_words
 }
+
 rc_prune() {
 set -- "$rc_state"/runs/*
 [ $# -gt 12 ] || return 0
@@ -296,7 +322,14 @@ if [ -r /etc/machine-id ]; then
 while IFS= read -r rc_line; do printf 'machine-id %s\n' "$rc_line"; done </etc/machine-id
 printf 'machine-id-rest %s\n' "$rc_line"
 fi
-if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; fi
+if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then
+echo 'has rpm'
+# rpm systems have no /run/reboot-required. They need a reboot when a core package is newer than the start of PID 1.
+rpm -q --qf '%{INSTALLTIME}\n' kernel kernel-core kernel-rt kernel-uek linux-firmware microcode_ctl glibc systemd dbus dbus-broker 2>/dev/null |
+  awk 'FILENAME == "/proc/stat" { if ($1 == "btime") booted = $2; next }
+    FILENAME == "/proc/1/stat" { booted += $22 / 100 + 1; next }
+    $1 + 0 > booted { print "reboot-required"; exit }' /proc/stat /proc/1/stat -
+fi
 if [ -d /run/systemd/system ] && command -v systemctl >/dev/null 2>&1; then echo 'has systemd'; fi
 command -v curl >/dev/null 2>&1 || command -v wget >/dev/null 2>&1 || printf 'fetches-nothing %s\n' "$(uname -m)"
 rc_read_fence
@@ -332,6 +365,7 @@ rc_leave() { rc_section verdict; printf '%s\n' "$*"; rc_end 0; }
 # Succeeds if the file system of the directory $1 has less than $2 KiB free, or no free inode.
 rc_disk_full() {
   [ -d "$1" ] || set -- "${1%/*}/" "$2"
+  # shellcheck disable=SC2046
   set -- "$2" $(stat -f -c '%a %S %c %d' -- "$1" 2>/dev/null)
   [ $# = 5 ] || return 1
   [ $(($2 * $3 / 1024)) -lt "$1" ] || { [ "$4" != 0 ] && [ "$5" = 0 ]; }

@@ -1,6 +1,8 @@
+import { TEXT_LIMIT } from "../../model/node/node-question.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { actedOn } from "./steps.ts";
@@ -15,7 +17,9 @@ export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly 
   const resources = roles
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
     .flatMap((role) => role.resources.filter(({ record }) => !isHealthCheck(record)));
-  const first = resources.findIndex((one) => acted.has(one) && resourceType(one.record.type).hasSideEffects === true);
+  const first = resources.findIndex(
+    (one) => acted.has(one) && (resourceType(one.record.type).hasSideEffects === true || movesKeyFiles(one)),
+  );
   if (first === -1) return [];
   // Neighbours of one type stay together, so that adjacent packages remain one transaction.
   const isInBatch = (index: number): boolean => {
@@ -37,4 +41,12 @@ export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly 
   // Independent units come last, and may require what is deferred.
   const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));
   return checkpoint === -1 ? [] : [...resources.slice(checkpoint), ...independents];
+}
+
+/** Later accounts get their keys where the new settings of sshd look for them. */
+function movesKeyFiles(resource: Declared): boolean {
+  const { content } = resource;
+  if (content === null || content.size > TEXT_LIMIT || !declaredPath(resource)?.startsWith("/etc/ssh/sshd_config"))
+    return false;
+  return /^\s*AuthorizedKeysFile\b/im.test(new TextDecoder().decode(content.bytes()));
 }

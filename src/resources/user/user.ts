@@ -94,6 +94,7 @@ export const user: ResourceType<UserRecord> = {
     );
   },
   mayLockOut: () => true,
+  readsEarlier: ({ authorized_keys }) => authorized_keys !== undefined,
   agrees: (one, other) => agreeExceptFor(one, other, "groups", "append", "system"),
   stands: ({ record }, facts) => (accountOf(record.name, facts) ?? null) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),

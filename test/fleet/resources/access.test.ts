@@ -47,6 +47,14 @@ describe("declared keys are the ones that log in", () => {
     await sshd("");
   });
 
+  it("with a key location that the same change introduces", async () => {
+    const content = `AuthorizedKeysFile /etc/ssh/moved/%u ${SHARED}\n`;
+    await host.applies([{ type: "file", path: "/etc/ssh/sshd_config.d/00.conf", content }, person("eli")]);
+    expect(await opens("good", "eli")).toBe(true);
+    await host.applies([absent("eli")]);
+    await sshd("");
+  });
+
   it("or the account is not applied: a linked key file, a truncated key", async () => {
     await host.sh("cp /root/evil.pub /etc/evil; ln -sf /etc/evil /home/ana/.ssh/authorized_keys");
     await host.fails([person("ana", { authorized_keys: [] })], "link-in-the-way");

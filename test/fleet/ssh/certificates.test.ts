@@ -33,7 +33,7 @@ function baseRole(version: number, revoked: readonly string[] = []): string {
       [line, ...revoked.map((key) => blanks + key)].join("\n"),
     );
   const role = `role: host\nversion: ${version}\ndescription: Test.\nresources:\n${text}`;
-  expect(parse(role).resources).toHaveLength(4);
+  expect(parse(role).resources).toHaveLength(3);
   return role;
 }
 

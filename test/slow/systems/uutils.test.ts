@@ -39,4 +39,14 @@ gpgconf --kill all`);
     await host.applies([{ ...repository, key: right }]);
     expect(await host.sh("apt-cache policy demo-tool")).toContain("/srv/signed");
   });
+
+  it("ufw rules that close port 22 are loaded and rolled back", async () => {
+    await host.sh(`set -e; sed -i 's/^IPV6=.*/IPV6=no/; s/^IPT_SYSCTL=/#&/' /etc/default/ufw
+ufw logging off; ufw default reject; ufw allow 22/tcp; ufw --force enable`);
+    await host.fails(
+      [{ type: "line", path: "/etc/ufw/user.rules", match: "--dport 22 ", state: "absent" }],
+      "n1 rolled-back",
+    );
+    expect(await host.node.ssh("sudo -n ufw status")).toMatchObject({ stdout: expect.stringContaining("22/tcp") });
+  });
 });
