@@ -1,6 +1,6 @@
 import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
-import type { PatchRecord } from "../resources/patch/patch.ts";
+import type { PatchRecord } from "../resources/patch/patch-record.ts";
 import type { KindOfParcel } from "./command-parcel.ts";
 import { ROLES } from "./role.ts";
 

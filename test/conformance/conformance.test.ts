@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
+import { readDepartures } from "./departures.ts";
+import { readResults } from "./mutations/results.ts";
 import { namedRows, rowsNamedIn } from "./named-rows.ts";
 import { conformancePage } from "./page.ts";
 import { readRows } from "./rows.ts";
 
-/** What is built: each of its rows must have a test. A capability joins when it is finished. */
-const FINISHED = ["roles", "parcels", "upgrades", "components", "agents", "bootstrap"];
-
 const rows = readRows();
+const departures = readDepartures();
 const named = namedRows();
 
 describe("the rows of the source documents", () => {
-  it("each have a test that names them, once what they are about is built", () => {
+  it("each have a test that names them", () => {
     const proved = new Set(named.map(({ id }) => id));
-    const missing = rows.filter(({ id, capability }) => FINISHED.includes(capability) && !proved.has(id));
+    const missing = rows.filter(({ id }) => !proved.has(id));
     expect(missing.map(({ id, requirement }) => `${id}: ${requirement}`)).toEqual([]);
   });
 
@@ -22,8 +22,14 @@ describe("the rows of the source documents", () => {
     expect(wrong.map(({ id, file, line }) => `${file}:${line}: ${id}`)).toEqual([]);
   });
 
-  it("are docs/conformance.md; `npm run docs` writes it anew", async () => {
-    await expect(conformancePage(rows, named)).toMatchFileSnapshot("../../docs/conformance.md");
+  it("exist when a departure lists them, and are listed once", () => {
+    const unlisted = new Set(rows.map(({ id }) => id));
+    expect(departures.filter(({ id }) => !unlisted.delete(id))).toEqual([]);
+  });
+
+  it("match README.md, which `npm run docs` regenerates", async () => {
+    const page = conformancePage(rows, { named, departures, mutations: readResults() });
+    await expect(page).toMatchFileSnapshot("README.md");
   });
 });
 

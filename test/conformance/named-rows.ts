@@ -7,6 +7,8 @@ export interface NamedRow {
   readonly line: number;
   /** Whether a test, a data case or an assertion begins there, or right below the comment that names the row. */
   readonly atTest: boolean;
+  /** The title of that test or data case; empty if none was found. */
+  readonly title: string;
 }
 
 const ROW = /\b(?:fleet-state|host-state|rollout-model|upgrade-rollout)\/\d+\.[a-z0-9-]+/g;
@@ -26,7 +28,17 @@ export function rowsNamedIn(file: string, text: string): readonly NamedRow[] {
   return lines.flatMap((line, index) => {
     const ids = line.match(ROW) ?? [];
     if (ids.length === 0) return [];
-    const subject = lines.slice(index).find((below) => !COMMENT.test(below)) ?? "";
-    return ids.map((id) => ({ id, file, line: index + 1, atTest: !COMMENT.test(line) || TEST.test(subject) }));
+    const start = lines.findIndex((below, at) => at >= index && !COMMENT.test(below));
+    const atTest = !COMMENT.test(line) || TEST.test(lines[start] ?? "");
+    return ids.map((id) => ({ id, file, line: index + 1, atTest, title: titleAt(lines, start) }));
   });
+}
+
+const OPENING = /^\s*(?:it|test|describe)\b|^- /;
+const TITLE = /^- (?:name|case): ["']?(.*?)["']?$|(?:\b(?:it|test|describe)|\))\(\s*"((?:[^"\\]|\\.)*)"/m;
+
+function titleAt(lines: readonly string[], line: number): string {
+  const opening = lines.findLastIndex((above, at) => at <= line && OPENING.test(above));
+  const [, ofCase, ofTest] = TITLE.exec(lines.slice(opening).join("\n")) ?? [];
+  return ofCase ?? ofTest ?? "";
 }

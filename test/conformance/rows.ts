@@ -23,7 +23,7 @@ const documentSchema = z.record(
 export function readRows(): readonly Row[] {
   const folder = "test/conformance";
   return readdirSync(folder)
-    .filter((file) => file.endsWith(".yaml"))
+    .filter((file) => file.endsWith(".yaml") && file !== "departures.yaml")
     .flatMap((file) => {
       const document = documentSchema.parse(parse(readFileSync(`${folder}/${file}`, "utf8")));
       return Object.entries(document).flatMap(([section, capabilities]) =>

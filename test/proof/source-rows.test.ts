@@ -30,6 +30,8 @@ it("steps are judged as the source asks", () => {
   expect(verdictOf("echo ok")).toBe("noop");
   // rollout-model/2.noop-python
   expect(verdictOf('python -c "pass"')).toBe("noop");
+  // rollout-model/2.read-user-service
+  expect(verdictOf("systemctl --user is-active my-agent")).toBe("provable");
   // rollout-model/2.read-config-value
   expect(
     judgeStep({ text: 'python3 -c "import conf; raise SystemExit(conf.LIMIT != 5)"', field: "verify", shell: "sh" }),

@@ -37,6 +37,13 @@ describe("a verify that names a fact", () => {
     expect(judged(verify, { paths: { "/etc/x": null } }).finding).not.toBeNull();
   });
 
+  // rollout-model/5.evidence
+  it("keeps the first 400 characters of what it read as evidence", () => {
+    const path = "/folder".repeat(80);
+    const { evidence } = judged({ check_file: { path, sha256: SHA } }, { paths: { [path]: { sha256: SHA } } });
+    expect(evidence).toBe(path.slice(0, 400));
+  });
+
   it("reads a service and the version of a package", () => {
     const service = { service_active: "nginx" };
     expect(judged(service, { units: { "nginx.service": { activeState: "active" } } }).finding).toBeNull();

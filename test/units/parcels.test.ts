@@ -135,6 +135,13 @@ describe("a parcel", () => {
     const run = await desk.reconcile();
     expect([run.exit, run.next[0]]).toEqual([1, expect.stringMatching(/^rollcall node claim n1 parcel:tz/)]);
     expect(passing(desk)).toEqual([false, false, false]);
+    const digest = (await desk.board()).document.units.find(({ unit }) => unit === UNIT)?.digest;
+    const claims = [{ unit: UNIT, digest, note: "moved", by: "octocat", at: "2026-11-30" }];
+    desk.merge({
+      "roster/nodes/n1.yaml": JSON.stringify({ ...JSON.parse(desk.files["roster/nodes/n1.yaml"]), claims }),
+    });
+    const { units } = (await desk.board()).document;
+    expect(units).toContainEqual(expect.objectContaining({ unit: UNIT, applied: [], claimed: ["n1"] }));
   });
 
   // rollout-model/1.claimed-noop rollout-model/5.both-ok-claimed
@@ -218,12 +225,26 @@ describe("a parcel", () => {
     expect(passing(desk)).toEqual([false, false, false]);
   });
 
+  // rollout-model/7.apply-2-signature
+  it("runs nowhere without the signature that the fleet requires", async () => {
+    const desk = deskWith();
+    desk.merge({ "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "3", signatures: "required" }) });
+    const apply = await desk.apply({ unit: UNIT });
+    expect([apply.exit, apply.text]).toEqual([2, expect.stringContaining("signature")]);
+    expect(passing(desk)).toEqual([false, false, false]);
+  });
+
   // rollout-model/1.status-old-records
   it("has its status computed each time, and no file of it changes", async () => {
     const desk = deskWith();
     await desk.reconcile();
     expect(desk.files["parcels/tz/registration.yaml"]).toBe(parcelFiles()["parcels/tz/registration.yaml"]);
     expect([...desk.refs.observed.files.keys()].filter((path) => path.includes("status"))).toEqual([]);
+    expect((await desk.board()).exit).toBe(0);
+    const replaced = JSON.stringify({ ...JSON.parse(desk.files["roster/nodes/n1.yaml"]), machine_id: "f".repeat(64) });
+    desk.merge({ "roster/nodes/n1.yaml": replaced });
+    const { units } = (await desk.board()).document;
+    expect(units).toContainEqual(expect.objectContaining({ unit: UNIT, applied: ["n2", "n3"] }));
   });
 
   it("that is a draft, or withdrawn, is nothing to a run", async () => {

@@ -52,7 +52,7 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   "proof-lost":
     "It was applied, and changed on the node since. rollcall check NODE shows how, rollcall apply NODE mends it.",
   "not-repeated":
-    "The parcel ran before the node's name or address changed. Run it here with rollcall apply --unit, or decline it.",
+    "The parcel ran before the node's name or address changed. Run it here with rollcall apply --unit UNIT NODE, or decline it.",
   "other-machine": "Another machine stands at the node's address now, and has nothing yet.",
   unfinished: "A run ended in the middle. The next one goes on.",
   unread: "The node was not read since it or what is asked of it changed. The next run reads it.",

@@ -116,11 +116,13 @@ profile: api
 source_version: [v1.4.0, v1.4.1]
 binary_name: api
 target_version: v1.5.0
-target_url: https://downloads.example.org/api-v1.5.0
+target_url: https://downloads.example.org/api-v1.5.0.tar.gz
+archive_member: bin/api
 target_checksum: sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
 state_compatibility: { migration_type: breaking, notes: "a new index" }
 recovery_plan: Restore /var/lib/api from the backup of the night before.
 acknowledge_state_risk: true
+confirm: false
 config_changes:
   - { path: /etc/api.toml, template: api.toml, overrides: { workers: "8" } }
 strategy: { type: canary, canary_size: 1, batch_size: 5, failure_threshold: 0.1, health_wait: 2m }

@@ -50,6 +50,8 @@ ${exampleFile("parcels/2026-11-utc/parcel.yaml")}
 
 ${fieldTable(fileFields(patchSchema))}
 
+${table(["severity", "reason", "when"], resourceType("patch").docs.reasons.map(reasonRow))}
+
 ## registration.yaml
 
 \`rollcall register\` writes it.

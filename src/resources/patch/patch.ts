@@ -4,17 +4,7 @@ import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import type { ResourceType } from "../contract.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
-
-export interface PatchRecord {
-  readonly type: "patch";
-  readonly id: string;
-  /** Where the node keeps the result, relative to its state directory. */
-  readonly receipt: string;
-  readonly updates: "all" | "security";
-  /** Package names, which may have wildcards. */
-  readonly exclude: readonly string[];
-  readonly timeoutMs: number;
-}
+import type { PatchRecord } from "./patch-record.ts";
 
 /** The evidence in observed state holds 4,000 characters. The node keeps the whole list. */
 const EVIDENCE_LENGTH = 3500;

@@ -209,6 +209,7 @@ describe("the board", () => {
     const fleet = fleetOf({ ...FOUR, "desk-02": has({ declines }) });
     fleet.run();
     expect(drawn(fleet).exit).toBe(0);
+    expect(drawn(fleet).board.units).toMatchObject([{ not_for_me: [{ node: "desk-02" }] }]);
   });
 
   // rollout-model/1.four-states

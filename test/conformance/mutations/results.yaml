@@ -1,0 +1,196 @@
+# Written by `npm run test:mutations`.
+rollout-model/1.applied:
+  detail: the four states are applied only by a marker of this digest and machine that nothing contradicts, whatever else is said
+  outcome: caught
+rollout-model/1.applied-only-counts:
+  detail: the board claimed-and-declined ends with exit 1
+  outcome: caught
+rollout-model/1.board-apart:
+  detail: no test gave a usable result
+  outcome: not run
+rollout-model/1.claimed-by-hand:
+  detail: "'words.yaml' 'claimed'"
+  outcome: caught
+rollout-model/1.claimed-noop:
+  detail: a parcel whose verify proves nothing runs once, and counts as claimed
+  outcome: caught
+rollout-model/1.claimed-prose:
+  detail: "tests that still pass: 1"
+  outcome: survived
+rollout-model/1.four-states:
+  detail: the four states are exclusive and exhaustive, and each says all that it must
+  outcome: caught
+rollout-model/1.not-for-me:
+  detail: "'words.yaml' 'declined'"
+  outcome: caught
+rollout-model/1.pending-no-answer:
+  detail: "'behind.yaml' 'never reported'"
+  outcome: caught
+rollout-model/1.pending-no-marker:
+  detail: "'proof.yaml' 'never proved'"
+  outcome: caught
+rollout-model/1.status-computed:
+  detail: "the board follows the record at once: a node without its marker is pending"
+  outcome: caught
+rollout-model/1.status-old-records:
+  detail: "tests that still pass: 1"
+  outcome: survived
+rollout-model/2.apply-delivers:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.empty:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.fact-older-than-change:
+  detail: "a parcel whose verify was green before anything ran shows nothing: it waits for an operator"
+  outcome: caught
+rollout-model/2.judged-before-running:
+  detail: registers what proves nothing, with a loud warning that names step, verdict and what to write
+  outcome: caught
+rollout-model/2.non-ascii:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.noop-colon:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.noop-echo:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.noop-exit-0:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.noop-python:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.noop-true:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.prose:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.read-config-value:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.read-file-hash:
+  detail: a verify that names a fact holds a file against its hash
+  outcome: caught
+rollout-model/2.read-user-service:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/2.unprovable-claimed-only:
+  detail: "tests that still pass: 1"
+  outcome: survived
+rollout-model/2.unprovable-registers:
+  detail: registers what proves nothing, with a loud warning that names step, verdict and what to write
+  outcome: caught
+rollout-model/2.verify-reads:
+  detail: steps are judged as the source asks
+  outcome: caught
+rollout-model/3.escape-loud:
+  detail: prints an escape first, with gate, author and reason
+  outcome: caught
+rollout-model/3.no-other-escape:
+  detail: "'files.yaml' 'a delivery that nothing brings'"
+  outcome: caught
+rollout-model/3.node-local-path:
+  detail: no test gave a usable result
+  outcome: not run
+rollout-model/3.node-local-path-escape:
+  detail: no test gave a usable result
+  outcome: not run
+rollout-model/3.portability-chmod:
+  detail: "'systems.yaml' 'a Unix command for a Windows node'"
+  outcome: caught
+rollout-model/3.portability-escape:
+  detail: "'systems.yaml' 'PowerShell for a Linux node'"
+  outcome: caught
+rollout-model/3.portability-os-mix:
+  detail: "tests that still pass: 1"
+  outcome: survived
+rollout-model/3.portability-powershell:
+  detail: "'systems.yaml' 'PowerShell for a Linux node'"
+  outcome: caught
+rollout-model/3.promised-delivery:
+  detail: "'files.yaml' 'a delivery that nothing brings'"
+  outcome: caught
+rollout-model/3.promised-delivery-escape:
+  detail: "'files.yaml' 'a delivery that nothing brings'"
+  outcome: caught
+rollout-model/3.rollback-missing:
+  detail: "'rollback.yaml' 'a risky parcel without a rollback'"
+  outcome: caught
+rollout-model/3.rollback-safe:
+  detail: "'rollback.yaml' 'a risky parcel without a rollback'"
+  outcome: caught
+rollout-model/3.unknown-target:
+  detail: "'targets.yaml' 'a node that is not there'"
+  outcome: caught
+rollout-model/3.unknown-target-alias:
+  detail: "'targets.yaml' 'the same name as an alias'"
+  outcome: caught
+rollout-model/3.unresolvable-file:
+  detail: "'files.yaml' 'a script that is not shipped'"
+  outcome: caught
+rollout-model/3.unresolvable-file-escape:
+  detail: "'files.yaml' 'a script that is not shipped'"
+  outcome: caught
+rollout-model/4.canary-default:
+  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  outcome: caught
+rollout-model/4.canary-override:
+  detail: the canary is one that the author names
+  outcome: caught
+rollout-model/4.canary-same-class:
+  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  outcome: caught
+rollout-model/4.claimed-no-gate:
+  detail: "a claimed canary stops each wave until a person approves it: exit 0"
+  outcome: caught
+rollout-model/4.concurrent:
+  detail: the canary has a second one of its kind beside it when changes are concurrent
+  outcome: caught
+rollout-model/4.gate-proof:
+  detail: with notes rollout a canary that fails keeps the change from the others, and the fix begins there
+  outcome: caught
+rollout-model/4.rollback-before:
+  detail: a parcel that fails stops at its canary, and its rollback is printed
+  outcome: caught
+rollout-model/4.safe-on-record:
+  detail: "tests that still pass: 2"
+  outcome: survived
+rollout-model/4.safe-one-wave:
+  detail: with role waves what is safe goes to all in one wave
+  outcome: caught
+rollout-model/4.wave-canary:
+  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  outcome: caught
+rollout-model/4.wave-other-class:
+  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  outcome: caught
+rollout-model/4.wave-other-mandatory:
+  detail: the second canary is missed loudly when it is the only target
+  outcome: caught
+rollout-model/4.wave-refused:
+  detail: no test gave a usable result
+  outcome: not run
+rollout-model/4.wave-rest:
+  detail: the canary is of the majority class and OS; a node of another class follows, then the rest
+  outcome: caught
+rollout-model/5.both-ok:
+  detail: with notes rollout a new unit goes to a canary, one of another class, and the rest; then nothing is due, and nobody is asked
+  outcome: caught
+rollout-model/5.both-ok-claimed:
+  detail: a parcel whose verify proves nothing runs once, and counts as claimed
+  outcome: caught
+rollout-model/5.verify-fails:
+  detail: with role rollout a service that dies after its start passes no canary
+  outcome: caught
+rollout-model/5.verify-first:
+  detail: "tests that still pass: 3"
+  outcome: survived
+rollout-model/6.decline-clears:
+  detail: "tests that still pass: 1"
+  outcome: survived
+rollout-model/7.board-1-claimed:
+  detail: the board claimed-and-declined ends with exit 1
+  outcome: caught

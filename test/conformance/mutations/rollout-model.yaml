@@ -1,0 +1,325 @@
+# Each entry breaks the rule of its rows by replacing one piece of source text. See run.ts.
+- rows: [1.four-states]
+  file: src/plan/status/status.ts
+  find: return unit.targets.map((target, index) => cellOf(
+  replace: return unit.targets.slice(0, -1).map((target, index) => cellOf(
+- rows: [1.claimed-by-hand, 1.claimed-prose]
+  file: src/plan/status/status.ts
+  find: 'state: "claimed", note: claim.note,'
+  replace: 'state: "applied", grade: "transition", lastRead: claim.at, note: claim.note,'
+- rows: [1.pending-no-marker]
+  file: src/plan/status/status.ts
+  find: return pendingCell(unit, target, node, proof, context);
+  replace: 'return proof.kind === "none" ? { ...of, state: "not-for-me", reason: "no marker", by: "x" } : pendingCell(unit, target, node, proof, context);'
+- rows: [1.pending-no-answer]
+  file: src/plan/status/status.ts
+  find: const illegible =
+  replace: 'if (!heartbeat?.observed_at) return { node: node.name, unit: unit.id, state: "not-for-me", reason: "silent", by: "x" }; const illegible ='
+- rows: [1.not-for-me, 6.decline-clears]
+  file: src/plan/status/status.ts
+  find: if (decline !== undefined) return
+  replace: if (false) return
+- rows: [1.status-computed, 1.status-old-records]
+  file: src/plan/status/status.ts
+  find: cellOf(unit, target, proofs[index] ?? NO_PROOF, context));
+  replace: '{ const key = unit.id + target.node; if (cellsOf[key]?.state !== "applied") cellsOf[key] = cellOf(unit, target, proofs[index] ?? NO_PROOF, context); return cellsOf[key]; });'
+- rows: [1.claimed-noop, 2.unprovable-claimed-only, 5.both-ok-claimed]
+  file: src/plan/status/status.ts
+  find: proof.kind === "valid" && unit.provable &&
+  replace: proof.kind === "valid" &&
+- rows: [1.applied]
+  file: src/plan/status/proof-standing.ts
+  find: if (marker.digest !== digest) return
+  replace: if (false) return
+- rows: [1.applied-only-counts, 7.board-1-claimed]
+  file: src/plan/fleet/board.ts
+  find: pending.length > 0 || claimed.length > 0
+  replace: pending.length > 0
+- rows: [1.board-apart]
+  file: src/render/board/board-view.ts
+  find: "count: unit.applied.length,"
+  replace: "count: unit.applied.length + unit.claimed.length,"
+- rows: [2.judged-before-running]
+  file: src/commands/parcels/prepare-registration.ts
+  find: if (field === "rollback" || (provable && verdict !== "weak")) return [];
+  replace: return [];
+- rows: [2.unprovable-registers]
+  file: src/commands/parcels/prepare-registration.ts
+  find: '"unprovable", severity: "warning"'
+  replace: '"unprovable", severity: "error"'
+- rows: [2.apply-delivers]
+  file: src/proof/conclude.ts
+  find: judgement("reads-only",
+  replace: judgement("provable",
+- rows: [2.verify-reads]
+  file: src/proof/conclude.ts
+  find: if (changed !== undefined)
+  replace: if (false)
+- rows: [2.empty]
+  file: src/proof/proof.ts
+  find: judgement("empty",
+  replace: judgement("provable",
+- rows: [2.prose]
+  file: src/proof/proof.ts
+  find: ?? prose(text);
+  replace: ;
+- rows: [2.non-ascii]
+  file: src/proof/proof.ts
+  find: const fault =
+  replace: if (/[^\0-~]/.test(text)) return judgement("prose", {}); const fault =
+- rows: [2.noop-exit-0]
+  file: src/proof/proof.ts
+  find: const fault =
+  replace: if (text === "exit 0") return judgement("provable", {}); const fault =
+- rows: [2.noop-true]
+  file: src/proof/proof.ts
+  find: const fault =
+  replace: if (text === "true") return judgement("provable", {}); const fault =
+- rows: [2.noop-colon]
+  file: src/proof/proof.ts
+  find: const fault =
+  replace: if (text === ":") return judgement("provable", {}); const fault =
+- rows: [2.noop-echo]
+  file: src/proof/proof.ts
+  find: const fault =
+  replace: if (text.startsWith("echo ")) return judgement("provable", {}); const fault =
+- rows: [2.read-user-service]
+  file: src/proof/proof.ts
+  find: const fault =
+  replace: if (text.includes("--user")) return judgement("noop", {}); const fault =
+- rows: [2.noop-python]
+  file: src/proof/programs/behaviours/scripts.ts
+  find: ": programText(call, code.text);"
+  replace: ": asks(call);"
+- rows: [2.read-config-value]
+  file: src/proof/programs/behaviours/scripts.ts
+  find: ": programText(call, code.text);"
+  replace: ': programText(call, "pass");'
+- rows: [2.fact-older-than-change]
+  file: src/units/command-parcel.ts
+  find: "mustFailFirst: provable"
+  replace: "mustFailFirst: false"
+- rows: [2.read-file-hash]
+  file: src/resources/procedure/verify.ts
+  find: "holds: found === wanted"
+  replace: 'holds: found !== "no such file"'
+- rows: [3.unknown-target]
+  file: src/gates/index.ts
+  find: "[unknownTarget,"
+  replace: "["
+- rows: [3.promised-delivery]
+  file: src/gates/index.ts
+  find: "[promisedDelivery,"
+  replace: "["
+- rows: [3.unresolvable-file]
+  file: src/gates/index.ts
+  find: ", unresolvableFile,"
+  replace: ","
+- rows: [3.node-local-path]
+  file: src/gates/index.ts
+  find: ", nodeLocalPath,"
+  replace: ","
+- rows: [3.rollback-missing]
+  file: src/gates/index.ts
+  find: ", rollback]"
+  replace: "]"
+- rows: [3.unknown-target-alias]
+  file: src/desired/selectors.ts
+  find: node.aliases.includes(written)
+  replace: "false"
+- rows: [3.promised-delivery-escape, 3.unresolvable-file-escape, 3.node-local-path-escape, 3.portability-escape]
+  file: src/commands/parcels/pass-gates.ts
+  find: "[...allowed,"
+  replace: "["
+- rows: [3.rollback-safe]
+  file: src/commands/parcels/pass-gates.ts
+  find: risk === "safe" ?
+  replace: false ?
+- rows: [3.no-other-escape]
+  file: src/commands/parcels/pass-gates.ts
+  find: passes.includes(gate.escape)
+  replace: passes.length > 0
+- rows: [3.portability-powershell]
+  file: src/gates/portability.ts
+  find: if (isPowerShell) return
+  replace: if (false) return
+- rows: [3.portability-chmod]
+  file: src/gates/portability.ts
+  find: return isPowerShell ? null
+  replace: return true ? null
+- rows: [3.portability-os-mix]
+  file: src/gates/portability.ts
+  find: const named =
+  replace: if (nodes.length * 2 < targets.length) return []; const named =
+- rows: [3.escape-loud]
+  file: src/render/repository/registration.ts
+  find: escapeLines(registration.escapes, paint)
+  replace: '""'
+- rows: [4.wave-canary]
+  file: src/strategies/waves.ts
+  find: "? fromCanary(pool, input) :"
+  replace: "? { ...fromCanary(pool, input), waves: theRest(pool) } :"
+- rows: [4.wave-other-class]
+  file: src/strategies/waves.ts
+  find: mostUnlike(pool.filter(isOther),
+  replace: mostUnlike(pool.filter((one) => !isOther(one) && !first.includes(one)),
+- rows: [4.wave-other-mandatory]
+  file: src/strategies/waves.ts
+  find: "second_canary: { missing: second.node === null,"
+  replace: "second_canary: { missing: false,"
+- rows: [4.wave-rest]
+  file: src/strategies/waves.ts
+  find: "!early.has(candidate)"
+  replace: "true"
+- rows: [4.gate-proof]
+  file: src/strategies/waves.ts
+  find: if (failed.length === 0) return null;
+  replace: return null;
+- rows: [4.concurrent]
+  file: src/strategies/waves.ts
+  find: policy.concurrent &&
+  replace: false &&
+- rows: [4.canary-same-class, 4.canary-default]
+  file: src/strategies/canary.ts
+  find: b.size - a.size
+  replace: a.size - b.size
+- rows: [4.canary-override]
+  file: src/strategies/canary.ts
+  find: if (named !== undefined)
+  replace: if (false)
+- rows: [4.safe-one-wave]
+  file: src/strategies/safe.ts
+  find: .sort(byName))],
+  replace: .sort(byName))].flat().map((name) => [name]),
+- rows: [4.claimed-no-gate]
+  file: src/plan/fleet/next-round.ts
+  find: claimedCanary(standing) ??
+  replace: null ??
+- rows: [4.wave-refused]
+  file: src/plan/fleet/selected-nodes.ts
+  find: ...later] = next.waves;
+  replace: ...later] = [next.waves.flat()];
+- rows: [4.safe-on-record]
+  file: src/desired/schema/role.ts
+  find: .default("risky")
+  replace: .default("safe")
+- rows: [4.rollback-before]
+  file: src/plan/document/planned-unit.ts
+  find: "how: rollback.trim()"
+  replace: 'how: "unknown"'
+- rows: [5.both-ok]
+  file: src/plan/status/status.ts
+  find: proof.kind === "valid" && unit.provable &&
+  replace: false &&
+- rows: [5.verify-first, 5.verify-fails]
+  file: src/engine/visit/node-verdict.ts
+  find: if (!isConverged(enforced.map((entry) => entry.item)))
+  replace: if (false)
+- rows: [5.verify-fails-message]
+  file: src/engine/visit/node-verdict.ts
+  find: AFTER_STEPS[reason] ?? reason
+  replace: reason
+- rows: [5.already-true]
+  file: src/engine/visit/markers.ts
+  find: ': "already-true";'
+  replace: ': "transition";'
+- rows: [5.apply-fails]
+  file: src/engine/visit/markers.ts
+  find: if (outcome.outcome !== "converged") return
+  replace: if (outcome.outcome === "not-converged") return
+- rows: [5.twice]
+  file: src/resources/procedure/procedure.ts
+  find: "return reading.exit === 0 ? null :"
+  replace: 'return reading.exit === 0 ? { ...run("verify-fails", {}), severity: "warn" } :'
+- rows: [5.apply-fails-rollback]
+  file: src/resources/procedure/procedure.ts
+  find: "undo: record.rollback === null ?"
+  replace: "undo: true ?"
+- rows: [5.evidence]
+  file: src/resources/procedure/procedure.ts
+  find: said.slice(0, OUTPUT_LIMIT)
+  replace: said
+- rows: [6.never-reported]
+  file: src/plan/status/reachability.ts
+  find: if (heartbeat === undefined) return {
+  replace: if (heartbeat === undefined) return null && {
+- rows: [6.down]
+  file: src/plan/status/reachability.ts
+  find: "down: downStanding("
+  replace: "down: false && downStanding("
+- rows: [6.decline]
+  file: src/desired/schema/node.ts
+  find: "declines: keys.declines,"
+  replace: "declines: [],"
+- rows: [6.decline-reason]
+  file: src/desired/schema/node.ts
+  find: "unit: unitId, reason: text,"
+  replace: 'unit: unitId, reason: z.string().default(""),'
+- rows: [6.down-dated]
+  file: src/desired/schema/node.ts
+  find: "since: moment }"
+  replace: 'since: z.string().default("") }'
+- rows: [6.down-recheck]
+  file: src/model/scalar.ts
+  find: /^(reachable|tcp
+  replace: /^(.*|tcp
+- rows: [6.down-expires]
+  file: src/plan/status/down-verdict.ts
+  find: DOWN_DAYS = 30
+  replace: DOWN_DAYS = 31
+- rows: [6.down-asked-again]
+  file: src/engine/audit/recheck-down-nodes.ts
+  find: node.down !== null &&
+  replace: false &&
+- rows: [7.board-1-pending]
+  file: src/plan/fleet/board.ts
+  find: pending.length > 0 || claimed.length > 0
+  replace: claimed.length > 0
+- rows: [7.board-mid-rollout]
+  file: src/plan/fleet/board.ts
+  find: pending.length > 0 || claimed.length > 0
+  replace: (pending.length > 0 && applied.length === 0) || claimed.length > 0
+- rows: [7.board-0]
+  file: src/plan/fleet/board.ts
+  find: "? 4 : 0;"
+  replace: "? 4 : 1;"
+- rows: [7.apply-0-applied, 7.apply-0-already, 7.apply-0-claimed]
+  file: src/commands/nodes/apply-exit.ts
+  find: return EXIT.ok;
+  replace: return EXIT.failed;
+- rows: [7.apply-1-apply, 7.apply-1-verify]
+  file: src/commands/nodes/apply-exit.ts
+  find: "EXIT.refused : EXIT.failed"
+  replace: "EXIT.refused : EXIT.ok"
+- rows: [7.apply-2-identity]
+  file: src/engine/node/observe-node.ts
+  find: node.machineId !== identity.machineId
+  replace: "false"
+- rows: [7.apply-2-wave]
+  file: src/commands/nodes/apply-under-lock.ts
+  find: tooEarly(result), EXIT.refused
+  replace: tooEarly(result), EXIT.failed
+- rows: [7.apply-2-signature]
+  file: src/desired/parcels/statement.ts
+  find: fleet?.signatures === "required"
+  replace: "false"
+- rows: [7.apply-2-payload]
+  file: src/desired/parcels/read-parcel.ts
+  find: if (registered === now) return [];
+  replace: return [];
+- rows: [7.audit-0]
+  file: src/commands/nodes/audit.ts
+  find: "drift ? EXIT.failed : EXIT.ok"
+  replace: EXIT.failed
+- rows: [7.audit-1]
+  file: src/commands/nodes/audit.ts
+  find: "drift ? EXIT.failed : EXIT.ok"
+  replace: EXIT.ok
+- rows: [7.register-0]
+  file: src/commands/parcels/register.ts
+  find: "exitCode: EXIT.ok,"
+  replace: "exitCode: EXIT.failed,"
+- rows: [7.register-2]
+  file: src/commands/parcels/register.ts
+  find: "exitCode: EXIT.refused,"
+  replace: "exitCode: EXIT.failed,"

@@ -1,0 +1,99 @@
+// npm run test:mutations [-- PATTERN]
+// Breaks each rule of the rollout model in a copy of the repository and runs only the tests that name its row.
+// A mutation is caught when one of those tests passes without it and fails with it.
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { parse } from "yaml";
+import { type NamedRow, namedRows } from "../named-rows.ts";
+import { type MutationResult, saveResult } from "./results.ts";
+
+interface Mutation {
+  readonly rows: readonly string[];
+  readonly file: string;
+  readonly find: string;
+  readonly replace: string;
+}
+
+interface TestResult {
+  readonly fullName: string;
+  readonly status: string;
+  readonly failureMessages: readonly string[];
+}
+
+/** The test file that runs each folder of data cases. */
+const CASE_RUNNERS = {
+  "test/cases/status/": "test/plan/status/status.test.ts",
+  "test/cases/parcels/": "test/commands/parcels/gate-cases.test.ts",
+  "test/cases/desired/": "test/desired/rule-cases.test.ts",
+  "test/stories/": "test/stories/stories.test.ts",
+};
+const NEEDS_NODES = /^test\/(fleet|slow|embedded|cases\/command)\//;
+/** Such a failure shows that the mutation is faulty, not that the test checks the rule. */
+const CRASH = /\b(Reference|Type|Syntax)Error\b|timed out/;
+
+const copy = mkdtempSync(join(tmpdir(), "rollcall-mutations-"));
+const named = namedRows().filter(({ file }) => !NEEDS_NODES.test(file));
+const baselines = new Map<string, readonly TestResult[]>();
+
+function runTests({ file, title }: NamedRow): readonly TestResult[] {
+  const runner = Object.entries(CASE_RUNNERS).find(([folder]) => file.startsWith(folder))?.[1] ?? file;
+  const pattern = title.replace(/%\w|\$\w+|[^\w ]/g, (match) => (match.length > 1 ? ".*" : "."));
+  const report = join(copy, "report.json");
+  writeFileSync(report, '{"testResults":[]}');
+  const options = [`--testNamePattern=${pattern}`, "--reporter=json", `--outputFile=${report}`];
+  spawnSync(process.execPath, ["node_modules/vitest/vitest.mjs", "run", runner, ...options], {
+    cwd: copy,
+    stdio: "ignore",
+    timeout: 180_000,
+  });
+  const files: { assertionResults: TestResult[] }[] = JSON.parse(readFileSync(report, "utf8")).testResults;
+  return files.flatMap(({ assertionResults }) => assertionResults);
+}
+
+function passesUnmutated(test: NamedRow, name: string): boolean {
+  const key = `${test.file} ${test.title}`;
+  const results = baselines.get(key) ?? runTests(test);
+  baselines.set(key, results);
+  return results.some(({ fullName, status }) => fullName === name && status === "passed");
+}
+
+function check(id: string, { file, find, replace }: Mutation): MutationResult {
+  const path = join(copy, file);
+  const original = readFileSync(path, "utf8");
+  const parts = original.split(find);
+  if (parts.length !== 2) return { outcome: "not run", detail: `the text is not in ${file} exactly once` };
+  let passed = 0;
+  for (const test of named.filter((one) => one.id === id)) {
+    writeFileSync(path, parts.join(replace));
+    const results = runTests(test);
+    writeFileSync(path, original);
+    const failed = results.filter((one) => one.status === "failed" && !CRASH.test(one.failureMessages.join()));
+    const caught = failed.find(({ fullName }) => passesUnmutated(test, fullName));
+    if (caught !== undefined) return { outcome: "caught", detail: caught.fullName };
+    passed += results.filter(({ status }) => status === "passed").length;
+  }
+  if (passed === 0) return { outcome: "not run", detail: "no test gave a usable result" };
+  return { outcome: "survived", detail: `tests that still pass: ${passed}` };
+}
+
+try {
+  for (const name of readdirSync(".")) {
+    if (name === "node_modules") symlinkSync(resolve(name), join(copy, name));
+    else if (name !== ".git") cpSync(name, join(copy, name), { recursive: true });
+  }
+  const wanted = new RegExp(process.argv[2] ?? "");
+  const mutations: Mutation[] = parse(readFileSync("test/conformance/mutations/rollout-model.yaml", "utf8"));
+  for (const mutation of mutations) {
+    for (const row of mutation.rows.filter((one) => wanted.test(one))) {
+      const id = `rollout-model/${row}`;
+      const result = check(id, mutation);
+      saveResult(id, result);
+      process.stdout.write(`${row}: ${result.outcome}: ${result.detail}\n`);
+      if (result.outcome !== "caught") process.exitCode = 1;
+    }
+  }
+} finally {
+  rmSync(copy, { recursive: true });
+}
