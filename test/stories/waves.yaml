@@ -5,6 +5,11 @@
   new: true
   steps:
     - { do: board, due: { a: d1 n1 n2 } }
+# rollout-model/4.safe-on-record
+- name: a change that is not declared safe goes in waves
+  fleet: n1 n2 d1 | a
+  steps:
+    - { do: [edit a, board], due: { a: n1 | d1 | n2 } }
 # rollout-model/4.claimed-no-gate
 - name: who declines or claims is left out, and proves nothing for the others
   fleet: n1 n2 n3 n4 | a

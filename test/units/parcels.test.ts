@@ -35,6 +35,19 @@ describe("a parcel", () => {
     expect([...desk.nodes.values()].flatMap(({ journal }) => journal)).toEqual([]);
   });
 
+  // rollout-model/5.verify-first rollout-model/5.twice
+  it("runs no apply where verify passes, even when it is named again", async () => {
+    const desk = deskWith();
+    desk.nodes.get("n3")?.passing.add("procedure:tz");
+    for (const node of desk.nodes.values()) node.journal = [];
+    await desk.reconcile();
+    await desk.apply({ unit: UNIT });
+    const runs = [...desk.nodes.values()].map(({ journal }) =>
+      journal?.filter(({ effect }) => effect.do === "run-step"),
+    );
+    expect(runs.map((steps) => steps?.length)).toEqual([1, 1, 0]);
+  });
+
   it("goes to a node that was renamed since it was registered, unless a newer one took its place there", () => {
     const renamed = "name: n1\nclass: server\naddress: 192.0.2.1\naliases: [old]\n";
     const files = { ...fleetFiles(NAMES, 1, "site\n"), ...parcelFiles({ targets: ["n2", "old"] }) };
@@ -144,7 +157,7 @@ describe("a parcel", () => {
     expect(units).toContainEqual(expect.objectContaining({ unit: UNIT, applied: [], claimed: ["n1"] }));
   });
 
-  // rollout-model/1.claimed-noop rollout-model/5.both-ok-claimed
+  // rollout-model/1.claimed-noop rollout-model/2.unprovable-claimed-only rollout-model/5.both-ok-claimed
   it("whose verify proves nothing runs once, and counts as claimed", async () => {
     const desk = deskWith({ steps: { verify: "exit 0", risk: "safe" } });
     // rollout-model/7.apply-0-claimed

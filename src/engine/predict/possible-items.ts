@@ -1,6 +1,7 @@
 import { addressOf } from "../../desired/node-address.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
-import { itemName } from "../../model/node/resource-name.ts";
+import { itemName, resourceName } from "../../model/node/resource-name.ts";
+import { ownerOf } from "../../model/unit.ts";
 import { NO_RECORD } from "../../record/observed-record.ts";
 import { unitOfItem } from "../../record/recorded-items.ts";
 import type { PlanItems } from "./plan-items.ts";
@@ -25,9 +26,46 @@ export async function withPossibleItems(
   };
   for (const [node, prediction] of await predict(doubtful, { ...input, record: NO_RECORD }))
     for (const [unit, possible] of prediction) if (isInDoubt(node, unit, input)) add(unit, node, possible);
-  for (const [node, own] of visits)
-    for (const { unit, action } of own) if (action === "release") add(unit, node, reportedRemovals(node, unit, input));
+  for (const [node, own] of visits) {
+    for (const { unit } of own.filter(({ action }) => action === "release")) {
+      add(unit, node, reportedRemovals(node, unit, input));
+      if (isInDoubt(node, unit, input)) add(unit, node, recordedRemovals(node, unit, input));
+    }
+  }
   return items;
+}
+
+const REMOVAL = {
+  kind: "remove",
+  runs: [],
+  reasons: [],
+  why: "no longer declared; its role has on_release: remove",
+  guarded: false,
+  irreversible: "is removed",
+  content: null,
+} satisfies Partial<PlannedItem>;
+
+/** The machine at a new address may have what was applied there under another name, or what this node had before. */
+function recordedRemovals(name: string, unit: string, { head, record }: PredictionInput): readonly PlannedItem[] {
+  const node = head.nodes.get(name);
+  const address = node === undefined ? null : addressOf(node);
+  const items = [...record.states]
+    .flatMap(([other, { markers }]) => markers.filter((one) => other === name || one.address === address))
+    .flatMap((marker) => (marker.unit === unit ? (marker.proved?.resources ?? []) : []))
+    .filter(({ on_release }) => on_release === "remove")
+    .map(
+      (one): PlannedItem => ({
+        ...REMOVAL,
+        role: ownerOf(unit),
+        resource: resourceName(one, one.removal),
+        type: one.type,
+        verb: "remove",
+        params: {},
+        severity: "drift",
+        basis: "unknown",
+      }),
+    );
+  return [...new Map(items.map((item) => [item.resource, item])).values()];
 }
 
 /** A machine may report leftovers that it got under another name, of which this node's own results say nothing. */
@@ -37,20 +75,14 @@ function reportedRemovals(node: string, unit: string, { record }: PredictionInpu
     if (unitOfItem(item) !== unit || verb === "noop" || params?.on_release !== "remove") return [];
     return [
       {
+        ...REMOVAL,
         role: item.role,
         resource: itemName(item),
         type: item.resource.type,
-        kind: "remove",
         verb,
         params,
-        runs: [],
         severity: item.severity,
-        reasons: [],
         basis: "audit",
-        why: "no longer declared; its role has on_release: remove",
-        guarded: false,
-        irreversible: "is removed",
-        content: null,
       },
     ];
   });

@@ -26,6 +26,7 @@
     apply: Set-Content C:\api.conf 'port = 8080'
     rollback: Set-Content C:\api.conf 'port = 80'
   passes: true
+# rollout-model/3.portability-os-mix
 - name: PowerShell for Windows nodes and one that is not
   nodes: { w1: "os: windows\n", w2: "os: windows\n", w3: "os: windows\n", x: "" }
   parcel: *powershell

@@ -176,14 +176,32 @@ rollout-model/4.wave-refused:
 rollout-model/4.wave-rest:
   detail: the canary is of the majority class and OS; a node of another class follows, then the rest
   outcome: caught
+rollout-model/5.already-true:
+  detail: with notes rollout what is already so is adopted without a step
+  outcome: caught
+rollout-model/5.apply-fails:
+  detail: with notes rollout a canary that fails keeps the change from the others, and the fix begins there
+  outcome: caught
+rollout-model/5.apply-fails-rollback:
+  detail: a parcel that fails stops at its canary, and its rollback is printed
+  outcome: caught
 rollout-model/5.both-ok:
   detail: with notes rollout a new unit goes to a canary, one of another class, and the rest; then nothing is due, and nobody is asked
   outcome: caught
 rollout-model/5.both-ok-claimed:
   detail: a parcel whose verify proves nothing runs once, and counts as claimed
   outcome: caught
+rollout-model/5.evidence:
+  detail: a verify that names a fact keeps the first 400 characters of what it read as evidence
+  outcome: caught
+rollout-model/5.twice:
+  detail: "tests that still pass: 2"
+  outcome: survived
 rollout-model/5.verify-fails:
   detail: with role rollout a service that dies after its start passes no canary
+  outcome: caught
+rollout-model/5.verify-fails-message:
+  detail: a parcel runs its rollback by itself where it says so
   outcome: caught
 rollout-model/5.verify-first:
   detail: "tests that still pass: 3"
@@ -191,6 +209,12 @@ rollout-model/5.verify-first:
 rollout-model/6.decline-clears:
   detail: "tests that still pass: 1"
   outcome: survived
+rollout-model/6.down:
+  detail: with notes waves who is marked down is left out for a month
+  outcome: caught
+rollout-model/6.never-reported:
+  detail: "'behind.yaml' 'never reported'"
+  outcome: caught
 rollout-model/7.board-1-claimed:
   detail: the board claimed-and-declined ends with exit 1
   outcome: caught

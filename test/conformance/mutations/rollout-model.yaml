@@ -197,8 +197,8 @@
   replace: null ??
 - rows: [4.wave-refused]
   file: src/plan/fleet/selected-nodes.ts
-  find: ...later] = next.waves;
-  replace: ...later] = [next.waves.flat()];
+  find: "[...refused, ...unavailable]"
+  replace: "[...unavailable]"
 - rows: [4.safe-on-record]
   file: src/desired/schema/role.ts
   find: .default("risky")
@@ -211,7 +211,7 @@
   file: src/plan/status/status.ts
   find: proof.kind === "valid" && unit.provable &&
   replace: false &&
-- rows: [5.verify-first, 5.verify-fails]
+- rows: [5.verify-fails]
   file: src/engine/visit/node-verdict.ts
   find: if (!isConverged(enforced.map((entry) => entry.item)))
   replace: if (false)
@@ -227,7 +227,7 @@
   file: src/engine/visit/markers.ts
   find: if (outcome.outcome !== "converged") return
   replace: if (outcome.outcome === "not-converged") return
-- rows: [5.twice]
+- rows: [5.verify-first, 5.twice]
   file: src/resources/procedure/procedure.ts
   find: "return reading.exit === 0 ? null :"
   replace: 'return reading.exit === 0 ? { ...run("verify-fails", {}), severity: "warn" } :'

@@ -39,15 +39,16 @@ const baselines = new Map<string, readonly TestResult[]>();
 
 function runTests({ file, title }: NamedRow): readonly TestResult[] {
   const runner = Object.entries(CASE_RUNNERS).find(([folder]) => file.startsWith(folder))?.[1] ?? file;
-  const pattern = title.replace(/%\w|\$\w+|[^\w ]/g, (match) => (match.length > 1 ? ".*" : "."));
+  // Vitest shortens the names of data cases.
+  const pattern = (runner === file ? title : title.slice(0, 34)).replace(/%\w|\$\w+|[^\w ]/g, (match) =>
+    match.length > 1 ? ".*" : ".",
+  );
   const report = join(copy, "report.json");
   writeFileSync(report, '{"testResults":[]}');
   const options = [`--testNamePattern=${pattern}`, "--reporter=json", `--outputFile=${report}`];
-  spawnSync(process.execPath, ["node_modules/vitest/vitest.mjs", "run", runner, ...options], {
-    cwd: copy,
-    stdio: "ignore",
-    timeout: 180_000,
-  });
+  const vitest = [process.execPath, "node_modules/vitest/vitest.mjs", "run", runner, ...options];
+  // A mutation can loop forever, and `timeout` also ends Vitest's workers.
+  spawnSync("timeout", ["-s", "KILL", "180", ...vitest], { cwd: copy, stdio: "ignore" });
   const files: { assertionResults: TestResult[] }[] = JSON.parse(readFileSync(report, "utf8")).testResults;
   return files.flatMap(({ assertionResults }) => assertionResults);
 }

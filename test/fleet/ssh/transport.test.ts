@@ -246,10 +246,10 @@ describe("steps", () => {
   });
 
   test("what the node lacks is named", async () => {
-    await node.exec("mv /usr/bin/flock /usr/bin/flock.away");
+    await node.exec("mv /usr/bin/tail /usr/bin/tail.away");
     const result = await runOn(transport, targetOf(node), "run-poor", [commandStep("echo ran >>/root/out")]);
-    await node.exec("mv /usr/bin/flock.away /usr/bin/flock");
-    expect(result).toMatchObject({ outcome: "unsupported-node", message: expect.stringContaining("flock") });
+    await node.exec("mv /usr/bin/tail.away /usr/bin/tail");
+    expect(result).toMatchObject({ outcome: "unsupported-node", message: expect.stringContaining("tail") });
     expect(await takeOutput(node)).toEqual([]);
   });
 });

@@ -77,7 +77,6 @@ const SCENES: Readonly<Record<string, () => SimulatedFleet>> = {
     fleet.run({ fails: (_, node) => node === "web-03" });
     return fleet;
   },
-  // rollout-model/1.board-apart
   "claimed-and-declined": () => {
     const digest = stateOf(FOUR, EDGE).roles.get("edge")?.digest.slice(0, 12);
     const fleet = fleetOf({
@@ -191,6 +190,15 @@ describe("the board", () => {
     ["removed-role", 1],
   ])("%s ends with exit %d", (name, exit) => {
     expect(SCENES[name] && drawn(SCENES[name]()).exit).toBe(exit);
+  });
+
+  // rollout-model/1.board-apart
+  it("counts applied and claimed nodes on separate lines", () => {
+    const { text } = drawn(SCENES["claimed-and-declined"]());
+    expect(text.match(/(?<=^ +)(applied|claimed) +\d+/gm)?.map((line) => line.split(/ +/))).toEqual([
+      ["applied", "5"],
+      ["claimed", "1"],
+    ]);
   });
 
   // rollout-model/1.status-computed, rollout-model/1.pending-no-marker
