@@ -191,7 +191,6 @@ const cases: readonly [keyof typeof scalar, readonly (readonly [string, unknown]
       ["role:", undefined],
     ],
   ],
-  // rollout-model/6.down-recheck
   [
     "probe",
     [
@@ -215,4 +214,9 @@ describe("scalars", () => {
   describe.each(cases)("%s", (name, examples) => {
     it.each(examples)("%j", (text, expected) => expect(read(scalar[name], text)).toEqual(expected));
   });
+});
+
+// rollout-model/6.down-recheck
+it("refuses a shell command as a recheck", () => {
+  expect(scalar.probe.safeParse("ping -c 1 web-01").success).toBe(false);
 });

@@ -93,11 +93,11 @@ rollout-model/3.no-other-escape:
   detail: "'files.yaml' 'a delivery that nothing brings'"
   outcome: caught
 rollout-model/3.node-local-path:
-  detail: no test gave a usable result
-  outcome: not run
+  detail: "'systems.yaml' 'a path in one person\\'s home, for two…'"
+  outcome: caught
 rollout-model/3.node-local-path-escape:
-  detail: no test gave a usable result
-  outcome: not run
+  detail: "'systems.yaml' 'a path in one person\\'s home, for two…'"
+  outcome: caught
 rollout-model/3.portability-chmod:
   detail: "'systems.yaml' 'a Unix command for a Windows node'"
   outcome: caught
@@ -228,7 +228,7 @@ rollout-model/6.down-expires:
   detail: "'behind.yaml' 'down for longer than a verdict lasts'"
   outcome: caught
 rollout-model/6.down-recheck:
-  detail: "the probe of a down verdict of a URL goes by its status: 200"
+  detail: refuses a shell command as a recheck
   outcome: caught
 rollout-model/6.never-reported:
   detail: "'behind.yaml' 'never reported'"

@@ -1,6 +1,7 @@
 // npm run test:mutations [-- PATTERN]
 // Breaks each rule of the rollout model in a copy of the repository and runs only the tests that name its row.
 // A mutation is caught when one of those tests passes without it and fails with it.
+// Review the test named in each result: a timeout on a busy machine can look like a catch.
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -40,9 +41,7 @@ const baselines = new Map<string, readonly TestResult[]>();
 function runTests({ file, title }: NamedRow): readonly TestResult[] {
   const runner = Object.entries(CASE_RUNNERS).find(([folder]) => file.startsWith(folder))?.[1] ?? file;
   // Vitest shortens the names of data cases.
-  const pattern = (runner === file ? title : title.slice(0, 34)).replace(/%\w|\$\w+|[^\w ]/g, (match) =>
-    match.length > 1 ? ".*" : ".",
-  );
+  const pattern = (runner === file ? title : title.slice(0, 34)).replace(/%\w|\$\w+|[^\w ]/g, ".*");
   const report = join(copy, "report.json");
   writeFileSync(report, '{"testResults":[]}');
   const options = [`--testNamePattern=${pattern}`, "--reporter=json", `--outputFile=${report}`];
