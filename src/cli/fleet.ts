@@ -29,6 +29,7 @@ import { withMaskedFailures, withoutSecrets } from "../engine/node/masked.ts";
 import { Refused, Trouble } from "../kit/expected-error.ts";
 import { withConvertedCommits, withMigrationGuard } from "../migration/guards.ts";
 import type { FileContent } from "../model/file-content.ts";
+import type { SecretCipher } from "../ports/secret-cipher.ts";
 import type { Secrets } from "../ports/secrets.ts";
 import type { Repository } from "../ports.ts";
 
@@ -100,6 +101,10 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
     recallRecord(): KeptRecordFile {
       if (build !== null) keptRecord.open(folder, build);
       return keptRecord;
+    },
+    async openCipher(): Promise<SecretCipher> {
+      const { ageCipher } = await import("../adapters/secrets/age-cipher.ts");
+      return ageCipher({ root: folder, environment: givenEnvironment() });
     },
     keepForNextRun() {
       kept.save();

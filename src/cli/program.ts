@@ -15,6 +15,7 @@ import { addExplain, addGeneratedVerbs, addInit, addValidate, addWorkflows } fro
 import { addRolloutVerbs } from "./rollout.ts";
 import { addBootstrap } from "./roster/bootstrap.ts";
 import { addRosterVerbs } from "./roster.ts";
+import { addSecretCommands } from "./secret.ts";
 
 export { answerFailure };
 
@@ -94,6 +95,7 @@ export function commandLine(version: string, run: Run): Command {
   addPlanVerbs(program, run);
   addRolloutVerbs(program, run);
   addRosterVerbs(program, run);
+  addSecretCommands(program, run);
   addBootstrap(program, run);
   addProof(program, run);
   addParcelVerbs(program, run);

@@ -1,5 +1,6 @@
 import type { Hours } from "../kit/hours.ts";
 import type { Notice } from "../model/document/cloud-event.ts";
+import type { FileContent } from "../model/file-content.ts";
 import type { Facts } from "../model/node/declared-facts.ts";
 import type { NodeTarget, NodeTransport } from "../model/node/node.ts";
 import type { SecretReach } from "../model/secret/secret-ref.ts";
@@ -19,6 +20,10 @@ export interface DesiredState {
   readonly roles: ReadonlyMap<string, Role>;
   /** By id, sorted; drafts and withdrawn ones too. */
   readonly parcels: ReadonlyMap<string, Parcel>;
+  /** The encrypted secrets and their recipients, by path. */
+  readonly secretFiles: ReadonlyMap<string, FileContent | undefined>;
+  /** Values of variables that look like passwords. No diff shows them. */
+  readonly exposedSecrets: readonly string[];
 }
 
 export interface Fleet {

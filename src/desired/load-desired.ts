@@ -1,9 +1,11 @@
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
+import { SECRETS_FOLDER } from "../model/secret/managed-secret.ts";
 import type { DesiredFiles } from "../ports.ts";
 import type { DesiredState, Fleet, Node } from "./desired-state.ts";
 import { type Draft, readDraft } from "./draft.ts";
 import type { Expansion } from "./expansion/expand-roles.ts";
 import { expandRoles } from "./expansion/expand-roles.ts";
+import { exposedValues } from "./exposed-secrets.ts";
 import { assembleRole } from "./roles/assemble-role.ts";
 import { BASE_ROLE } from "./roles/roles-of.ts";
 import { checkRules } from "./rules/index.ts";
@@ -33,14 +35,17 @@ export function judgeDraft(draft: Draft): LoadedDesired {
   return { state: hasErrors(diagnostics) ? null : assemble(draft, expansion), generation, diagnostics };
 }
 
-export function assemble(
-  { fleet, nodes, profiles, roles, parcels }: Draft,
-  expansion?: Expansion,
-): DesiredState | null {
+export function assemble(draft: Draft, expansion?: Expansion): DesiredState | null {
+  const { files, fleet, nodes, profiles, roles, parcels } = draft;
   if (fleet === null) return null;
   const defaults = JSON.stringify(fleet.value.defaults);
   return {
     fleet: fleet.value,
+    secretFiles: new Map(
+      files.paths.filter((path) => path.startsWith(SECRETS_FOLDER)).map((path) => [path, files.read(path)]),
+    ),
+    // Only single words, so that calling a variable a password cannot hide a script from the plan.
+    exposedSecrets: [...new Set(exposedValues(draft).flatMap(({ value }) => (/^\S{4,}$/.test(value) ? value : [])))],
     nodes: nodes.map(({ value }) => {
       const known = nodesMade.get(value);
       const node = known?.defaults === defaults ? known.node : toNode(value, fleet.value);
@@ -48,7 +53,7 @@ export function assemble(
       return node;
     }),
     profiles: new Map(profiles.map(({ stem, value }) => [stem, value])),
-    roles: new Map(roles.map(({ stem, value }) => [stem, assembleRole(value, expansion?.variants.get(stem))])),
+    roles: new Map(roles.map(({ stem, value }) => [stem, assembleRole(value, expansion?.variants.get(stem), files)])),
     parcels: new Map(parcels.map(({ stem, value }) => [stem, value])),
   };
 }

@@ -2,8 +2,12 @@ import type { SecretReach } from "../model/secret/secret-ref.ts";
 
 /** The door to secrets (host-state §2, DESIGN §3.2): references as written, `env:API_TOKEN`. */
 export interface Secrets {
-  /** Each reference is looked up once a run, so that one run sees one value of it. `reach`: what it may name. */
-  resolve(reference: string, reach: SecretReach): Promise<SecretResolution>;
+  /** Each reference is looked up once a run, so that one run sees one value of it. `reach`: what it may name. `committed`: its encrypted file in the commit that is applied. */
+  resolve(reference: string, reach: SecretReach, committed?: Uint8Array): Promise<SecretResolution>;
+  /** The operator allows this secret to return to an earlier value. */
+  mayRestore?(reference: string): boolean;
+  /** Adds a filtered form of a secret to what is redacted. */
+  maskAlso?(form: string): void;
   /** What a report may say of a value; keyed anew in each run. */
   hash(value: string): string;
   /** A text of somebody else in which every value handed out so far is masked, whatever form it took. */

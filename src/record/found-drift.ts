@@ -7,7 +7,7 @@ import type { NewRolloutEvent, RolloutEvent } from "../model/record/rollout-even
 import type { ObservedFiles, ObservedWrites } from "../ports.ts";
 import { appendEvents } from "./append-events.ts";
 import { isOvertaken } from "./next-heartbeat.ts";
-import { isDrift, isSecretChange, itemKey, type RecordedItem, unitOfItem } from "./recorded-items.ts";
+import { isDrift, isSecretChange, isStaleSecret, itemKey, type RecordedItem, unitOfItem } from "./recorded-items.ts";
 
 /** On a node other things than before are not as they were applied. */
 export interface FoundDrift {
@@ -38,7 +38,13 @@ export function foundDrift(
 /** null: the report does not say whether it is so. */
 function changedSince(marker: Marker, report: NodeReport | undefined): readonly RecordedItem[] | null {
   if (report === undefined || !isHeldAgainst(report, marker)) return null;
-  return report.items.filter((item) => unitOfItem(item) === marker.unit && isDrift(item) && !isSecretChange(item));
+  // A restart that is due follows from another item, and nothing happened to the service itself.
+  const items = report.items.filter(
+    (item) => unitOfItem(item) === marker.unit && isDrift(item) && !isStaleSecret(item),
+  );
+  return items.some(isSecretChange)
+    ? items.filter((item) => !isSecretChange(item) && item.action_to_apply.params?.because === undefined)
+    : items;
 }
 
 /** Whether the report says if what the marker applied is still so. */

@@ -1,6 +1,7 @@
 import { compareText } from "../kit/compare-text.ts";
 import type { DriftItem } from "../model/node/drift-item.ts";
 import type { NodeReport } from "../model/record/node-record.ts";
+import { STALE_SECRET } from "../model/secret/managed-secret.ts";
 import { type UnitId, unitOfOwner } from "../model/unit.ts";
 
 export type RecordedItem = NodeReport["items"][number];
@@ -32,6 +33,28 @@ export function isDrift({ severity }: Pick<RecordedItem, "severity">): boolean {
 export function isSecretChange({ action_to_apply: { params } }: RecordedItem): boolean {
   return params?.new_secret === true || (Array.isArray(params?.reasons) && params.reasons.includes("secret-rotated"));
 }
+
+/** References of the secrets whose new values are the cause of these items. */
+export function rotatedSecrets(items: readonly (DriftItem | RecordedItem)[]): readonly string[] {
+  return [
+    ...new Set(
+      items.flatMap(({ action_to_apply: { params } }) =>
+        Array.isArray(params?.rotated) ? params.rotated.map(String) : [],
+      ),
+    ),
+  ];
+}
+
+export function isStaleSecret({ action_to_apply: { params } }: RecordedItem): boolean {
+  return Array.isArray(params?.reasons) && params.reasons.includes(STALE_SECRET);
+}
+
+/** It also stands among the items of a `drift-found` event, where the name of a resource never has this form. */
+export function secretChange(reference: string): string {
+  return `${SECRET_CHANGE}${reference}`;
+}
+
+export const SECRET_CHANGE = "new value of the secret ";
 
 function withoutHashes(item: DriftItem | RecordedItem): RecordedItem {
   if (!isRecord(item.observed) || !isRecord(item.observed.vars)) return { ...item };

@@ -3,7 +3,7 @@ import type { FileContent } from "../model/file-content.ts";
 import type { ResourceTypeName, Severity, Verb } from "../model/node/drift-item.ts";
 import type { NodeEffect } from "../model/node/node-effect.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
-import type { NodeQuestions, UnitName } from "../model/node/node-question.ts";
+import type { NodeQuestions, SecretTextQuestion, UnitName } from "../model/node/node-question.ts";
 import type { Reported } from "../simulation/from-report.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
@@ -39,6 +39,8 @@ export interface Declared<R extends ResourceRecord = ResourceRecord> {
   readonly marked?: readonly string[];
   /** Once such a resource is bound: the same with `<secret NAME>` in place of each value, for everything that is shown or stored. */
   readonly shown?: Declared;
+  /** A deferred filter could not handle the value of one of its secrets. */
+  readonly hasUnfitSecret?: true;
   /** Rendered for one node alone, so it may contain that node's name or address. */
   readonly isOwn?: true;
   /** Of a health check: how long it is retried after a change, in milliseconds. */
@@ -53,6 +55,10 @@ export interface SecretValues {
   valueOf(reference: string): string | null;
   /** What a report may say of a value: keyed anew in each run (DESIGN §3.2). */
   hash(value: string): string;
+  /** The operator allows this secret to return to an earlier value. */
+  mayRestore?(reference: string): boolean;
+  /** Adds a filtered form of a secret to what is redacted. */
+  maskAlso?(form: string): void;
 }
 
 /** What a resource may take in from the run and the node before it is compared. */
@@ -175,6 +181,8 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   bind?(resource: Declared<R>, binding: Binding): Declared<R>;
   /** References to secrets in the record, as written. */
   secretRefs?(record: R): readonly string[];
+  /** Of a bound resource whose file is read as text: how to read it without its secrets. null: it has none. */
+  secretText?(resource: Declared<R>): SecretTextQuestion | null;
   /** Who may do what by it, one line each: a change of it is shown in full, among what is trusted. */
   grants?(record: R): readonly string[];
   /** Whether applying this record takes away a grant that it does not list. */

@@ -1,5 +1,6 @@
 import { stableJson } from "../kit/stable-json.ts";
 import { secretReason } from "../model/secret/secret.ts";
+import { containsSecret } from "../templates/jinja/secret-marks.ts";
 import { commonKeys } from "./common-keys.ts";
 import type { Problem, ResourceRecord } from "./contract.ts";
 import { error } from "./paths/path-problems.ts";
@@ -23,7 +24,7 @@ export function exclusiveKeys(values: Readonly<Record<string, unknown>>): readon
 /** Variables under `key` whose plain value looks like a secret. */
 export function inlineSecrets(key: string, variables: Readonly<Record<string, unknown>>): readonly Problem[] {
   return Object.entries(variables).flatMap(([name, value]) => {
-    const reason = typeof value === "string" ? secretReason(name, value) : null;
+    const reason = typeof value === "string" ? (containsSecret(value) ? null : secretReason(name, value)) : null;
     if (reason === null) return [];
     const hint = `write { secret_ref: "env:${name}" }, and rotate the secret: it is in the git history now`;
     return error("inline-secret", `${key}.${name}`, `${name} looks like a secret: ${reason}`, hint);

@@ -5,6 +5,7 @@ import { shownSecrets } from "../templates/jinja/secret-marks.ts";
 import type { Value } from "../templates/jinja/value.ts";
 import type { Binding, Declared, Finding, Observed, SecretValues } from "./contract.ts";
 import { resourceType } from "./index.ts";
+import { unsatisfiable } from "./unsatisfiable.ts";
 
 /** Every secret that a resource needs: those that its type knows of, and those that a template put into its text. */
 export function secretRefsOf({ record, marked = [] }: Declared): readonly string[] {
@@ -22,17 +23,20 @@ function withSecretValues(resource: Declared, secrets: SecretValues): Declared {
   const isKnown = (reference: string): boolean =>
     ![null, secretPlaceholder(reference)].includes(secrets.valueOf(reference));
   if (!resource.marked?.every(isKnown)) return { ...shown, secrets, shown };
-  return {
-    ...mapTexts(resource, (text) => insertSecrets(text, (reference) => secrets.valueOf(reference) ?? "")),
-    secrets,
-    shown,
-  };
+  const valueFor = (reference: string): string => secrets.valueOf(reference) ?? "";
+  try {
+    return { ...mapTexts(resource, (text) => insertSecrets(text, valueFor, secrets.maskAlso)), secrets, shown };
+  } catch {
+    // The filter's own error might quote the value.
+    return { ...shown, secrets, shown, hasUnfitSecret: true };
+  }
 }
 
-function mapTexts(resource: Declared, convert: (text: string) => string): Declared {
+/** Converts every text of a resource's record, and its content. */
+export function mapTexts(resource: Declared, convert: (text: string, key?: string) => string): Declared {
   const { record, content } = resource;
-  const converted = JSON.parse(JSON.stringify(record), (_, value: Value) =>
-    typeof value === "string" ? convert(value) : value,
+  const converted = JSON.parse(JSON.stringify(record), (key, value: Value) =>
+    typeof value === "string" ? convert(value, key) : value,
   );
   return {
     ...resource,
@@ -42,7 +46,8 @@ function mapTexts(resource: Declared, convert: (text: string) => string): Declar
 }
 
 /** A run without a resource's secret cannot compare it. */
-export function absentSecrets({ marked = [], secrets }: Declared): Finding | null {
+export function absentSecrets({ marked = [], secrets, hasUnfitSecret }: Declared): Finding | null {
+  if (hasUnfitSecret) return unsatisfiable("secret-unfit");
   const absent = marked.filter((reference) => secrets?.valueOf(reference) === null);
   return absent.length === 0
     ? null
@@ -50,7 +55,7 @@ export function absentSecrets({ marked = [], secrets }: Declared): Finding | nul
 }
 
 /** A hash or a size would let somebody test guesses at the secret. */
-const HARMLESS = new Set(["exists", "type", "mode", "owner", "group", "secrets", "run"]);
+const HARMLESS = new Set(["exists", "type", "mode", "owner", "group", "secrets", "rotated", "run"]);
 
 /** What reports may say about a resource with secrets in its text. */
 export function reportable<Fields extends Observed | null>({ marked }: Declared, fields: Fields): Fields {

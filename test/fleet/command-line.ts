@@ -111,6 +111,15 @@ export class FleetRepository {
     return { process: child, ended, says };
   }
 
+  /** Runs a command in a process of its own, with this standard input. */
+  pipe(input: string, ...words: string[]): string {
+    return execFileSync(process.execPath, [MAIN, "-C", this.folder, ...words], {
+      env: this.#env(),
+      input,
+      encoding: "utf8",
+    });
+  }
+
   #env(): NodeJS.ProcessEnv {
     const env = {
       PATH: process.env.PATH ?? "",

@@ -1,3 +1,4 @@
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import { textContent } from "../../model/text-content.ts";
 import { putFile, putFolders } from "../../simulation/files/file-effects.ts";
 import { FileTree } from "../../simulation/files/file-tree.ts";
@@ -28,6 +29,7 @@ const FOLDERS = [
   "/usr/bin",
   "/usr/local/lib",
   "/var/lib",
+  STATE_FOLDER,
 ];
 const GROUPS = ["adm", "daemon", "nogroup", "shadow", "sudo", "www-data"];
 

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { armor, Decrypter } from "age-encryption";
+import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import { AGE_KEY_HINT, readAgeKeys } from "./age-keys.ts";
 import { problem, type SecretProblem, type SecretSource } from "./contract.ts";
 import { secretText } from "./secret-text.ts";
@@ -20,9 +21,11 @@ const FILE_LIMIT = 1024 * 1024;
  * that is missing is a mistake in the repository, and a problem.
  */
 export function ageSource({ root, environment }: AgeSourceOptions): SecretSource {
-  return async (target) => {
+  return async (written, _reach, committed) => {
+    const managed = managedSecret(`age:${written}`);
+    const target = managed === null ? written : secretFile(managed.name);
     const what = `the file ${target}`;
-    const content = await encryptedFile(root, target, what);
+    const content = committed ?? (await encryptedFile(root, target, what));
     if (!(content instanceof Uint8Array)) return content;
     const keys = await readAgeKeys(environment);
     if (keys.kind === "problem") return keys;

@@ -43,7 +43,7 @@ export function problem(code: SecretProblemCode, message: string, hint: string):
 }
 
 /** One scheme: what stands after its colon → what became of it. It throws only when it is broken. */
-export type SecretSource = (target: string, reach: SecretReach) => Promise<SecretResolution>;
+export type SecretSource = (target: string, reach: SecretReach, committed?: Uint8Array) => Promise<SecretResolution>;
 
 export function notListed(what: string, hint: string): SecretProblem {
   return problem("secret-not-listed", `${what} is not listed under secrets: in roster/fleet.yaml`, hint);

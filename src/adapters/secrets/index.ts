@@ -9,7 +9,7 @@ import { ownCredential, ownCredentials } from "./own-credentials.ts";
 /** The door to secrets (host-state §2, DESIGN §3.2). */
 export interface Secrets {
   /** Each reference is looked up once a run, so that one run sees one value of it. */
-  resolve(ref: SecretRef, reach: SecretReach): Promise<SecretResolution>;
+  resolve(ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SecretResolution>;
   /** Every value handed out so far: what must be masked in whatever is printed, logged or recorded. */
   values(): readonly string[];
 }
@@ -27,8 +27,8 @@ export function openSecrets(options: SecretOptions): Secrets {
   const values = new Set<string>();
   const sources = sourcesFor(options);
   const isOwn = ownCredentials(options.environment);
-  const lookUp = async (ref: SecretRef, reach: SecretReach): Promise<SecretResolution> => {
-    const resolution = await sources[ref.scheme](ref.target, reach);
+  const lookUp = async (ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SecretResolution> => {
+    const resolution = await sources[ref.scheme](ref.target, reach, committed);
     if (resolution.kind === "value") {
       if (await isOwn(resolution.value)) return ownCredential(secretRefText(ref));
       values.add(resolution.value);
@@ -37,9 +37,9 @@ export function openSecrets(options: SecretOptions): Secrets {
     return resolution;
   };
   return {
-    resolve(ref, reach) {
+    resolve(ref, reach, committed) {
       const text = secretRefText(ref);
-      const resolution = known.get(text) ?? lookUp(ref, reach);
+      const resolution = known.get(text) ?? lookUp(ref, reach, committed);
       known.set(text, resolution);
       return resolution;
     },
@@ -58,6 +58,6 @@ function sourcesFor(options: SecretOptions): Readonly<Record<SecretScheme, Secre
     env: envSource(options.environment),
     file: fileSource(options),
     // Loaded when a fleet has one: the curves are the largest part of this program.
-    age: async (target, reach) => (await import("./age.ts")).ageSource(options)(target, reach),
+    age: async (...asked) => (await import("./age.ts")).ageSource(options)(...asked),
   };
 }

@@ -10,14 +10,21 @@ export function runSecrets(options: SecretOptions): Secrets {
   const key = newHashKey();
   let known: readonly string[] = [];
   let mask = redactor(known);
+  const forms = new Set<string>();
+  const restorable = (options.environment.ROLLCALL_RESTORE_SECRETS ?? "").split(/[\s,]+/);
   const names = new Set<string>();
   const redact = (text: string, open?: ReadonlySet<string>): string => {
-    const values = door.values();
+    const values = [...door.values(), ...forms];
     if (values.length !== known.length) [known, mask] = [values, redactor(values)];
     return mask(text, open);
   };
   return {
-    resolve: (reference, reach) => door.resolve(secretRef.parse(reference), reach),
+    resolve: (reference, reach, committed) => door.resolve(secretRef.parse(reference), reach, committed),
+    mayRestore: (reference) => restorable.includes(reference),
+    maskAlso(form) {
+      if (!forms.has(form)) options.heard?.(form);
+      forms.add(form);
+    },
     hash: (value) => keyedHash(key, value),
     redact: (text) => redact(text),
     redactAnswer: (text) => redact(text, names),

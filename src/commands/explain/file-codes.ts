@@ -7,6 +7,7 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "jinja-not-enabled": "A role contains Jinja, which is shipped as text. Add syntax: jinja to have it rendered.",
   "missing-fact":
     "A template reads a fact that the roster lacks, so the role waits there: rollcall node facts --write.",
+  "secret-not-set": "A role refers to age:NAME, and roster/secrets/ has no such secret: rollcall secret set NAME.",
   "secret-misuse":
     "A template uses a secret in a condition, path, command or filter. Its value is inserted only after rendering.",
   "template-limit":

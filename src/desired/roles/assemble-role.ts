@@ -1,15 +1,21 @@
 import { cached, Identities } from "../../kit/cached.ts";
+import type { DesiredFiles } from "../../ports.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { healthRecord } from "../../resources/health-check.ts";
 import type { Role } from "../desired-state.ts";
 import type { Variant } from "../expansion/expand-roles.ts";
 import type { RoleFile } from "./read-role.ts";
 import { roleDigest } from "./role-digest.ts";
+import { withSecretRevisions } from "./secret-revisions.ts";
 
 /** Several states share the files that did not change, and so the roles made of them. */
 const cache = new WeakMap<RoleFile, Role>();
 
-export function assembleRole(file: RoleFile, variants: ReadonlyMap<string, Variant> | undefined): Role {
+export function assembleRole(
+  file: RoleFile,
+  variants: ReadonlyMap<string, Variant> | undefined,
+  files: DesiredFiles,
+): Role {
   const role = cached(cache, file, () => ({
     name: file.role,
     version: file.version,
@@ -23,7 +29,13 @@ export function assembleRole(file: RoleFile, variants: ReadonlyMap<string, Varia
     resources: resourcesOf(file),
     digest: roleDigest(file),
   }));
-  return variants === undefined ? role : withVariants(role, variants);
+  const revised = new Map<Declared, Declared>();
+  const revise = (resource: Declared): Declared =>
+    cached(revised, resource, () => withSecretRevisions(resource, files));
+  if (variants !== undefined) return withVariants(role, variants, revise);
+  return role.resources.every((resource) => revise(resource) === resource)
+    ? role
+    : { ...role, resources: role.resources.map(revise) };
 }
 
 const healthCache = new WeakMap<RoleFile["health"], readonly Declared[]>();
@@ -35,8 +47,14 @@ function resourcesOf({ role, resources, health }: RoleFile): readonly Declared[]
   return [...resources.map(({ declared }) => declared), ...checks];
 }
 
-function withVariants(role: Role, variants: ReadonlyMap<string, Variant>): Role {
-  const lists = new Map([...new Set(variants.values())].map((variant) => [variant, resourcesOf(variant.role.value)]));
+function withVariants(
+  role: Role,
+  variants: ReadonlyMap<string, Variant>,
+  revise: (resource: Declared) => Declared,
+): Role {
+  const lists = new Map(
+    [...new Set(variants.values())].map((variant) => [variant, resourcesOf(variant.role.value).map(revise)]),
+  );
   const uses = new Map<Declared, number>();
   for (const variant of variants.values())
     for (const resource of lists.get(variant) ?? []) uses.set(resource, (uses.get(resource) ?? 0) + 1);

@@ -3,6 +3,7 @@ import { agents } from "../agents/agent-rules.ts";
 import type { Draft } from "../draft.ts";
 import type { Expansion } from "../expansion/expand-roles.ts";
 import { resourceViews } from "../expansion/resource-views.ts";
+import { exposedSecrets } from "../exposed-secrets.ts";
 import { drafts } from "../parcels/drafts.ts";
 import { registeredUpgrades } from "../parcels/upgrade-fit.ts";
 import { aliases } from "./aliases.ts";
@@ -43,6 +44,7 @@ const RULES: readonly Rule[] = [
   groupConflicts,
   emptyGroups,
   unrenderedJinja,
+  exposedSecrets,
   drafts,
   registeredUpgrades,
 ];
@@ -64,7 +66,7 @@ export function checkRules(draft: Draft, expansion: Expansion): readonly Diagnos
   const [plain = [], ...expanded] = resourceViews(draft, expansion).map((view) =>
     RESOURCE_RULES.flatMap((rule) => rule(view)),
   );
-  const placeOf = ({ file, key, code }: Diagnostic): string => `${file} ${key} ${code}`;
+  const placeOf = ({ file, key, code, hint }: Diagnostic): string => `${file} ${key} ${code} ${hint}`;
   const further = new Map(expanded.flat().map((diagnostic) => [placeOf(diagnostic), diagnostic]));
   for (const diagnostic of plain) further.delete(placeOf(diagnostic));
   return [

@@ -1,3 +1,4 @@
+import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import { secretRef } from "../../model/secret/secret-ref.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Entry } from "../draft.ts";
@@ -36,11 +37,19 @@ function step(part: string): string | number {
 }
 
 /** What a `secret_ref` names must be listed in fleet.yaml, so that no role reaches further on the runner (DESIGN §3). */
-export const listedSecrets: Rule = ({ fleet, nodes, roles }) => {
+export const listedSecrets: Rule = ({ fleet, nodes, roles, files }) => {
   if (fleet === null) return [];
   const { env, folder } = fleet.value.secrets;
   const problemOf = (reference: string): ProblemText | null => {
     const { scheme, target } = secretRef.parse(reference);
+    const name = managedSecret(reference)?.name;
+    if (name !== undefined && files.read(secretFile(name)) === undefined)
+      return {
+        code: "secret-not-set",
+        severity: "warning",
+        message: `the secret ${name} has no value yet, so what uses it waits`,
+        hint: `Run rollcall secret set ${name}.`,
+      };
     if (scheme === "env" && !env.includes(target))
       return notListed(reference, `Add ${target} to secrets.env in roster/fleet.yaml.`);
     if (scheme === "file" && folder === null)

@@ -5,6 +5,7 @@ import type { ContentComparison, ContentDiff } from "../../model/node/content-di
 import { NO_QUESTIONS, TEXT_LIMIT } from "../../model/node/node-question.ts";
 import { type ComparableContent, comparableContents } from "../../plan/drift/comparable-content.ts";
 import { compareContents, type SideLabels } from "../../plan/drift/content-comparison.ts";
+import { historyPath } from "../../plan/drift/secret-history.ts";
 import { withoutSecrets } from "./masked.ts";
 import type { NodeObservation, ObservedNode } from "./observe-node.ts";
 import type { RunContext } from "./run-context.ts";
@@ -29,13 +30,20 @@ export async function contentDiffs(
 async function diffsOf(observed: ObservedNode, run: RunContext, labels?: SideLabels): Promise<readonly ContentDiff[]> {
   const contents = comparableContents(observed.entries, observed.facts, labels?.isImagined === true);
   const wanted = wantedTexts(contents);
-  const reading = await readTexts(observed, wanted, run);
+  const reading = await readTexts(observed, labels?.isImagined ? wanted : [...wanted, ...wanted.map(historyPath)], run);
   return contents.map((content) => {
     const { role, resource } = content;
-    const compared = comparison(content, reading, labels);
+    const hidden = reading.texts.get(historyPath(content.path)) ? "it has held secrets" : content.hidden;
+    const compared = withoutExposed(comparison({ ...content, hidden }, reading, labels), observed.work.exposedSecrets);
     const shown = labels?.isImagined === true ? compared : withoutSecrets(compared, run.secrets.redact);
     return { node: observed.work.node.name, role, resource, ...shown };
   });
+}
+
+/** Passwords that were committed by mistake are not spread further by comments and logs. */
+function withoutExposed(compared: ContentComparison, exposed: readonly string[]): ContentComparison {
+  if (compared.status !== "text" || exposed.length === 0) return compared;
+  return { ...compared, diff: exposed.reduce((diff, value) => diff.replaceAll(value, "<hidden>"), compared.diff) };
 }
 
 interface Reading {

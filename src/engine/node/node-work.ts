@@ -1,7 +1,8 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
-import type { Binding, SecretValues, VisitKind } from "../../resources/contract.ts";
+import { historyQuestions } from "../../plan/drift/secret-history.ts";
+import type { Binding, Declared, SecretValues, VisitKind } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { nodeScope } from "../../templates/node-scope.ts";
@@ -31,6 +32,9 @@ export interface NodeWork {
   readonly questions: NodeQuestions;
   /** Some of its resources hold secrets. */
   readonly confidential: boolean;
+  /** The run lacks a secret of this node, and so could not redact it from what the node's programs print. */
+  readonly lacksSecret: boolean;
+  readonly exposedSecrets: DesiredState["exposedSecrets"];
   /** Set for a change. Without it, only the health checks of `roles` count, and all of them must pass. */
   readonly health?: HealthExpectation;
 }
@@ -73,8 +77,16 @@ export function nodeWork(
     fleet: state.fleet.identity,
     ...{ roles, beside: [], everyRole, only: null },
     manifests: declarationsOf(state),
+    lacksSecret: roles.some(({ resources }) =>
+      resources.flatMap(secretRefsOf).some((reference) => secrets.valueOf(reference) === null),
+    ),
+    exposedSecrets: state.exposedSecrets,
     removeOnRelease: state.fleet.removeOnRelease,
-    questions: mergeQuestions([...questions, { ...NO_QUESTIONS, checks: versionChecks(node, state) }]),
+    questions: mergeQuestions([
+      ...questions,
+      secretQuestions(roles, false),
+      { ...NO_QUESTIONS, checks: versionChecks(node, state) },
+    ]),
     confidential: isConfidential(roles),
   };
   return only === null ? whole : workOn(whole, only);
@@ -100,6 +112,23 @@ export function workOn(whole: NodeWork, only: ReadonlySet<string>): NodeWork {
 
 function isConfidential(roles: readonly Assignment[]): boolean {
   return roles.some(({ resources }) => resources.some((resource) => secretRefsOf(resource).length > 0));
+}
+
+/**
+ * Keeps the secrets in files from being sent back. An edit is computed from the whole file, so the files of `line`
+ * and `block` are read that way only by a run that changes nothing.
+ */
+export function secretQuestions(roles: readonly Conduct[], isReadOnly: boolean): NodeQuestions {
+  const all = roles.flatMap((role) => role.resources);
+  const pathOf = ({ record }: Declared): string => resourceType(record.type).shownPath?.(record) ?? record.id;
+  const paths = new Set(all.filter((resource) => secretRefsOf(resource).length > 0).map(pathOf));
+  if (paths.size === 0) return NO_QUESTIONS;
+  const resources = all.filter((resource) => paths.has(pathOf(resource)));
+  const secretTexts = resources.flatMap((resource) => {
+    const { editsPath, secretText } = resourceType(resource.record.type);
+    return (editsPath && !isReadOnly ? null : secretText?.(resource)) ?? [];
+  });
+  return mergeQuestions([{ ...NO_QUESTIONS, secretTexts }, ...resources.map(historyQuestions)]);
 }
 
 /** The same, as one visit means it. */

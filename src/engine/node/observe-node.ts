@@ -12,6 +12,7 @@ import type { NodeFailure, Observation } from "../../ports.ts";
 import { restartsBeside } from "./dependent-restarts.ts";
 import { itemWithoutSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";
+import { secretQuestions } from "./node-work.ts";
 import type { RunContext } from "./run-context.ts";
 
 /** A node that answered: its facts, and how it differs from what is declared. */
@@ -44,7 +45,10 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
   if (reason !== null) return left(reason.outcome, reason.message);
   run.progress.event({ kind: "observing", node: work.node.name });
   const startedAt = run.clock.now();
-  const observation = await observeAll(work, run);
+  const observation = await observeAll(
+    run.lock ? work : { ...work, questions: mergeQuestions([work.questions, secretQuestions(work.roles, true)]) },
+    run,
+  );
   if (observation.kind === "failure") return left(observation.outcome, observation.message);
   const { facts } = observation;
   const observed = observedNode(work, facts, startedAt, run.clock.now());

@@ -1,4 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import type { SecretResolution, Secrets } from "../../ports/secrets.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
@@ -14,11 +15,19 @@ export async function secretValues(state: DesiredState, secrets: Secrets): Promi
   secrets.allow(namesIn(state));
   const values = new Map<string, string>();
   for (const reference of referencesOf(state)) {
-    const resolution = await secrets.resolve(reference, state.fleet.secrets);
+    const name = managedSecret(reference)?.name;
+    const committed = name === undefined ? undefined : state.secretFiles.get(secretFile(name));
+    if (name !== undefined && committed === undefined) continue;
+    const resolution = await secrets.resolve(reference, state.fleet.secrets, committed?.bytes());
     if (resolution.kind === "problem") return resolution;
     if (resolution.kind === "value") values.set(reference, resolution.value);
   }
-  return { valueOf: (reference) => values.get(reference) ?? null, hash: (value) => secrets.hash(value) };
+  return {
+    valueOf: (reference) => values.get(reference) ?? null,
+    hash: (value) => secrets.hash(value),
+    mayRestore: (reference) => secrets.mayRestore?.(reference) === true,
+    maskAlso: (form) => secrets.maskAlso?.(form),
+  };
 }
 
 /** What people call nodes and units by: it stands in git for everybody who can read the plan. */

@@ -104,7 +104,8 @@ export async function predictNode(imagined: Imagination, input: PredictionInput)
   const made = await madeUp(imagined, input, null);
   if (made === undefined) return prediction;
   const { node, run, known } = made;
-  const whole = imaginedWork(input.head.state, node, null);
+  const exposedSecrets = [input.head, ...input.sources].flatMap(({ state }) => state.exposedSecrets);
+  const whole = { ...imaginedWork(input.head.state, node, null), exposedSecrets };
   /** As the last visit left it. */
   let facts: NodeFacts | null = null;
   for (const [index, { unit }] of imagined.visits.entries()) {

@@ -6,6 +6,7 @@ import { rolloutId } from "../../model/unit.ts";
 import { holdsAll } from "../../plan/fleet/next-round.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
 import { isOnHold, wordsHeard } from "../../plan/rollout/holder.ts";
+import { rotatedSecrets, secretChange } from "../../record/recorded-items.ts";
 import type { Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -215,6 +216,15 @@ export class RunningWave {
     if (look !== null) ledger.report(node, look);
     ledger.heartbeat(outcome);
     const isApplied = marker?.result === "converged" || marker?.result === "released";
+    const rotated = isApplied ? rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5) : [];
+    // An event of its own would raise the stored format on fleets that use no new feature.
+    if (rotated.length > 0)
+      this.#append({
+        event: "drift-found",
+        node,
+        items: rotated.map((one) => secretChange(one).slice(0, 200)),
+        more: 0,
+      });
     if (isApplied) this.#append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.#append({ event: "node-failed", node, outcome: outcome.outcome, message: outcome.message });
     this.hasFailed ||= !isApplied;

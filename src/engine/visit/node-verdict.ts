@@ -4,10 +4,12 @@ import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts"
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { type BlockedRole, blockedRoles, isGuarding } from "../../plan/drift/requirements.ts";
 import { actedOn } from "../../plan/drift/steps.ts";
 import { authorityStanding, fleetName } from "../../plan/status/authority.ts";
+import { rotatedSecrets, secretChange } from "../../record/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { rolesAtWork } from "../node/node-work.ts";
@@ -36,7 +38,8 @@ const SOFT: ReadonlyMap<string, OutcomeCode> = new Map([
 ]);
 
 /** What became of a node after its steps: a failed one, else what was read back (DESIGN §3.2). */
-export function verdict(done: Done): NodeOutcome {
+export function verdict(given: Done): NodeOutcome {
+  const done = { ...given, redact: outputFilter(given.after, given.redact) };
   const { after, steps, results } = done;
   const blocked = blockedText([...notBegun(done.before), ...leftOut(steps, results)]);
   const failed = results.find((result) => result.state === "failed" || result.state === "cut-off");
@@ -60,7 +63,18 @@ export function verdict(done: Done): NodeOutcome {
   if (!done.recorded) {
     return outcome(after, "failed", `${STATE_FOLDER}/owned could not be written; is its disk full or read-only?`);
   }
-  return outcome(after, "converged", remarks(after));
+  return outcome(
+    after,
+    "converged",
+    [...rotatedSecrets(before.entries.map(({ item }) => item)).map(secretChange), remarks(after)]
+      .filter((words) => words !== "")
+      .join("; "),
+  );
+}
+
+/** What a node's programs print is redacted, or withheld if the run could not recognize one of the node's secrets in it. */
+export function outputFilter({ work }: ObservedNode, redact: Done["redact"]): Done["redact"] {
+  return work.lacksSecret ? (text) => text && "output withheld, because this run lacks a secret of the node" : redact;
 }
 
 /** The same of a node that was only read. */
@@ -158,6 +172,7 @@ function failedStep(done: Done, failed: StepResult): string {
 }
 
 function stillDiffers(entry: DriftEntry, done: Done): string {
+  if (entry.finding.reasons.includes(STALE_SECRET)) return staleSecretAdvice(rotatedSecrets([entry.item]));
   const logged = logOf(entry, done);
   const how = done.steps.length === 0 ? "differs" : "still differs after apply";
   const why = entry.finding.reasons.map((reason) =>

@@ -5,7 +5,7 @@ import { conflictWords } from "../../plan/rollout/conflicts.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { NodeObservation, ObservedNode } from "../node/observe-node.ts";
 import type { Convergence } from "./converge-node.ts";
-import { logOf } from "./node-verdict.ts";
+import { logOf, outputFilter } from "./node-verdict.ts";
 import { hasCrashed } from "./service-failures.ts";
 
 type Whole = Extract<NodeObservation, { kind: "observed" }>;
@@ -36,7 +36,7 @@ export function withConflicts(
     );
   });
   if (crashed !== undefined) {
-    const log = logOf(crashed, { after, redact });
+    const log = logOf(crashed, { after, redact: outputFilter(after, redact) });
     const message = `${crashed.item.resource.id} of ${unitOfOwner(crashed.role.name)} crashed${log === "" ? "" : `: ${log}`}`;
     return { ...ended, outcome: { ...outcome, outcome: "not-converged", message } };
   }

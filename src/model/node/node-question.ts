@@ -1,3 +1,4 @@
+import { groupBy } from "../../kit/group-by.ts";
 import type { ProbeQuestion } from "./probe.ts";
 import { probeKey } from "./probe.ts";
 import type { Payload, StepText } from "./step.ts";
@@ -23,6 +24,17 @@ export interface NodeQuestions {
   /** What people have made of the machine: asked once, when it is taken in. */
   readonly survey?: true;
   readonly probes?: readonly ProbeQuestion[];
+  /** Those of `texts` that contain secrets, at most one for each path. */
+  readonly secretTexts?: readonly SecretTextQuestion[];
+}
+
+/** A file whose secrets stay on the node: their lines come back as hashes. */
+export interface SecretTextQuestion {
+  readonly path: string;
+  /** How the lines with secrets begin. None: it is an environment file, in which any value may be one. */
+  readonly prefixes: readonly string[];
+  /** Lines, or runs of lines, that are recognized by their hashes. They are not sent to the node. */
+  readonly expected: readonly string[];
 }
 
 export interface CheckQuestion {
@@ -77,7 +89,18 @@ export function mergeQuestions(parts: readonly NodeQuestions[]): NodeQuestions {
   }
   const units = new Map(parts.flatMap((part) => part.units).map((unit) => [unitKey(unit), unit]));
   const probes = new Map(parts.flatMap((part) => part.probes ?? []).map((one) => [probeKey(one), one]));
+  const secretTexts = [
+    ...groupBy(
+      parts.flatMap((part) => part.secretTexts ?? []),
+      ({ path }) => path,
+    ),
+  ].map(([path, all]) => ({
+    path,
+    prefixes: all.flatMap(({ prefixes }) => prefixes),
+    expected: all.flatMap(({ expected }) => expected),
+  }));
   return {
+    ...(secretTexts.length === 0 ? {} : { secretTexts }),
     ...(probes.size === 0 ? {} : { probes: [...probes.values()] }),
     packages: [...new Set(parts.flatMap((part) => part.packages))],
     paths: [...paths.values()],

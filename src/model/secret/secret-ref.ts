@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { ENVIRONMENT_NAME } from "../../kit/environment-file/environment-name.ts";
+import { managedSecret } from "./managed-secret.ts";
 
 /** Where the value of a secret comes from; the repository holds only this (host-state §2, DESIGN §3.2). */
 export interface SecretRef {
@@ -44,7 +45,7 @@ export const secretRef = z
     context.addIssue({ code: "custom", message });
     return z.NEVER;
   })
-  .meta({ pattern: "^(env:[A-Za-z_][A-Za-z0-9_]*|file:.+|age:.+\\.age)$" });
+  .meta({ pattern: "^(env:[A-Za-z_][A-Za-z0-9_]*|file:.+|age:[A-Za-z0-9][A-Za-z0-9_-]*|age:.+\\.age)$" });
 
 function isScheme(word: string): word is SecretScheme {
   return (SECRET_SCHEMES as readonly string[]).includes(word);
@@ -61,9 +62,12 @@ const PROBLEMS: Readonly<Record<SecretScheme, (target: string) => string | null>
     return "must name a file below secrets.folder by a plain path: no leading /, //, ./, ../ or .git";
   },
   age(path) {
+    if (managedSecret(`age:${path}`) !== null) return null;
     if (!isPlainPath(path))
       return "must name a file of the repository by a plain path: no leading /, //, ./, ../ or .git";
-    return path.endsWith(".age") ? null : "must name an encrypted file whose name ends in .age";
+    return path.endsWith(".age")
+      ? null
+      : "must name a secret of `rollcall secret set`, or an encrypted file whose name ends in .age";
   },
 };
 

@@ -1,4 +1,5 @@
 import type { ContentComparison } from "../../model/node/content-diff.ts";
+import { withoutPrivateKeys } from "../../model/secret/private-keys.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 import { unifiedDiff } from "./unified-diff.ts";
 
@@ -38,9 +39,9 @@ export function compareContents(
   if (secret !== null && after === null) return { status: "withheld", message: secret };
   const side =
     secret === null
-      ? { text: before, label: labels.before }
+      ? { text: before && withoutPrivateKeys(before), label: labels.before }
       : { text: "", label: `${labels.before}, not shown: ${secret}` };
-  const diff = unifiedDiff(path, side, { text: after, label: labels.after });
+  const diff = unifiedDiff(path, side, { text: after && withoutPrivateKeys(after), label: labels.after });
   if (diff === null) return { status: "rewritten", from_lines: lineCount(before), to_lines: lineCount(after) };
   return { status: "text", diff };
 }

@@ -8,6 +8,7 @@ import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-
 import { noticeClaims } from "../../resources/unit-notices.ts";
 import type { Conduct } from "../../units/contract.ts";
 import { driftItem } from "./drift-item.ts";
+import { withSecretHistory } from "./secret-history.ts";
 
 /** One resource that is not as declared: what the plan acts on, and the item that reports carry. */
 export interface DriftEntry {
@@ -70,7 +71,8 @@ export function compareNode(
         declaredPaths,
         siblings: role.resources,
       };
-      const finding = absentSecrets(resource) ?? type.compare(resource, facts, context);
+      const finding =
+        absentSecrets(resource) ?? withSecretHistory(type.compare(resource, facts, context), resource, facts);
       if (finding === null) continue;
       const observed = type.observe(resource, facts);
       entries.push({

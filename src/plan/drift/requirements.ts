@@ -1,3 +1,4 @@
+import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Conduct } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
@@ -26,7 +27,11 @@ export interface BlockedRole {
 
 /** An error that keeps its whole unit from being begun. */
 export function isGuarding({ resource, finding, release }: DriftEntry): boolean {
-  return release === undefined && finding.severity === "error" && resourceType(resource.record.type).guards === true;
+  return (
+    release === undefined &&
+    finding.severity === "error" &&
+    (resourceType(resource.record.type).guards === true || finding.reasons.includes(STALE_SECRET))
+  );
 }
 
 /**

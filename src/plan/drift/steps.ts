@@ -11,6 +11,7 @@ import type { DriftEntry } from "./drift.ts";
 import { checksOf, mayLockOut, withConfigLoads } from "./lockout.ts";
 import { withPackageTransactions } from "./package-transactions.ts";
 import { blockedRoles, isGuarding, requirementsOf } from "./requirements.ts";
+import { historyEffects } from "./secret-history.ts";
 
 /** Before the name of a role, in steps that let go of what it left. */
 export const LEAVING = "released:";
@@ -95,7 +96,14 @@ function stepsOf(
   const needs = release === undefined ? requirementsOf(role, roles) : [leaving];
   return actions.map((action, index) => ({
     ...{ role: name, resource: resource.record.id, needs },
-    effects: [...(index === 0 ? before : []), ...action.effects, ...checksOf(action.effects)],
+    effects: [
+      ...(index === 0 ? before : []),
+      ...action.effects,
+      ...checksOf(action.effects),
+      ...(index === actions.length - 1 && action.effects.length > 0
+        ? historyEffects(resource, role.resources, facts)
+        : []),
+    ],
     ...(role.independent === true ? { independent: true } : {}),
     ...(mayLockOut(resource) ? { confirm: true } : {}),
     ...(actions.length === 1 ? {} : { action: action.name }),

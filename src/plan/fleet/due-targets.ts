@@ -4,7 +4,7 @@ import { needsExplicitApply } from "../../record/recorded-items.ts";
 import type { Candidate } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { type Cell, skipReasonOf } from "../status/cell.ts";
+import { type Cell, isUnrepairable, skipReasonOf } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 import type { ProofStanding } from "../status/proof-standing.ts";
 
@@ -62,7 +62,7 @@ export function dueTarget(
   { proof, away, observedAt, silent, unseen }: TargetFacts,
   { rollout, open, heal, isExplicit, provenDigests, isNamed }: DueOptions,
 ): DueTarget | undefined {
-  if (cell.state !== "pending" || cell.reason === "unhealthy" || skipReasonOf(cell) !== null) return undefined;
+  if (cell.state !== "pending" || isUnrepairable(cell.reason) || skipReasonOf(cell) !== null) return undefined;
   if (target.action === "converge" && (rollout?.takenBack ?? null) !== null) return undefined;
   const heals = heal && (isExplicit || proof.kind !== "lost" || !needsExplicitApply(proof.items));
   if (

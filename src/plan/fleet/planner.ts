@@ -11,6 +11,7 @@ import { holderOf } from "../rollout/holder.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { takenBackUnit } from "../rollout/taken-back.ts";
 import type { Cell } from "../status/cell.ts";
+import { isUnrepairable } from "../status/cell.ts";
 import { ignoredDrift } from "../status/ignored-drift.ts";
 import { movedSince, openVisitsOf } from "../status/open-visits.ts";
 import { comparedItems, isUnseen, type ProofStanding, type SeenNode } from "../status/proof-standing.ts";
@@ -231,7 +232,7 @@ function unreadOn(unit: Unit, cells: readonly Cell[], context: Context): readonl
   if (unit.enforced)
     return cells
       .filter((cell) =>
-        cell.state === "pending" ? cell.reason === "unhealthy" : cell.state === "applied" && unit.secrets.length > 0,
+        cell.state === "pending" ? isUnrepairable(cell.reason) : cell.state === "applied" && unit.secrets.length > 0,
       )
       .map(({ node }) => node);
   if (!context.required.has(unit.id)) return [];

@@ -123,6 +123,7 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
   failed: "failed",
   "proof-lost": "drift",
   unhealthy: "failed",
+  "stale-secret": "failed",
   "not-repeated": "drift",
   "unsupported-os": "unsupported",
   "not-qualified": "not-qualified",

@@ -1,5 +1,6 @@
 import { some } from "../../kit/text.ts";
 import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import { SECRET_CHANGE } from "../../record/recorded-items.ts";
 import { isKept } from "../../units/kinds.ts";
 
 /** One line of what happened. */
@@ -60,10 +61,8 @@ function wordsOf(event: RolloutEvent, left: "released" | "taken back" | null): s
       return left ?? (event.grade === "transition" ? "applied" : "already as declared");
     case "node-failed":
       return `failed, ${event.outcome}: ${event.message}`;
-    case "drift-found": {
-      const items = event.more === 0 ? event.items : [...event.items, `${event.more} more`];
-      return items.length === 0 ? "as applied again" : `found changed on the node: ${items.join(", ")}`;
-    }
+    case "drift-found":
+      return foundWords(event.items, event.more);
     case "completed":
       return left === null ? "applied on all its nodes" : `${left} on all of them`;
     case "superseded":
@@ -94,4 +93,10 @@ function reviewWords({
     ...(earlier.length > 0 ? [`of which ${earlier.join(", ")} approved an earlier commit`] : []),
   ];
   return `merged with #${number}, ${words.join(", ") || "which nobody approved"}`;
+}
+
+function foundWords(items: readonly string[], more: number): string {
+  const names = [...items, ...(more === 0 ? [] : [`${more} more`])].join(", ");
+  if (names === "") return "as applied again";
+  return names.startsWith(SECRET_CHANGE) ? names : `found changed on the node: ${names}`;
 }

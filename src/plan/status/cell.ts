@@ -63,6 +63,8 @@ export const PENDING_REASONS = [
   "proof-lost",
   /** Its resources are as declared, and a health check fails. */
   "unhealthy",
+  /** The last run had an earlier value of a secret than the node has. */
+  "stale-secret",
   /** Another machine stands where this was applied. */
   "other-machine",
   /** The parcel ran before the node's name or address changed, and only an explicit `apply` runs it again. */
@@ -84,6 +86,11 @@ export const PENDING_REASONS = [
   "leaving",
 ] as const;
 export type PendingReason = (typeof PENDING_REASONS)[number];
+
+/** No apply helps there. Each run reads the node again, to notice when it is over. */
+export function isUnrepairable(reason: PendingReason): boolean {
+  return reason === "unhealthy" || reason === "stale-secret";
+}
 
 /** Why a pending node is not even a candidate for waves; null: it is one. */
 export function skipReasonOf(cell: Cell): SkipReason | null {

@@ -1,5 +1,5 @@
 import type { RecordedItem } from "../../record/recorded-items.ts";
-import { needsExplicitApply } from "../../record/recorded-items.ts";
+import { needsExplicitApply, secretChange } from "../../record/recorded-items.ts";
 import { backWords } from "../rollout/fold-rollout.ts";
 import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { waysOut } from "../rollout/taken-back.ts";
@@ -182,7 +182,7 @@ function unproved(behind: Behind): PendingCause | null {
     case "unread":
       return of("unread", proof.marker.at, proof.why);
     case "secret-changed":
-      return of("secret-changed", null, "a secret was changed");
+      return of("secret-changed", null, proof.references.map(secretChange).join(", ") || "a secret was changed");
     case "other-digest": {
       const { version, at } = proof.proof;
       const what = version === null ? "has an earlier version" : `has version ${version}`;

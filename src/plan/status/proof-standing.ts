@@ -4,7 +4,14 @@ import { laterOf } from "../../kit/compare-text.ts";
 import { type Marker, markerId, type Proof } from "../../model/record/marker.ts";
 import type { NodeReport, NodeState } from "../../model/record/node-record.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
-import { isDrift, isSecretChange, type RecordedItem, unitOfItem } from "../../record/recorded-items.ts";
+import {
+  isDrift,
+  isSecretChange,
+  isStaleSecret,
+  type RecordedItem,
+  rotatedSecrets,
+  unitOfItem,
+} from "../../record/recorded-items.ts";
 import { UNSEEN } from "../../resources/upgrade/upgrade-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Ignores } from "./ignored-drift.ts";
@@ -30,7 +37,7 @@ export type ProofStanding =
   /** It was applied, and another one that changes the very same was after it. */
   | { readonly kind: "overtaken"; readonly marker: Marker; readonly by: Marker }
   /** A secret has another value than the node was given. */
-  | { readonly kind: "secret-changed"; readonly marker: Marker }
+  | { readonly kind: "secret-changed"; readonly marker: Marker; readonly references: readonly string[] }
   /** A later look found that it is not so any more: it changed on the node; `items` is not empty. */
   | { readonly kind: "lost"; readonly marker: Marker; readonly items: readonly RecordedItem[] };
 
@@ -123,7 +130,8 @@ function afterLooks(
     return { kind: "valid", marker, proof, lastRead: marker.at };
   const items = isClean ? [] : comparedItems(unit, digest, node, context);
   if (items === null) return { kind: "unread", marker, why: "it was last compared with another version" };
-  if (items.some(isSecretChange)) return { kind: "secret-changed", marker };
+  if (items.some(isSecretChange) && !items.some(isStaleSecret))
+    return { kind: "secret-changed", marker, references: rotatedSecrets(items) };
   if (items.length > 0) return { kind: "lost", marker, items };
   return { kind: "valid", marker, proof, lastRead: laterOf(observedAt ?? marker.at, marker.at) };
 }

@@ -10,7 +10,7 @@ import { pendingCause } from "./pending-cause.ts";
 import { comparedItems, type ProofStanding, proofOn, type SeenNode, seenNode } from "./proof-standing.ts";
 import { withRunsElsewhere } from "./ran-elsewhere.ts";
 import { causeOfSilence } from "./reachability.ts";
-import { orUnhealthy } from "./unhealthy-cause.ts";
+import { orUnrepairable } from "./unrepairable-cause.ts";
 
 /** What the states of a unit's targets follow from, beside the unit itself. */
 export interface StatusContext
@@ -114,6 +114,6 @@ function pendingCell(
     generation,
   };
   // Written out, since this is done for every node of every unit and spreading costs more than the rest.
-  const { reason, since, detail, hint } = orUnhealthy(pendingCause(known), proof, node.name);
+  const { reason, since, detail, hint } = orUnrepairable(pendingCause(known), proof, node.name);
   return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, hint };
 }

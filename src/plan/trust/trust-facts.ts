@@ -2,6 +2,7 @@ import type { DesiredState, Fleet, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { TrustCode } from "../../model/document/trust-change.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
+import { RECIPIENTS_FILE, recipientsIn } from "../../model/secret/managed-secret.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declarationsOf } from "../../units/index.ts";
@@ -140,6 +141,18 @@ export function keptGrantFacts(base: DesiredState, head: DesiredState): readonly
 
 /** Which secrets are written where. */
 export function secretFacts(state: DesiredState): readonly TrustFact[] {
+  const readers = recipientsIn(
+    new TextDecoder().decode(state.secretFiles.get(RECIPIENTS_FILE)?.bytes() ?? new Uint8Array()),
+  );
+  return [
+    ...readers.map(
+      (value): TrustFact => ({ code: "setting", node: null, subject: "key that can read all secrets", value }),
+    ),
+    ...secretUses(state),
+  ];
+}
+
+function secretUses(state: DesiredState): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
     resources.flatMap((resource) =>
       secretRefsOf(resource).map((reference) => ({

@@ -3,6 +3,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { SecretTextQuestion } from "../../model/node/node-question.ts";
 import { boolean } from "../../model/scalar.ts";
 import { byteContent } from "../../model/text-content.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
@@ -147,6 +148,7 @@ type Hooks =
   | "compare"
   | "actions"
   | "runs"
+  | "secretText"
   | "shownPath"
   | "shownContent"
   | "editsPath"
@@ -161,6 +163,7 @@ export function fileEditor<R extends EditRecord>(
   return {
     query: "lstat and the content of each file, up to 256 KiB",
     editsPath: true,
+    secretText: (resource) => secretText(resource, edit(resource, [])),
     readsEarlier: () => true,
     runs: validationRuns,
     shownPath: ({ path }) => path,
@@ -181,6 +184,17 @@ export function fileEditor<R extends EditRecord>(
   };
 }
 
+/** Lines are cut where a secret begins. Nothing tells the further lines of a long secret from others, so then all are cut. */
+function secretText({ record: { path }, content, shown }: Declared<EditRecord>, inEmptyFile: Edit): SecretTextQuestion {
+  const expected = "reason" in inEmptyFile ? [] : inEmptyFile.flatMap(({ lines }) => lines);
+  if (!content || !shown?.content) return { path, expected, prefixes: [] };
+  const [filled = [], masked = []] = [content, shown.content].map((text) =>
+    new TextDecoder().decode(text.bytes()).split("\n"),
+  );
+  const prefixes = masked.flatMap((line) => (line.includes("<secret ") ? line.slice(0, line.indexOf("<")) : []));
+  return { path, expected, prefixes: filled.length === masked.length ? prefixes : [""] };
+}
+
 function compareEdit(
   { path, create, state }: EditRecord,
   edit: Edit,
@@ -199,7 +213,7 @@ function compareEdit(
     : drifted("write", [edit[0]?.count === 0 ? "missing" : "content"]);
 }
 
-function editEffects({ record }: Declared<EditRecord>, edit: Edit, facts: NodeFacts): readonly NodeEffect[] {
+function editEffects({ record, marked }: Declared<EditRecord>, edit: Edit, facts: NodeFacts): readonly NodeEffect[] {
   const { path, create, validate } = record;
   if ("reason" in edit)
     return [refuseEdit({ detail: `${edit.reason} in ${path}, lines ${edit.at.map((at) => at + 1).join(", ")}` })];
@@ -208,7 +222,12 @@ function editEffects({ record }: Declared<EditRecord>, edit: Edit, facts: NodeFa
   if (old === null && !create)
     return [refuseEdit({ detail: `${path} does not exist; declare what creates it above, or set create: true` })];
   const content = spliced(path, edit, facts);
-  const { mode = "0644", owner = "root", group = "root", acl } = facts.paths.get(path)?.found ?? {};
+  const {
+    mode = marked === undefined ? "0644" : "0600",
+    owner = "root",
+    group = "root",
+    acl,
+  } = facts.paths.get(path)?.found ?? {};
   return [
     expectContent({ path, digests: [old === null ? "none" : sha256Hex(old), content.sha256] }),
     {

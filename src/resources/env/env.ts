@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { formatEnvironmentFile } from "../../kit/environment-file/environment-file-format.ts";
+import type { SecretTextQuestion } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, mode } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
@@ -52,9 +53,17 @@ export const env: ResourceType<EnvRecord> = {
   secretRefs: (record) =>
     Object.values(record.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
   bind,
+  secretText,
   questions: (record) => ({
     ...NO_QUESTIONS,
-    paths: [{ path: record.path, hash: false, entries: false }, ...folderQuestions(record.path)],
+    paths: [
+      {
+        path: record.path,
+        hash: Object.values(record.vars).some((value) => typeof value !== "string"),
+        entries: false,
+      },
+      ...folderQuestions(record.path),
+    ],
     texts: record.state === "present" ? [record.path] : [],
   }),
   observe: observeEnv,
@@ -67,6 +76,20 @@ export const env: ResourceType<EnvRecord> = {
       finding.params.secrets === undefined ? fileEffects(record, content, finding, facts) : [],
     ),
 };
+
+/** The usual spellings of each assignment count as equal, so that a file which somebody else wrote can be adopted. */
+function secretText({ record: { path, vars }, secrets, marked }: Declared<EnvRecord>): SecretTextQuestion | null {
+  if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
+  const expected = Object.entries(vars).flatMap(([name, written]) => {
+    const value = typeof written === "string" ? written : (secrets?.valueOf(written.secret_ref) ?? "");
+    const ours = formatEnvironmentFile(new Map([[name, value]]));
+    return [
+      ...(ours.kind === "formatted" ? [ours.text.slice(0, -1)] : []),
+      ...["", '"', "'"].map((mark) => `${name}=${mark}${value}${mark}`),
+    ];
+  });
+  return { path, prefixes: [], expected: expected.flatMap((line) => [line, `${line} `, `${line}\r`]) };
+}
 
 /** The file as it must be, once every secret is known; without one of them there is no content, and nothing is written. */
 function bind(resource: Declared<EnvRecord>, { secrets }: Binding): Declared<EnvRecord> {

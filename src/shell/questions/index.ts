@@ -2,6 +2,7 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { parseLogs, READ_LOGS } from "../services/service-logs.ts";
 import { parseChecks, renderChecks } from "./checks.ts";
+import { parseHashedLines, renderHashedLines } from "./hashed-lines.ts";
 import { packages } from "./packages.ts";
 import { paths, STAT_ARGUMENTS } from "./paths.ts";
 import { parseProbes, renderProbes } from "./probes.ts";
@@ -22,6 +23,7 @@ const PATHS = "paths";
 const UNITS = "units";
 const LOGS = "logs";
 const TEXTS = "texts";
+const HASHED_LINES = "hashed-lines";
 const CHECKS = "checks";
 const TERMINALS = "terminals";
 const MACHINE = "machine";
@@ -50,7 +52,10 @@ export function renderQuestions(questions: NodeQuestions): string {
     ask(UNITS, units.render(questions.units));
     ask(LOGS, READ_LOGS);
   }
-  if (questions.texts.length > 0) ask(TEXTS, texts.render(questions.texts));
+  const { secretTexts = [] } = questions;
+  const plain = questions.texts.filter((path) => !secretTexts.some((one) => one.path === path));
+  if (plain.length > 0) ask(TEXTS, texts.render(plain));
+  if (secretTexts.length > 0) ask(HASHED_LINES, renderHashedLines(secretTexts));
   if (questions.probes !== undefined) parts.push(renderProbes(questions.probes), READ_ALSO);
   if (questions.terminals) ask(TERMINALS, renderTerminals());
   if (questions.survey === true) ask(MACHINE, SURVEY);
@@ -78,7 +83,10 @@ function parseBuiltIn(sections: ReadonlyMap<string, string>, questions: NodeQues
     packages: packages.parse(sections.get(PACKAGES) ?? "", questions.packages),
     paths: paths.parse(sections.get(PATHS) ?? "", questions.paths),
     units: withLogs(units.parse(sections.get(UNITS) ?? "", questions.units), sections.get(LOGS) ?? ""),
-    texts: texts.parse(sections.get(TEXTS) ?? "", questions.texts),
+    texts: new Map([
+      ...texts.parse(sections.get(TEXTS) ?? "", questions.texts),
+      ...parseHashedLines(sections.get(HASHED_LINES) ?? "", questions.secretTexts ?? []),
+    ]),
     terminals: questions.terminals ? parseTerminals(sections.get(TERMINALS)) : null,
     checks: parseChecks(sections.get(CHECKS) ?? "", questions.checks),
     ...(questions.survey === true ? { survey: parseSurvey(sections.get(MACHINE) ?? "") } : {}),

@@ -117,3 +117,7 @@
   heal: true
   report: { items: [{ id: "health:pg_isready" }] }
   cell: { state: pending, reason: unhealthy, hint: rollcall audit web-01 }
+- name: a run had an earlier value of a secret
+  marker: {}
+  report: { items: [{ id: "env:/etc/env", severity: error, reasons: [stale-secret] }] }
+  cell: { state: pending, reason: stale-secret }

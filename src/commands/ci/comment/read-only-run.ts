@@ -60,7 +60,13 @@ const ONLY_HERE = "new in this pull request: read after the merge";
 
 function tamed(questions: NodeQuestions, own: NodeQuestions): NodeQuestions {
   // A step that nobody merged must not run.
-  return { ...questions, texts: questions.texts.filter((path) => own.texts.includes(path)), checks: [], payloads: [] };
+  return {
+    ...questions,
+    texts: questions.texts.filter((path) => own.texts.includes(path)),
+    checks: [],
+    secretTexts: own.secretTexts ?? [],
+    payloads: [],
+  };
 }
 
 /** Everything that decides where a connection leads and as whom; time-outs are main's whatever the other says. */

@@ -69,8 +69,14 @@ export function callFunction(name: string, [input = null, ...positional]: readon
 }
 
 /** Inserts the values of secrets and runs the deferred filters. */
-export function insertSecrets(text: string, valueFor: (reference: string) => string): string {
+export function insertSecrets(
+  text: string,
+  valueFor: (reference: string) => string,
+  onForm?: (form: string) => void,
+): string {
   return replaceMarks(text, valueFor, ([name = "", ...args], input) => {
-    return pythonText(callFunction(name, [input, ...args.map((word) => JSON.parse(word) ?? undefined)], {}));
+    const form = pythonText(callFunction(name, [input, ...args.map((word) => JSON.parse(word) ?? undefined)], {}));
+    onForm?.(form);
+    return form;
   });
 }

@@ -1,0 +1,32 @@
+import { createInterface } from "node:readline/promises";
+import { Writable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { Refused } from "../../kit/expected-error.ts";
+import { secretText } from "./secret-text.ts";
+
+/** Reads a secret from standard input. An argument would show in the shell's history and in the list of processes. */
+export async function readSecretInput(): Promise<string> {
+  const bytes = process.stdin.isTTY ? new TextEncoder().encode(await prompt()) : await buffer(process.stdin);
+  const found = secretText(bytes, "the input");
+  // A key or certificate needs its final line break. After a single line it comes from `echo`.
+  if (found.kind === "value") return found.value.includes("\n") ? new TextDecoder().decode(bytes) : found.value;
+  throw new Refused(
+    found.kind === "problem" ? found : { code: "not-text", message: found.why, hint: "type the value, or pipe it in" },
+  );
+}
+
+async function prompt(): Promise<string> {
+  process.stderr.write("value (not shown): ");
+  const reader = createInterface({
+    input: process.stdin,
+    output: new Writable({ write: (_chunk, _encoding, done) => done() }),
+    terminal: true,
+  });
+  try {
+    for await (const line of reader) return line;
+    return "";
+  } finally {
+    reader.close();
+    process.stderr.write("\n");
+  }
+}

@@ -1,0 +1,49 @@
+import type { Command } from "commander";
+import { GENERATION } from "./options.ts";
+import type { Run } from "./output.ts";
+
+interface Flags {
+  readonly generation?: number | null;
+  readonly output?: string | null;
+}
+
+export function addSecretCommands(program: Command, run: Run): void {
+  const commands = () => import("../commands/secrets/secret.ts");
+  const secret = program.command("secret").description("manage age-encrypted secrets in the repository");
+  secret
+    .command("keygen")
+    .description("create a private key, and add its public key to the recipients")
+    .option("--output <file>", "where to write the private key (default: under ~/.config/rollcall/)")
+    .option(...GENERATION)
+    .action(
+      run(async (fleet, { output = null, generation = null }: Flags) =>
+        (await commands()).runSecretKeygen({ ...fleet, cipher: await fleet.openCipher() }, output, { generation }),
+      ),
+    );
+  secret
+    .command("set")
+    .description("store or rotate a secret, read from standard input")
+    .argument("<name>", "roles refer to it as age:NAME")
+    .option(...GENERATION)
+    .action(
+      run(async (fleet, name: string, { generation = null }: Flags) => {
+        const { readSecretInput } = await import("../adapters/secrets/secret-input.ts");
+        return (await commands()).runSecretSet({ ...fleet, cipher: await fleet.openCipher() }, name, readSecretInput, {
+          generation,
+        });
+      }),
+    );
+  secret
+    .command("list")
+    .description("list secrets and the roles that use them, without values")
+    .action(run(async (fleet) => (await commands()).runSecretList(fleet)));
+  secret
+    .command("rekey")
+    .description("encrypt all secrets again for the current recipients")
+    .option(...GENERATION)
+    .action(
+      run(async (fleet, { generation = null }: Flags) =>
+        (await commands()).runSecretRekey({ ...fleet, cipher: await fleet.openCipher() }, { generation }),
+      ),
+    );
+}

@@ -1,0 +1,145 @@
+import type { EditGuard } from "../../desired/edit/guarded-edit.ts";
+import { Refused } from "../../kit/expected-error.ts";
+import {
+  managedSecret,
+  RECIPIENTS_FILE,
+  recipientsIn,
+  revisionOf,
+  SECRET_NAME,
+  SECRETS_FOLDER,
+  secretFile,
+  withoutRevision,
+} from "../../model/secret/managed-secret.ts";
+import { unitOfOwner } from "../../model/unit.ts";
+import type { SecretCipher } from "../../ports/secret-cipher.ts";
+import type { DesiredFiles } from "../../ports.ts";
+import { visible } from "../../render/text/printable.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { quote } from "../../shell/text.ts";
+import { declarationsOf } from "../../units/index.ts";
+import { loadState } from "../load-state.ts";
+import type { Ports } from "../ports.ts";
+import type { CommandResult } from "../result.ts";
+import { EXIT } from "../result.ts";
+import { edited, runEdit } from "../roster/edit-result.ts";
+
+export interface SecretPorts extends Pick<Ports, "repository" | "editor"> {
+  readonly cipher: SecretCipher;
+}
+
+/** `secret keygen`: a private key outside the repository, and its public key among the recipients. */
+export async function runSecretKeygen(
+  { repository, editor, cipher }: SecretPorts,
+  output: string | null,
+  guard: EditGuard,
+): Promise<CommandResult> {
+  const { file, recipient } = await cipher.generateKey(output);
+  const hasSecrets = secretNames(await repository.workingTree()).length > 0;
+  const next = hasSecrets
+    ? ["rollcall secret rekey"]
+    : [`export ROLLCALL_AGE_KEY_FILE=${quote(file)}`, "rollcall secret set NAME"];
+  const result = await runEdit(
+    editor,
+    guard,
+    (files) => ({ writes: [{ path: RECIPIENTS_FILE, text: `${recipientsText(files).trimEnd()}\n${recipient}\n` }] }),
+    (outcome) => edited(outcome, next),
+  );
+  const note = `private key: ${visible(file)} (keep a copy: secrets cannot be read without one)\n`;
+  return {
+    ...result,
+    document: { ...(result.document as object), key_file: file, recipient },
+    text: (paint) => note + result.text(paint),
+  };
+}
+
+/** `secret set NAME`: needs only the public keys. */
+export async function runSecretSet(
+  { repository, editor, cipher }: SecretPorts,
+  name: string,
+  readValue: () => Promise<string>,
+  guard: EditGuard,
+): Promise<CommandResult> {
+  if (!SECRET_NAME.test(name))
+    throw new Refused({
+      code: "invalid-value",
+      message: "a secret's name has only letters, digits, _ and -",
+      hint: "give the name as the argument, and the value on standard input",
+    });
+  const recipients = recipientsOf(await repository.workingTree());
+  const text = await cipher.encrypt(await readValue(), recipients);
+  const result = await runEdit(editor, guard, () => ({ writes: [{ path: secretFile(name), text }] }));
+  return result.exitCode === EXIT.ok
+    ? { ...result, text: (paint) => `${result.text(paint)}refer to it as { secret_ref: "age:${name}" }\n` }
+    : result;
+}
+
+/** `secret rekey`: encrypts every secret for the current recipients. Nothing is written unless all can be read. */
+export async function runSecretRekey(
+  { repository, editor, cipher }: SecretPorts,
+  guard: EditGuard,
+): Promise<CommandResult> {
+  const files = await repository.workingTree();
+  const recipients = recipientsOf(files);
+  const writes = await Promise.all(
+    secretNames(files).map(async (name) => ({
+      path: secretFile(name),
+      text: await cipher.encrypt(await cipher.decrypt(name), recipients),
+    })),
+  );
+  return runEdit(editor, guard, () => ({ writes }));
+}
+
+/** `secret list`: names, revisions and users. It needs no key. */
+export async function runSecretList({ repository }: Pick<Ports, "repository">): Promise<CommandResult> {
+  const files = await repository.workingTree();
+  const state = loadState(files);
+  if ("exitCode" in state) return state;
+  const uses = [...declarationsOf(state).values()].map(({ name, resources }) => ({
+    unit: unitOfOwner(name),
+    references: resources.flatMap(secretRefsOf).map(withoutRevision),
+  }));
+  const all = new Set([
+    ...secretNames(files).map((name) => `age:${name}`),
+    ...uses.flatMap(({ references }) => references),
+  ]);
+  const secrets = [...all].sort().map((reference) => {
+    const content = files.read(secretFile(managedSecret(reference)?.name ?? ""));
+    return {
+      reference,
+      revision: content === undefined ? null : revisionOf(content.sha256),
+      used_by: uses.filter(({ references }) => references.includes(reference)).map(({ unit }) => unit),
+    };
+  });
+  const width = Math.max(0, ...secrets.map(({ reference }) => reference.length));
+  const lines = secrets.map(
+    ({ reference, revision, used_by }) =>
+      `${reference.padEnd(width)}  ${(revision ?? "external").padEnd(12)}  ${used_by.join(", ") || "unused"}\n`,
+  );
+  return { exitCode: EXIT.ok, document: { secrets }, text: () => lines.join("") || "no secrets\n" };
+}
+
+function secretNames({ paths }: DesiredFiles): readonly string[] {
+  return paths
+    .flatMap((path) =>
+      path.startsWith(SECRETS_FOLDER) && path.endsWith(".age") ? path.slice(SECRETS_FOLDER.length, -".age".length) : [],
+    )
+    .filter((name) => SECRET_NAME.test(name));
+}
+
+function recipientsText(files: DesiredFiles): string {
+  const content = files.read(RECIPIENTS_FILE);
+  return content === undefined
+    ? "# The age public keys that can read the secrets. After a change, run: rollcall secret rekey"
+    : new TextDecoder().decode(content.bytes());
+}
+
+function recipientsOf(files: DesiredFiles): readonly string[] {
+  const recipients = recipientsIn(recipientsText(files));
+  if (recipients.length === 0)
+    throw new Refused({
+      code: "no-key",
+      message: `${RECIPIENTS_FILE} has no public key`,
+      hint: "rollcall secret keygen",
+    });
+  return recipients;
+}

@@ -1,0 +1,22 @@
+import { managedSecret, revisionOf, secretFile } from "../../model/secret/managed-secret.ts";
+import type { DesiredFiles } from "../../ports.ts";
+import type { Declared } from "../../resources/contract.ts";
+import { mapTexts, secretRefsOf } from "../../resources/marked-secrets.ts";
+import { secretMark } from "../../templates/jinja/secret-marks.ts";
+
+/** Adds the revision to each reference to a managed secret. Other resources are returned as they are. */
+export function withSecretRevisions(resource: Declared, files: DesiredFiles): Declared {
+  if (!secretRefsOf(resource).some(managedSecret)) return resource;
+  const pinned = (reference: string): string => {
+    const name = managedSecret(reference)?.name;
+    const content = name === undefined ? undefined : files.read(secretFile(name));
+    return content === undefined ? reference : `age:${name}@${revisionOf(content.sha256)}`;
+  };
+  const { marked } = resource;
+  const converted = mapTexts(resource, (text, key) =>
+    key === "secret_ref"
+      ? pinned(text)
+      : (marked ?? []).reduce((result, one) => result.replaceAll(secretMark(one), secretMark(pinned(one))), text),
+  );
+  return marked === undefined ? converted : { ...converted, marked: marked.map(pinned) };
+}

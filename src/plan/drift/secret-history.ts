@@ -1,0 +1,121 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import { parseJson } from "../../kit/parse-json.ts";
+import { stableJson } from "../../kit/stable-json.ts";
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeQuestions } from "../../model/node/node-question.ts";
+import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STALE_SECRET, withoutRevision } from "../../model/secret/managed-secret.ts";
+import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
+import { textContent } from "../../model/text-content.ts";
+import type { Declared, Finding } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+
+// Observed state may hold no hash of a secret, so the node keeps them: one root-only file for each path or command with
+// secrets, written and rolled back together with it. It tells a rotation from an edit on the node, and a new value from
+// an earlier one.
+
+interface History {
+  readonly v: 1;
+  /** By resource and reference: short hashes of the values that it was given, the current one last. */
+  readonly values: Readonly<Record<string, readonly string[]>>;
+  /** The hash of the file as it was before it had a history. */
+  readonly before: string | null;
+}
+
+const KEPT = 20;
+
+export function historyPath(pathOrId: string): string {
+  return `${STATE_FOLDER}/secrets-${sha256Hex(pathOrId).slice(0, 24)}`;
+}
+
+function subjectOf({ record }: Declared): string {
+  return resourceType(record.type).shownPath?.(record) ?? record.id;
+}
+
+export function historyQuestions(resource: Declared): NodeQuestions {
+  return secretRefsOf(resource).length === 0
+    ? NO_QUESTIONS
+    : { ...NO_QUESTIONS, texts: [historyPath(subjectOf(resource))] };
+}
+
+function readHistory(resource: Declared, facts: NodeFacts): History | "newer" | null {
+  const bytes = facts.texts.get(historyPath(subjectOf(resource)));
+  const found = (bytes ? parseJson(new TextDecoder().decode(bytes)) : null) as Partial<History> | null | undefined;
+  if (Number(found?.v) > 1) return "newer";
+  return found?.values && Object.values(found.values).every(Array.isArray) ? (found as History) : null;
+}
+
+/** Salted with the machine and the path, so that equal secrets have different hashes. */
+function shortHash(text: string, resource: Declared, { identity }: NodeFacts): string {
+  return sha256Hex(`${identity.machineId} ${subjectOf(resource)} ${text}`).slice(0, 12);
+}
+
+function currentValues(resource: Declared, facts: NodeFacts): { reference: string; key: string; hash: string }[] {
+  return secretRefsOf(resource).flatMap((reference) => {
+    const value = resource.secrets?.valueOf(reference) ?? null;
+    if (value === null || value === secretPlaceholder(reference)) return [];
+    return {
+      reference,
+      key: `${resource.record.id} ${withoutRevision(reference)}`,
+      hash: shortHash(value, resource, facts),
+    };
+  });
+}
+
+/** Says which secrets are the cause of a difference, and refuses one that would return to an earlier value. */
+export function withSecretHistory(finding: Finding | null, resource: Declared, facts: NodeFacts): Finding | null {
+  const history =
+    finding === null || finding.verb === "noop" || resource.secrets === undefined ? null : readHistory(resource, facts);
+  if (finding === null || history === null || history === "newer") return finding;
+  const changed = currentValues(resource, facts).filter(
+    ({ key, hash }) => (history.values[key]?.at(-1) ?? hash) !== hash,
+  );
+  if (changed.length === 0) return finding;
+  const isOriginal = history.before === shortHash(resource.content?.sha256 ?? "", resource, facts);
+  const stale = changed
+    .filter(({ key, hash }) => isOriginal || history.values[key]?.includes(hash))
+    .map(({ reference }) => reference)
+    // A secret of the repository changes by a reviewed commit.
+    .filter(
+      (reference) => reference === withoutRevision(reference) && resource.secrets?.mayRestore?.(reference) !== true,
+    );
+  if (stale.length > 0) return { verb: "noop", severity: "error", reasons: [STALE_SECRET], params: { rotated: stale } };
+  const rotated = changed.map(({ reference }) => withoutRevision(reference));
+  return {
+    ...finding,
+    reasons: [...new Set(["secret-rotated", ...finding.reasons])],
+    params: { ...finding.params, rotated },
+  };
+}
+
+/** The write that notes the values which a resource is given. `siblings` that edit the same file share its history. */
+export function historyEffects(
+  resource: Declared,
+  siblings: readonly Declared[],
+  facts: NodeFacts,
+): readonly NodeEffect[] {
+  const history = currentValues(resource, facts).length === 0 ? "newer" : readHistory(resource, facts);
+  if (history === "newer") return [];
+  const subject = subjectOf(resource);
+  const values = { ...history?.values };
+  for (const { key, hash } of siblings
+    .filter((one) => subjectOf(one) === subject)
+    .flatMap((one) => currentValues(one, facts)))
+    values[key] = [...(values[key] ?? []).filter((earlier) => earlier !== hash), hash].slice(-KEPT);
+  const found = facts.paths.get(subject)?.found?.sha256;
+  const text = stableJson({ v: 1, before: found ? shortHash(found, resource, facts) : null, ...history, values });
+  if (text === stableJson(history)) return [];
+  return [
+    {
+      do: "write-file",
+      path: historyPath(subject),
+      content: textContent(`${text}\n`),
+      mode: "0600",
+      owner: "root",
+      group: "root",
+    },
+  ];
+}

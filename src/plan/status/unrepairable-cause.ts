@@ -1,0 +1,27 @@
+import { some } from "../../kit/text.ts";
+import { staleSecretAdvice } from "../../model/secret/managed-secret.ts";
+import { isStaleSecret, rotatedSecrets } from "../../record/recorded-items.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import type { PendingCause } from "./behind.ts";
+import type { ProofStanding } from "./proof-standing.ts";
+
+/** A failing health check or a stale secret is not a change on the node, and no apply repairs it. */
+export function orUnrepairable(cause: PendingCause, proof: ProofStanding, node: string): PendingCause {
+  if (cause.reason !== "proof-lost" || proof.kind !== "lost") return cause;
+  const stale = proof.items.filter(isStaleSecret);
+  if (stale.length > 0)
+    return {
+      ...cause,
+      reason: "stale-secret",
+      detail: staleSecretAdvice(rotatedSecrets(stale)),
+      hint: "rollcall reconcile",
+    };
+  const resources = proof.items.map(({ resource }) => resource);
+  if (!resources.every(isHealthCheck)) return cause;
+  return {
+    ...cause,
+    reason: "unhealthy",
+    detail: `${some(resources.map(({ id }) => id))} failed`,
+    hint: `rollcall audit ${node}`,
+  };
+}

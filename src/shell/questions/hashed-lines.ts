@@ -1,0 +1,57 @@
+import { sha256Hex } from "../../kit/digest.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import type { SecretTextQuestion } from "../../model/node/node-question.ts";
+import { quote, textOf } from "../text.ts";
+import FUNCTIONS from "./hashed-lines.sh";
+
+/** Reads files without sending their secrets, which sudo's session log would record. */
+export function renderHashedLines(questions: readonly SecretTextQuestion[]): string {
+  const calls = questions.map(
+    ({ path, prefixes }, index) => `rc_hashed_lines ${index} ${[path, ...prefixes].map(quote).join(" ")}`,
+  );
+  return [FUNCTIONS, ...calls].join("\n");
+}
+
+interface Line {
+  readonly hash: string;
+  readonly shown: string;
+}
+
+/** Each file with the expected lines restored, and a stand-in for every other line that was cut. */
+export function parseHashedLines(
+  section: string,
+  questions: readonly SecretTextQuestion[],
+): [string, Uint8Array | null][] {
+  const byFile = groupBy(
+    textOf(section)
+      .split("\n")
+      .map((line) => line.split(" ")),
+    ([index]) => index,
+  );
+  return questions.map(({ path, expected }, index) => {
+    const lines = (byFile.get(String(index)) ?? []).map(([, hash = "", ...words]) => ({
+      hash,
+      shown: words.join(" "),
+    }));
+    return [path, lines.pop()?.hash === "end" ? new TextEncoder().encode(restored(lines, expected)) : null];
+  });
+}
+
+function restored(lines: readonly Line[], expected: readonly string[]): string {
+  const candidates = expected.map((text) =>
+    text.split("\n").map((shown) => ({ shown, hash: sha256Hex(shown).slice(0, 16) })),
+  );
+  const fits = (wanted: Line, found?: Line): boolean =>
+    found?.hash === "-" ? found.shown === wanted.shown : found?.hash === wanted.hash;
+  const result: string[] = [];
+  let isInValue = false;
+  for (const [index, { hash, shown }] of lines.entries()) {
+    if (index < result.length) continue;
+    const match = candidates.find((candidate) => candidate.every((line, offset) => fits(line, lines[index + offset])));
+    if (match !== undefined) result.push(...match.map((line) => line.shown));
+    // What follows an unknown value without a name of its own is a further line of that value.
+    else result.push(hash === "-" ? shown : `${shown || (isInValue ? "#" : "")}hidden-${hash}`);
+    isInValue = match === undefined && (isInValue || shown.endsWith("="));
+  }
+  return result.map((line) => `${line}\n`).join("");
+}

@@ -1,0 +1,106 @@
+import { createHash } from "node:crypto";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { FleetRepository } from "../command-line.ts";
+import { startFleet } from "../fleet.ts";
+
+const fleet = await startFleet({ id: "secrets", nodes: 1 });
+const [node] = fleet.nodes;
+const keys = mkdtempSync(join(tmpdir(), "rollcall-keys-"));
+const environment = { T: "zq-first's", ROLLCALL_AGE_KEY_FILE: join(keys, "one") };
+const repository = new FleetRepository(fleet, environment);
+afterAll(async () => {
+  repository.remove();
+  rmSync(keys, { recursive: true });
+  await fleet.stop();
+});
+
+const ROLE = `role: app
+version: 1
+description: Test.
+syntax: jinja
+vars: { token: { secret_ref: "age:token" }, password: { secret_ref: "env:T" } }
+resources:
+  - { type: file, path: /srv/token, mode: "0644", template: true, content: "key={{ token }}\\n", validate: "! grep refused %s" }
+  - { type: file, path: /srv/password, template: true, content: "{{ password | urlencode }}" }
+  - { type: line, path: /etc/issue, match: ^password, line: "password {{ password }}" }
+  - { type: env, path: /srv/env, vars: { URL: "db://app:{{ password }}@db", T: "{{ password }}", PORT: 80, EMPTY: "" } }
+`;
+const output = async (command) => (await node.exec(command)).stdout.trim();
+let printed = "";
+
+async function rollcall(...words) {
+  const { code, stdout, stderr } = await repository.rollcall(...words);
+  printed += stdout + stderr;
+  return `${code} ${stdout}`;
+}
+
+function rotate(value) {
+  printed += repository.pipe(`${value}\n`, "secret", "set", "token");
+  repository.commit();
+}
+
+it("puts secrets into files, lines and environments", async () => {
+  repository.writeFleet({ app: ROLE });
+  expect(await rollcall("secret", "keygen", "--output", environment.ROLLCALL_AGE_KEY_FILE)).toMatch(/^0/);
+  rotate("zq-token-1");
+  expect(await rollcall("reconcile")).toMatch(/^0/);
+  expect(
+    await output(". /srv/env; echo $URL; tail -1 /etc/issue; stat -c %a /srv/password; cat /srv/token /srv/password"),
+  ).toBe("db://app:zq-first's@db\npassword zq-first's\n600\nkey=zq-token-1\nzq-first%27s");
+  expect(await rollcall("secret", "list")).toMatch(/age:token +\w{12} +role:app/);
+});
+
+it("sends no secret to the node or back in a check", async () => {
+  await node.exec("echo 'Defaults log_input,log_output,!compress_io' >/etc/sudoers.d/log");
+  expect(await rollcall("check")).toMatch(/^0/);
+  expect(await rollcall("audit")).toMatch(/^0/);
+  await node.exec("echo extra >>/srv/token; echo MORE=zq-unknown >>/srv/env");
+  expect(await rollcall("check", "--diff")).toMatch(/^1 .*drift \(2 items/s);
+  expect(await output("rm /etc/sudoers.d/log; grep -rl /srv/env /var/log/sudo-io")).toContain("stdout");
+  expect(await output("grep -r zq- /var/log/sudo-io")).toBe("");
+  expect(await rollcall("apply")).toMatch(/^0/);
+});
+
+it("plans, applies and logs a rotation by name, and redacts a validator", async () => {
+  rotate("zq-refused");
+  expect(await rollcall("reconcile")).toMatch(/^1 .*config-refused/s);
+  rotate("zq-token-2");
+  expect(await rollcall("plan", "--diff")).toMatch(/\+key=<secret age:token@/);
+  expect(await rollcall("reconcile")).toMatch(/^0/);
+  expect(await output("cat /srv/token")).toBe("key=zq-token-2");
+  environment.T = "zq-second";
+  expect(await rollcall("reconcile")).toMatch(/^0 .*env:T/s);
+  const log = await rollcall("log", "n1");
+  for (const name of ["age:token", "env:T"]) expect(log).toContain(`new value of the secret ${name}`);
+});
+
+it("does not restore an earlier value without consent", async () => {
+  environment.T = "zq-first's";
+  expect(await rollcall("reconcile")).toMatch(/^1 .*ROLLCALL_RESTORE_SECRETS=env:T/s);
+  await rollcall("apply");
+  expect(await output("grep -l zq-first /srv/env /srv/password /etc/issue")).toBe("");
+  environment.ROLLCALL_RESTORE_SECRETS = "env:T";
+  expect(await rollcall("reconcile")).toMatch(/^0/);
+  expect(await output("cat /srv/password")).toBe("zq-first%27s");
+});
+
+it("lets a second key read the secrets after a rekey", async () => {
+  await rollcall("secret", "keygen", "--output", join(keys, "two"));
+  expect(await rollcall("secret", "rekey")).toMatch(/^0/);
+  repository.commit();
+  environment.ROLLCALL_AGE_KEY_FILE = join(keys, "two");
+  expect(await rollcall("reconcile")).toMatch(/^0/);
+  expect(await output("cat /srv/token")).toBe("key=zq-token-2");
+});
+
+it("shows no value and no plain hash in any output or git object", async () => {
+  repository.write({ "host-roles/app.yaml": ROLE.replace("key={{ token }}", "none") });
+  expect(await rollcall("check", "--diff")).toContain("has held secrets");
+  const everything = printed + repository.git("cat-file", "--batch-all-objects", "--batch");
+  expect(everything.match(/.*zq-.*/g)).toBeNull();
+  for (const text of ["key=zq-token-2\n", "zq-second"])
+    expect(everything).not.toContain(createHash("sha256").update(text).digest("hex").slice(0, 12));
+});
