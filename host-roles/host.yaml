@@ -1,32 +1,10 @@
-# The base role: every Linux node of the fleet has it, first of all roles.
 role: host
-version: 1
-description: |
-  What any machine of ours carries: the right time, a few kernel settings, and no telnet.
+version: 10
+description: The base role, which every Linux node has.
+syntax: jinja
 resources:
-  - type: package
-    name: chrony
-    version: present
-
+  - { type: package, name: curl }
   - type: file
-    path: /etc/chrony/conf.d/fleet.conf
-    content: |
-      makestep 1 3
-      rtcsync
-
-  - type: file
-    path: /etc/sysctl.d/60-fleet.conf
-    content: |
-      kernel.dmesg_restrict = 1
-      kernel.kptr_restrict = 2
-      net.ipv4.conf.all.rp_filter = 1
-
-  - type: systemd_unit
-    name: chrony.service
-    state: started
-    enabled: true
-    restart_on: ["file:/etc/chrony/conf.d/fleet.conf"]
-
-  - type: package
-    name: telnetd
-    state: absent
+    path: /etc/motd
+    template: true
+    content: "{{ node.name }} ({{ node.labels.env }}) is managed by rollcall.\n"

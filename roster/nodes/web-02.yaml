@@ -1,7 +1,5 @@
 name: web-02
-class: headless-server
-os: linux
-address: 203.0.113.11
-roles: [gyrum-prober, edge, shop]
-profiles: [shop]
-labels: { region: us, tier: front }
+class: web
+address: 203.0.113.12
+labels: { env: production }
+facts: { codename: bookworm, ipv4: 203.0.113.12 }

@@ -27,6 +27,7 @@ describe("schemas/", () => {
   it.each<readonly [string, string]>([
     ["fleet.json", "roster/fleet.yaml"],
     ...yamlFiles("roster/nodes").map((path) => ["node.json", path] as const),
+    ...yamlFiles("roster/groups").map((path) => ["group.json", path] as const),
     ...yamlFiles("host-roles").map((path) => ["role.json", path] as const),
   ])("%s accepts %s as an editor reads it", (schema, path) => {
     expect(validator(schema)(asEditors(path))).toEqual([]);

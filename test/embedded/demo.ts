@@ -14,7 +14,7 @@ const say = narrator(process.stdout);
 const interruption = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => interruption.abort());
 
-const stage = await setStage(exampleFleet(here), join(here, "main.js")).catch(cannotBegin);
+const stage = await setStage(join(exampleFleet(here), "test/sample-fleet"), join(here, "main.js")).catch(cannotBegin);
 try {
   if (stage !== null) process.exitCode = await play(stage);
 } finally {

@@ -4,7 +4,7 @@ import type { NodeFacts } from "../../src/model/node/node-facts.ts";
 import { EXAMPLE_INSTALLED, EXAMPLE_OUTDATED, EXAMPLE_PACKAGES } from "./example-packages.ts";
 import { itemsOf, outcomes, startTrial, type Trial } from "./trial.ts";
 
-const example = fileURLToPath(new URL("../../", import.meta.url));
+const example = fileURLToPath(new URL("../sample-fleet/", import.meta.url));
 /** One of each class; db-02 and web-02 are as db-01 and web-01. */
 const names = ["db-01", "desk-01", "web-01"];
 

@@ -7,7 +7,7 @@ import { readPlain } from "../../../src/desired/yaml/plain-yaml.ts";
 import { tokenize } from "../../../src/desired/yaml/tokens.ts";
 import { toValue } from "../../../src/desired/yaml/values.ts";
 
-const FLEET = ["roster", "host-roles", "parcels"].flatMap((folder) =>
+const FLEET = ["test/sample-fleet"].flatMap((folder) =>
   readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".yaml"))
     .map((path) => readFileSync(`${folder}/${path}`, "utf8")),

@@ -248,7 +248,7 @@ describe("a wave in shards", () => {
 });
 
 it("what is handed over says the same there, whatever kind of unit it is about", async () => {
-  const { state } = loadDesired(await gitRepository(".").workingTree());
+  const { state } = loadDesired(await gitRepository("test/sample-fleet").workingTree());
   if (state === null) throw new Error("this repository's own fleet is not valid");
   const there = unpacked(packed(state)) as DesiredState;
   const told = (one: DesiredState) => [unitsOf(one, NO_RECORD), one.nodes.map((node) => assignmentsOf(node, one))];

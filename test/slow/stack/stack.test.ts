@@ -1,80 +1,84 @@
-// Debian's own haproxy, nginx and PostgreSQL. What is true comes from curl, psql and the nodes' files.
-import { cpSync } from "node:fs";
-import { afterAll, beforeAll, expect, it } from "vitest";
-import { FleetRepository } from "../../fleet/command-line.ts";
-import { startFleet } from "../../fleet/fleet.ts";
-import { offerDebianPackages } from "../debian-packages.ts";
+// The example fleet with Debian's own haproxy, nginx and PostgreSQL. What is true comes from curl, psql and the nodes' files.
+import { createHash } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { afterAll, expect, it } from "vitest";
+import { ExampleStack } from "./example-stack.ts";
 
-const ROLES = { n1: ["lb", "db"], n2: ["web"], n3: ["web"] };
-const fleet = await startFleet({ id: "stack", nodes: 3 });
-const repository = new FleetRepository(fleet);
-const [core, ...web] = fleet.nodes;
-const output = async (node, command) => (await node.exec(command)).stdout.trim();
+const stack = await ExampleStack.start("stack");
+const { repository } = stack;
+afterAll(() => stack.stop());
 
-beforeAll(async () => {
-  await offerDebianPackages(fleet.nodes, ["haproxy", "nginx", "postgresql"]);
-  const vars = Object.fromEntries(
-    await Promise.all(web.map(async (node) => [node.name, await output(node, "hostname -I | cut -d' ' -f1")])),
-  );
-  repository.writeFleet({}, ({ name }) => ({ roles: ROLES[name], vars }));
-  repository.write({
-    "roster/fleet.yaml":
-      "version: 2\ngeneration: 1\ndefaults: { user: ops, step_timeout: 600s }\nrollout: { health_wait: 2s, health_timeout: 5s }\n",
-  });
-  cpSync(new URL("host-roles", import.meta.url), `${repository.folder}/host-roles`, { recursive: true });
-  repository.commit();
-});
-afterAll(async () => {
-  repository.remove();
-  await fleet.stop();
-});
+const answers = async (balancer) => (await stack.output(balancer, "for i in 1 2 3 4 5 6; do curl -sS http://127.0.0.1/ 2>&1; done | sort -u")).split("\n");
+const workMem = (node) => stack.output(node, "runuser -u postgres -- psql -Atc 'show work_mem'");
 
-async function merge(files) {
-  repository.write(files);
-  await repository.rollcall("generation", "bump");
-  repository.commit();
-  return JSON.parse((await repository.rollcall("reconcile", "--json")).stdout);
+async function expectWorkingStack(version = "1.0", servers = ["web-01", "web-02"]) {
+  expect(await answers("core")).toEqual(servers.map((name) => `shop ${version} on ${name}`));
+  expect(await answers("staging")).toEqual([`shop ${version} on staging`]);
+  expect([await workMem("core"), await workMem("staging")]).toEqual(["8MB", "4MB"]);
 }
 
-async function expectWorkingStack() {
-  expect(await output(core, "for i in 1 2 3 4; do curl -sS http://127.0.0.1/; done | sort -u")).toBe(
-    "shop on n2\nshop on n3",
-  );
-  expect(await output(core, "runuser -u postgres -- psql -Atc 'show work_mem'")).toBe("8MB");
+async function expectApplied(files) {
+  const outcomes = await stack.merge(files);
+  expect(outcomes.filter((line) => !line.includes(" converged"))).toEqual([]);
+  return outcomes;
 }
 
 it("brings up the stack on fresh nodes with one reconcile", async () => {
-  const { code, stdout } = await repository.rollcall("reconcile", "--json");
-  expect(JSON.parse(stdout).outcomes.map(({ unit, outcome, message }) => `${unit} ${outcome}${message}`)).toEqual(
-    ["db", "web", "web", "lb"].map((role) => `role:${role} converged`),
-  );
-  expect(code).toBe(0);
+  await stack.succeed("reconcile");
   await expectWorkingStack();
+  await stack.succeed("audit");
 });
 
 it.each([
-  [
-    "a typo for nginx",
-    "web/files/shop.conf",
-    "proxy_pass",
-    "proxy_pas ",
-    /unknown directive "proxy_pas" in \S+shop.conf:\d/,
-  ],
-  ["a typo for haproxy", "lb/files/haproxy.cfg", "balance", "balanse", /unknown keyword 'balanse'/],
-  ["a typo for PostgreSQL", "db/files/shop.conf", "8MB", "8 megs", /shop.conf: work_mem = 8 megs/],
-  ["a valid config that answers 502", "web/files/shop.conf", "//127.0.0.1:8000", "//127.0.0.1:8001", /unhealthy.* 502/],
+  ["a typo for nginx", "web/files/nginx.conf.j2", "proxy_pass", "proxy_pas ", /unknown directive "proxy_pas" in \S+shop:\d/],
+  ["a typo for haproxy", "lb/files/haproxy.cfg.j2", "balance", "balanse", /unknown keyword 'balanse'/],
+  ["a typo for PostgreSQL", "db/files/shop.conf.j2", "{{ work_mem }}", "8 megs", /shop.conf: work_mem = 8 megs/],
+  ["a rule that PostgreSQL does not reload", "db.yaml", "scram-sha-256", "scram-sha256", /invalid authentication method "scram-sha256"/],
+  ["a valid config that answers 502", "web/files/nginx.conf.j2", "127.0.0.1:8000", "127.0.0.1:8001", /unhealthy.* 502/],
 ])("stops %s at the canary, rolls it back and names the cause", async (_what, file, right, wrong, cause) => {
   const path = `host-roles/${file}`;
-  const original = repository.read(path);
-  const { outcomes } = await merge({ [path]: original.replace(right, wrong) });
+  const outcomes = await stack.merge({ [path]: repository.read(path).replace(right, wrong) });
   try {
-    expect(outcomes.map(({ outcome, message }) => [outcome, message])).toEqual([
-      ["rolled-back", expect.stringMatching(cause)],
-    ]);
+    expect(outcomes).toEqual([expect.stringMatching(new RegExp(` rolled-back .*${cause.source}`))]);
     await expectWorkingStack();
-    for (const node of fleet.nodes)
-      expect(await output(node, `grep -rlF '${wrong}' /etc/nginx /etc/haproxy /etc/postgresql`)).toBe("");
+    for (const node of Object.keys(stack.nodes)) expect(await stack.output(node, `grep -rlF '${wrong}' /etc/nginx /etc/haproxy /etc/postgresql`)).toBe("");
   } finally {
-    await merge({ [path]: original });
+    await expectApplied({ [path]: repository.read(path).replace(wrong, right) });
   }
+});
+
+it("serves the old version again when a release is reverted", async () => {
+  const group = repository.read("roster/groups/web.yaml");
+  for (const version of ["1.1", "1.2"]) {
+    await stack.output("web-01", `cd /tmp; sed 's/"1.0"/"${version}"/' /opt/shop/bundled/shop.py >shop.py; tar czf shop.tar.gz shop.py`);
+    const archive = readFileSync(`${stack.nodes["web-01"].root}/tmp/shop.tar.gz`);
+    for (const node of stack.fleet.nodes) writeFileSync(`${node.root}/srv/${version}.tar.gz`, archive);
+    const release = { version, url: `file:///srv/${version}.tar.gz`, sha256: createHash("sha256").update(archive).digest("hex") };
+    await expectApplied({ "roster/groups/web.yaml": `${group}vars: ${JSON.stringify({ release })}\n` });
+    await expectWorkingStack(version);
+  }
+  await stack.succeed("revert", repository.git("rev-parse", "HEAD").trim());
+  await expectApplied();
+  await expectWorkingStack("1.1");
+});
+
+it("rotates the database password and the API token", async () => {
+  stack.setSecret("db_password", "zq-new password");
+  stack.setSecret("api_token", "zq-new-token");
+  expect((await expectApplied()).join()).not.toContain("staging");
+  const login = (password) => stack.output("core", `PGPASSWORD='${password}' psql -h 127.0.0.1 -U shop -Atc 'select 1' shop`);
+  expect([await login("zq-db_password"), await login("zq-new password")]).toEqual(["", "1"]);
+  expect(JSON.parse(await stack.output("web-02", "cat /etc/shop.json")).api_token).toBe("zq-new-token");
+  await expectWorkingStack("1.1");
+});
+
+it("puts a new node into haproxy after it is healthy", async () => {
+  stack.writeNode("web-03", "web-01");
+  await stack.succeed("node", "facts", "web-03", "--write");
+  expect(await expectApplied()).toEqual(["host web-03", "db core", "web web-03", "lb core"].map((visit) => `role:${visit} converged`));
+  await expectWorkingStack("1.1", ["web-01", "web-02", "web-03"]);
+});
+
+it("shows no secret in any output or git object", () => {
+  expect((stack.printed + repository.git("cat-file", "--batch-all-objects", "--batch")).match(/.*zq-.*/g)).toBeNull();
 });

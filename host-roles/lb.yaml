@@ -1,0 +1,17 @@
+role: lb
+version: 1
+description: haproxy in front of the web nodes of its environment.
+syntax: jinja
+# A new web node enters the list of servers only once it is healthy.
+rollout: { after: [role:web] }
+health:
+  - { http_ok: "http://127.0.0.1/lb-health" }
+resources:
+  - { type: package, name: haproxy }
+  - type: file
+    path: /etc/haproxy/haproxy.cfg
+    source: haproxy.cfg.j2
+    template: true
+    validate: haproxy -c -f %s
+    reloads: [haproxy.service]
+  - { type: systemd_unit, name: haproxy.service, state: started, enabled: true }

@@ -1,0 +1,2 @@
+match: ["class:web"]
+roles: [web]
