@@ -24,6 +24,8 @@ rc_running() {
   for rc_word in $rc_shown; do
     case $rc_word in
       Id=*) rc_id=${rc_word#*=} ;;
+      # A service such as haproxy is still reloading when systemctl returns, and keeps its process.
+      SubState=reload*) rc_sub=running ;;
       SubState=*) rc_sub=${rc_word#*=} ;;
       InvocationID=*) [ "${rc_id##*.} $rc_sub" != 'service running' ] || rc_note_running "${rc_word#*=}" ;;
     esac

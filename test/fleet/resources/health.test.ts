@@ -84,6 +84,19 @@ systemctl daemon-reload; systemctl start client`);
   expect(await output("cat /srv/base; systemctl is-active base client")).toBe("ok\nactive\nactive");
 });
 
+it("does not take a service that finishes its reload late for one that crashed", async () => {
+  await node.exec(`cat >/srv/slow <<'END'
+trap 'systemd-notify RELOADING=1; touch /run/reloading; sleep 2; systemd-notify --ready; touch /run/reloaded' HUP
+systemd-notify --ready
+while :; do sleep 0.1; done
+END
+printf '[Service]\\nType=notify\\nNotifyAccess=all\\nExecStart=/bin/sh /srv/slow\\n' >/etc/systemd/system/slow.service
+systemctl daemon-reload; systemctl start slow`);
+  const run = "systemctl kill -s HUP --kill-who=main slow; until [ -e /run/reloading ]; do sleep 0.1; done";
+  const more = { health: ["test -e /run/reloaded"], rollout: { health_timeout: "30s" } };
+  expect(await merge("slow", [unit("slow.service"), { type: "command", run, creates: "/run/reloading" }], more)).toBe("converged: ");
+});
+
 it("corrects in the same apply what an earlier command overwrites, and runs that command once", async () => {
   await node.exec("printf ours >/srv/kept");
   const run = "echo theirs >/srv/kept; touch /srv/unwanted; echo run >>/srv/runs";
