@@ -52,7 +52,8 @@ test("round trips and processes are as many for 400 resources as for ten, of all
       await work();
       return exec.mock.calls.length;
     };
-    expect(await trips(() => applyFleet(works, transport)), "observe, then change and observe").toBe(2);
+    // The second time, resources that are already in place follow new commands, so the node is read once more.
+    expect(await trips(() => applyFleet(works, transport)), "observe, then change and observe").toBe(count === 1 ? 2 : 3);
     const looks: number[] = [];
     for (let time = 0; time < 5; time++) {
       const before = await lastProcess();
