@@ -23,7 +23,10 @@ resources:
 `;
 
 /** The source's worked example (host-state §7), as this repository ships it. */
-export const GYRUM_PROBER = readFileSync(new URL("../sample-fleet/host-roles/gyrum-prober.yaml", import.meta.url), "utf8");
+export const GYRUM_PROBER = readFileSync(
+  new URL("../sample-fleet/host-roles/gyrum-prober.yaml", import.meta.url),
+  "utf8",
+);
 
 /** Real nodes with the roles given by name, or those of them that are `listed`, as the engine takes them; all must be valid. */
 export function fleetWorks(

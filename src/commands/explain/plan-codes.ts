@@ -48,6 +48,8 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   "never-reported": "The node has never been read. The next run reads it.",
   stale: "The node has not answered for too long.",
   "waits-for-secret": "The last run did not have a secret that the unit names. Set it for the next run.",
+  "stale-secret":
+    "A run had an earlier value of a secret, and did not apply it. Update the value, or name it in ROLLCALL_RESTORE_SECRETS.",
   unhealthy: "A health check fails on the node. Repair the service; the next audit or run notices its recovery.",
   "proof-lost":
     "It was applied, and changed on the node since. rollcall check NODE shows how, rollcall apply NODE mends it.",

@@ -72,7 +72,10 @@ describe("check --diff", () => {
       },
     );
     const { diffs, reports } = await check(works, run, { diff: true });
-    expect(transport.asked.map(({ texts }) => texts)).toEqual([["/etc/env"], ["/etc/a", "/etc/gone"]]);
+    expect(transport.asked.map(({ texts }) => texts.filter(isDeclaredFile))).toEqual([
+      ["/etc/env"],
+      ["/etc/a", "/etc/gone"],
+    ]);
     expect(transport.asked[1]).toEqual({ ...NO_QUESTIONS, texts: ["/etc/a", "/etc/gone"] });
     const shown = (diffs ?? []).map((one) => [
       one.resource,
@@ -92,11 +95,11 @@ describe("check --diff", () => {
   it("without --diff, and where no file differs, asks once and what it always asked", async () => {
     const plain = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "old\n"));
     const result = await check(plain.works, plain.run);
-    expect([plain.transport.asked.length, plain.transport.asked[0]?.texts, Object.keys(result)]).toEqual([
-      1,
-      [],
-      ["reports", "outcomes"],
-    ]);
+    expect([
+      plain.transport.asked.length,
+      plain.transport.asked[0]?.texts.filter(isDeclaredFile),
+      Object.keys(result),
+    ]).toEqual([1, [], ["reports", "outcomes"]]);
     const same = world([file("/etc/a", "new\n")], (node) => putFile(node, "/etc/a", "new\n"));
     expect((await check(same.works, same.run, { diff: true })).diffs).toEqual([]);
     expect(same.transport.asked).toHaveLength(1);
@@ -172,7 +175,7 @@ describe("check --diff", () => {
       },
     );
     const { diffs = [] } = await check(works, run, { diff: true });
-    expect(transport.asked[1]?.texts).toEqual(paths.slice(0, 16));
+    expect(transport.asked[1]?.texts.filter(isDeclaredFile)).toEqual(paths.slice(0, 16));
     expect(diffs.map(({ status }) => status)).toEqual([...Array(16).fill("text"), ...Array(4).fill("unread")]);
   });
 
@@ -194,3 +197,8 @@ describe("check --diff", () => {
     expect([reports[0]?.items.length, diffs]).toEqual([2, []]);
   });
 });
+
+/** Beside those, rollcall reads its own notes on which files have held secrets. */
+function isDeclaredFile(path) {
+  return !path.startsWith("/var/lib/rollcall/");
+}

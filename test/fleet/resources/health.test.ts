@@ -94,7 +94,9 @@ printf '[Service]\\nType=notify\\nNotifyAccess=all\\nExecStart=/bin/sh /srv/slow
 systemctl daemon-reload; systemctl start slow`);
   const run = "systemctl kill -s HUP --kill-who=main slow; until [ -e /run/reloading ]; do sleep 0.1; done";
   const more = { health: ["test -e /run/reloaded"], rollout: { health_timeout: "30s" } };
-  expect(await merge("slow", [unit("slow.service"), { type: "command", run, creates: "/run/reloading" }], more)).toBe("converged: ");
+  expect(await merge("slow", [unit("slow.service"), { type: "command", run, creates: "/run/reloading" }], more)).toBe(
+    "converged: ",
+  );
 });
 
 it("corrects in the same apply what an earlier command overwrites, and runs that command once", async () => {

@@ -53,7 +53,9 @@ test("round trips and processes are as many for 400 resources as for ten, of all
       return exec.mock.calls.length;
     };
     // The second time, resources that are already in place follow new commands, so the node is read once more.
-    expect(await trips(() => applyFleet(works, transport)), "observe, then change and observe").toBe(count === 1 ? 2 : 3);
+    expect(await trips(() => applyFleet(works, transport)), "observe, then change and observe").toBe(
+      count === 1 ? 2 : 3,
+    );
     const looks: number[] = [];
     for (let time = 0; time < 5; time++) {
       const before = await lastProcess();

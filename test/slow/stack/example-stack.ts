@@ -27,7 +27,10 @@ export class ExampleStack {
 
   async #prepare() {
     await offerDebianPackages(this.fleet.nodes, ["haproxy", "nginx", "postgresql", "python3", "python3-psycopg2"]);
-    for (const folder of ["host-roles", "roster/groups", "parcels"]) cpSync(new URL(`../../../${folder}`, import.meta.url), `${this.repository.folder}/${folder}`, { recursive: true });
+    for (const folder of ["host-roles", "roster/groups", "parcels"])
+      cpSync(new URL(`../../../${folder}`, import.meta.url), `${this.repository.folder}/${folder}`, {
+        recursive: true,
+      });
     const settings = "defaults: { user: ops, step_timeout: 600s }\nrollout: { health_wait: 1s, health_timeout: 15s }";
     this.repository.write({
       "roster/fleet.yaml": exampleFile("roster/fleet.yaml").replace(/^defaults: .*/m, settings),
@@ -43,7 +46,10 @@ export class ExampleStack {
   /** A copy of an example node's file, with the address of a real machine and without facts. */
   writeNode(name, model) {
     const { address, port } = this.nodes[name];
-    const text = exampleFile(`roster/nodes/${model}.yaml`).replace(/^name: .*/m, `name: ${name}`).replace(/^address: .*/m, `address: ${address}\nport: ${port}`).replace(/^facts: .*\n/m, "");
+    const text = exampleFile(`roster/nodes/${model}.yaml`)
+      .replace(/^name: .*/m, `name: ${name}`)
+      .replace(/^address: .*/m, `address: ${address}\nport: ${port}`)
+      .replace(/^facts: .*\n/m, "");
     this.repository.write({ [`roster/nodes/${name}.yaml`]: text });
   }
 
@@ -68,7 +74,11 @@ export class ExampleStack {
     await this.succeed("generation", "bump");
     this.repository.commit();
     const { stdout } = await this.rollcall("reconcile", "--json");
-    return JSON.parse(stdout).outcomes?.map(({ unit, node, outcome, message }) => `${unit} ${node} ${outcome} ${message}`.trim()) ?? [stdout];
+    return (
+      JSON.parse(stdout).outcomes?.map(({ unit, node, outcome, message }) =>
+        `${unit} ${node} ${outcome} ${message}`.trim(),
+      ) ?? [stdout]
+    );
   }
 
   async output(node, command) {

@@ -8,7 +8,10 @@ const stack = await ExampleStack.start("stack");
 const { repository } = stack;
 afterAll(() => stack.stop());
 
-const answers = async (balancer) => (await stack.output(balancer, "for i in 1 2 3 4 5 6; do curl -sS http://127.0.0.1/ 2>&1; done | sort -u")).split("\n");
+const answers = async (balancer) =>
+  (await stack.output(balancer, "for i in 1 2 3 4 5 6; do curl -sS http://127.0.0.1/ 2>&1; done | sort -u")).split(
+    "\n",
+  );
 const workMem = (node) => stack.output(node, "runuser -u postgres -- psql -Atc 'show work_mem'");
 
 async function expectWorkingStack(version = "1.0", servers = ["web-01", "web-02"]) {
@@ -30,10 +33,22 @@ it("brings up the stack on fresh nodes with one reconcile", async () => {
 });
 
 it.each([
-  ["a typo for nginx", "web/files/nginx.conf.j2", "proxy_pass", "proxy_pas ", /unknown directive "proxy_pas" in \S+shop:\d/],
+  [
+    "a typo for nginx",
+    "web/files/nginx.conf.j2",
+    "proxy_pass",
+    "proxy_pas ",
+    /unknown directive "proxy_pas" in \S+shop:\d/,
+  ],
   ["a typo for haproxy", "lb/files/haproxy.cfg.j2", "balance", "balanse", /unknown keyword 'balanse'/],
   ["a typo for PostgreSQL", "db/files/shop.conf.j2", "{{ work_mem }}", "8 megs", /shop.conf: work_mem = 8 megs/],
-  ["a rule that PostgreSQL does not reload", "db.yaml", "scram-sha-256", "scram-sha256", /invalid authentication method "scram-sha256"/],
+  [
+    "a rule that PostgreSQL does not reload",
+    "db.yaml",
+    "scram-sha-256",
+    "scram-sha256",
+    /invalid authentication method "scram-sha256"/,
+  ],
   ["a valid config that answers 502", "web/files/nginx.conf.j2", "127.0.0.1:8000", "127.0.0.1:8001", /unhealthy.* 502/],
 ])("stops %s at the canary, rolls it back and names the cause", async (_what, file, right, wrong, cause) => {
   const path = `host-roles/${file}`;
@@ -41,7 +56,8 @@ it.each([
   try {
     expect(outcomes).toEqual([expect.stringMatching(new RegExp(` rolled-back .*${cause.source}`))]);
     await expectWorkingStack();
-    for (const node of Object.keys(stack.nodes)) expect(await stack.output(node, `grep -rlF '${wrong}' /etc/nginx /etc/haproxy /etc/postgresql`)).toBe("");
+    for (const node of Object.keys(stack.nodes))
+      expect(await stack.output(node, `grep -rlF '${wrong}' /etc/nginx /etc/haproxy /etc/postgresql`)).toBe("");
   } finally {
     await expectApplied({ [path]: repository.read(path).replace(wrong, right) });
   }
@@ -50,10 +66,17 @@ it.each([
 it("serves the old version again when a release is reverted", async () => {
   const group = repository.read("roster/groups/web.yaml");
   for (const version of ["1.1", "1.2"]) {
-    await stack.output("web-01", `cd /tmp; sed 's/"1.0"/"${version}"/' /opt/shop/bundled/shop.py >shop.py; tar czf shop.tar.gz shop.py`);
+    await stack.output(
+      "web-01",
+      `cd /tmp; sed 's/"1.0"/"${version}"/' /opt/shop/bundled/shop.py >shop.py; tar czf shop.tar.gz shop.py`,
+    );
     const archive = readFileSync(`${stack.nodes["web-01"].root}/tmp/shop.tar.gz`);
     for (const node of stack.fleet.nodes) writeFileSync(`${node.root}/srv/${version}.tar.gz`, archive);
-    const release = { version, url: `file:///srv/${version}.tar.gz`, sha256: createHash("sha256").update(archive).digest("hex") };
+    const release = {
+      version,
+      url: `file:///srv/${version}.tar.gz`,
+      sha256: createHash("sha256").update(archive).digest("hex"),
+    };
     await expectApplied({ "roster/groups/web.yaml": `${group}vars: ${JSON.stringify({ release })}\n` });
     await expectWorkingStack(version);
   }
@@ -66,7 +89,8 @@ it("rotates the database password and the API token", async () => {
   stack.setSecret("db_password", "zq-new password");
   stack.setSecret("api_token", "zq-new-token");
   expect((await expectApplied()).join()).not.toContain("staging");
-  const login = (password) => stack.output("core", `PGPASSWORD='${password}' psql -h 127.0.0.1 -U shop -Atc 'select 1' shop`);
+  const login = (password) =>
+    stack.output("core", `PGPASSWORD='${password}' psql -h 127.0.0.1 -U shop -Atc 'select 1' shop`);
   expect([await login("zq-db_password"), await login("zq-new password")]).toEqual(["", "1"]);
   expect(JSON.parse(await stack.output("web-02", "cat /etc/shop.json")).api_token).toBe("zq-new-token");
   await expectWorkingStack("1.1");
@@ -75,7 +99,9 @@ it("rotates the database password and the API token", async () => {
 it("puts a new node into haproxy after it is healthy", async () => {
   stack.writeNode("web-03", "web-01");
   await stack.succeed("node", "facts", "web-03", "--write");
-  expect(await expectApplied()).toEqual(["host web-03", "db core", "web web-03", "lb core"].map((visit) => `role:${visit} converged`));
+  expect(await expectApplied()).toEqual(
+    ["host web-03", "db core", "web web-03", "lb core"].map((visit) => `role:${visit} converged`),
+  );
   await expectWorkingStack("1.1", ["web-01", "web-02", "web-03"]);
 });
 
