@@ -98,6 +98,15 @@ export interface Repository {
   remote(): Promise<string | null>;
   /** How `head` (a full commit id) stands to the commit last reconciled (DESIGN §3.1); null: none was yet. */
   lineage(head: string, recorded: string | null): Promise<Lineage>;
+  /** The commits in `since..head` that edit fleet.yaml, those of merged branches included. Absent in a repository without branches. */
+  fleetFileEdits?(since: string, head: string): Promise<readonly FleetFileEdit[]>;
+  /** The last reconciled commit according to this clone's copy of the observed branch. It is unverified, so it only serves for advice. */
+  lastReconciled?(observedBranch: string): Promise<string | null>;
+}
+
+export interface FleetFileEdit {
+  readonly after: FileContent | undefined;
+  readonly parents: readonly (FileContent | undefined)[];
 }
 
 /** What git knows for the generation's fence at a merge (DESIGN §3.1). Files are fleet.yaml at that commit. */
@@ -138,6 +147,8 @@ export interface RepositoryStanding {
 
 /** Writes to the working tree: all files or none, each by rename (DESIGN §3.1). */
 export interface DesiredEditor {
+  /** fleet.yaml at the commit where this branch left the default branch. Without it, every edit increments the generation. */
+  branchPoint?(): Promise<FileContent | undefined>;
   /**
    * Runs `edit` alone: a second editor of the same repository waits, and is told `busy` after a while. Files are written in the
    * order given, the generation first, so that a crash can leave a gap but never an edit without its bump. `freshId`: random hex.

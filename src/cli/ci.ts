@@ -129,11 +129,14 @@ const MOST_A_NODE = 256 * 1024;
 async function inWorkflow(fleet: Fleet, command: Command) {
   const { fleetAt } = await import("./fleet.ts");
   const { memorySimulator } = await import("../adapters/memory/simulator.ts");
-  const { workflowEvent, workflowRun } = await import("../adapters/github/workflow-run.ts");
+  const { eventDefaultBranch, workflowEvent, workflowRun } = await import("../adapters/github/workflow-run.ts");
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
   const { output = null, json } = command.optsWithGlobals<{ output?: string; json: boolean }>();
   const setup = forgeFromEnvironment(givenEnvironment());
-  const run = workflowRun({ folder: output, quiet: json });
+  const { prefixOf } = await import("../adapters/git/git-folder.ts");
+  const { rememberDefaultBranch } = await import("../adapters/git/git-lineage.ts");
+  await rememberDefaultBranch(fleet.folder, eventDefaultBranch() ?? "main");
+  const run = workflowRun({ folder: output, quiet: json, prefix: prefixOf(fleet.folder) });
   return {
     ...fleetAt(fleet.folder, run.mask),
     simulator: memorySimulator,

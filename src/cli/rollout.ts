@@ -61,15 +61,40 @@ function addReconcile(program: Command, run: Run): void {
     .option(...BUDGET)
     .option("--take-over-lock", "take over the fleet lock from its holder; needs --reason", false)
     .option("--main-rewritten", "main's history was rewritten on purpose; needs --reason", false)
+    .option(
+      "--state-lost",
+      "start without observed state on nodes that this fleet already manages; needs --reason",
+      false,
+    )
     .option("--reason <text>", "reason, kept in the record")
     .option("--scheduled", "nobody waits for this run: keep to rollout.hours", false)
     .action(
-      run(async (fleet, options: LockFlags & { budget?: number; mainRewritten: boolean; scheduled: boolean }) => {
-        const { runReconcile } = await import("../commands/rollout/reconcile.ts");
-        const { budget = null, takeOverLock, mainRewritten, reason = null, scheduled: isScheduled } = options;
-        const wish = { budgetMs: budget, takeOverLock, mainRewritten, reason, isScheduled, ...(await fleet.caller()) };
-        return fleet.untilInterrupted((nodes) => runReconcile({ ...fleet, ...nodes }, wish));
-      }),
+      run(
+        async (
+          fleet,
+          options: LockFlags & { budget?: number; mainRewritten: boolean; stateLost: boolean; scheduled: boolean },
+        ) => {
+          const { runReconcile } = await import("../commands/rollout/reconcile.ts");
+          const {
+            budget = null,
+            takeOverLock,
+            mainRewritten,
+            stateLost,
+            reason = null,
+            scheduled: isScheduled,
+          } = options;
+          const wish = {
+            budgetMs: budget,
+            takeOverLock,
+            mainRewritten,
+            stateLost,
+            reason,
+            isScheduled,
+            ...(await fleet.caller()),
+          };
+          return fleet.untilInterrupted((nodes) => runReconcile({ ...fleet, ...nodes }, wish));
+        },
+      ),
     );
 }
 

@@ -9,11 +9,13 @@ import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import { parseUnit } from "../model/unit.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles, Repository } from "../ports.ts";
+import { allowingSharedGeneration } from "./incremented.ts";
 import { newRegistrations } from "./parcels/new-registrations.ts";
 
 /** What is wrong with a change, held against what it is to be merged into (DESIGN §3.1, §3.2, §3.3). */
 export async function againstBase(
+  repository: Pick<Repository, "fleetFileEdits" | "standing">,
   base: DesiredFiles,
   { draft, state }: { readonly draft: Draft; readonly state: DesiredState | null },
   /** null: signatures are not asked for. */
@@ -21,7 +23,7 @@ export async function againstBase(
 ): Promise<readonly Diagnostic[]> {
   const { files } = draft;
   const fences = [
-    ...generationFence(base, files),
+    ...(await allowingSharedGeneration(repository, base, files, generationFence(base, files))),
     ...roleVersions(base, files),
     ...parcelFence(base, files),
     ...newRegistrations(base, draft),

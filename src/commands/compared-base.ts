@@ -1,4 +1,4 @@
-import { generationIn } from "../desired/generation-fence.ts";
+import { readFleet } from "../desired/draft.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { problemOf } from "../desired/problem-at.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
@@ -33,20 +33,15 @@ export function behindMain({ behind, merged, mainBranch, dirty }: RepositoryStan
   return [problemOf(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${commit}git merge ${mainBranch}` })];
 }
 
-/**
- * What is on main without a number of its own is carried out by no run, so that it still has to be compared: with the newest state whose
- * commit raised the generation. undefined: HEAD is such a state, or is not on main.
- */
-export async function lastNumbered(
-  { at, lineage }: Pick<Repository, "at" | "lineage">,
-  { merged, head: tip }: RepositoryStanding,
+/** On main, the files of the last reconciled commit, with which the next run will compare. Undefined if there is nothing to compare. */
+export async function lastReconciledFiles(
+  repository: Pick<Repository, "at" | "lineage" | "lastReconciled">,
+  { merged, head }: RepositoryStanding,
 ): Promise<DesiredFiles | undefined> {
-  for (let head = merged ? tip : null; head !== null; ) {
-    const { newest } = await lineage(head, null);
-    const [before, after] = [newest?.parentFleetFile, newest?.fleetFile].map((file) => generationIn(file)?.generation);
-    if (newest === null || after === undefined) return undefined;
-    if (after > (before ?? 0)) return head === tip ? undefined : at(newest.commit);
-    head = `${newest.commit}^`;
-  }
-  return undefined;
+  const files = merged && head !== null ? await repository.at(head) : undefined;
+  const branch = files && readFleet(files).value?.value.observedBranch;
+  const last = branch && (await repository.lastReconciled?.(branch));
+  if (head === null || !last) return undefined;
+  const { descends, same } = await repository.lineage(head, last);
+  return descends && !same ? repository.at(last) : undefined;
 }

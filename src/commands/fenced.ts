@@ -1,11 +1,16 @@
 import type { DesiredState } from "../desired/desired-state.ts";
+import { STALE_GENERATION } from "../desired/generation-fence.ts";
 import { parcelFence } from "../desired/parcels/parcel-fence.ts";
 import { roleVersions } from "../desired/roles/role-versions.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
-import { fenceDamage, type MergeRefusal, mergeFence } from "../plan/fleet/merge-fence.ts";
+import { fenceDamage, type MergeRefusal, mergeFence, sharesGeneration } from "../plan/fleet/merge-fence.ts";
 import type { DesiredFiles, Lineage, Repository } from "../ports.ts";
 import type { ObservedRecord } from "../record/observed-record.ts";
+import { isIncremented } from "./incremented.ts";
 import type { Refusal } from "./result.ts";
+
+/** Looks for increments of the generation that a squash or rebase dropped. */
+type IncrementLookup = (since: string) => Promise<boolean>;
 
 interface Merged {
   readonly state: Pick<DesiredState, "fleet">;
@@ -20,11 +25,12 @@ export interface Fenced<Reason = Refusal> {
 
 /** By its number and its history, and by what it changed that must not change. */
 export async function fenced(
-  repository: Pick<Repository, "lineage" | "at">,
+  repository: Pick<Repository, "lineage" | "at" | "fleetFileEdits">,
   merged: Merged & { readonly files: DesiredFiles },
   record: ObservedRecord,
+  inPullRequests?: IncrementLookup,
 ): Promise<Fenced> {
-  const { refusal, lineage } = await numberFenced(repository, merged, record);
+  const { refusal, lineage } = await numberFenced(repository, merged, record, inPullRequests);
   if (refusal !== null || lineage.same) return { refusal, lineage };
   const [first] = await contentFence(repository, merged.files, record);
   return { refusal: first === undefined ? null : refusalOf(first), lineage };
@@ -36,14 +42,19 @@ function refusalOf({ code, message, hint }: Diagnostic): Refusal {
 
 /** An absent number is no fence: one that is merely illegible must not be taken for absent, so damage is looked for first. */
 export async function numberFenced(
-  repository: Pick<Repository, "lineage">,
+  repository: Pick<Repository, "lineage" | "fleetFileEdits">,
   { state, commit }: Merged,
   record: ObservedRecord,
+  inPullRequests?: IncrementLookup,
 ): Promise<Fenced<MergeRefusal>> {
   const { generation, observedBranch } = state.fleet;
   const lineage = await repository.lineage(commit, record.reconciled?.commit ?? null);
   const refusal = fenceDamage(record, observedBranch) ?? mergeFence(lineage, { generation, commit }, record.reconciled);
-  return { refusal, lineage };
+  const since = record.reconciled?.commit;
+  if (refusal?.code !== STALE_GENERATION || since === undefined || !sharesGeneration(lineage, generation))
+    return { refusal, lineage };
+  const isValid = (await isIncremented(repository, since, commit, generation)) || (await inPullRequests?.(since));
+  return { refusal: isValid ? null : refusal, lineage };
 }
 
 /**

@@ -19,7 +19,10 @@ export async function mergedState(repository: Repository): Promise<MergedState |
   if (main === null || files === undefined) {
     const message = "no main branch was found; rollcall runs only what is merged";
     const way = wayToMain(await repository.standing());
-    const hint = way === null ? "commit to the branch main, or fetch origin" : `next: ${way}`;
+    const hint =
+      way === null
+        ? "commit to the branch main, or fetch origin; to use another branch without a remote: git config init.defaultBranch NAME"
+        : `next: ${way}`;
     return refused({ code: "no-main-branch", message, hint }, EXIT.refused);
   }
   const state = loadState(files);

@@ -8,12 +8,18 @@ export interface History {
   newestChange(paths: readonly string[], head?: string): Promise<string | null>;
   /** Commits of `head`'s first-parent line, after `since`, that changed desired files: newest first, at most `most`, full ids. */
   changes(since: string, head: string, most: number): Promise<readonly string[]>;
-  /** Whether `head` changed something at or under these paths since it left the line of `since`; also true where that cannot be told. */
-  touched(since: string, head: string, paths: readonly string[]): Promise<boolean>;
+  /** The files that `head` changed since it left `since`, in a directory named from the repository's root. Null if git cannot tell. */
+  changedFiles(since: string, head: string, directory: string): Promise<readonly ChangedFile[] | null>;
   /** A commit that merges `head` into `base`, made anew and on no branch; null: they conflict, or this git cannot (before 2.38). */
   merged(base: string, head: string): Promise<string | null>;
   /** `ours` with what leads from `base` to `theirs`, line by line; null where both changed the same lines, or it is no text. */
   merge(texts: MergeTexts): Promise<Uint8Array | null>;
+}
+
+export interface ChangedFile {
+  readonly path: string;
+  readonly before: string | null;
+  readonly after: string | null;
 }
 
 export interface MergeTexts {

@@ -4,8 +4,11 @@ import type { ObservedFiles } from "../ports.ts";
 export interface RemoteCommits {
   /** Makes a commit readable here, by its full id. False: it is gone, or the remote does not give it away. */
   fetch(commit: string): Promise<boolean>;
-  /** A pull request as the forge has merged it for a trial; a problem in one line where there is none, as with a conflict. */
-  pullRequest(number: number): Promise<TrialMerge | { readonly problem: string }>;
+  /** Merges a pull request into the current tip of its base branch. GitHub's own merge ref can be hours old. */
+  pullRequest(pull: {
+    readonly headSha: string;
+    readonly baseBranch: string;
+  }): Promise<TrialMerge | { readonly problem: string }>;
   /** The record as that commit of the observed branch has it; undefined: it is gone, or not signed by who may. */
   observed(commit: string): Promise<ObservedFiles | undefined>;
 }

@@ -7,6 +7,8 @@ export interface WorkflowRun {
   readonly pages: string | null;
   /** The run's page; null: this is no workflow's run. */
   readonly url: string | null;
+  /** The path from the repository's root to a fleet in a subdirectory, such as `infra/`. */
+  readonly prefix?: string;
   /** Who started it. */
   readonly actor: string;
   /** What the branch was at when it was first started; null: this is no workflow's run. */

@@ -3,6 +3,7 @@ import { chmod, mkdir, open, readdir, realpath, rename, rm, stat } from "node:fs
 import { dirname, join, resolve } from "node:path";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { DesiredEditor, FileWrite } from "../../ports.ts";
+import { branchPointFleetFile } from "../git/git-repository.ts";
 import { isStaged, stagedName } from "./atomic-write.ts";
 import { workingTreeFiles } from "./desired-files.ts";
 import { takeEditLock } from "./edit-lock.ts";
@@ -21,6 +22,7 @@ export interface EditorOptions {
 export function desiredEditor(folder: string, options: EditorOptions = {}): DesiredEditor {
   const root = resolve(folder);
   return {
+    branchPoint: () => branchPointFleetFile(root),
     async exclusively(edit) {
       const lock = await takeEditLock(root, options.patience ?? PATIENCE);
       if ("kind" in lock) return lock;

@@ -3,6 +3,7 @@ import { Trouble } from "../../kit/expected-error.ts";
 import { utf8 } from "../../kit/text.ts";
 import type { BranchEditor, Clock, FileWrite, Repository } from "../../ports.ts";
 import { buildCommits } from "../record/build-commits.ts";
+import { prefixOf } from "./git-folder.ts";
 import { gitHistory } from "./git-history.ts";
 import { converse, REMOTE, refusalOf } from "./git-remote.ts";
 
@@ -22,7 +23,8 @@ export function branchEditor(
   }
 
   async function committed(parent: string, writes: readonly FileWrite[], message: string): Promise<string> {
-    const commit = { message, at: clock.now(), parent, tree: "parent" as const, writes: textsOf(writes) };
+    const fromRoot = writes.map(({ path, text }) => ({ path: prefixOf(folder) + path, text }));
+    const commit = { message, at: clock.now(), parent, tree: "parent" as const, writes: textsOf(fromRoot) };
     const built = await buildCommits(folder, [commit]);
     if (built.kind === "failed") throw new Trouble(built.message, built);
     return built.ids[0] as string;

@@ -2,7 +2,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
-import type { History, MergeTexts } from "../../ports/history.ts";
+import type { ChangedFile, History, MergeTexts } from "../../ports/history.ts";
+import { workTreeOf } from "./git-folder.ts";
 import { commitOf, parentsOf } from "./git-objects.ts";
 import { askGit, demandGit, line, runGit } from "./git-process.ts";
 
@@ -23,18 +24,34 @@ export function gitHistory(folder: string): History {
       const range = ["--first-parent", `--max-count=${most}`, `${since}..${head}`, "--", ...DESIRED_FOLDERS];
       return (await demandGit(root, ["rev-list", ...range])).toString().split("\n").filter(Boolean);
     },
-    async touched(since, head, paths) {
-      return (await runGit(root, ["diff", "--quiet", `${since}...${head}`, "--", ...paths])).code !== 0;
-    },
+    changedFiles: (since, head, path) => changedFiles(root, since, head, path),
     merged: (base, head) => merged(root, base, head),
     merge: (texts) => merge(root, texts),
   };
 }
 
+async function changedFiles(
+  root: string,
+  since: string,
+  head: string,
+  directory: string,
+): Promise<readonly ChangedFile[] | null> {
+  const base = await askGit(root, "merge-base", since, head);
+  if (base === undefined) return null;
+  const names = await askGit(workTreeOf(root), "diff-tree", "-r", "-z", "--name-only", base, head, "--", directory);
+  if (names === undefined) return null;
+  const files: ChangedFile[] = [];
+  for (const path of names.split("\0").filter(Boolean)) {
+    const textAt = async (commit: string) => (await askGit(root, "cat-file", "blob", `${commit}:${path}`)) ?? null;
+    files.push({ path, before: await textAt(base), after: await textAt(head) });
+  }
+  return files;
+}
+
 async function merged(root: string, base: string, head: string): Promise<string | null> {
   const tree = await askGit(root, "merge-tree", "--write-tree", base, head);
   if (tree === undefined) return null;
-  const author = ["-c", "user.name=rollcall", "-c", "user.email="];
+  const author = ["-c", "user.name=rollcall", "-c", "user.email=rollcall@users.noreply.invalid"];
   return line(root, ...author, "commit-tree", "-p", base, "-p", head, "-m", `Merge ${head} into ${base}`, tree);
 }
 

@@ -1,7 +1,7 @@
 import { Trouble } from "../../kit/expected-error.ts";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { DesiredFiles, Lineage } from "../../ports.ts";
+import type { DesiredFiles, FleetFileEdit, Lineage } from "../../ports.ts";
 import { commitOf, isHere, parentsOf, readBlobs, treeOf } from "./git-objects.ts";
 import { askGit, demandGit } from "./git-process.ts";
 import { converse, fetchRefs, hasRemote, REMOTE, refusalOf } from "./git-remote.ts";
@@ -29,6 +29,7 @@ export async function fetchedMain(
   }
   const commit = await commitOf(folder, tracking);
   if (commit === undefined) throw new Error(`git fetched ${tracking} and does not have it`);
+  await rememberDefaultBranch(folder, main.branch);
   return { branch: `${REMOTE}/${main.branch}`, commit };
 }
 
@@ -115,4 +116,31 @@ async function fleetFileAt(folder: string, commit: string, filesAt: FilesAt): Pr
   // A link is followed as everywhere, which needs the other files too.
   if (entry.mode === "120000") return (await filesAt(commit))?.read(FLEET_FILE);
   return (await readBlobs(folder, [entry.id])).get(entry.id);
+}
+
+const MOST_EDITS = 100;
+
+export async function fleetFileEdits(
+  folder: string,
+  since: string,
+  head: string,
+  filesAt: FilesAt,
+): Promise<readonly FleetFileEdit[]> {
+  // Without --full-history, git skips a merged branch whose fleet.yaml equals that of main.
+  const options = ["--full-history", `--max-count=${MOST_EDITS}`, "--end-of-options"];
+  const listed = await askGit(folder, "rev-list", ...options, `${since}..${head}`, "--", FLEET_FILE);
+  const edits: FleetFileEdit[] = [];
+  for (const commit of (listed ?? "").split("\n").filter(Boolean)) {
+    const commits = [commit, ...(await parentsOf(folder, commit))];
+    const [after, ...parents] = await Promise.all(commits.map((one) => fleetFileAt(folder, one, filesAt)));
+    if (parents.length > 0 && !parents.includes(undefined)) edits.push({ after, parents });
+  }
+  return edits;
+}
+
+/** Sets `origin/HEAD`, which a runner's checkout and `git remote add` leave unset. Without it, only `main` is found offline. */
+export async function rememberDefaultBranch(folder: string, branch: string): Promise<void> {
+  const tracking = `refs/remotes/${REMOTE}/${branch}`;
+  if (branch !== "main" && (await commitOf(folder, tracking)) !== undefined)
+    await askGit(folder, "symbolic-ref", `refs/remotes/${REMOTE}/HEAD`, tracking);
 }

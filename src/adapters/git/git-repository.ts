@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { parseJson } from "../../kit/parse-json.ts";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { remoteName } from "../../model/remote-name.ts";
@@ -7,10 +8,11 @@ import type { DesiredFiles, Lineage, Repository, RepositoryStanding } from "../.
 import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
 import { gitFolderOf } from "./git-folder.ts";
-import { fetchedMain, lineageOf } from "./git-lineage.ts";
+import { fetchedMain, fleetFileEdits, lineageOf } from "./git-lineage.ts";
 import { commitOf, readBlobs, treeOf } from "./git-objects.ts";
-import { askGit, line } from "./git-process.ts";
+import { askGit, line, runGit } from "./git-process.ts";
 import { hasRemote, REMOTE } from "./git-remote.ts";
+import { settingOf } from "./git-settings.ts";
 import type { KeptCommit } from "./kept-commit.ts";
 
 /**
@@ -49,6 +51,8 @@ export function gitRepository(folder: string, kept?: KeptCommit): Repository {
     },
     main: async () => (inGit(root) ? fetchedMain(root, () => mainBranchOf(root)) : null),
     remote: async () => (inGit(root) ? remoteOf(root) : null),
+    fleetFileEdits: (since, head) => fleetFileEdits(root, since, head, at),
+    lastReconciled: (branch) => lastReconciled(root, branch),
     lineage: async (head, recorded) => {
       const question = `${head} ${recorded}`;
       const known = lineages.get(question) ?? (await lineageOf(root, head, recorded, at));
@@ -120,18 +124,52 @@ async function mainBranchOf(root: string): Promise<{ readonly ref: string; reado
     const commit = await commitOf(root, ref);
     if (commit !== undefined) return { ref, commit };
   }
-  return null;
+  const ref = await otherDefaultBranch(root, isRemote);
+  const commit = ref === null ? undefined : await commitOf(root, ref);
+  return ref === null || commit === undefined ? null : { ref, commit };
 }
 
 /** A file of main as far as main is known here. */
 export async function fileOfMain(folder: string, path: string): Promise<FileContent | undefined> {
   const main = gitFolderOf(folder) === null ? null : await mainBranchOf(folder);
-  const [entry] = main === null ? [] : await treeOf(folder, main.commit, [path]);
-  return entry?.mode.startsWith("100") ? (await readBlobs(folder, [entry.id])).get(entry.id) : undefined;
+  return main === null ? undefined : fileAt(folder, main.commit, path);
 }
 
 /** Of a symbolic ref the one that it stands for. Most repositories keep it as a file, which costs no process to read. */
 async function targetOf(root: string, ref: string): Promise<string> {
   const kept = await readFile(join(gitFolderOf(root) ?? root, ref), "utf8").catch(() => "");
   return /^ref: (refs\/\S+)\n$/.exec(kept)?.[1] ?? line(root, "for-each-ref", "--format=%(symref)", ref);
+}
+
+/** fleet.yaml at the commit where HEAD left the default branch. */
+export async function branchPointFleetFile(folder: string): Promise<FileContent | undefined> {
+  const main = inGit(folder) ? await mainBranchOf(folder) : null;
+  const base = main === null ? undefined : await askGit(folder, "merge-base", "HEAD", main.commit);
+  return base === undefined ? undefined : fileAt(folder, base, "roster/fleet.yaml");
+}
+
+async function fileAt(
+  folder: string,
+  commit: string,
+  path: string,
+  from: "folder" | "top" = "folder",
+): Promise<FileContent | undefined> {
+  const [entry] = await treeOf(folder, commit, [path], from);
+  return entry?.mode.startsWith("100") ? (await readBlobs(folder, [entry.id])).get(entry.id) : undefined;
+}
+
+async function lastReconciled(root: string, branch: string): Promise<string | null> {
+  const tip =
+    (await commitOf(root, `refs/remotes/${REMOTE}/${branch}`)) ?? (await commitOf(root, `refs/heads/${branch}`));
+  const file = tip === undefined ? undefined : await fileAt(root, tip, "fleet.json", "top");
+  const { commit } = Object(parseJson(file && new TextDecoder().decode(file.bytes()))) as { commit?: unknown };
+  return typeof commit === "string" && /^[0-9a-f]{40,64}$/.test(commit) ? commit : null;
+}
+
+/** Finds a default branch that is called neither main nor master. The remote is asked once, and its answer is stored in `origin/HEAD`. */
+async function otherDefaultBranch(root: string, isRemote: boolean): Promise<string | null> {
+  if (!isRemote) return `refs/heads/${(await settingOf(root, "init.defaultbranch")) ?? "main"}`;
+  if ((await line(root, "for-each-ref", "--count=1", `refs/remotes/${REMOTE}`)) === "") return null;
+  await runGit(root, ["remote", "set-head", REMOTE, "--auto"]);
+  return (await askGit(root, "symbolic-ref", "--quiet", `refs/remotes/${REMOTE}/HEAD`)) ?? null;
 }

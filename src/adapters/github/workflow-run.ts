@@ -6,6 +6,10 @@ import { context } from "@actions/github";
 import { readWorkflowEvent, type WorkflowEvent } from "../../model/github/workflow-event.ts";
 import { SUMMARY_LIMIT, type WorkflowRun } from "../../ports/workflow-run.ts";
 
+export function eventDefaultBranch(): string | undefined {
+  return context.payload.repository?.default_branch;
+}
+
 /** What started the workflow. */
 export function workflowEvent(): WorkflowEvent {
   return readWorkflowEvent(context.eventName ?? "", context.payload);
@@ -15,7 +19,15 @@ export function workflowEvent(): WorkflowEvent {
  * The run that this process is a step of; away from GitHub what has no place is left out. `folder`: where documents go. `quiet`:
  * stdout is one JSON document, and has no room for commands to the runner.
  */
-export function workflowRun({ folder, quiet }: { folder: string | null; quiet: boolean }): WorkflowRun {
+export function workflowRun({
+  folder,
+  quiet,
+  prefix = "",
+}: {
+  folder: string | null;
+  quiet: boolean;
+  prefix?: string;
+}): WorkflowRun {
   const { GITHUB_REPOSITORY: repository, GITHUB_STEP_SUMMARY, GITHUB_OUTPUT } = process.env;
   const pages = repository ? `${context.serverUrl}/${repository}` : null;
   const command = (write: () => void): void => (quiet ? undefined : write());
@@ -32,6 +44,7 @@ export function workflowRun({ folder, quiet }: { folder: string | null; quiet: b
   return {
     pages,
     url: pages && context.runId ? `${pages}/actions/runs/${context.runId}` : null,
+    prefix,
     actor: context.actor ?? "",
     commit: context.sha || null,
     async summary(markdown) {
@@ -50,7 +63,9 @@ export function workflowRun({ folder, quiet }: { folder: string | null; quiet: b
       });
     },
     annotate: ({ level, title = "rollcall", text, file, line }) =>
-      command(() => ANNOTATE[level](text, { title, ...(file && { file, ...(line && { startLine: line }) }) })),
+      command(() =>
+        ANNOTATE[level](text, { title, ...(file && { file: prefix + file, ...(line && { startLine: line }) }) }),
+      ),
     group: (title, text) =>
       command(() => {
         // Somebody else's text: the runner is to read no commands in it.

@@ -1,6 +1,7 @@
 import type { LockRecord } from "../../model/record/lock-record.ts";
 import type { Clock, HeldLock } from "../../ports.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
+import { onForcedStop } from "../system/interruption.ts";
 import { buildCommits } from "./build-commits.ts";
 import { expiry, holderOf, lockCommit, readLock } from "./lock-commit.ts";
 import { untilWon } from "./push-retry.ts";
@@ -28,6 +29,7 @@ export class GitHeldLock implements HeldLock {
   readonly #ports: LockPorts;
   #leaseMs: number;
   readonly #timer: NodeJS.Timeout;
+  readonly #unregister: () => void;
   #record: LockRecord;
   #commit: string;
   #renewedAt: number;
@@ -43,6 +45,8 @@ export class GitHeldLock implements HeldLock {
     // Without it a long step on a node would outlast the lease.
     this.#timer = setInterval(() => void this.keep().catch(() => {}), Math.max(1000, leaseMs / 4));
     this.#timer.unref();
+    // A cancelled run must not block the next one until the lease ends. Nodes fence its unfinished work by the epoch.
+    this.#unregister = onForcedStop(() => this.release());
   }
 
   get runId(): string {
@@ -96,6 +100,7 @@ export class GitHeldLock implements HeldLock {
         this.#lost = RELEASED;
       })
       .catch(() => {});
+    this.#unregister();
   }
 
   /** For a push of which the lock's renewal is a part. `tip`: the ref as just fetched. Call it alone. */

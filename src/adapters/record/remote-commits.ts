@@ -1,13 +1,14 @@
 import type { RemoteCommits } from "../../ports/remote-commits.ts";
+import { gitHistory } from "../git/git-history.ts";
 import { isHere } from "../git/git-objects.ts";
 import { demandGit } from "../git/git-process.ts";
-import { fetchRefs, fetchTip, hasRemote, refusalOf } from "../git/git-remote.ts";
+import { fetchRefs, fetchTip, hasRemote, REMOTE, refusalOf } from "../git/git-remote.ts";
 import { CommitFiles } from "./commit-files.ts";
 import { type RecordSigning, SignedRecord } from "./signed-record.ts";
 
 const FULL_ID = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 
-/** Leaves no branch, tag or FETCH_HEAD behind; the trial merge of a pull request stands in refs/rollcall/pull/. */
+/** Leaves no branch, tag or FETCH_HEAD behind. */
 export function remoteCommits(folder: string, signing: RecordSigning): RemoteCommits {
   const record = new SignedRecord(folder, signing);
   const files = new CommitFiles(folder);
@@ -23,14 +24,15 @@ export function remoteCommits(folder: string, signing: RecordSigning): RemoteCom
   return {
     fetch: (commit) => fetched(commit, () => fetchRefs(folder, [commit])),
 
-    async pullRequest(number) {
-      const ref = `refs/rollcall/pull/${number}`;
-      const answer = await fetchRefs(folder, [`+refs/pull/${number}/merge:${ref}`]);
-      if (answer.code !== 0) return { problem: `GitHub has no merge commit for it: ${refusalOf(answer).message}` };
-      const listed = await demandGit(folder, ["rev-list", "--parents", "--max-count=1", ref]);
-      const [merge = "", base, head] = listed.toString("utf8").trim().split(" ");
-      if (base === undefined || head === undefined) return { problem: "its merge commit does not have two parents" };
-      return { merge, base, head };
+    async pullRequest({ headSha: head, baseBranch }) {
+      const ref = `refs/remotes/${REMOTE}/${baseBranch}`;
+      const answer = await fetchRefs(folder, [`+refs/heads/${baseBranch}:${ref}`]);
+      if (answer.code !== 0) return { problem: `${baseBranch} cannot be fetched: ${refusalOf(answer).message}` };
+      if (!(await fetched(head, () => fetchRefs(folder, [head]))))
+        return { problem: "its newest commit cannot be fetched" };
+      const base = (await demandGit(folder, ["rev-parse", ref])).toString().trim();
+      const merge = await gitHistory(folder).merged(base, head);
+      return merge === null ? { problem: `it conflicts with ${baseBranch}` } : { merge, base, head };
     },
 
     async observed(commit) {

@@ -88,7 +88,7 @@ async function fetchTips(folder: string, names: RefNames, known: RefNames): Prom
     const asked = await askTips(folder, names);
     if (asked.kind !== "fetched") return asked;
     if (asked.tips.observed === null) {
-      const moved = await takeAlong(folder, names, known);
+      const moved = await takeAlong(folder, names, known, asked.tips);
       if (moved !== null) return moved;
     }
     const here = await tipsOf(folder, known);
@@ -109,10 +109,16 @@ async function fetchTips(folder: string, names: RefNames, known: RefNames): Prom
  * Brings the record of the time before there was a remote there: without it a run would know of no failure, hold or resource of
  * ours. Nothing of it stays behind, where it would be old one day. null: there is none.
  */
-async function takeAlong(folder: string, names: RefNames, known: RefNames): Promise<FetchAnswer | Raced | null> {
+async function takeAlong(
+  folder: string,
+  names: RefNames,
+  known: RefNames,
+  remote: Tips,
+): Promise<FetchAnswer | Raced | null> {
   const here = await tipsOf(folder, names);
   if (here.observed === null) return null;
-  const changes = RECORD_REFS.flatMap((ref) => (here[ref] === null ? [] : [{ ref, from: null, to: here[ref] }]));
+  // A run that was refused for lack of this state has left a lock ref on the remote.
+  const changes = RECORD_REFS.flatMap((ref) => (here[ref] === null ? [] : [{ ref, from: remote[ref], to: here[ref] }]));
   const refs = changes.map(({ ref }) => names[ref].replace(/^refs\/heads\//, ""));
   const pushed = await push(folder, names, known, changes);
   if (pushed.kind === "swapped") {

@@ -66,6 +66,12 @@ async function findAgent(
     node.agents.map(({ name }) => ({ node, name, key: `${node.name}/${name}` })),
   );
   const found = all.find(({ key }) => key === which);
+  if (found?.node.inactive !== undefined) {
+    const { name, inactive } = found.node;
+    const message = `${name} is ${inactive} in its node file, so rollcall does not connect to it`;
+    const hint = `rollcall node set ${name} ${inactive === "retired" ? "state" : "enabled"}=`;
+    return refused({ code: "disabled", message, hint }, EXIT.refused);
+  }
   if (found !== undefined) return { target: nodeTarget(state, found.node), agent: found.name };
   const keys = all.map(({ key }) => key);
   const known = keys.length === 0 ? "none declared yet" : `agents here: ${keys.slice(0, 12).join(", ")}`;

@@ -65,4 +65,4 @@ export function untoldLines(problems: readonly ReportProblem[], paint: Paint): r
 }
 
 const EXPIRED =
-  "GitHub rejected the job's token, which expires after an hour: use a shorter --budget, or set GITHUB_TOKEN_FILE to a file that is renewed";
+  "GitHub rejected the token. An app's token expires after an hour: use a shorter --budget, or set GITHUB_TOKEN_FILE to a file that is renewed";

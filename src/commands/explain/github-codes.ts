@@ -13,6 +13,10 @@ export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
     "The branch and main changed the same lines, and not only numbers. Merge main into the branch and resolve it.",
   "no-action":
     "This rollcall was built by hand and knows no released action. Name one: --action OWNER/rollcall@COMMIT.",
+  "state-missing":
+    "Nodes already belong to this fleet, but its observed state is not here, so pauses and failures are unknown. Push the observed branches from the clone that has them. If they are lost: rollcall reconcile --state-lost --reason …",
+  "workflow-changed":
+    "The pull request changes files under .github/ that could have written its own plan, so that plan does not count as reviewed. Merge those files separately.",
   "no-change":
     "GitHub has no merge commit for the pull request's newest commit, mostly because of a conflict. Resolve it.",
   "no-force-push": "Main can be overwritten or deleted. Block both in its rules.",

@@ -19,7 +19,7 @@ import type { DesiredFiles, FileWrite } from "../../ports.ts";
 import { gateFacts } from "./gate-facts.ts";
 import { passGates } from "./pass-gates.ts";
 
-export interface RegistrationWish extends ManifestChanges, Speaker {
+export interface RegistrationWish extends ManifestChanges, Speaker, Partial<Pick<EditGuard, "generation" | "branchPoint">> {
   readonly id: string;
   /** Flags that let a gate pass. */
   readonly allowed: readonly string[];
@@ -61,7 +61,10 @@ export function prepareRegistration(files: DesiredFiles, wish: RegistrationWish)
   const { findings, escapes } = passGates({ source: entry.source, facts, risk: entry.value.risk }, wish);
   const all = sortDiagnostics([...own, ...names, ...findings]);
   if (hasErrors(all)) return { diagnostics: all };
-  const generation = (generationOf(files)?.generation ?? 0) + 1;
+  // Parcels run in the order of their generations, so each needs a higher one than those before it.
+  const above = Math.max(0, ...draft.parcels.map(({ value }) => value.registration?.generation ?? 0));
+  const guard = { generation: wish.generation ?? null, branchPoint: wish.branchPoint, above };
+  const generation = nextGeneration(generationOf(files)?.generation ?? 0, guard);
   const registration = { generation, by, at, targets: facts.targets.map(({ name }) => name), escapes };
   return {
     writes: [

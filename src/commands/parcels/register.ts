@@ -37,7 +37,8 @@ export interface RegisterWish extends RegistrationWish {
  * `register PARCEL` (DESIGN §3.3, §5): all gates at once, then targets and payload are frozen and the parcel is signed, in one edit
  * with the bump. 0, or 2 when something is in the way; then nothing is written. One that main has already is only signed again.
  */
-export async function runRegister(doors: RegisterDoors, wish: RegisterWish): Promise<CommandResult> {
+export async function runRegister(doors: RegisterDoors, given: RegisterWish): Promise<CommandResult> {
+  const wish = { ...given, branchPoint: generationIn(await doors.editor.branchPoint?.())?.generation };
   if (wish.allowed.length > 0 && wish.reason.trim() === "") return refused(REASON_MISSING, EXIT.usage);
   const { repository, editor } = doors;
   const { mainBranch } = await repository.standing();
@@ -106,7 +107,8 @@ function attempt(
   // Of what main has, an old signature stays where no new one is needed.
   const signing = isMerged && signature === null ? [] : [{ path: signatureFile(id), text: signature }];
   const wished = "diagnostics" in prepared ? prepared : { writes: [...prepared.writes, ...signing] };
-  return { outcome: guardedEdit(files, { generation }, () => wished, freshId), prepared };
+  const above = "diagnostics" in prepared ? null : prepared.registration.generation - 1;
+return { outcome: guardedEdit(files, { generation, above, branchPoint: wish.branchPoint }, () => wished, freshId), prepared };
 }
 
 function identified(fleet: Fleet, freshId: string): Fleet {

@@ -79,7 +79,9 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanWish): Promise<
   const baseFiles = await comparedBase(repository, wish.base, async () => standing);
   if (baseFiles !== undefined && "refusal" in baseFiles) return baseFiles;
   const against =
-    baseFiles === undefined ? [] : await againstBase(baseFiles, { draft, state: judged.state }, ports.signatures);
+    baseFiles === undefined
+      ? []
+      : await againstBase(repository, baseFiles, { draft, state: judged.state }, ports.signatures);
   const behind = wish.base === null ? behindMain(standing) : [];
   const diagnostics = sortDiagnostics([...behind, ...judged.diagnostics, ...against]);
   const head = { commit: standing.dirty.length === 0 ? standing.head : null, generation: judged.generation };

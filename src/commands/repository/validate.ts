@@ -6,7 +6,7 @@ import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository } from "../../ports.ts";
 import { renderDiagnostics } from "../../render/text/diagnostics.ts";
 import { againstBase } from "../against-base.ts";
-import { behindMain, comparedBase, lastNumbered } from "../compared-base.ts";
+import { behindMain, comparedBase, lastReconciledFiles } from "../compared-base.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
 /**
@@ -26,10 +26,10 @@ export async function runValidate(
     return asked;
   };
   const baseFiles =
-    (await comparedBase(repository, base, standing)) ?? (await lastNumbered(repository, await standing()));
+    (await comparedBase(repository, base, standing)) ?? (await lastReconciledFiles(repository, await standing()));
   if (baseFiles === undefined) return validity(generation, diagnostics);
   if ("refusal" in baseFiles) return refused(baseFiles.refusal, baseFiles.exitCode);
-  const against = await againstBase(baseFiles, { draft, state }, signatures);
+  const against = await againstBase(repository, baseFiles, { draft, state }, signatures);
   const behind = base === null ? behindMain(await standing()) : [];
   return validity(generation, sortDiagnostics([...behind, ...diagnostics, ...against]));
 }

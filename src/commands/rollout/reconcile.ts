@@ -26,6 +26,7 @@ import { withTrustedParcels } from "../trusted-parcels.ts";
 import { underLock } from "../under-lock.ts";
 import { wayToMain } from "../way-to-main.ts";
 import { idleRun } from "./idle-run.ts";
+import { missingState } from "./missing-state.ts";
 import { recordPages } from "./record-pages.ts";
 import { replacedNodes } from "./replaced-nodes.ts";
 
@@ -42,6 +43,8 @@ export type Judgement = Pick<RolloutRun, "escapes" | "reviews">;
 
 /** Who goes along with a merge run, to judge it and to tell others of it (DESIGN §6). */
 export interface Companion {
+  /** Whether the changes after `since` incremented the generation in commits that main does not have. */
+  isIncremented(since: string, merged: MergedState): Promise<boolean>;
   /** After the fence, before any node and any record: why it must not begin, or the gates that it goes past, by unit. */
   judge(merge: FencedMerge): Promise<Refusal | Judgement>;
   /** It came to this. */
@@ -79,6 +82,8 @@ export interface ReconcileOptions {
   readonly isScheduled?: boolean;
   /** Main does not descend from what was last reconciled, and that is meant. */
   readonly mainRewritten: boolean;
+  /** Start without observed state although nodes already belong to this fleet. */
+  readonly stateLost?: boolean;
   readonly reason: string | null;
   /** Further jobs of the workflow carry out large waves; left out: this process carries out all. */
   readonly shards?: ShardOptions;
@@ -96,8 +101,8 @@ export interface ReconcileOptions {
  */
 export async function runReconcile(ports: ReconcilePorts, options: ReconcileOptions): Promise<CommandResult> {
   const { takeOverLock, mainRewritten, holder, reason } = options;
-  if ((takeOverLock || mainRewritten) && (reason ?? "").trim() === "") {
-    const flag = takeOverLock ? "--take-over-lock" : "--main-rewritten";
+  if ((takeOverLock || mainRewritten || options.stateLost) && (reason ?? "").trim() === "") {
+    const flag = takeOverLock ? "--take-over-lock" : mainRewritten ? "--main-rewritten" : "--state-lost";
     const hint = `give a reason: ${flag} --reason "…"`;
     return refused({ code: "reason-missing", message: `${flag} needs --reason`, hint }, EXIT.usage);
   }
@@ -115,6 +120,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
     const idle = await idleRun(store, run, (doors) => {
       const { companion } = ports;
       const sameMerge = companion && {
+        isIncremented: doors.somethingIsDue,
         judge: (merge: FencedMerge) =>
           merge.recorded?.commit === merge.commit ? companion.judge(merge) : doors.somethingIsDue(),
         ended: (result: ReconcileResult) => companion.ended(result),
@@ -151,7 +157,7 @@ interface Locked {
 
 async function carryOut(
   { repository, signatures, interrupted, companion }: ReconcilePorts,
-  { actor, budgetMs, mainRewritten, reason, isScheduled = false, shards, ending }: ReconcileOptions,
+  { actor, budgetMs, mainRewritten, stateLost = false, reason, isScheduled = false, shards, ending }: ReconcileOptions,
   { merged, store, run: plain, lock, tookOver, standing }: Locked,
 ): Promise<CommandResult> {
   const { commit } = merged;
@@ -182,7 +188,8 @@ async function carryOut(
   };
   state = await withTrustedParcels(state, trust);
   const recorded = ledger.record.reconciled;
-  const { refusal, lineage } = await fenced(repository, { state, commit, files }, ledger.record);
+  const inPullRequests = async (since: string) => (await companion?.isIncremented(since, merged)) === true;
+  const { refusal, lineage } = await fenced(repository, { state, commit, files }, ledger.record, inPullRequests);
   const isMeant = mainRewritten && refusal?.code === "not-descending";
   if (refusal !== null && !isMeant) {
     const here = generationOf(await repository.workingTree())?.generation ?? 0;
@@ -190,6 +197,8 @@ async function carryOut(
   }
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
+  const stateMissing = stateLost ? null : await missingState(state, ledger.record, run);
+  if (stateMissing !== null) return refused(stateMissing, EXIT.refused);
   const judged = await companion?.judge({ ...merged, record: ledger.record, recorded, lineage });
   if (judged !== undefined && "code" in judged) return refused(judged, EXIT.refused);
   const visits = new Visits({ state, secrets, record: ledger.record, now: run.clock.now() });
@@ -197,6 +206,7 @@ async function carryOut(
   // Who brings a run to an end reaches no node, and has no secrets: what the run lacked is on the record.
   const known = done === null ? missingSecrets(state, secrets) : new Set(recorded?.missing_secrets);
   const missing = { missingSecrets: known };
+  
   const request = {
     state,
     commit,
@@ -207,7 +217,7 @@ async function carryOut(
     options: { heal: state.fleet.drift.heal, keepsHours: isScheduled },
     marksReconciled: true,
     lookFirst: lineage.same ? [] : await replacedNodes(repository, recorded, merged),
-    remark: isMeant ? `main was rewritten: ${reason}` : null,
+    remark: overrideRemark({ reason, stateLost }, isMeant, recorded === null),
     interrupted,
     ...judged,
     reviews: [...(judged?.reviews ?? []), ...(recorded?.pull_requests ?? [])].slice(0, MOST_REVIEWS),
@@ -226,6 +236,11 @@ async function carryOut(
     document: { ...result, units, left_to_jobs: left, took_over: tookOver },
     text: (paint) => renderReconcile({ ...result, units, left, tookOver, toMain: wayToMain(standing) }, paint),
   });
+}
+
+function overrideRemark({ reason, stateLost }: Pick<ReconcileOptions, "reason" | "stateLost">, isRewritten: boolean, isFirst: boolean): string | null {
+  if (isRewritten) return `main was rewritten: ${reason}`;
+  return stateLost && isFirst ? `no earlier state: ${reason}` : null;
 }
 
 /** How long the jobs of a wave may take, the last one included. */

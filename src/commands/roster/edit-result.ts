@@ -1,4 +1,5 @@
 import { type EditGuard, type EditOutcome, guardedEdit, type Wish } from "../../desired/edit/guarded-edit.ts";
+import { generationIn } from "../../desired/generation-fence.ts";
 import type { DesiredEditor, DesiredFiles } from "../../ports.ts";
 import { renderEdit } from "../../render/repository/edit.ts";
 import { validity } from "../repository/validate.ts";
@@ -11,8 +12,9 @@ export async function runEdit(
   wish: (files: DesiredFiles, freshId: string) => Wish,
   told: (outcome: EditOutcome) => CommandResult = (outcome) => edited(outcome),
 ): Promise<CommandResult> {
+  const branchPoint = generationIn(await editor.branchPoint?.())?.generation;
   const answer = await editor.exclusively((files, freshId) => {
-    const result = guardedEdit(files, guard, wish, freshId);
+    const result = guardedEdit(files, { ...guard, branchPoint }, wish, freshId);
     return { writes: result.writes, result };
   });
   if (answer.kind === "busy")

@@ -1,7 +1,7 @@
 import { missingVersions } from "../../desired/edit/raise-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import type { DesiredEditor, Repository } from "../../ports.ts";
-import { comparedBase, lastNumbered } from "../compared-base.ts";
+import { comparedBase, lastReconciledFiles } from "../compared-base.ts";
 import { type CommandResult, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
@@ -28,7 +28,7 @@ export async function runGenerationBump(
   { generation, above, bases: asked = [] }: BumpOptions,
 ): Promise<CommandResult> {
   const standing = await repository.standing();
-  const bases = [await lastNumbered(repository, standing)];
+  const bases = [await lastReconciledFiles(repository, standing)];
   for (const ref of [null, ...asked]) {
     const base = await comparedBase(repository, ref, async () => standing);
     if (base !== undefined && "refusal" in base) return refused(base.refusal, base.exitCode);

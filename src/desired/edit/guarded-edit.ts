@@ -27,6 +27,17 @@ export interface EditGuard {
   readonly generation: number | null;
   /** The new number is greater than this too: what a base branch has reached meanwhile. */
   readonly above?: number | null;
+  /** The generation at which this branch left the default branch. */
+  readonly branchPoint?: number | undefined;
+}
+
+/**
+ * A branch increments the generation once, so that branches from one commit write the same line and merge without a conflict. An edit that
+ * names the generation always increments it, because a second edit with the same expectation must fail.
+ */
+export function nextGeneration(current: number, { generation, above, branchPoint }: EditGuard): number {
+  const isIncremented = generation === null && branchPoint !== undefined && current > Math.max(branchPoint, above ?? 0);
+  return isIncremented ? current : Math.max(current, above ?? 0) + 1;
 }
 
 /**
@@ -36,10 +47,11 @@ export interface EditGuard {
  */
 export function guardedEdit(
   files: DesiredFiles,
-  { generation, above }: EditGuard,
+  guard: EditGuard,
   wish: (files: DesiredFiles, freshId: string) => Wish,
   freshId: string,
 ): EditOutcome {
+  const { generation } = guard;
   const current = generationOf(files);
   if (current === null) return refusal(null, loadDesired(files).diagnostics);
   if (generation !== null && generation !== current.generation) {
@@ -51,13 +63,15 @@ export function guardedEdit(
   if (changes.length === 0 && wished.writes.length > 0) {
     return { ok: true, generation: current.generation, writes: [], diagnostics: [] };
   }
-  const next = Math.max(current.generation, above ?? 0) + 1;
+  const next = nextGeneration(current.generation, guard);
   const fleet = textOf(changes.find(({ path }) => path === FLEET_FILE)?.text ?? current.source.text);
   // A bump alone moves no other byte.
   const named = changes.length === 0 ? fleet : keptIdentity(fleet, current.source.value.fleet, freshId);
   const bumped = named === null ? null : setScalar(named, "generation", String(next), []);
   if (bumped === null) return refusal(current.generation, [unwritable(current.source)]);
-  const writes = [{ path: FLEET_FILE, text: bumped }, ...changes.filter(({ path }) => path !== FLEET_FILE)];
+  const writes = [{ path: FLEET_FILE, text: bumped }, ...changes.filter(({ path }) => path !== FLEET_FILE)].filter(
+    (write) => !isAlready(files, write),
+  );
   const after = loadDesired(overlay(files, writes)).diagnostics;
   const fresh = hasErrors(after) ? newErrors(loadDesired(files).diagnostics, after) : [];
   if (fresh.length > 0) return refusal(current.generation, fresh);

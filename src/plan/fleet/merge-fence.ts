@@ -80,13 +80,17 @@ function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly gene
     message,
     hint: `Run: ${bumpCommand(head.generation, above)}`,
   });
-  if (newest !== null && after <= before)
-    return stale(
-      `${short(newest.commit)} changed desired state but did not raise the generation: ${before} before, ${after} after`,
-    );
+  if (newest !== null && after < before)
+    return stale(`${short(newest.commit)} lowered the generation: ${before} before, ${after} after`);
   if (head.generation <= last)
     return stale(`generation ${head.generation} is not above ${last}, the last reconciled generation`);
   return null;
+}
+
+/** Whether the generation equals the last reconciled one without having fallen to it, as after two branches chose the same number. */
+export function sharesGeneration({ newest, recordedFleetFile }: Lineage, generation: number): boolean {
+  const before = generationIn(newest?.parentFleetFile)?.generation ?? 0;
+  return generation === generationIn(recordedFleetFile)?.generation && generation >= before;
 }
 
 function short(commit: string): string {

@@ -110,7 +110,7 @@ describe("the generation fence", () => {
     expect(stale.diagnostics[0]?.hint).toBe("Run: rollcall generation bump --generation 41 --above 42");
   });
 
-  it("stops the second of two branches that both say 43", async () => {
+  it("accepts the second of two branches that both say 43, and not a third that starts from there", async () => {
     const fleet = branched();
     fleet.commit({ ...generation(43), "roster/nodes/b.yaml": node("b") });
     fleet.git("switch", "--quiet", "--create", "other", "main");
@@ -118,9 +118,10 @@ describe("the generation fence", () => {
     fleet.git("switch", "--quiet", "main");
     fleet.git("merge", "--quiet", "--no-edit", "work");
     fleet.git("switch", "--quiet", "other");
-    expect(await validate(fleet)).toMatchObject({ exitCode: 2, codes: ["stale-generation"] });
-    // git merges the two without a conflict; the number is what tells.
     fleet.git("merge", "--quiet", "--no-edit", "main");
+    expect(await validate(fleet)).toMatchObject({ exitCode: 0, codes: [] });
+    fleet.git("switch", "--quiet", "--create", "third", "main");
+    fleet.commit({ "roster/nodes/d.yaml": node("d") });
     expect(await validate(fleet)).toMatchObject({ exitCode: 2, codes: ["stale-generation"] });
     fleet.commit(generation(44));
     expect(await validate(fleet)).toMatchObject({ exitCode: 0 });
@@ -140,7 +141,20 @@ describe("the generation fence", () => {
     expect([exitCode, codes]).toEqual([1, ["behind-main"]]);
     const command = diagnostics[0]?.hint.replace("Run: ", "").replace("git commit", "git commit -m b") ?? "";
     execFileSync("sh", ["-c", command], { cwd: fleet.root });
-    expect(await validate(fleet, null)).toMatchObject({ exitCode: 2, codes: ["stale-generation"] });
+    expect(await validate(fleet, null)).toMatchObject({ exitCode: 0, codes: [] });
+  });
+
+  it("is incremented once per branch, and by every edit that names it", async () => {
+    const fleet = branched();
+    const bump = async (expected: number | null) => {
+      const ports = { editor: desiredEditor(fleet.root), repository: gitRepository(fleet.root) };
+      return (await runGenerationBump(ports, { generation: expected, above: null })).document;
+    };
+    expect(await bump(null)).toMatchObject({ generation: 43 });
+    fleet.commit({ "host-roles/edge/files/motd": "corrected\n" });
+    expect(await bump(null)).toMatchObject({ generation: 43, changed: ["host-roles/edge.yaml"] });
+    expect(await bump(43)).toMatchObject({ generation: 44 });
+    expect(await bump(43)).toMatchObject({ ok: false });
   });
 
   it("lets the first fleet of a repository in, and a base whose number cannot be read be mended", async () => {

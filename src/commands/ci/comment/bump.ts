@@ -6,9 +6,11 @@ import { runGenerationBump } from "../../roster/generation.ts";
 import { type CommentEvent, cannot } from "./comment-event.ts";
 import { PULL_REQUEST_WORKFLOW, startedRun } from "./started-run.ts";
 
+const APPROVE = "If the required check is waiting, press *Approve workflows to run* on this pull request.";
+
 /**
- * `/rollcall bump`: `generation bump` as a commit on the pull request's branch, with main merged into it. A push by a workflow's token starts no workflow, so
- * the check is started here. What the branch holds is data.
+ * `/rollcall bump` merges main into the pull request's branch and commits `generation bump` there. After a push with the job's token, GitHub
+ * holds the check for approval, so a dispatched run updates the plan comment in the meantime. The branch is only read as data.
  */
 export async function bumped(
   ports: Pick<Ports, "repository" | "store" | "clock" | "commits" | "branch" | "run">,
@@ -30,6 +32,6 @@ export async function bumped(
   const options = { generation: null, above: null, bases };
   const result = await runGenerationBump({ editor, repository: ports.repository }, options);
   if (result.exitCode !== EXIT.ok) return { result, after: [] };
-  const after = [await startedRun(ports, forge, PULL_REQUEST_WORKFLOW, { branch })];
+  const after = [await startedRun(ports, forge, PULL_REQUEST_WORKFLOW, { branch }), APPROVE];
   return { result, after };
 }

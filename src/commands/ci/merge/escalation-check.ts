@@ -5,6 +5,7 @@ import { moved } from "../../../plan/document/plan-diff.ts";
 import { unionOfReviews, unseen } from "../../../plan/document/reviewed-plan.ts";
 import type { FencedMerge } from "../../rollout/reconcile.ts";
 import { recomputedPlan } from "../plan/recomputed-plan.ts";
+import { combinedResults } from "./combined-results.ts";
 import { type ReviewPorts, type Reviews, reviewsOf } from "./reviews.ts";
 
 /** What a merge would do beyond what people had seen of it. */
@@ -56,9 +57,11 @@ export async function escalationCheck(ports: ReviewPorts, merge: FencedMerge): P
   }
   const whole = reviews.unknown.length === 0 && plans.length > 0;
   const seen = unionOfReviews(whole ? [...plans, ...before] : [...plans, unseen(fresh), ...before]) ?? fresh;
+  const shown = [...plans.flatMap(({ head }) => head.commit ?? []), recorded.commit];
+  const combined = whole ? await combinedResults(ports.repository, merge.state, fresh, shown) : [];
   return {
     kind: whole ? "reviewed" : plans.length > 0 ? "partly-reviewed" : "not-reviewed",
-    escalations: whole ? escalations(seen, fresh) : grave(seen, fresh),
+    escalations: whole ? [...escalations(seen, fresh), ...combined] : grave(seen, fresh),
     moved: whole ? moved(seen, fresh).filter(({ code }) => code !== "gone") : [],
     pullRequests,
     notes,

@@ -7,6 +7,7 @@ import type { Clock, ObservedFiles, ObservedStore } from "../../../ports.ts";
 import type { ObservedRecord } from "../../../record/observed-record.ts";
 import { readRecord } from "../../../record/read-record.ts";
 import { type MergeView, mergeSummary } from "../../../render/github/merge-summary.ts";
+import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
 import type { Companion, FencedMerge, Judgement } from "../../rollout/reconcile.ts";
 import type { Reporter } from "../github-reporter.ts";
@@ -14,6 +15,7 @@ import { type EscalationCheck, escalationCheck } from "./escalation-check.ts";
 import type { MergeNotifications } from "./merge-notifications.ts";
 import { mergeRow } from "./merge-rows.ts";
 import type { ReviewPorts } from "./reviews.ts";
+import { incrementedInPullRequests } from "./reviews.ts";
 
 export interface MergeReportPorts {
   readonly run: WorkflowRun;
@@ -80,6 +82,10 @@ export class MergeReport implements Companion {
         return answer;
       },
     };
+  }
+
+  isIncremented(since: string, merged: MergedState): Promise<boolean> {
+    return incrementedInPullRequests(this.#ports.reviews, since, merged);
   }
 
   async judge(merge: FencedMerge): Promise<Refusal | Judgement> {

@@ -53,7 +53,7 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
         store: (branch) => report.watched(ports.store(branch)),
         companion: report,
       },
-      { ...options, ...jobs.options },
+      { ...options, ...jobs.options, stateLost: accept !== null, reason: options.reason ?? accept },
     ),
   );
   const result = onlyClaimed(report).length > 0 ? { ...ended, exitCode: EXIT.failed } : ended;

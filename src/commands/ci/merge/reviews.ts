@@ -1,13 +1,17 @@
+import { Trouble } from "../../../kit/expected-error.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { Approval, PullRequest } from "../../../model/github/forge.ts";
 import type { History } from "../../../ports/history.ts";
 import type { PlanMark } from "../../../render/plan/plan-mark.ts";
+import { isIncremented } from "../../incremented.ts";
+import type { MergedState } from "../../merged-state.ts";
 import type { Ports } from "../../ports.ts";
 import { type RecomputePorts, recomputedPlan } from "../plan/recomputed-plan.ts";
 import { rememberedPlans } from "../plan/remembered-plan.ts";
+import { mayForgePlan } from "../plan/workflow-changes.ts";
 
 export type ReviewPorts = RecomputePorts &
-  Pick<Ports, "forge" | "forgeProblem"> & { readonly history: Pick<History, "changes" | "touched" | "merged"> };
+  Pick<Ports, "forge" | "forgeProblem"> & { readonly history: Pick<History, "changes" | "changedFiles" | "merged"> };
 
 /** What is known of the reviews of the commits that were merged since the last run. */
 export interface Reviews {
@@ -80,7 +84,7 @@ async function reviewIn(
   if (mark === null) return { why: `rollcall posted no plan of the newest commit of #${number}` };
   // The workflows of a change run before it is merged, and what they write carries the same name as ours.
   await ports.commits.fetch(mark.head);
-  if (await ports.history.touched(before, mark.head, [".github"]))
+  if (await mayForgePlan(ports.history, before, mark.head))
     return { why: `#${number} changes .github/, so its own workflows may have written its plan` };
   const plan = await plannedThen(ports, mark, head);
   return "gone" in plan ? { why: `the plan of #${number} cannot be recomputed: ${plan.gone}` } : { plan };
@@ -102,4 +106,26 @@ async function plannedThen(
   const isUpToDate = base === null || (await repository.lineage(head, base)).descends;
   const merge = isUpToDate ? head : await history.merged(base, head);
   return merge === null ? { gone: "it conflicts with its base" } : recomputedPlan(ports, { base, merge, observed });
+}
+
+/**
+ * Whether every change in `since..head` came from a pull request that incremented the generation. A squash or rebase drops the increment
+ * when main already has the same number, so the pull request's own commits are read.
+ */
+export async function incrementedInPullRequests(
+  { forge, history, commits, repository }: ReviewPorts,
+  since: string,
+  { commit: head, branch, state }: MergedState,
+): Promise<boolean> {
+  const changes = await history.changes(since, head, MOST_COMMITS + 1);
+  if (forge === null || changes.length > MOST_COMMITS) return false;
+  for (const commit of changes) {
+    const answer = await forge.pullRequestsOf(commit);
+    if (answer.kind === "failed")
+      throw new Trouble(`the merged pull requests cannot be read: ${answer.message}`, answer);
+    const pull = answer.value.find((one) => one.state === "merged" && `origin/${one.baseBranch}` === branch);
+    if (pull === undefined || !(await commits.fetch(pull.headSha))) return false;
+    if (!(await isIncremented(repository, since, pull.headSha, state.fleet.generation))) return false;
+  }
+  return true;
 }

@@ -1,5 +1,6 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { moved } from "../../../plan/document/plan-diff.ts";
+import type { History } from "../../../ports/history.ts";
 import { decisionKey } from "../../../render/plan/plan-comment-decisions.ts";
 import type { LastLook } from "../../../render/plan/plan-comment-frame.ts";
 import type { PlanMark } from "../../../render/plan/plan-mark.ts";
@@ -10,12 +11,15 @@ import { type RecomputePorts, recomputedPlan } from "./recomputed-plan.ts";
  * told to have moved lies in the change, its base or the record, and not in who answered when.
  */
 export async function lastLook(
-  ports: RecomputePorts,
+  ports: RecomputePorts & { readonly history: Pick<History, "merged"> },
   before: PlanMark,
   now: Omit<PlanMark, "digest">,
   shown: PlanDocument,
 ): Promise<LastLook> {
-  const old = await recomputedPlan(ports, before);
+  // The merge commit of the earlier plan may have existed only on its runner.
+  const canMerge = before.base !== null && (await ports.commits.fetch(before.head));
+  const merge = (canMerge && (await ports.history.merged(before.base, before.head))) || before.merge;
+  const old = await recomputedPlan(ports, { ...before, merge });
   if ("gone" in old) return { kind: "gone", head: before.head, why: old.gone };
   const fresh = await recomputedPlan(ports, now);
   if ("gone" in fresh) return { kind: "gone", head: before.head, why: fresh.gone };

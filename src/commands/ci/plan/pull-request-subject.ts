@@ -131,12 +131,8 @@ export async function trialSubject(
   commits: Pick<RemoteCommits, "pullRequest">,
 ): Promise<SubjectAnswer> {
   const { number, baseBranch: into } = pull;
-  const trial = await commits.pullRequest(number);
+  const trial = await commits.pullRequest(pull);
   if ("problem" in trial) return { kind: "nothing", why: `pull request ${number}: ${trial.problem}` };
-  if (trial.head !== pull.headSha) {
-    const why = `pull request ${number} has newer commits or conflicts: GitHub's merge commit is for ${trial.head.slice(0, 7)}`;
-    return { kind: "nothing", why };
-  }
   const whose = pull.fromFork ? [FORK] : pull.authorType === "bot" ? [BOT] : [];
   const notes = [...whose, ...(pull.draft ? ["It is a draft."] : [])];
   return { kind: "subject", subject: { number, ...trial, into, teller: "this-run", notes } };

@@ -1,3 +1,4 @@
+import { STALE_GENERATION } from "../../../desired/generation-fence.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
@@ -25,9 +26,10 @@ import { type PullSubject, subjectOf } from "./pull-request-subject.ts";
 import { atCommit } from "./recomputed-plan.ts";
 import { rememberedPlans, rememberPlan } from "./remembered-plan.ts";
 import { withReviewLimit } from "./review-limit.ts";
+import { mayForgePlan, WORKFLOW_CHANGED } from "./workflow-changes.ts";
 
 export type PullRequestPorts = Omit<PlanPorts, "open"> &
-  Pick<Ports, "commits" | "event" | "run" | "forge" | "forgeProblem">;
+  Pick<Ports, "history" | "commits" | "event" | "run" | "forge" | "forgeProblem">;
 
 type TellingPorts = Omit<PullRequestPorts, "event">;
 
@@ -92,10 +94,17 @@ async function plannedAs(ports: TellingPorts, subject: PullSubject, { scheduleMs
   const planned = await planDocumentOf(all, { base, scheduleMs });
   if ("refusal" in planned) return planned;
   const hint = await wayToNumbers(subject, repository);
-  const blocks = planned.document.blocks.map((one) =>
-    hint !== null && NUMBERS.includes(one.code) ? { ...one, hint } : one,
-  );
-  return { document: withReviewLimit(withDraftsBlocked({ ...planned.document, blocks }, files)) };
+  // A pull request enters a merge queue only after its own check saw the increment, which a squash may since have dropped.
+  const sharesGeneration =
+    subject.number === null && planned.document.head.generation === planned.document.base?.generation;
+  const blocks = planned.document.blocks
+    .filter(({ code }) => !(sharesGeneration && code === STALE_GENERATION))
+    .map((one) => (hint !== null && NUMBERS.includes(one.code) ? { ...one, hint } : one));
+  const { units, trust } = planned.document;
+  const isUnreviewed =
+    base !== null && units.length + trust.length > 0 && (await mayForgePlan(history, base, subject.head));
+  const warnings = [...(isUnreviewed ? [WORKFLOW_CHANGED] : []), ...planned.document.warnings];
+  return { document: withReviewLimit(withDraftsBlocked({ ...planned.document, blocks, warnings }, files)) };
 }
 
 /** Where others were merged meanwhile, a bump alone would conflict with theirs: both changed one line. null: it is enough. */
@@ -103,7 +112,8 @@ async function wayToNumbers(
   { number, base, head, into }: PullSubject,
   { lineage }: Pick<PullRequestPorts["repository"], "lineage">,
 ): Promise<string | null> {
-  if (number === null) return "When those before it in the queue are merged, raise the numbers and queue it again";
+  if (number === null)
+    return "After the pull requests ahead of it are merged, comment /rollcall bump and queue it again";
   if (base === null || (await lineage(head, base)).descends) return null;
   return `Run: git fetch && git merge origin/${into} && rollcall generation bump`;
 }
@@ -119,7 +129,11 @@ async function comparedWithOthers({ forge, run }: TellingPorts, subject: PullSub
     });
     return { document, notes: ["Other open pull requests could not be read; conflicts with them are not shown."] };
   }
-  const rest = others.value.filter(({ number }) => number !== subject.number);
+  const { prefix = "" } = run;
+  const inFleet = (file: string) => (file.startsWith(prefix) ? [file.slice(prefix.length)] : []);
+  const rest = others.value
+    .filter(({ number }) => number !== subject.number)
+    .map((other) => ({ ...other, files: other.files.flatMap(inFleet) }));
   return { document: withConflicts(document, rest), notes: [] };
 }
 
@@ -129,7 +143,7 @@ function frameOf({ run }: TellingPorts, subject: PullSubject, document: PlanDocu
   return {
     mark: { base, head, merge, observed: document.observed.commit, digest },
     run: run.url,
-    files: run.pages === null ? null : `${run.pages}/blob/${head}`,
+    files: run.pages === null ? null : `${run.pages}/blob/${head}/${encodeURI(run.prefix ?? "")}`.slice(0, -1),
     notes,
     look: { kind: "first" },
   };

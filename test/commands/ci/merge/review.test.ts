@@ -245,15 +245,53 @@ describe("what was reviewed", () => {
 });
 
 describe("the fence", () => {
-  it("stops two merges with one generation, and says the line that mends it; any later raise heals", async () => {
+  const labelled = { "roster/nodes/web-02.yaml": node("web-02", { labels: { a: "b" } }) };
+
+  it.each(["merge", "squash"] as const)("accepts the %s of a pull request whose generation was reconciled meanwhile", async (method) => {
     const world = await settled();
-    const first = world.proposed(second("two\n"));
-    const other = world.proposed({
-      "roster/fleet.yaml": fleet(2),
-      "roster/nodes/web-02.yaml": node("web-02", { labels: { a: "b" } }),
+    const pulls = [world.proposed({ "roster/fleet.yaml": fleet(2), ...labelled }), world.proposed(second("two\n"))];
+    for (const pull of pulls) {
+      world.merge(pull, method);
+      // A merge commit keeps the branch, so git alone shows the increment.
+      const { result, text } = await world.reconcile(method === "merge" ? { forge: null } : {});
+      expect(result.exitCode, text).toBe(0);
+    }
+    expect(world.site("web-01")).toBe("two\n");
+  });
+
+  it("stops two pull requests that alter the same result, until a plan has shown both", async () => {
+    const world = await settled();
+    const shipped = (version: number) => role(version, ["site", "other"].map((source) => ({ type: "file", path: `/etc/${source}`, source })));
+    const change = (number: number, file: string, text: string) => ({
+      "roster/fleet.yaml": fleet(number),
+      "host-roles/web.yaml": shipped(number),
+      [`host-roles/web/files/${file}`]: text,
     });
-    world.merge(first);
-    world.merge(other);
+    world.commit({ ...change(2, "site", "one\n"), ...change(2, "other", "one\n") }, "ship files");
+    await world.reconcile();
+    for (const pull of ["site", "other"].map((file) => world.proposed(change(3, file, "two\n")))) world.merge(pull);
+    expect((await world.reconcile()).text).toContain("no plan showed the combined result");
+    expect(world.site("web-01")).toBe("one\n");
+    world.merge(world.proposed({ "roster/fleet.yaml": fleet(4) }));
+    expect((await world.reconcile()).result.exitCode).toBe(0);
+    expect(world.site("web-01")).toBe("two\n");
+  });
+
+  it.each([
+    ["passes a new secret", "on: schedule\nenv: { TOKEN: x }\n", "reviewed"],
+    ["gets a new trigger", "on: pull_request\n", "not-reviewed"],
+  ])("judges a pull request in which audit.yml %s", async (_what, text, kind) => {
+    const world = await settled();
+    world.commit({ ".github/workflows/audit.yml": "on: schedule\n" }, "workflows");
+    world.merge(world.proposed({ ...removal, ".github/workflows/audit.yml": text }));
+    expect((await world.reconcile()).result.document).toMatchObject({ review: { kind } });
+  });
+
+  it("stops a pull request that never incremented the generation, and prints the fix", async () => {
+    const world = await settled();
+    world.merge(world.proposed({ "roster/fleet.yaml": fleet(2), ...labelled }));
+    await world.reconcile();
+    world.merge(world.proposed(second("two\n")), "squash");
     const { result, text } = await world.reconcile();
     expect(result).toMatchObject({ exitCode: 2, document: { error: { code: "stale-generation" } } });
     expect(text.trimEnd().split("\n").at(-1)).toBe("  Run: rollcall generation bump --generation 2");

@@ -4,7 +4,7 @@ import { CHANGE, PullRequestTrial } from "./pull-request-trial.ts";
 
 closeServers();
 
-it("checks a merge queue's second of two with one generation, and says how it gets in", async () => {
+it("accepts the second of two pull requests with one generation, in a merge queue and on its own", async () => {
   const trial = await PullRequestTrial.begin();
   const first = trial.propose(CHANGE);
   const base = trial.payload(first).pull_request.base.sha;
@@ -22,12 +22,11 @@ it("checks a merge queue's second of two with one generation, and says how it ge
   trial.main = first.merge;
   const behind = trial.merged(own);
   const second = await queued(behind.merge, first.merge);
-  expect([second.exitCode, second.text.trimEnd().split("\n").at(-1)]).toEqual([
-    2,
-    expect.stringContaining("When those before it in the queue are merged, raise the numbers and queue it again"),
-  ]);
+  expect(second.exitCode, second.text).toBe(0);
+  const squashed = trial.remote.git("commit-tree", "-p", first.merge, "-m", "squashed", `${behind.merge}^{tree}`);
+  trial.remote.git("branch", "queue", squashed);
+  expect((await queued(squashed, first.merge)).exitCode).toBe(0);
   expect(second.summary).toContain("Merge queue");
   expect(trial.comments()).toEqual([]);
-  // A bump alone would conflict with main now.
-  expect((await trial.own(behind)).text).toContain("git merge origin/main && rollcall generation bump");
+  expect((await trial.own(behind)).exitCode).toBe(0);
 });

@@ -1,0 +1,37 @@
+import { generationIn, generationOf, STALE_GENERATION } from "../desired/generation-fence.ts";
+import type { Diagnostic } from "../kit/diagnostic.ts";
+import type { FileContent } from "../model/file-content.ts";
+import type { DesiredFiles, Repository } from "../ports.ts";
+
+/**
+ * Whether a commit in `since..head` increments the generation, to at most `generation`. Two branches that both went from 10 to 11 merge
+ * without a conflict, so only the history shows that the second one did its part.
+ */
+export async function isIncremented(
+  repository: Pick<Repository, "fleetFileEdits">,
+  since: string,
+  head: string,
+  generation: number,
+): Promise<boolean> {
+  const numberIn = (file: FileContent | undefined): number => generationIn(file)?.generation ?? 0;
+  const edits = (await repository.fleetFileEdits?.(since, head)) ?? [];
+  return edits.some(
+    ({ after, parents }) =>
+      numberIn(after) <= generation && parents.every((parent) => numberIn(parent) < numberIn(after)),
+  );
+}
+
+/** Drops `stale-generation` for a branch that incremented the generation before the base reached the same number. */
+export async function allowingSharedGeneration(
+  repository: Pick<Repository, "fleetFileEdits" | "standing">,
+  base: DesiredFiles,
+  files: DesiredFiles,
+  diagnostics: readonly Diagnostic[],
+): Promise<readonly Diagnostic[]> {
+  const others = diagnostics.filter(({ code }) => code !== STALE_GENERATION);
+  if (others.length === diagnostics.length) return diagnostics;
+  const generation = generationOf(files)?.generation;
+  if (generation === undefined || generation !== generationOf(base)?.generation) return diagnostics;
+  const { head } = await repository.standing(files);
+  return head !== null && (await isIncremented(repository, base.origin, head, generation)) ? others : diagnostics;
+}

@@ -1,0 +1,36 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { nodeTarget } from "../../engine/node/node-work.ts";
+import type { RunContext } from "../../engine/node/run-context.ts";
+import { inParallel } from "../../kit/in-parallel.ts";
+import { some } from "../../kit/text.ts";
+import { mergeQuestions } from "../../model/node/node-question.ts";
+import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { Refusal } from "../result.ts";
+
+/**
+ * Stops a first run that finds nodes which this fleet already manages. Its observed state was left somewhere else, together with every
+ * pause, cancellation and failure, so the run would apply changes that were stopped on purpose.
+ */
+export async function missingState(
+  state: DesiredState,
+  record: ObservedRecord,
+  run: RunContext,
+): Promise<Refusal | null> {
+  const { identity, observedBranch: branch } = state.fleet;
+  if (record.reconciled !== null || identity === null) return null;
+  const unknown = state.nodes.filter(
+    ({ name, inactive, down, os }) =>
+      !record.states.has(name) && inactive === undefined && down === null && os !== "windows",
+  );
+  const answers = await inParallel(unknown, run.parallel, async (node) => {
+    const answer = await run.transport.observe(nodeTarget(state, node), mergeQuestions([]));
+    return answer.kind === "observed" && answer.facts.authority?.fleet === identity.id ? [node.name] : [];
+  });
+  const managed = answers.flat();
+  if (managed.length === 0) return null;
+  return {
+    code: "state-missing",
+    message: `this fleet already manages ${some(managed, 4)}, but the branch ${branch} has no trace of that run; nothing was changed`,
+    hint: `in the clone that ran it: git push --force origin ${branch} ${branch}-live ${branch}-lock. If that state is lost, start the workflow with accept_escalation, or run: rollcall reconcile --state-lost --reason "…"`,
+  };
+}
