@@ -3,8 +3,9 @@
 // JavaScript action.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmod, copyFile, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { chmod, copyFile, cp, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -60,7 +61,13 @@ async function buildCommandLine() {
     .update(await readFile(join(outdir, "program.cjs")))
     .digest("hex");
   const define = { ...shared.define, __ROLLCALL_PROGRAM__: JSON.stringify(digest.slice(0, 16)) };
-  return [...parts, await buildPart({ entryPoints: ["src/main.ts"], plugins: [...shared.plugins, compiled], define })];
+  // `workflows --write` can push action.mjs and program.cjs to a fleet's repository as its action.
+  const launchers = [
+    { entryPoints: ["src/main.ts"] },
+    { entryPoints: ["src/action.ts"], outExtension: { ".js": ".mjs" } },
+  ];
+  const plugins = [...shared.plugins, compiled];
+  return [...parts, ...(await Promise.all(launchers.map((launcher) => buildPart({ ...launcher, plugins, define }))))];
 }
 /** In what is built `file` stands for the modules that `filter` finds. */
 function insteadOf(filter, file) {
@@ -88,12 +95,17 @@ const built = action
   : await buildCommandLine();
 const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
 await writeFile(join(outdir, "licenses.txt"), await licenses(inputs));
-if (action) await copyFile(join(root, ".github/action/action.yml"), join(outdir, "action.yml"));
-else {
+await copyFile(join(root, ".github/action/action.yml"), join(outdir, "action.yml"));
+if (!action) {
   const main = join(outdir, "main.js");
   await chmod(main, 0o755);
-  // The first run keeps what it compiled: with a plan much of what a run over nodes needs.
-  spawnSync(process.execPath, [main, "plan"], { cwd: root, stdio: "ignore" });
+  // A first plan fills the code cache. It runs on a copy of the example fleet, because in a checkout it would contact the remote.
+  const copy = await mkdtemp(join(tmpdir(), "rollcall-build-"));
+  await Promise.allSettled(
+    ["roster", "host-roles", "parcels"].map((name) => cp(join(root, name), join(copy, name), { recursive: true })),
+  );
+  spawnSync(process.execPath, [main, "plan"], { cwd: copy, stdio: "ignore" });
+  await rm(copy, { recursive: true });
 }
 
 /** What the packages within ask to be passed on with them. */

@@ -45,6 +45,8 @@ jobs:
           echo "version=$version" >>"$GITHUB_OUTPUT"
           echo "commit=$commit" >>"$GITHUB_OUTPUT"
       - name: Attest where they were built, and from what
+        # Private repositories need Enterprise Cloud for attestations.
+        if: ${{ !github.event.repository.private }}
         uses: actions/attest@59d89421af93a897026c735860bf21b6eb4f7b26 # v4.1.0
         with:
           subject-path: |

@@ -5,13 +5,14 @@ import { EXIT, refused } from "../commands/result.ts";
 import { addAgentVerbs } from "./agents.ts";
 import { addCiVerbs } from "./ci.ts";
 import { addCompletion } from "./completion.ts";
+import { addGitHubSetup, addWorkflows } from "./github.ts";
 import { addMigrate, advisingMigration } from "./migrate.ts";
 import { addNodeVerbs } from "./nodes.ts";
 import { otherWord } from "./other-words.ts";
 import { answer, answerFailure, type Run } from "./output.ts";
 import { addParcelVerbs, addProof } from "./parcel.ts";
 import { addPlanVerbs } from "./plan.ts";
-import { addExplain, addGeneratedVerbs, addInit, addValidate, addWorkflows } from "./repository.ts";
+import { addExplain, addGeneratedVerbs, addInit, addValidate } from "./repository.ts";
 import { addRolloutVerbs } from "./rollout.ts";
 import { addBootstrap } from "./roster/bootstrap.ts";
 import { addRosterVerbs } from "./roster.ts";
@@ -69,7 +70,7 @@ function verbIn(command: Command, words: readonly string[]): readonly string[] {
 
 /** As `--help` shows them: what people look for together. */
 const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] = [
-  ["To begin:", ["init", "node", "bootstrap", "workflows", "key", "fleet"]],
+  ["To begin:", ["init", "node", "bootstrap", "workflows", "github", "key", "fleet"]],
   ["To change machines:", ["validate", "plan", "reconcile", "apply", "rollout", "revert", "generation"]],
   ["To see how they are:", ["board", "check", "audit", "ask", "log", "metrics"]],
   ["Changes that happen once:", ["parcel", "register", "proof"]],
@@ -101,6 +102,7 @@ export function commandLine(version: string, run: Run): Command {
   addParcelVerbs(program, run);
   addGeneratedVerbs(program, run);
   addWorkflows(program, run);
+  addGitHubSetup(program, run);
   addMigrate(program, run);
   addCiVerbs(program, run);
   addAgentVerbs(program, run);

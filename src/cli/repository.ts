@@ -93,32 +93,7 @@ export function addGeneratedVerbs(program: Command, run: Run): void {
     );
 }
 
-/** Put in by build.mjs. */
-declare const __ROLLCALL_ACTION__: string;
-
-export function addWorkflows(program: Command, run: Run): void {
-  program
-    .command("workflows")
-    .description("show the fleet repository's four GitHub workflows, for this version of rollcall")
-    .option("--write", "write them into .github/workflows; what you changed there stays", false)
-    .option("--action <action>", "OWNER/rollcall@COMMIT to use (default: the one released with this version)")
-    .action(
-      run(async ({ folder, ...ports }, options: { write: boolean; action?: string }) => {
-        const { runWorkflows } = await import("../commands/repository/workflows.ts");
-        const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
-        const writer = writerInto(`${folder}/.github/workflows`);
-        return runWorkflows(ports, {
-          version: program.version() ?? "",
-          named: options.action ?? null,
-          released: __ROLLCALL_ACTION__,
-          present: await workflowFiles(folder),
-          write: options.write ? writer : null,
-        });
-      }),
-    );
-}
-
-function writerInto(folder: string | undefined): ((file: string, text: string) => Promise<void>) | null {
+export function writerInto(folder: string | undefined): ((file: string, text: string) => Promise<void>) | null {
   if (folder === undefined) return null;
   return async (file, text) => {
     const { mkdir } = await import("node:fs/promises");

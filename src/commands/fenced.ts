@@ -28,7 +28,7 @@ export async function fenced(
   repository: Pick<Repository, "lineage" | "at" | "fleetFileEdits">,
   merged: Merged & { readonly files: DesiredFiles },
   record: ObservedRecord,
-  inPullRequests?: IncrementLookup,
+  inPullRequests: IncrementLookup = async () => false,
 ): Promise<Fenced> {
   const { refusal, lineage } = await numberFenced(repository, merged, record, inPullRequests);
   if (refusal !== null || lineage.same) return { refusal, lineage };
@@ -45,7 +45,7 @@ export async function numberFenced(
   repository: Pick<Repository, "lineage" | "fleetFileEdits">,
   { state, commit }: Merged,
   record: ObservedRecord,
-  inPullRequests?: IncrementLookup,
+  inPullRequests: IncrementLookup = async () => false,
 ): Promise<Fenced<MergeRefusal>> {
   const { generation, observedBranch } = state.fleet;
   const lineage = await repository.lineage(commit, record.reconciled?.commit ?? null);
@@ -53,7 +53,7 @@ export async function numberFenced(
   const since = record.reconciled?.commit;
   if (refusal?.code !== STALE_GENERATION || since === undefined || !sharesGeneration(lineage, generation))
     return { refusal, lineage };
-  const isValid = (await isIncremented(repository, since, commit, generation)) || (await inPullRequests?.(since));
+  const isValid = (await isIncremented(repository, since, commit, generation)) || (await inPullRequests(since));
   return { refusal: isValid ? null : refusal, lineage };
 }
 

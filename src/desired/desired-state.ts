@@ -62,7 +62,9 @@ export interface Fleet {
     /** When a scheduled run may begin with what is risky; null: always. */
     readonly hours: Hours | null;
   };
+  readonly github?: { readonly deployments?: boolean | undefined; readonly statuses?: boolean | undefined };
   readonly drift: {
+    readonly alertAfter?: number;
     readonly heal: boolean;
     readonly ignore: readonly IgnoredDrift[];
   };

@@ -1,11 +1,24 @@
 import type * as forge from "../model/github/forge.ts";
+import type { RepositoryAdmin } from "./repository-admin.ts";
+
+export type CommitState = "pending" | "success" | "failure";
+export type DeploymentState = "queued" | "in_progress" | "success" | "failure" | "inactive";
+
+interface ReportedState<State> {
+  readonly state: State;
+  readonly description: string;
+  readonly url: string | null;
+}
 
 /**
  * Where pull requests live (DESIGN §6). Every answer is a value and nothing here throws; limits are waited for only as long as
  * the adapter was told. A write whose answer was lost is looked for before it is made again. "Ours" is what has the mark as
  * its first line AND was written by who this run writes as.
  */
-export interface Forge {
+export interface Forge extends RepositoryAdmin {
+  setCommitStatus(commit: string, status: ReportedState<CommitState>): forge.Answered<unknown>;
+  /** Updates the deployment of this commit and task, and creates it if needed. */
+  setDeployment(commit: string, task: string, status: ReportedState<DeploymentState>): forge.Answered<unknown>;
   /** Of an issue or pull request, the oldest comment that is ours; null: none. */
   findComment(number: number, mark: string): forge.Answered<forge.ForgeComment | null>;
   createComment(number: number, body: string): forge.Answered<forge.ForgeComment>;

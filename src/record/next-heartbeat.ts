@@ -7,11 +7,13 @@ export interface Attempt {
   readonly at: string;
   /** Of a down verdict, when it was asked just now. */
   readonly recheck: Heartbeat["recheck"];
+  /** Set by an audit that read the node. Any other attempt keeps the counts. */
+  readonly driftAudits?: Heartbeat["drift_audits"];
 }
 
 /** What an attempt at reading a node makes of its sign of life (DESIGN §4). Messages are as the record takes them. */
 export function nextHeartbeat(before: Heartbeat | undefined, attempt: Attempt): Heartbeat {
-  const { outcome, at } = attempt;
+  const { outcome, at, driftAudits = before?.drift_audits ?? {} } = attempt;
   const answered = OUTCOMES[outcome.outcome].observed;
   return {
     observed_at: answered ? at : (before?.observed_at ?? null),
@@ -20,6 +22,7 @@ export function nextHeartbeat(before: Heartbeat | undefined, attempt: Attempt): 
     message: outcome.message.slice(0, MOST_WORDS),
     failing_since: answered ? null : (before?.failing_since ?? at),
     recheck: attempt.recheck,
+    ...(Object.keys(driftAudits).length > 0 && { drift_audits: driftAudits }),
   };
 }
 

@@ -14,8 +14,11 @@ test("what a longer verb compiled is kept for the next one, and written once", (
   try {
     copyFileSync(`${ROOT}dist/main.js`, join(folder, "main.mjs"));
     copyFileSync(`${ROOT}dist/program.cjs`, join(folder, "program.cjs"));
+    const fleet = gitFleet();
+    const host = role("host", "", "\n  - { type: file, path: /etc/motd, content: hello }");
+    fleet.commit({ "roster/fleet.yaml": FLEET, "roster/nodes/a.yaml": node("a"), "host-roles/host.yaml": host });
     const keptAfter = (verb: string) => {
-      execFileSync(process.execPath, [join(folder, "main.mjs"), "-C", ROOT, verb], { stdio: "ignore" });
+      execFileSync(process.execPath, [join(folder, "main.mjs"), "-C", fleet.root, verb], { stdio: "ignore" });
       const [file = ""] = readdirSync(folder).filter((name) => name.endsWith(".cache"));
       const { size, ino } = statSync(join(folder, file));
       return { size, ino };

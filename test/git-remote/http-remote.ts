@@ -50,7 +50,7 @@ function plain(response: ServerResponse, status: number): void {
 }
 
 /** One CGI process a request (RFC 3875), as git-http-backend(1) wants it. */
-function serve(root: string, request: IncomingMessage, response: ServerResponse, cut: boolean): void {
+export function serve(root: string, request: IncomingMessage, response: ServerResponse, cut: boolean): void {
   const url = new URL(request.url ?? "/", "http://127.0.0.1");
   const header = (name: string) => [request.headers[name] ?? ""].flat()[0] ?? "";
   const child = spawn(BACKEND, {

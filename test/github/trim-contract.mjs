@@ -32,6 +32,18 @@ const OPERATIONS = [
   ["get", `${repo}/pulls/{pull_number}/files`],
   ["get", `${repo}/pulls/{pull_number}/reviews`],
   ["get", `${repo}/rules/branches/{branch}`],
+  ["put", `${repo}/actions/permissions/workflow`],
+  ["put", `${repo}/environments/{environment_name}`],
+  ["get", `${repo}/environments/{environment_name}/deployment-branch-policies`],
+  ["post", `${repo}/environments/{environment_name}/deployment-branch-policies`],
+  ["get", `${repo}/environments/{environment_name}/secrets/public-key`],
+  ["put", `${repo}/environments/{environment_name}/secrets/{secret_name}`],
+  ["post", `${repo}/keys`],
+  ["post", `${repo}/rulesets`],
+  ["post", `${repo}/statuses/{sha}`],
+  ["get", `${repo}/deployments`],
+  ["post", `${repo}/deployments`],
+  ["post", `${repo}/deployments/{deployment_id}/statuses`],
 ];
 const PROSE = new Set([
   "description",

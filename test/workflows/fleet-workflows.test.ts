@@ -288,7 +288,13 @@ describe("this repository's own workflows", () => {
       comment: EVENTS.workflowRun,
     };
     const path = `${join(action, "bin")}:${process.env.PATH}`;
-    const run = await play(name, events[name], { text, environment: { PATH: path } });
+    const reachesNodes = name === "reconcile" || name === "audit";
+    if (reachesNodes) {
+      const asPushed = await play(name, events[name], { text, environment: { PATH: path } });
+      expect(asPushed.jobs[name]?.result).toBe("skipped");
+    }
+    const vars = reachesNodes ? { ROLLCALL_FLEET: "true" } : {};
+    const run = await play(name, events[name], { text, vars, environment: { PATH: path } });
     expect(run.conclusion).toBe("success");
     const job = Object.values(run.jobs).find(({ log }) => log.includes("call "))?.id ?? "";
     expect(callOf(run, job)).toMatchObject({ whose: "main", change: name === "pull-request" });

@@ -1,12 +1,13 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
+import { workTreeOf } from "../git/git-folder.ts";
 
 /** The files of .github/workflows in a working tree, sorted; none where there is no such folder. */
 export async function workflowFiles(
   root: string,
 ): Promise<readonly { readonly file: string; readonly text: string }[]> {
-  const folder = join(root, ".github", "workflows");
+  const folder = join(workTreeOf(root), ".github", "workflows");
   try {
     const names = (await readdir(folder)).filter((name) => /\.ya?ml$/.test(name)).sort();
     return await Promise.all(names.map(async (file) => ({ file, text: await readFile(join(folder, file), "utf8") })));

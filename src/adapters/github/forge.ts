@@ -4,9 +4,11 @@ import { answered } from "./answered.ts";
 import { checks } from "./checks.ts";
 import { type ClientOptions, gitHubClient } from "./client.ts";
 import { comments } from "./comments.ts";
+import { deployments } from "./deployments.ts";
 import { issues } from "./issues.ts";
 import { pullRequests } from "./pull-requests.ts";
 import { loginOf, type Repo } from "./repo.ts";
+import { repositoryAdmin } from "./repository-admin.ts";
 import { settings } from "./settings.ts";
 
 export interface GitHubForgeOptions
@@ -28,6 +30,8 @@ export function gitHubForge(options: GitHubForgeOptions): Forge {
     ...issues(repo),
     ...pullRequests(repo),
     ...settings(repo),
+    ...repositoryAdmin(repo),
+    ...deployments(repo),
     dispatch: (workflow, ref, inputs) =>
       answered(async () => {
         // Answers with the run that began; newer than the client's types.

@@ -12,7 +12,9 @@ export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
   "merge-conflict":
     "The branch and main changed the same lines, and not only numbers. Merge main into the branch and resolve it.",
   "no-action":
-    "This rollcall was built by hand and knows no released action. Name one: --action OWNER/rollcall@COMMIT.",
+    "The workflows need rollcall's action. Add the remote origin so that a copy can be pushed there, or name one: --action OWNER/rollcall@COMMIT.",
+  "setup-blocked":
+    "The repository is not ready for its settings, and nothing was changed. Follow the hint, then run rollcall github setup again.",
   "state-missing":
     "Nodes already belong to this fleet, but its observed state is not here, so pauses and failures are unknown. Push the observed branches from the clone that has them. If they are lost: rollcall reconcile --state-lost --reason …",
   "workflow-changed":

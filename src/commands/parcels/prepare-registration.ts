@@ -1,5 +1,7 @@
 import type { Fleet } from "../../desired/desired-state.ts";
 import { readDraft } from "../../desired/draft.ts";
+import type { EditGuard } from "../../desired/edit/guarded-edit.ts";
+import { nextGeneration } from "../../desired/edit/guarded-edit.ts";
 import { refuse } from "../../desired/edit/node-edits.ts";
 import type { Speaker } from "../../desired/edit/node-statements.ts";
 import { overlay } from "../../desired/edit/overlay.ts";
@@ -19,7 +21,10 @@ import type { DesiredFiles, FileWrite } from "../../ports.ts";
 import { gateFacts } from "./gate-facts.ts";
 import { passGates } from "./pass-gates.ts";
 
-export interface RegistrationWish extends ManifestChanges, Speaker, Partial<Pick<EditGuard, "generation" | "branchPoint">> {
+export interface RegistrationWish
+  extends ManifestChanges,
+    Speaker,
+    Partial<Pick<EditGuard, "generation" | "branchPoint">> {
   readonly id: string;
   /** Flags that let a gate pass. */
   readonly allowed: readonly string[];

@@ -1,6 +1,7 @@
 import type { Fleet } from "../../desired/desired-state.ts";
 import { readFleet } from "../../desired/draft.ts";
 import { type EditOutcome, guardedEdit } from "../../desired/edit/guarded-edit.ts";
+import { generationIn } from "../../desired/generation-fence.ts";
 import {
   ALLOWED_SIGNERS,
   parcelFolder,
@@ -108,7 +109,10 @@ function attempt(
   const signing = isMerged && signature === null ? [] : [{ path: signatureFile(id), text: signature }];
   const wished = "diagnostics" in prepared ? prepared : { writes: [...prepared.writes, ...signing] };
   const above = "diagnostics" in prepared ? null : prepared.registration.generation - 1;
-return { outcome: guardedEdit(files, { generation, above, branchPoint: wish.branchPoint }, () => wished, freshId), prepared };
+  return {
+    outcome: guardedEdit(files, { generation, above, branchPoint: wish.branchPoint }, () => wished, freshId),
+    prepared,
+  };
 }
 
 function identified(fleet: Fleet, freshId: string): Fleet {

@@ -8,7 +8,7 @@ import type {
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 
 /** The job of pull-request.yml that must be required. */
-const REQUIRED_CHECK = "rollcall";
+export const REQUIRED_CHECK = "rollcall";
 /** The environment that holds the key to the nodes. */
 export const ENVIRONMENT = "rollcall";
 export const KEY_SECRET = "ROLLCALL_SSH_KEY";
@@ -77,6 +77,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
         code: "up-to-date",
         about: `pull requests must be up to date with ${branch} to merge`,
         change: `${PLACE} → ${branch} → Require branches to be up to date before merging, or Require merge queue`,
+        advice: true,
       },
       either(
         queue,
@@ -85,7 +86,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
           ({ upToDate }) => upToDate,
         ),
       ),
-      "two pull requests can be merged without a plan of both together",
+      "two pull requests that alter the same unit are stopped only after the merge",
     ),
     finding(
       {
@@ -151,7 +152,7 @@ export function recordFinding({ branch, protection, rules }: BranchGuard): RepoF
     {
       code: "record-protected",
       about: `only rollcall's workflows can push to ${branch}`,
-      change: `Settings → Rules → Rulesets → a ruleset for ${branch} with Restrict updates and Restrict deletions, and on its bypass list only the app whose token the workflows use`,
+      change: `Settings → Rules → Rulesets → a ruleset for ${branch} with Restrict updates and Restrict deletions, and on its bypass list only deploy keys; or run rollcall github setup`,
     },
     holds,
     who,

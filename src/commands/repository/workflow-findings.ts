@@ -90,7 +90,8 @@ const stepsOf = (workflow: Workflow) => Object.values(workflow.jobs).flatMap(({ 
 
 function calls(workflow: Workflow, verb: string): boolean {
   return stepsOf(workflow).some(
-    (step) => /(\/rollcall@|^\.\/controller\/action$)/.test(step.uses ?? "") && step.with?.command === verb,
+    (step) =>
+      /(\/rollcall@|@[0-9a-f]{40}$|^\.\/controller\/action$)/.test(step.uses ?? "") && step.with?.command === verb,
   );
 }
 

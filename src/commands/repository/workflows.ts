@@ -1,3 +1,4 @@
+import { parse } from "yaml";
 import type { History } from "../../ports/history.ts";
 import { renderWorkflows, type WorkflowChange } from "../../render/repository/workflows.ts";
 import type { WorkflowSetup } from "../../render/workflows/parts.ts";
@@ -9,7 +10,9 @@ import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import type { WorkflowFile } from "./workflow-findings.ts";
 
-interface Options {
+interface Options extends Pick<WorkflowSetup, "branch" | "directory"> {
+  /** Pushes what the workflows need on the remote, before any file is written. Returns a line for each thing it did. */
+  readonly publish?: (observedBranch: string) => Promise<readonly string[]>;
   readonly version: string;
   /** `OWNER/rollcall@COMMIT`, as the caller named it; null: the release's. */
   readonly named: string | null;
@@ -21,10 +24,12 @@ interface Options {
   readonly write: ((file: string, text: string) => Promise<void>) | null;
 }
 
+const REPORTS = ["deployments", "statuses"] as const;
+
 /** `workflows [--write]` (DESIGN §5): the workflow files of this fleet, for this very version. All are written, or none. */
 export async function runWorkflows(
   { repository, history }: Pick<Ports, "repository" | "history">,
-  { version, named, released, present, write }: Options,
+  { version, named, released, present, write, publish, branch = "main", directory = "" }: Options,
 ): Promise<CommandResult> {
   const action = named ?? released;
   if (!/^[\w.-]+(\/[\w.-]+)+@[0-9a-f]{40}$/.test(action)) return noAction(action);
@@ -38,7 +43,16 @@ export async function runWorkflows(
   const secrets = [...state.fleet.secrets.env, ...(needsIdentity ? ["ROLLCALL_AGE_KEY"] : [])];
   const { sshSigner: signer, shardSize } = state.fleet;
   const changes: WorkflowChange[] = [];
-  const setup: WorkflowSetup = { controller: { kind: "released", action, version }, secrets, signer, shardSize };
+  const reports = REPORTS.filter((name) => state.fleet.github?.[name]);
+  const setup: WorkflowSetup = {
+    controller: { kind: "released", action, version },
+    secrets,
+    signer,
+    shardSize,
+    branch,
+    directory,
+    reports,
+  };
   for (const [file, text] of workflowTexts(setup)) {
     const before = present.find((one) => one.file === file)?.text ?? null;
     const fresh = stamped(text, version);
@@ -47,9 +61,13 @@ export async function runWorkflows(
     changes.push({ file, before, fresh, isOurs, ...own });
   }
   const stuck = changes.some(({ after }) => after === null);
-  if (write !== null && !stuck) await writeChanged(changes, write);
+  const published: string[] = [];
+  if (write !== null && !stuck) {
+    published.push(...((await publish?.(state.fleet.observedBranch)) ?? []));
+    await writeChanged(changes, write);
+  }
   const again = `rollcall workflows --write${named === null ? "" : ` --action ${named}`}`;
-  const asked = { write: write !== null, again };
+  const asked = { write: write !== null, again, inSubdirectory: directory !== "" };
   return {
     exitCode: stuck ? EXIT.failed : EXIT.ok,
     document: {
@@ -57,7 +75,7 @@ export async function runWorkflows(
       written: write !== null && !stuck,
       files: changes.map(({ file, after, isOurs }) => ({ file, text: after, changed_by_people: !isOurs })),
     },
-    text: (paint) => renderWorkflows(changes, asked, paint),
+    text: (paint) => [...published, renderWorkflows(changes, asked, paint)].join("\n"),
   };
 }
 
@@ -88,7 +106,11 @@ function setupIn(text: string): WorkflowSetup | null {
   const [, signer = null] = /^ +ssh-signer: (\S+)$/m.exec(text) ?? [];
   const [, size] = /^ +--shard-size\n +(\d+)$/m.exec(text) ?? [];
   const shardSize = size === undefined ? null : Number(size);
-  return { controller: { kind: "released", action, version }, secrets, signer, shardSize };
+  const nameIn = (pattern: RegExp): string => String(parse(pattern.exec(text)?.[1] ?? '""', { schema: "failsafe" }));
+  const branch = nameIn(/^ +branches: \[([\w./-]+|"[^"\\]*")\]$/m) || "main";
+  const directory = nameIn(/^ +directory: ([\w./-]+|"[^"\\]*")$/m);
+  const reports = REPORTS.filter((name) => text.includes(` ${name}: write\n`));
+  return { controller: { kind: "released", action, version }, secrets, signer, shardSize, branch, directory, reports };
 }
 
 async function writeChanged(changes: readonly WorkflowChange[], write: NonNullable<Options["write"]>): Promise<void> {
@@ -109,7 +131,8 @@ function newerWorkflow(present: readonly WorkflowFile[], version: string): Comma
 }
 
 function noAction(action: string): CommandResult {
-  const message = action === "" ? "this build of rollcall belongs to no release" : `${action} names no commit`;
-  const hint = "name the action to use by its commit: --action OWNER/rollcall@<40 hex digits>";
+  const message = action === "" ? "there is no remote to store the action in" : `${action} names no commit`;
+  const named = "name the action by its commit: --action OWNER/rollcall@<40 hex digits>";
+  const hint = action === "" ? `run git remote add origin URL first, or ${named}` : named;
   return refused({ code: "no-action", message, hint }, EXIT.usage);
 }

@@ -206,7 +206,7 @@ async function carryOut(
   // Who brings a run to an end reaches no node, and has no secrets: what the run lacked is on the record.
   const known = done === null ? missingSecrets(state, secrets) : new Set(recorded?.missing_secrets);
   const missing = { missingSecrets: known };
-  
+
   const request = {
     state,
     commit,
@@ -238,7 +238,11 @@ async function carryOut(
   });
 }
 
-function overrideRemark({ reason, stateLost }: Pick<ReconcileOptions, "reason" | "stateLost">, isRewritten: boolean, isFirst: boolean): string | null {
+function overrideRemark(
+  { reason, stateLost }: Pick<ReconcileOptions, "reason" | "stateLost">,
+  isRewritten: boolean,
+  isFirst: boolean,
+): string | null {
   if (isRewritten) return `main was rewritten: ${reason}`;
   return stateLost && isFirst ? `no earlier state: ${reason}` : null;
 }

@@ -8,11 +8,10 @@ type Path = readonly (string | number)[];
 /** Keys of fleet.yaml that the first release accepted and that no longer have an effect. */
 export const IGNORED_FLEET_KEYS: readonly (readonly [key: string, entry?: string])[] = [
   ["rollout", "maintenance_max"],
-  ["drift", "alert_after"],
+
   ["agents", "socket"],
   ["agents", "holder"],
   ["agents", "heartbeat_interval"],
-  ["github"],
 ];
 
 export function withFleetDeprecations<Value>(checked: Checked<Value>, source: YamlSource): Checked<Value> {

@@ -105,7 +105,11 @@ const fleetKeys = z.strictObject({
   drift: z
     .strictObject({
       heal: boolean.prefault("false").describe("Whether the merge run also undoes what was changed on nodes by hand."),
-      alert_after: positiveInteger.optional().meta({ deprecated: true }),
+      alert_after: positiveInteger
+        .optional()
+        .describe(
+          "Number of consecutive audits that must find a difference before one reports it. By default the first does.",
+        ),
       ignore: z
         .array(z.strictObject({ host: name, resource: text, reason: text, until: moment }))
         .default([])
@@ -135,9 +139,14 @@ const fleetKeys = z.strictObject({
     })
     .optional(),
   github: z
-    .strictObject({ deployments: boolean.optional(), statuses: boolean.optional() })
+    .strictObject({
+      deployments: boolean
+        .optional()
+        .describe("Whether the merge run reports each rollout as a deployment to the environment `fleet`."),
+      statuses: boolean.optional().describe("Whether the merge run sets the commit status `rollcall`."),
+    })
     .optional()
-    .meta({ deprecated: true }),
+    .describe("Further reports on GitHub. Run `rollcall workflows --write` after a change, to grant the permissions."),
   migrated: z
     .strictObject({ generation: positiveInteger, remove_on_release: z.array(name).default([]) })
     .optional()
@@ -172,7 +181,12 @@ function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
     sshSigner: keys.ssh_signer ?? null,
     shardSize: keys.shard_size ?? null,
     rollout: keys.rollout,
-    drift: keys.drift,
+    drift: {
+      heal: keys.drift.heal,
+      ignore: keys.drift.ignore,
+      ...(keys.drift.alert_after && { alertAfter: keys.drift.alert_after }),
+    },
+    ...(keys.github && { github: keys.github }),
     agents: keys.agents,
     signatures: keys.signatures,
     notify: keys.notify === undefined ? null : { url: secretRefText(keys.notify.url.secret_ref), on: keys.notify.on },

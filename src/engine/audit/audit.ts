@@ -9,6 +9,8 @@ import { type SilentNode, silentNodes } from "../../plan/fleet/silent-nodes.ts";
 import { standingPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type NodeAtWork, nodesAtWork } from "../../plan/rollout/nodes-at-work.ts";
 import { type AuditFindings, auditFindings } from "../../plan/status/audit-findings.ts";
+import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
+import { delayAlerts } from "../../plan/status/delay-alerts.ts";
 import { withoutSetAside } from "../../plan/status/set-aside.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles } from "../../ports.ts";
@@ -75,9 +77,10 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     looks.set(outcome.node, mergedReport(record.reports.get(outcome.node), look));
   }
   keyMustOpenSome(outcomes);
-  const findings = auditFindings(scope.state, record, looks, run.clock.now());
+  const found = auditFindings(scope.state, record, looks, run.clock.now());
+  const { findings, counts } = delayAlerts(found, record, [...looks.keys()], scope.state.fleet.drift.alertAfter ?? 1);
   const verdicts = await recheckVerdicts(works, { record, outcomes, main: scope.main, run });
-  const heartbeats = heartbeatsOf(outcomes, { record, verdicts, startedAt, run });
+  const heartbeats = heartbeatsOf(outcomes, { record, verdicts, startedAt, run, counts });
   const asked = works.map(({ node }) => node);
   const doubts = doubtsOf(looks, record, addressesOf(scope.state.nodes));
   const seen = { ...record, ...overlaid(record, looks, heartbeats), states: statesAfter(record, doubts) };
@@ -146,6 +149,7 @@ async function recordOf({ store, state }: Pick<AuditScope, "store" | "state">): 
 }
 
 interface Seen {
+  readonly counts: DriftCounts;
   readonly record: ObservedRecord;
   readonly verdicts: readonly AuditedVerdict[];
   readonly startedAt: string;
@@ -155,7 +159,7 @@ interface Seen {
 /** Of those that were attempted; whom nothing is asked has no sign of life either. */
 function heartbeatsOf(
   outcomes: readonly NodeOutcome[],
-  { record, verdicts, startedAt, run }: Seen,
+  { record, verdicts, startedAt, run, counts }: Seen,
 ): ReadonlyMap<string, Heartbeat> {
   const attempted = outcomes.filter(({ outcome }) => outcome !== "skipped" && outcome !== "unsupported-os");
   return new Map(
@@ -166,6 +170,7 @@ function heartbeatsOf(
       const heartbeat = nextHeartbeat(before, {
         outcome: { ...outcome, message: run.secrets.redact(outcome.message) },
         at: startedAt,
+        driftAudits: counts.get(outcome.node),
         recheck: verdict === undefined ? null : (asked ?? before?.recheck ?? null),
       });
       return [outcome.node, heartbeat] as const;

@@ -54,6 +54,8 @@ export const heartbeatSchema = z.strictObject({
   failing_since: moment.nullable(),
   /** What the recheck of a down verdict said last; null: there is no verdict, or it was not asked. */
   recheck: z.strictObject({ at: moment, passed: z.boolean(), message: words }).nullable(),
+  /** How many consecutive audits found each difference. Only written where `drift.alert_after` is above 1. */
+  drift_audits: z.record(z.string().max(4400), z.int().min(1)).optional(),
 });
 export type Heartbeat = z.output<typeof heartbeatSchema>;
 

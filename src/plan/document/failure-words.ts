@@ -14,15 +14,15 @@ export function failureWords(unit: Told, next: UnitNext, groups: readonly Pick<P
   const guard =
     guarded.length === 0
       ? ""
-      : `; ${guarded[0]}${more} may cut the way in: the node goes back unless a new connection confirms it within ${wait}`;
+      : `; ${guarded[0]}${more} may lock out SSH: the node rolls back unless a new connection confirms it within ${wait}`;
   return `${plainWords(unit, next, items)}${guard}`;
 }
 
 function plainWords(unit: Told, next: UnitNext, items: readonly PlannedItem[]): string {
   const lasting = lastingWords(unit, next, items);
   if (lasting !== null) return `the node stays as it is, because ${lasting}`;
-  if (unit.onFailure === "print") return "the node stays as it is, and the way back is printed";
-  return "the node goes back to how it was";
+  if (unit.onFailure === "print") return "the node stays as it is, and the rollback steps are printed";
+  return "the node is rolled back";
 }
 
 /** null: all of it can be taken back. */

@@ -13,7 +13,7 @@ export interface Finding {
 }
 
 /** Why a finding counts for nothing: closed, stable codes. */
-export type AsideReason = "observe-mode" | "declined" | "claimed" | "ignored";
+export type AsideReason = "observe-mode" | "declined" | "claimed" | "ignored" | "below-alert-after";
 
 export interface AsideFinding extends Finding {
   readonly why: AsideReason;

@@ -31,7 +31,7 @@ export function blockLines({ blocks }: PlanDocument, frame: PlanFrame, detail: D
 
 /** What a bump raises. */
 export const NUMBERS = ["stale-generation", "role-version"];
-const BUMP = "\nTo raise the numbers, comment `/rollcall bump` on the pull request.";
+const BUMP = "\nTo increment the numbers, comment `/rollcall bump` on the pull request.";
 
 export function warningLines({ warnings }: PlanDocument, frame: PlanFrame, detail: Detail): readonly string[] {
   if (warnings.length === 0) return [];
@@ -66,7 +66,7 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
   "second-canary-missing": "No second canary",
   "node-leaves": "Node leaves",
   canary: "Canary",
-  escape: "Escape",
+  escape: "Override",
   unprovable: "Not verifiable",
   "unknown-state": "Current state unknown",
   obstacle: "Cannot be applied",
@@ -162,7 +162,7 @@ export function lossLines(document: PlanDocument, detail: Detail): readonly stri
   if (losses.length === 0) return [];
   const alike = groupBy(losses, (loss) => JSON.stringify([loss.unit, lossWord(loss.item), loss.item.why, loss.nodes]));
   const lines = bounded([...alike.values()], detail, (those) => lossLine(those, detail), countOf("line"));
-  return ["", "**Destructive and released**", ...lines];
+  return ["", "**Destructive or no longer managed**", ...lines];
 }
 
 function lossLine(losses: readonly Loss[], detail: Detail): string {
@@ -198,7 +198,7 @@ function lossesOf({ decisions, units }: PlanDocument): readonly Loss[] {
 }
 
 function lossWord({ kind, verb }: PlannedItem): string {
-  if (kind === "keep") return "Released:";
+  if (kind === "keep") return "No longer managed:";
   if (kind === "remove") return "Removed:";
   if (verb === "upgrade") return "Downgraded:";
   return verb === "stop" ? "Stopped:" : "Disabled:";

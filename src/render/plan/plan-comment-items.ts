@@ -20,8 +20,17 @@ export function groupBlocks(groups: readonly PlannedGroup[], nodes: NodesByName,
     ]);
   }
   const told = new Set<string>();
-  return alike.flatMap((those) => groupBlock(those, nodes, { ...detail, told }));
+  let room = OPEN_LINES;
+  return alike.flatMap((those) => {
+    const [summary, ...body] = groupBlock(those, nodes, { ...detail, told });
+    const isOpen = body.length <= room;
+    if (isOpen) room -= body.length;
+    return ["", `<details${isOpen ? " open" : ""}>${summary}`, ...body, "", "</details>"];
+  });
 }
+
+/** A unit's items and diffs are unfolded up to about one screen. */
+const OPEN_LINES = 60;
 
 /** All that a fold says of a group, but for what files hold. */
 function looksOf({ items }: PlannedGroup): string {
@@ -53,8 +62,7 @@ function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: 
           `File content differs between nodes (${variants} variants); shown: ${markdownCode(those[0]?.nodes[0] ?? "")}.`,
         ];
   return [
-    "",
-    `<details><summary>${headOf(mergedGroups(those), htmlCode, detail)} · ${same}</summary>`,
+    `<summary>${headOf(mergedGroups(those), htmlCode, detail)} · ${same}</summary>`,
     "",
     ...[...(shared === undefined ? [] : [`Known: ${sentence(shared, detail)}.`]), ...differing].flatMap((line) => [
       line,
@@ -64,8 +72,6 @@ function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: 
     "|---|---|---|---|",
     ...items.map((item) => itemRow(item, shared === undefined ? known(item) : "", detail)),
     ...items.flatMap((item) => contentBlock(item, detail)),
-    "",
-    "</details>",
   ];
 }
 

@@ -8,19 +8,10 @@ import { bounded, countOf } from "./plan-comment-decisions.ts";
 import type { Detail } from "./plan-comment-frame.ts";
 import { groupBlocks } from "./plan-comment-items.ts";
 import { codeCell, cut, type NodesByName, namesCode, sentence, unitName, unitTitle } from "./plan-comment-words.ts";
-import {
-  countsWords,
-  durationLine,
-  endedWords,
-  nextWords,
-  quietWords,
-  rebootWords,
-  secondCanaryWords,
-} from "./plan-words.ts";
+import { durationLine, endedWords, nextWords, quietWords, rebootWords, secondCanaryWords } from "./plan-words.ts";
 
-/** At a glance: a row a unit. One unit alone says it in its own section. */
+/** The summary has one row per unit. */
 export function unitTable({ units }: PlanDocument, detail: Detail): readonly string[] {
-  if (units.length < 2 && detail.sections > 0) return [];
   const shown = units.slice(0, detail.rows);
   const more = units.length - shown.length;
   if (units.length === 0) return [];
@@ -57,18 +48,60 @@ function row(unit: PlannedUnit, detail: Detail): string {
     counts.restart,
     begin,
     pending.length,
-    rollback.tier === "none" ? "**no**" : "yes",
+    nodes === 0 ? "" : rollbackCell(rollback),
   ];
   return `| ${cells.join(" | ")} |`;
 }
 
-export function unitSections(units: readonly PlannedUnit[], nodes: NodesByName, detail: Detail): readonly string[] {
-  const shown = units.slice(0, detail.sections);
-  return shown.flatMap((unit) => [...unitSection(unit, detail), ...groupBlocks(unit.groups, nodes, detail)]);
+function rollbackCell({ automatic, tier }: PlannedUnit["rollback"]): string {
+  if (automatic === true) return "automatic";
+  return tier === "none" ? "**none**" : "**manual**";
 }
 
-function unitSection(unit: PlannedUnit, detail: Detail): readonly string[] {
-  const facts: [string, string][] = unit.waves.length === 0 ? [] : waveFacts(unit, detail);
+/** An unusual fact is shown above the diffs. Routine ones are folded below them. */
+type Fact = readonly [label: string, text: string, isUnusual?: boolean];
+
+function factLine([label, text]: Fact): string {
+  return `- **${label}** ${text}`;
+}
+
+export function unitSections(units: readonly PlannedUnit[], nodes: NodesByName, detail: Detail): readonly string[] {
+  const shown = units.slice(0, detail.sections);
+  return shown.flatMap((unit) => {
+    const facts = unit.waves.length === 0 ? [] : waveFacts(unit, detail);
+    return [
+      ...unitSection(
+        unit,
+        facts.filter(([, , isUnusual]) => isUnusual),
+        detail,
+      ),
+      ...groupBlocks(unit.groups, nodes, detail),
+      ...routineFold(
+        unit,
+        facts.filter(([, , isUnusual]) => !isUnusual),
+        detail,
+      ),
+    ];
+  });
+}
+
+function routineFold(unit: PlannedUnit, facts: readonly Fact[], detail: Detail): readonly string[] {
+  if (facts.length === 0) return [];
+  const about = [unit.risk, `strategy ${unit.strategy}`, sentence(nextWords(unit), detail)];
+  return [
+    "",
+    `<details><summary>Rollout in ${plural(unit.waves.length, "wave")}</summary>`,
+    "",
+    about.join(" · "),
+    "",
+    ...facts.map(factLine),
+    "",
+    "</details>",
+  ];
+}
+
+function unitSection(unit: PlannedUnit, unusual: readonly Fact[], detail: Detail): readonly string[] {
+  const facts = [...unusual];
   if (unit.waves.length === 0) facts.push(["Status", sentence(nextWords(unit), detail)]);
   for (const { node, reason, detail: why } of unit.left_out.slice(0, 20))
     facts.push(["Skipped", `${markdownCode(node)}: ${sentence(reasonWords(reason, why), detail)}`]);
@@ -83,14 +116,10 @@ function unitSection(unit: PlannedUnit, detail: Detail): readonly string[] {
         .join(", "),
     ]);
   if (unit.next.hint !== "") facts.push(["Next", markdownCode(cut(unit.next.hint, detail.characters))]);
-  const standing = unit.waves.length === 0 ? [] : [sentence(nextWords(unit), detail)];
-  const kind = [`**${countsWords(unit.counts)}**`, unit.risk, `strategy ${unit.strategy}`, ...standing].join(" · ");
   return [
     "",
-    `#### ${unitTitle(unit)}`,
-    `${kind}${unit.title === "" ? "" : ` · ${sentence(unit.title, detail)}`}`,
-    "",
-    ...facts.map(([label, text]) => `- **${label}** ${text}`),
+    `#### ${unitTitle(unit)}${unit.title === "" ? "" : ` · ${sentence(unit.title, detail)}`}`,
+    ...facts.map(factLine),
     ...conflictLines(unit, detail),
   ];
 }
@@ -98,22 +127,25 @@ function unitSection(unit: PlannedUnit, detail: Detail): readonly string[] {
 /** One for each architecture, and what the author says. */
 const MOST_NOTES = 6;
 
-function waveFacts(unit: PlannedUnit, detail: Detail): [string, string][] {
+function waveFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
   const { waves, reasons, after, rollback } = unit;
-  const facts: [string, string][] = [["Waves", wavesLine(unit, detail)]];
+  const hasNoCanary = waves.length === 1 && unit.blast_radius.nodes.length > 1;
+  const facts: Fact[] = [["Waves", wavesLine(unit, detail), hasNoCanary]];
   if (reasons !== null && reasons.canary !== "") facts.push(["Canary", `${sentence(reasons.canary, detail)}.`]);
   if (reasons !== null && reasons.second_canary.why !== "" && waves.length > 1)
     facts.push(["Second canary", `${sentence(secondCanaryWords(reasons), detail)}.`]);
   if (after.length > 0) facts.push(["After", after.slice(0, 12).map(unitName).join(", ")]);
   const restarts = restartsLine(unit, detail);
   if (restarts !== "") facts.push(["Restarts", restarts]);
-  facts.push(["Blast radius", radiusLine(unit, detail)]);
+  facts.push(["Blast radius", radiusLine(unit, detail), unit.blast_radius.reboots]);
   facts.push([
     "Rollback",
     `${rollback.tier === "none" ? "none: " : ""}${commandCode(cut(rollback.how, detail.characters))}`,
+    rollback.tier === "none",
   ]);
-  facts.push(["If it fails", `${sentence(rollback.on_failure, detail)}.`]);
-  for (const note of unit.notes.slice(0, MOST_NOTES)) facts.push(["Note", `${sentence(note, detail)}.`]);
+  const mayLockOut = unit.groups.some(({ items }) => items.some(({ guarded }) => guarded));
+  facts.push(["If it fails", `${sentence(rollback.on_failure, detail)}.`, rollback.automatic !== true || mayLockOut]);
+  for (const note of unit.notes.slice(0, MOST_NOTES)) facts.push(["Note", `${sentence(note, detail)}.`, true]);
   facts.push(["Duration", durationLine(unit.duration)]);
   return facts;
 }

@@ -43,12 +43,13 @@ function withDetail(document: PlanDocument, frame: PlanFrame, detail: Detail): s
     ...trustSection(document.trust).lines,
     ...commandSection(document.units).lines,
     ...decisionLines(document, frame, detail),
-    ...countLines(document, frame, detail),
-    ...lookLines(frame.look, detail),
     ...lossLines(document, detail),
     ...warningLines(document, frame, detail),
+    ...countLines(document, frame, detail),
     ...unitTable(document, detail),
+    ...lookLines(frame.look, detail),
     ...unitSections(document.units, nodes, detail),
+    ...(document.units.length === 0 ? [] : factLines(document, detail)),
     ...footer(document, frame, detail),
     "",
   ].join("\n");
@@ -80,7 +81,7 @@ function countLines(document: PlanDocument, { run }: PlanFrame, detail: Detail):
   const risk = worst_risk === "none" ? [] : [`highest risk: ${worst_risk}`];
   const full = run === null ? [] : [`[full plan](${run})`];
   const line = [`**${countsWords(counts)}**`, ...risk, ...durations(document), ...full].join(" · ");
-  return ["", line, ...factLines(document, detail)];
+  return ["", line];
 }
 
 /** Units go one after the other; where one never ran there is no sum. */
@@ -97,7 +98,9 @@ function durations({ units }: PlanDocument): readonly string[] {
 /** From when the facts are; nodes with the same story share it. */
 function factLines({ nodes, observed, live }: PlanDocument, detail: Detail): readonly string[] {
   const record =
-    observed.commit === null ? "nothing is recorded yet" : `record ${markdownCode(observed.commit.slice(0, 7))}`;
+    observed.commit === null
+      ? "nothing is recorded yet"
+      : `observed state ${markdownCode(observed.commit.slice(0, 7))}`;
   const stories = [...groupBy(nodes, storyOf)].sort(([, a], [, b]) => b.length - a.length);
   const told = stories.slice(0, 8).map(([story, those]) => {
     const names = those.map(({ node }) => node);
@@ -138,7 +141,7 @@ function lookLines(look: LastLook, detail: Detail): readonly string[] {
       const why = [
         ...(head.from === head.to ? [] : [`change ${short(head.from)} → ${short(head.to)}`]),
         ...(base.from === base.to ? [] : [`base ${short(base.from)} → ${short(base.to)}`]),
-        ...(observed.from === observed.to ? [] : [`record ${short(observed.from)} → ${short(observed.to)}`]),
+        ...(observed.from === observed.to ? [] : [`observed state ${short(observed.from)} → ${short(observed.to)}`]),
       ].join(", ");
       const lines = bounded(
         movedTogether(moved),

@@ -21,16 +21,18 @@ export interface WorkflowChange {
 }
 
 interface Asked {
+  readonly inSubdirectory: boolean;
   readonly write: boolean;
   /** The command that writes them. */
   readonly again: string;
 }
 
 /** What was written or would be, and what of it somebody has to look at. */
-export function renderWorkflows(changes: readonly WorkflowChange[], { write, again }: Asked, paint: Paint): string {
+export function renderWorkflows(changes: readonly WorkflowChange[], asked: Asked, paint: Paint): string {
+  const { write } = asked;
   const stuck = changes.filter(({ after }) => after === null);
   const lines = changes.flatMap((change) => linesOf(change, write && stuck.length === 0, paint));
-  return [...lines, ...endOf(changes, stuck, { write, again }, paint), ""].join("\n");
+  return [...lines, ...endOf(changes, stuck, asked, paint), ""].join("\n");
 }
 
 function linesOf(change: WorkflowChange, written: boolean, paint: Paint): readonly string[] {
@@ -51,10 +53,12 @@ function linesOf(change: WorkflowChange, written: boolean, paint: Paint): readon
 function endOf(
   changes: readonly WorkflowChange[],
   stuck: readonly WorkflowChange[],
-  { write, again }: Asked,
+  { write, again, inSubdirectory }: Asked,
   paint: Paint,
 ): readonly string[] {
-  const paths = stuck.map(({ file }) => `${FOLDER}/${file}`).join(" ");
+  // For git, a path that starts with :/ is relative to the repository's root.
+  const folder = inSubdirectory ? `:/${FOLDER}` : FOLDER;
+  const paths = stuck.map(({ file }) => `${folder}/${file}`).join(" ");
   if (stuck.length > 0)
     return [
       "",
@@ -62,7 +66,7 @@ function endOf(
       `next: ${paint.cyan(`git rm ${paths} && ${again}`)}, then make your changes again`,
     ];
   if (changes.every(({ before, after }) => before === after)) return [];
-  const commit = `git add ${FOLDER} && git commit -m "ci: rollcall's workflows"`;
+  const commit = `git add ${folder} && git commit -m "ci: rollcall's workflows"`;
   return ["", `next: ${paint.cyan(write ? commit : again)}`];
 }
 

@@ -1,10 +1,10 @@
 import {
   action,
   artifact,
-  checkout,
-  DEFAULT_BRANCH,
   deploySite,
   identity,
+  ifReachesNodes,
+  pushingCheckout,
   site,
   sshKey,
   type WorkflowSetup,
@@ -24,7 +24,7 @@ concurrency:
   group: rollcall-audit
 
 jobs:
-  audit:
+  audit:${ifReachesNodes(setup)}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: rollcall
@@ -33,7 +33,7 @@ jobs:
       contents: write
       issues: write${identity(setup)}
     steps:
-${checkout(setup, DEFAULT_BRANCH)}
+${pushingCheckout(setup)}
 ${action(setup, {
   id: "audit",
   command: "audit",

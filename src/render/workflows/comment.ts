@@ -4,6 +4,8 @@ import {
   checkout,
   DEFAULT_BRANCH,
   identity,
+  ifReachesNodes,
+  pushingCheckout,
   SCHEDULE,
   sshKey,
   type WorkflowSetup,
@@ -45,7 +47,7 @@ jobs:
     outputs:
       live: ${x("steps.comment.outputs.live")}
     steps:
-${checkout(setup, DEFAULT_BRANCH)}
+${pushingCheckout(setup)}
 ${action(setup, {
   id: "comment",
   command: "comment",
@@ -54,8 +56,7 @@ ${action(setup, {
 })}
 
   # \`/rollcall plan --live\`, after the job above has seen write permission: reads nodes, from main's code, and changes nothing.
-  live:
-    if: ${x("needs.command.outputs.live == 'true'")}
+  live:${ifReachesNodes(setup, "needs.command.outputs.live == 'true'")}
     needs: [command]
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -1,6 +1,12 @@
 /** What a fleet repository's workflows are written for. */
 export interface WorkflowSetup {
   readonly controller: Controller;
+  /** The default branch; `main` if absent. */
+  readonly branch?: string;
+  /** The fleet's directory in the repository; absent or empty at the root. */
+  readonly directory?: string;
+  /** Further write permissions for the merge run's reports: `deployments`, `statuses`. */
+  readonly reports?: readonly string[];
   /** Environment variables that secret references may name (`secrets.env` of fleet.yaml). */
   readonly secrets: readonly string[];
   /** Who signs the key that a run makes for the nodes (`ssh_signer` of fleet.yaml); null: the key is a secret. */
@@ -42,6 +48,34 @@ export function checkout({ controller }: WorkflowSetup, ref: string | null, hist
   );
 }
 
+/** For jobs that write observed state. While the secret is not set, git uses the job's token. */
+export function pushingCheckout(setup: WorkflowSetup): string {
+  // The line stays clear of the action's pin, so that an upgrade still merges into an edited file that lacks it.
+  const history = lines("    fetch-depth: 0");
+  return [
+    checkout(setup, DEFAULT_BRANCH, false),
+    lines(`    ssh-key: ${x("secrets.ROLLCALL_PUSH_KEY")}`),
+    history,
+  ].join("\n");
+}
+
+export function reporting({ reports = [] }: WorkflowSetup): string {
+  return reports.map((permission) => `\n      ${permission}: write`).join("");
+}
+
+const REAL_FLEET = "vars.ROLLCALL_FLEET == 'true'";
+
+/** The fleet in rollcall's own repository is an example. Jobs that reach nodes are skipped there unless a variable turns them on. */
+export function ifReachesNodes({ controller }: WorkflowSetup, ...conditions: readonly string[]): string {
+  const all = controller.kind === "built" ? [REAL_FLEET, ...conditions] : conditions;
+  return all.length === 0 ? "" : `\n    if: ${x(all.join(" && "))}`;
+}
+
+/** Quotes a name unless YAML reads it as the same string anyway. */
+export function yamlName(name: string): string {
+  return /^(?!(true|false|null)$)[a-z][\w./-]*$/i.test(name) ? name : JSON.stringify(name);
+}
+
 const BUILT = [
   "- name: Check out the controller, from the default branch",
   `  uses: ${CHECKOUT}`,
@@ -78,6 +112,7 @@ export function action(setup: WorkflowSetup, { id, command, inputs = {}, words =
     "  with:",
     `    command: ${command}`,
     ...(controller.kind === "built" ? ["    directory: fleet"] : []),
+    ...(setup.directory ? [`    directory: ${yamlName(setup.directory)}`] : []),
     ...Object.entries(inputs).map(([name, value]) => `    ${name}: ${value}`),
     ...(words.length === 0 ? [] : ["    arguments: |", ...words.map((word) => `      ${word}`)]),
     ...(named.length === 0 ? [] : ["  env:", ...named.map((name) => `    ${name}: ${x(`secrets.${name}`)}`)]),

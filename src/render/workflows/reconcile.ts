@@ -6,9 +6,13 @@ import {
   HANDED,
   handedOver,
   identity,
+  ifReachesNodes,
+  pushingCheckout,
+  reporting,
   sshKey,
   type WorkflowSetup,
   x,
+  yamlName,
 } from "./parts.ts";
 
 const SIGNING = { "signing-key": x("secrets.ROLLCALL_SIGNING_KEY") };
@@ -18,7 +22,7 @@ export const reconcileWorkflow = (setup: WorkflowSetup): string => `name: rollca
 # matter; the generation decides.
 on:
   push:
-    branches: [main]
+    branches: [${yamlName(setup.branch ?? "main")}]
   schedule:
     - cron: '23 * * * *'
   workflow_dispatch:
@@ -46,7 +50,7 @@ concurrency:
   queue: max
 
 jobs:
-  reconcile:
+  reconcile:${ifReachesNodes(setup)}
     runs-on: ubuntu-24.04
     timeout-minutes: 75
     # The key to the nodes is a secret of this environment, which only the default branch may deploy to.
@@ -54,12 +58,12 @@ jobs:
     permissions:
       contents: write
       issues: write
-      pull-requests: write
+      pull-requests: write${reporting(setup)}
       # What was reviewed is kept there.
       checks: read
       actions: read${identity(setup)}${setup.shardSize === null ? "" : OUTPUTS}
     steps:
-${checkout(setup, DEFAULT_BRANCH)}
+${pushingCheckout(setup)}
 ${action(setup, {
   id: "reconcile",
   command: "reconcile",
@@ -125,11 +129,11 @@ ${artifact("shard", `rollcall-${x("matrix.shard")}`, true)}
     permissions:
       contents: write
       issues: write
-      pull-requests: write
+      pull-requests: write${reporting(setup)}
       checks: read
       actions: write
     steps:
-${checkout(setup, DEFAULT_BRANCH)}
+${pushingCheckout(setup)}
 ${handedOver("rollcall-*")}
 ${action(setup, {
   id: "collect",

@@ -39,8 +39,8 @@ describe("the fence at a merge", () => {
     ["the first run on a fleet with a history", [is("a", 1), is("b", 2)], null],
     ["the merge that gave a fleet its first number", [is("a", null), is("a", 1)], null],
     ["a raise", [is("a", 42), is("b", 43)], 0],
-["a correction after the increment", [is("a", 42), is("b", 43), is("c", 43)], 0],
-["a correction before the first run", [is("a", 43), is("b", 43)], null],
+    ["a correction after the increment", [is("a", 42), is("b", 43), is("c", 43)], 0],
+    ["a correction before the first run", [is("a", 43), is("b", 43)], null],
     ["a gap in the numbers", [is("a", 42), is("b", 57)], 0],
     ["several merges since, each raised", [is("a", 42), is("b", 43), is("c", 44)], 0],
     ["a raise after two merges with one number", [is("a", 42), is("b", 43), is("c", 43), is("c", 44)], 0],
@@ -53,14 +53,13 @@ describe("the fence at a merge", () => {
   });
 
   it.each<[string, readonly Merge[], number | null, string]>([
-    
     [
       "two merges with one number, the first of them reconciled",
       [is("a", 42), is("b", 43), is("c", 43)],
       1,
       "--generation 43",
     ],
-    
+
     ["a merge that raised nothing", [is("a", 42), is("b", 42)], 0, "--generation 42"],
     ["a revert that lowers the number", [is("a", 42), is("b", 43), is("a", 42)], 1, "--generation 42 --above 43"],
     [

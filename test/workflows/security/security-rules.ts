@@ -18,12 +18,12 @@ const WRITES: Readonly<Record<string, readonly string[]>> = {
 
 /** Which secrets a job has, each in an environment for the default branch alone. */
 const SECRETS: Readonly<Record<string, readonly string[]>> = {
-  reconcile: ["ROLLCALL_SIGNING_KEY", "ROLLCALL_SSH_KEY"],
+  reconcile: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY", "ROLLCALL_SSH_KEY"],
   shard: ["ROLLCALL_SSH_KEY"],
-  collect: ["ROLLCALL_SIGNING_KEY"],
-  audit: ["ROLLCALL_SIGNING_KEY", "ROLLCALL_SSH_KEY"],
+  collect: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY"],
+  audit: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY", "ROLLCALL_SSH_KEY"],
   live: ["ROLLCALL_SSH_KEY"],
-  command: ["ROLLCALL_SIGNING_KEY"],
+  command: ["ROLLCALL_PUSH_KEY", "ROLLCALL_SIGNING_KEY"],
 };
 
 /** Where a signer lets runs in, no key is kept, and these jobs may prove who they are instead. */

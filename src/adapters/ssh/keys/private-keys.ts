@@ -131,3 +131,8 @@ function isEncrypted(text: string): boolean {
   const length = wire.readUInt32BE(magic.length);
   return wire.toString("latin1", magic.length + 4, magic.length + 4 + length) !== "none";
 }
+
+export function isUnlockedPrivateKey(text: string): boolean {
+  const parsed = ssh2.utils.parseKey(text);
+  return !(parsed instanceof Error) && parsed.isPrivateKey();
+}

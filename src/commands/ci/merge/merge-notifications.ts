@@ -2,6 +2,8 @@ import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { isSettled } from "../../../plan/fleet/unit-status.ts";
+import type { RolloutState } from "../../../plan/rollout/rollout.ts";
+import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
 import type { ObservedRecord } from "../../../record/observed-record.ts";
 import {
   ESCALATION_MARK,
@@ -65,6 +67,23 @@ export class MergeNotifications {
     for (const mark of open.values()) await this.#close(mark, "The main branch no longer declares this version.");
   }
 
+  async commitStatus(commit: string, state: CommitState, description: string): Promise<void> {
+    const { reporter, page, redact } = this.#ports;
+    await reporter.tell("the commit status", (forge) =>
+      forge.setCommitStatus(commit, { state, description: redact(description), url: page }),
+    );
+  }
+
+  /** Reports one deployment for each rollout that this run touched. */
+  async deployments(commit: string, plans: readonly UnitPlan[], { rollouts }: ObservedRecord): Promise<void> {
+    const { reporter, page, runId } = this.#ports;
+    for (const { id, unit, round, state } of plans.flatMap(({ rollout }) => rollout ?? [])) {
+      if (!rollouts.get(id)?.some(({ run_id }) => run_id === runId())) continue;
+      const status = { state: DEPLOYMENT_STATES[state], description: `${id}, round ${round}: ${state}`, url: page };
+      await reporter.tell(`the deployment of ${unit}`, (forge) => forge.setDeployment(commit, unit, status));
+    }
+  }
+
   async incidents(result: ReconcileResult): Promise<void> {
     const found = incidentsOf(result);
     for (const incident of found)
@@ -116,6 +135,17 @@ export class MergeNotifications {
     await issues.keep({ mark, title: redact(title), body: masked, state, what }, last);
   }
 }
+
+const DEPLOYMENT_STATES: Readonly<Record<RolloutState, DeploymentState>> = {
+  pending: "queued",
+  running: "in_progress",
+  paused: "in_progress",
+  completed: "success",
+  failed: "failure",
+  canceled: "inactive",
+  rolled_back: "inactive",
+  superseded: "inactive",
+};
 
 const TODO = {
   fenced: "another run is changing this node: check which runs are active",

@@ -1,6 +1,7 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { standingPlan } from "../../../plan/fleet/unit-status.ts";
+import type { CommitState } from "../../../ports/forge.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import type { Clock, ObservedFiles, ObservedStore } from "../../../ports.ts";
@@ -44,6 +45,7 @@ export class MergeReport implements Companion {
   #live = NO_FILES;
   #told: ObservedFiles | null = null;
   #notifying: Promise<void> | null = null;
+  #pendingStatus: Promise<void> | null = null;
 
   constructor(ports: MergeReportPorts) {
     this.#ports = ports;
@@ -97,6 +99,12 @@ export class MergeReport implements Companion {
     this.#accept = isForThis ? accept : null;
     const { escalations } = check;
     if (escalations.length > 0 && this.#accept === null) return refusalOf(check, accept === null ? null : run.commit);
+    if (merge.state.fleet.github?.statuses && merge.recorded?.commit !== merge.commit)
+      this.#pendingStatus = this.#ports.notifications.commitStatus(
+        merge.commit,
+        "pending",
+        "rollcall is applying this commit",
+      );
     const reason = this.#accept ?? "";
     return {
       escapes: new Map(escalations.map(({ unit }) => [unit, { gate: "escalation", reason }])),
@@ -118,10 +126,11 @@ export class MergeReport implements Companion {
     const { run, redact } = this.#ports;
     const todo = ["run this workflow again: it continues from what is recorded"];
     await run.summary(redact(mergeSummary(this.#view({ standing: `broke: ${message}`, todo }))));
+    await this.#finalStatus("failure", message);
   }
 
   /** After the run, and after everything else was written. `standing`, `todo`: what it came to. */
-  async finish(last: Pick<MergeView, "standing" | "todo">, refusal: Refusal | null): Promise<void> {
+  async finish(last: Pick<MergeView, "standing" | "todo">, refusal: Refusal | null, state: CommitState): Promise<void> {
     await this.#notifying;
     const { reporter, run, notifications, redact } = this.#ports;
     await run.summary(redact(mergeSummary(this.#view(last))));
@@ -132,6 +141,7 @@ export class MergeReport implements Companion {
       const isEscalation = refusal.code === ESCALATION;
       await notifications.refusal({ ...refusal, escalations, notes, run: run.url }, isEscalation ? pullRequests : []);
     }
+    await this.#finalStatus(state, last.standing);
     if (reporter.problems().length > 0) await run.summary(redact(mergeSummary(this.#view(last))));
   }
 
@@ -144,6 +154,14 @@ export class MergeReport implements Companion {
     await notifications.resolved(words, this.#check?.pullRequests ?? []);
     await notifications.rollouts(this.#plans(), this.#record(merge), true);
     await notifications.incidents(result);
+    if (merge.state.fleet.github?.deployments)
+      await notifications.deployments(merge.commit, this.#plans(), this.#record(merge));
+  }
+
+  async #finalStatus(state: CommitState, description: string): Promise<void> {
+    await this.#pendingStatus;
+    if (this.#merge?.state.fleet.github?.statuses)
+      await this.#ports.notifications.commitStatus(this.#merge.commit, state, description);
   }
 
   #recorded(files: ObservedFiles): void {

@@ -61,7 +61,8 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   const refusal = refusalIn(result);
   const next = await jobs.next(report.result);
   const last = next === null ? lastWords(report, result, refusal, run) : { standing: next, todo: [] };
-  await report.finish(last, refusal);
+  const outcome = result.exitCode === EXIT.ok ? "success" : "failure";
+  await report.finish(last, refusal, next === null ? outcome : "pending");
   const problems = reporter.problems();
   for (const { what, code, message } of problems)
     run.annotate({ level: "warning", text: redact(`${what}: ${code}: ${message}`) });

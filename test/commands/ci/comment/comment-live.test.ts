@@ -105,7 +105,7 @@ async function scene({
       return new MemoryStore(refs, clock);
     },
     history: { commit: async (id) => ({ id, firstParent: null }) },
-    commits: { pullRequest: async () => ({ merge: MERGE, base: BASE, head: "a".repeat(40) }) },
+    commits: { pullRequest: async ({ headSha }) => ({ merge: MERGE, base: BASE, head: headSha }) },
     repository: {
       main: async () => ({ branch: "origin/main", commit: BASE }),
       at: async (ref) => (ref === MERGE ? CHANGE : MAIN),
@@ -167,7 +167,7 @@ describe("ci comment --live", () => {
     const { result, asked, answers } = await scene({ headSha: "e".repeat(40) });
     expect(result.exitCode).toBe(1);
     expect(asked).toEqual([]);
-    expect(answers).toEqual([expect.stringContaining("merge commit is for aaaaaaa")]);
+    expect(answers).toEqual([expect.stringContaining("not-seen")]);
   });
 
   it("plans no commit that was pushed after the comment: whoever asked has not seen it", async () => {

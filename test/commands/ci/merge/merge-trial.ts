@@ -148,7 +148,12 @@ export class MergeTrial {
     const issue = this.api.world.issues.get(number);
     if (proposed === undefined || issue?.pull == null) throw new Error("no pull request");
     const { head, files } = proposed;
-    const commit = { ref: MAIN, message: `Merge #${number}`, parents: method === "merge" ? [this.head, head] : [this.head], files };
+    const commit = {
+      ref: MAIN,
+      message: `Merge #${number}`,
+      parents: method === "merge" ? [this.head, head] : [this.head],
+      files,
+    };
     [this.head = ""] = pushedCommits(this.remote.path, [commit]);
     issue.state = "closed";
     issue.pull = { ...issue.pull, merged: true, headSha: head, commits: [this.head] };

@@ -247,21 +247,28 @@ describe("what was reviewed", () => {
 describe("the fence", () => {
   const labelled = { "roster/nodes/web-02.yaml": node("web-02", { labels: { a: "b" } }) };
 
-  it.each(["merge", "squash"] as const)("accepts the %s of a pull request whose generation was reconciled meanwhile", async (method) => {
-    const world = await settled();
-    const pulls = [world.proposed({ "roster/fleet.yaml": fleet(2), ...labelled }), world.proposed(second("two\n"))];
-    for (const pull of pulls) {
-      world.merge(pull, method);
-      // A merge commit keeps the branch, so git alone shows the increment.
-      const { result, text } = await world.reconcile(method === "merge" ? { forge: null } : {});
-      expect(result.exitCode, text).toBe(0);
-    }
-    expect(world.site("web-01")).toBe("two\n");
-  });
+  it.each(["merge", "squash"] as const)(
+    "accepts the %s of a pull request whose generation was reconciled meanwhile",
+    async (method) => {
+      const world = await settled();
+      const pulls = [world.proposed({ "roster/fleet.yaml": fleet(2), ...labelled }), world.proposed(second("two\n"))];
+      for (const pull of pulls) {
+        world.merge(pull, method);
+        // A merge commit keeps the branch, so git alone shows the increment.
+        const { result, text } = await world.reconcile(method === "merge" ? { forge: null } : {});
+        expect(result.exitCode, text).toBe(0);
+      }
+      expect(world.site("web-01")).toBe("two\n");
+    },
+  );
 
   it("stops two pull requests that alter the same result, until a plan has shown both", async () => {
     const world = await settled();
-    const shipped = (version: number) => role(version, ["site", "other"].map((source) => ({ type: "file", path: `/etc/${source}`, source })));
+    const shipped = (version: number) =>
+      role(
+        version,
+        ["site", "other"].map((source) => ({ type: "file", path: `/etc/${source}`, source })),
+      );
     const change = (number: number, file: string, text: string) => ({
       "roster/fleet.yaml": fleet(number),
       "host-roles/web.yaml": shipped(number),

@@ -1,0 +1,49 @@
+import type { Forge } from "../../ports/forge.ts";
+import { answered } from "./answered.ts";
+import type { Repo } from "./repo.ts";
+
+/** GitHub rejects longer descriptions. */
+const DESCRIPTION_LIMIT = 140;
+
+export function deployments({ client, place }: Repo): Pick<Forge, "setCommitStatus" | "setDeployment"> {
+  const { repos } = client.rest;
+  return {
+    setCommitStatus: (sha, { state, description, url }) =>
+      answered(() =>
+        repos.createCommitStatus({
+          ...place,
+          sha,
+          state,
+          context: "rollcall",
+          description: description.slice(0, DESCRIPTION_LIMIT),
+          target_url: url,
+        }),
+      ),
+    setDeployment: (sha, task, { state, description, url }) =>
+      answered(async () => {
+        const wanted = { ...place, task, environment: "fleet" };
+        const [existing] = (await repos.listDeployments({ ...wanted, sha })).data;
+        const deployment =
+          existing ??
+          (
+            await repos.createDeployment({
+              ...wanted,
+              ref: sha,
+              description: task,
+              auto_merge: false,
+              required_contexts: [],
+            })
+          ).data;
+        if (!("id" in deployment)) throw new Error("no deployment was created");
+        return repos.createDeploymentStatus({
+          ...place,
+          deployment_id: Number(deployment.id),
+          state,
+          description: description.slice(0, DESCRIPTION_LIMIT),
+          log_url: url ?? "",
+          // The rollout of one unit says nothing about the deployments of the others.
+          auto_inactive: false,
+        });
+      }),
+  };
+}

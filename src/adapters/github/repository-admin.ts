@@ -1,0 +1,95 @@
+import type { RepositoryAdmin } from "../../ports/repository-admin.ts";
+import { answered } from "./answered.ts";
+import type { Data } from "./client.ts";
+import type { Repo } from "./repo.ts";
+import { PAGE } from "./repo.ts";
+import { sealedBox } from "./sealed-box.ts";
+
+export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
+  const { actions, repos } = client.rest;
+  const ruleset = { ...place, target: "branch", enforcement: "active" } as const;
+  return {
+    environmentBranches: (environment_name) =>
+      answered(async () => {
+        const { data } = await repos.listDeploymentBranchPolicies({ ...place, ...PAGE, environment_name });
+        return data.branch_policies.flatMap(({ name }) => name ?? []);
+      }),
+    restrictEnvironment: (environment_name, branch) =>
+      answered(async () => {
+        const { data } = await repos.getAllEnvironments({ ...place, ...PAGE });
+        const rules = data.environments?.find(({ name }) => name === environment_name)?.protection_rules ?? [];
+        await repos.createOrUpdateEnvironment({
+          ...place,
+          ...Object.assign({}, ...rules.map(asParameters)),
+          environment_name,
+          deployment_branch_policy: { protected_branches: false, custom_branch_policies: true },
+        });
+        return repos.createDeploymentBranchPolicy({ ...place, environment_name, name: branch, type: "branch" });
+      }),
+    setSecret: (environment_name, secret_name, value) =>
+      answered(async () => {
+        const { key, key_id } = (await actions.getEnvironmentPublicKey({ ...place, environment_name })).data;
+        return actions.createOrUpdateEnvironmentSecret({
+          ...place,
+          environment_name,
+          secret_name,
+          key_id,
+          encrypted_value: sealedBox(value, key),
+        });
+      }),
+    addDeployKey: (title, key) => answered(() => repos.createDeployKey({ ...place, title, key, read_only: false })),
+    protectDefaultBranch: (context, approvals) =>
+      answered(() =>
+        repos.createRepoRuleset({
+          ...ruleset,
+          name: "rollcall: default branch",
+          conditions: { ref_name: { include: ["~DEFAULT_BRANCH"], exclude: [] } },
+          rules: [
+            { type: "deletion" },
+            { type: "non_fast_forward" },
+            {
+              type: "required_status_checks",
+              parameters: { required_status_checks: [{ context }], strict_required_status_checks_policy: false },
+            },
+            {
+              type: "pull_request",
+              parameters: {
+                required_approving_review_count: approvals,
+                dismiss_stale_reviews_on_push: true,
+                require_code_owner_review: false,
+                require_last_push_approval: false,
+                required_review_thread_resolution: false,
+              },
+            },
+          ],
+        }),
+      ),
+    protectObservedBranches: (branches) =>
+      answered(() =>
+        repos.createRepoRuleset({
+          ...ruleset,
+          name: `rollcall: ${branches[0]}`,
+          bypass_actors: [{ actor_type: "DeployKey", actor_id: null, bypass_mode: "always" }],
+          conditions: { ref_name: { include: branches.map((branch) => `refs/heads/${branch}`), exclude: [] } },
+          rules: [{ type: "update" }, { type: "deletion" }],
+        }),
+      ),
+    makeTokensReadOnly: () =>
+      answered(() =>
+        actions.setGithubActionsDefaultWorkflowPermissionsRepository({
+          ...place,
+          default_workflow_permissions: "read",
+        }),
+      ),
+  };
+}
+
+type ProtectionRule = NonNullable<Data<"repos", "getEnvironment">["protection_rules"]>[number];
+
+/** An update replaces an environment's protection rules, so the existing ones are sent again. */
+function asParameters(rule: ProtectionRule): object {
+  if ("wait_timer" in rule) return { wait_timer: rule.wait_timer };
+  if (!("reviewers" in rule)) return {};
+  const reviewers = rule.reviewers?.map(({ type, reviewer }) => ({ type, id: reviewer?.id }));
+  return { reviewers, prevent_self_review: rule.prevent_self_review };
+}

@@ -1,0 +1,116 @@
+import { readFile } from "node:fs/promises";
+import type { Command } from "commander";
+import { InvalidArgumentError } from "commander";
+import { givenEnvironment } from "../adapters/system/environment.ts";
+import { EXIT, refused } from "../commands/result.ts";
+import type { Fleet } from "./fleet.ts";
+import type { Run } from "./output.ts";
+import { writerInto } from "./repository.ts";
+
+/** Defined by build.mjs. */
+declare const __ROLLCALL_ACTION__: string;
+
+export function addWorkflows(program: Command, run: Run): void {
+  program
+    .command("workflows")
+    .description("show the fleet repository's four GitHub workflows, for this version of rollcall")
+    .option("--write", "write them into .github/workflows, keeping your changes", false)
+    .option(
+      "--action <action>",
+      "OWNER/rollcall@COMMIT to use (default: this version's release, or else a copy pushed to your repository)",
+    )
+    .action(
+      run(async (fleet, options: { write: boolean; action?: string }) => {
+        const { runWorkflows } = await import("../commands/repository/workflows.ts");
+        const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
+        const { prefixOf, workTreeOf } = await import("../adapters/git/git-folder.ts");
+        const { folder, repository } = fleet;
+        const version = program.version() ?? "";
+        const hasOrigin = (await repository.remote()) !== null;
+        const bundled =
+          options.action === undefined && __ROLLCALL_ACTION__ === "" ? await bundledAction(fleet, version) : null;
+        return runWorkflows(fleet, {
+          version,
+          named: options.action ?? null,
+          released: bundled?.action ?? __ROLLCALL_ACTION__,
+          branch: await defaultBranch(fleet, options.write && bundled !== null),
+          directory: prefixOf(folder).slice(0, -1),
+          present: await workflowFiles(folder),
+          write: options.write ? writerInto(`${workTreeOf(folder)}/.github/workflows`) : null,
+          async publish(observedBranch) {
+            const { commitOf } = await import("../adapters/git/git-objects.ts");
+            const isLocal = async () => (await commitOf(folder, `refs/heads/${observedBranch}`)) !== undefined;
+            const notes = bundled === null ? [] : [`the action is on origin as the tag ${await bundled.push()}`];
+            if (!hasOrigin || !(await isLocal())) return notes;
+            // Reading moves observed state that exists only in this clone to the remote.
+            await fleet.store(observedBranch).read();
+            const both = `origin has its own branch ${observedBranch}, which runs will use; the local one was not pushed`;
+            return [...notes, (await isLocal()) ? both : "moved the observed state to origin"];
+          },
+        });
+      }),
+    );
+}
+
+async function bundledAction(
+  fleet: Fleet,
+  version: string,
+): Promise<{ action: string; push(): Promise<string> } | null> {
+  const { commitBundledAction, pushBundledAction } = await import("../adapters/git/bundled-action.ts");
+  if ((await fleet.repository.remote()) === null) return null;
+  const commit = await commitBundledAction(fleet.folder, __dirname, version);
+  return { action: `${await repositoryName(fleet)}@${commit}`, push: () => pushBundledAction(fleet.folder, commit) };
+}
+
+/** The first branch that is pushed to an empty repository becomes its default branch. */
+async function defaultBranch({ folder, repository }: Fleet, online: boolean): Promise<string> {
+  const { askGit } = await import("../adapters/git/git-process.ts");
+  const known = online ? (await repository.main())?.branch : (await repository.standing()).mainBranch;
+  return known?.replace(/^origin\//, "") || (await askGit(folder, "branch", "--show-current")) || "main";
+}
+
+/** `OWNER/NAME`, also behind an SSH host alias or on an Enterprise host. */
+async function repositoryName({ repository }: Fleet): Promise<string> {
+  return ((await repository.remote()) ?? "").split("/").slice(-2).join("/");
+}
+
+export function addGitHubSetup(program: Command, run: Run): void {
+  program
+    .command("github")
+    .description("configure the fleet's repository on GitHub")
+    .command("setup")
+    .description("show the environments, secrets and rules that are missing; needs an administrator's GITHUB_TOKEN")
+    .option("--apply", "create them", false)
+    .option("--ssh-key <file>", "the private key for the nodes, stored as the secret ROLLCALL_SSH_KEY")
+    .option("--approvals <n>", "approvals that a pull request needs; 0 if you work alone", approvalCount, 1)
+    .action(
+      run(async (fleet, options: { apply: boolean; sshKey?: string; approvals: number }) => {
+        const { runGitHubSetup } = await import("../commands/repository/github-setup.ts");
+        const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
+        const { newKeyPair, isUnlockedPrivateKey } = await import("../adapters/ssh/keys/private-keys.ts");
+        const { askGit } = await import("../adapters/git/git-process.ts");
+        const { repository, folder } = fleet;
+        const sshKey = options.sshKey === undefined ? null : await readFile(options.sshKey, "utf8").catch(() => "");
+        if (sshKey !== null && !isUnlockedPrivateKey(sshKey)) {
+          const message = `${options.sshKey} is not a readable private key without a passphrase`;
+          return refused(
+            { code: "key", message, hint: "name the private key that the nodes accept, not its .pub file" },
+            EXIT.usage,
+          );
+        }
+        // The full remote name is used, so that a key never goes to a repository of the same name on another host.
+        const GITHUB_REPOSITORY = givenEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
+        const setup = forgeFromEnvironment({ ...givenEnvironment(), GITHUB_REPOSITORY });
+        if (setup.kind === "problem") return refused(setup, EXIT.failed);
+        const main = await repository.main();
+        const mergedWorkflow = async (file: string) =>
+          (main && (await askGit(folder, "cat-file", "blob", `${main.commit}:.github/workflows/${file}`))) ?? "";
+        return runGitHubSetup({ repository, forge: setup.forge, newKeyPair, mergedWorkflow }, { ...options, sshKey });
+      }),
+    );
+}
+
+function approvalCount(text: string): number {
+  if (!/^(\d|10)$/.test(text)) throw new InvalidArgumentError("It must be a number from 0 to 10.");
+  return Number(text);
+}

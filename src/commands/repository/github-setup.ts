@@ -1,0 +1,188 @@
+import type { Fleet } from "../../desired/desired-state.ts";
+import { Refused } from "../../kit/expected-error.ts";
+import { plural } from "../../kit/text.ts";
+import type { Answered, ForgeAnswer, ForgeEnvironment, RepositorySettings } from "../../model/github/forge.ts";
+import type { Forge } from "../../ports/forge.ts";
+import type { Repository } from "../../ports.ts";
+import { loadState } from "../load-state.ts";
+import type { CommandResult } from "../result.ts";
+import { EXIT, refused } from "../result.ts";
+import { ENVIRONMENT, KEY_SECRET, mainFindings, REQUIRED_CHECK, recordFinding } from "./repo-findings.ts";
+
+export interface SetupPorts {
+  readonly repository: Pick<Repository, "workingTree">;
+  readonly forge: Forge;
+  readonly newKeyPair: () => { readonly private: string; readonly public: string };
+  /** The text of a workflow on the default branch; empty if there is none. */
+  readonly mergedWorkflow: (file: string) => Promise<string>;
+}
+
+export interface SetupOptions {
+  readonly apply: boolean;
+  readonly sshKey: string | null;
+  readonly approvals: number;
+}
+
+interface Step {
+  readonly what: string;
+  readonly run: () => Answered<unknown>;
+}
+
+/** The environment of the jobs that write observed state without reaching a node. */
+const STATE_ENVIRONMENT = "rollcall-record";
+const ENVIRONMENTS = [ENVIRONMENT, STATE_ENVIRONMENT];
+const PUSH_SECRET = "ROLLCALL_PUSH_KEY";
+const BRANCH_FINDINGS = ["required-check", "pull-request-required", "stale-approvals", "no-force-push"];
+const ACCESS_HINT =
+  "use the token of a repository administrator; a private repository needs a paid plan for environments and rulesets (docs/github.md)";
+
+/**
+ * `github setup` lists the missing settings, and creates them with `--apply`. It stops at the first failure, because later steps rely on
+ * earlier ones: no secret enters an unrestricted environment, and no branch is locked before the workflows have its key.
+ */
+export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): Promise<CommandResult> {
+  const state = loadState(await ports.repository.workingTree());
+  if ("exitCode" in state) return state;
+  const { forge } = ports;
+  const settings = await forge.settings();
+  const { name, defaultBranch } = readable(settings.repository);
+  const environments = readable(settings.environments);
+  const steps = [
+    ...(await environmentSteps(forge, environments, defaultBranch)),
+    ...(await sshKeySteps(forge, environments, state.fleet, options.sshKey)),
+    ...tokenSteps(forge, settings),
+    ...(await branchSteps(ports, defaultBranch, options.approvals)),
+    ...(await observedSteps(ports, state.fleet.observedBranch)),
+  ];
+  let done = 0;
+  for (const step of options.apply ? steps : []) {
+    const answer = await step.run();
+    if (answer.kind === "failed") {
+      const message = `${done} of ${steps.length} steps are done, but GitHub did not ${step.what}: ${answer.message}`;
+      return refused(
+        { code: answer.code, message, hint: `${ACCESS_HINT}. Run the command again to continue` },
+        EXIT.failed,
+      );
+    }
+    done += 1;
+  }
+  const heading = steps.length === 0 ? "nothing to change" : options.apply ? "done" : "would";
+  const next = done < steps.length ? "run the same command with --apply" : "rollcall doctor --repo";
+  const changes = steps.map(({ what }) => what);
+  return {
+    exitCode: EXIT.ok,
+    document: { ok: true, repository: name, applied: options.apply, changes },
+    text: (paint) =>
+      [`${name}: ${heading}`, ...changes.map((what) => `  ${what}`), "", `next: ${paint.cyan(next)}`, ""].join("\n"),
+  };
+}
+
+function readable<Value>(answer: ForgeAnswer<Value>): Value {
+  if (answer.kind === "ok") return answer.value;
+  throw new Refused({
+    code: answer.code,
+    message: `the settings cannot be read: ${answer.message}`,
+    hint: ACCESS_HINT,
+  });
+}
+
+function notReady(message: string, hint: string): never {
+  throw new Refused({ code: "setup-blocked", message: `${message}; nothing was changed`, hint });
+}
+
+async function environmentSteps(
+  forge: Forge,
+  present: readonly ForgeEnvironment[],
+  branch: string,
+): Promise<readonly Step[]> {
+  const steps: Step[] = [];
+  for (const name of ENVIRONMENTS) {
+    const found = present.find((one) => one.name === name);
+    const admitted = found?.branches === "named" ? readable(await forge.environmentBranches(name)) : [];
+    const others = admitted.filter((pattern) => pattern !== branch);
+    if (others.length > 0)
+      notReady(
+        `the environment ${name} is also open to ${others.join(", ")}`,
+        `remove these under Settings → Environments → ${name}`,
+      );
+    if (admitted.length > 0) continue;
+    steps.push({
+      what: `${found ? "restrict" : "create"} the environment ${name}, for the branch ${branch} only`,
+      run: () => forge.restrictEnvironment(name, branch),
+    });
+  }
+  return steps;
+}
+
+async function sshKeySteps(
+  forge: Forge,
+  present: readonly ForgeEnvironment[],
+  fleet: Fleet,
+  key: string | null,
+): Promise<readonly Step[]> {
+  if (fleet.sshSigner !== null)
+    return key === null ? [] : notReady("a fleet with ssh_signer stores no key", "leave out --ssh-key");
+  const exists =
+    present.some(({ name }) => name === ENVIRONMENT) &&
+    readable(await forge.environmentSecrets(ENVIRONMENT)).includes(KEY_SECRET);
+  if (key === null)
+    return exists
+      ? []
+      : notReady(`the secret ${KEY_SECRET} is missing`, "name the private key for the nodes: --ssh-key FILE");
+  const what = `${exists ? "replace" : "store"} the secret ${KEY_SECRET} in ${ENVIRONMENT}`;
+  return [{ what, run: () => forge.setSecret(ENVIRONMENT, KEY_SECRET, key) }];
+}
+
+function tokenSteps(forge: Forge, { workflowToken }: RepositorySettings): readonly Step[] {
+  if (readable(workflowToken).default === "read") return [];
+  return [{ what: "make the tokens of all workflows read-only by default", run: () => forge.makeTokensReadOnly() }];
+}
+
+async function branchSteps(
+  { forge, mergedWorkflow }: SetupPorts,
+  branch: string,
+  approvals: number,
+): Promise<readonly Step[]> {
+  const guard = await forge.guard(branch);
+  readable(guard.rules);
+  if (mainFindings(guard).every(({ code, level }) => level === "fine" || !BRANCH_FINDINGS.includes(code))) return [];
+  if ((await mergedWorkflow("pull-request.yml")) === "")
+    notReady(
+      `${branch} has no workflow for the required check`,
+      "run rollcall workflows --write, then commit and push",
+    );
+  const what = `protect ${branch}: pull requests with ${plural(approvals, "approval")} of the latest push and the check ${REQUIRED_CHECK}, no force push, no deletion`;
+  return [{ what, run: () => forge.protectDefaultBranch(REQUIRED_CHECK, approvals) }];
+}
+
+/** A ruleset cannot exempt a job's own token, so the workflows push with a deploy key. */
+async function observedSteps(
+  { forge, newKeyPair, mergedWorkflow }: SetupPorts,
+  observed: string,
+): Promise<readonly Step[]> {
+  const open: string[] = [];
+  for (const branch of [observed, `${observed}-live`, `${observed}-lock`])
+    if (recordFinding(await forge.guard(branch)).level !== "fine") open.push(branch);
+  if (open.length === 0) return [];
+  for (const file of ["reconcile.yml", "audit.yml", "comment.yml"])
+    if (!(await mergedWorkflow(file)).includes(PUSH_SECRET))
+      notReady(
+        `${file} on the default branch does not use ${PUSH_SECRET}, and would be locked out`,
+        "run rollcall workflows --write, take over the lines that it shows, and merge",
+      );
+  const pair = newKeyPair();
+  return [
+    {
+      what: "add a new deploy key with write access",
+      run: () => forge.addDeployKey("rollcall observed state", pair.public.trim()),
+    },
+    ...ENVIRONMENTS.map((name) => ({
+      what: `store that key as the secret ${PUSH_SECRET} in ${name}`,
+      run: () => forge.setSecret(name, PUSH_SECRET, pair.private),
+    })),
+    {
+      what: `let only deploy keys push to ${open.join(", ")} (people then apply and pause through /rollcall comments)`,
+      run: () => forge.protectObservedBranches(open),
+    },
+  ];
+}
