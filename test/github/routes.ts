@@ -1,3 +1,4 @@
+import { adminRoutes } from "./admin-routes.ts";
 import {
   type Answer,
   checkOf,
@@ -36,6 +37,35 @@ const READ = ["issues:read", "pull_requests:read"];
 /** What GitHub does on an operation. The description's own checks of requests come before. */
 export const ROUTES: Readonly<Record<string, Route>> = {
   ...settingsRoutes,
+...adminRoutes,
+  "repos/create-commit-status": {
+    needs: ["statuses:write"],
+    answer: ({ world, operation, body }) => {
+      world.statuses.push({ sha: operation.path.sha, ...body });
+      return ok(exampleOf("status"), 201);
+    },
+  },
+  "repos/list-deployments": {
+    needs: ["deployments:read"],
+    answer: ({ world, query }) => listed(world.deployments.filter(({ sha, task }) => sha === query.get("sha") && task === query.get("task"))),
+  },
+  "repos/create-deployment": {
+    needs: ["deployments:write"],
+    answer: ({ world, body }) => {
+      const made = { ...exampleOf("deployment-simple-example"), ...body, id: world.id(), sha: body.ref };
+      world.deployments.push(made);
+      return ok(made, 201);
+    },
+  },
+  "repos/create-deployment-status": {
+    needs: ["deployments:write"],
+    answer: ({ world, operation, body }) => {
+      const deployment = world.deployments.find(({ id }) => String(id) === operation.path.deployment_id);
+      if (deployment === undefined) return notFound();
+      Object.assign(deployment, { state: body.state });
+      return ok(exampleOf("deployment-status"), 201);
+    },
+  },
   "users/get-authenticated": {
     needs: [],
     answer: ({ world, token }) => {

@@ -8,14 +8,14 @@ const ADMIN = ["administration:read"];
 export const settingsRoutes: Readonly<Record<string, Route>> = {
   "repos/get": {
     needs: ["metadata:read"],
-    answer: () => {
+    answer: ({ world }) => {
       const {
         source: _source,
         parent: _parent,
         template_repository: _template,
         ...own
       } = exampleOf("full-repository-default-response");
-      return ok({ ...own, language: null, full_name: "acme/fleet", default_branch: "main", private: true });
+      return ok({ ...own, language: null, full_name: "acme/fleet", default_branch: world.defaultBranch, private: true });
     },
   },
   "actions/get-github-actions-permissions-repository": {

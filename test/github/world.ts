@@ -84,7 +84,15 @@ export class World {
   readonly dispatches: Made[] = [];
   readonly protections = new Map<string, Made>();
   readonly rules = new Map<string, Made[]>();
-  secrets: string[] = [];
+  defaultBranch = "main";
+  readonly statuses: Made[] = [];
+  readonly deployments: Made[] = [];
+  /** Public keys with write access. */
+  readonly deployKeys: string[] = [];
+  readonly environmentBranches = new Map<string, readonly string[]>();
+  /** Decrypted secrets, by environment. */
+  readonly secretValues = new Map<string, Record<string, string>>();
+secrets: string[] = [];
   environments: Made[] = [];
   /** Names, by environment. */
   readonly environmentSecrets = new Map<string, readonly string[]>();

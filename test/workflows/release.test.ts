@@ -1,3 +1,4 @@
+import { copyPackageSources } from "./package-sources.ts";
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,10 +19,7 @@ PATH=\${PATH#*:} exec npm "$@"
 
 it("a release is an action at a commit, and a package that installs offline and writes workflows for that commit", async () => {
   const remote = join(folder, "remote");
-  const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"], { encoding: "utf8" });
-  const built = /^(src|schemas|test\/embedded|\.github\/action)\/|^(package.*\.json|build\.mjs|\.gitignore)$/;
-  const needed = [...new Set(files.split("\n"))].filter((path) => built.test(path));
-  for (const path of needed) cpSync(path, join(remote, path), { errorOnExist: false });
+  copyPackageSources(remote);
   const git = (...words: string[]) =>
     execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.org", ...words], {
       cwd: remote,

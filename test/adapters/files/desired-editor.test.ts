@@ -72,7 +72,7 @@ describe("an edit in a working tree", () => {
     const { root, read, write, commit } = fleet();
     commit({ "host-roles/r.yaml": role("r", "# kept\n"), "host-roles/s.yaml": role("s", "") });
     write({ "host-roles/r.yaml": role("r", "# kept\nrequires: [s]\n") });
-    for (const generation of [43, 44]) {
+    for (const generation of [43, 43]) {
       expect(await runGenerationBump(bumping(root), { generation: null, above: null })).toMatchObject({
         document: { generation },
       });

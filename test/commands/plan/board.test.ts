@@ -82,10 +82,10 @@ describe("board", () => {
 
   it("says why no run applies main, and what mends it", async () => {
     const fleetFile = textContent(FLEET);
-    const newest = { commit: MAIN, fleetFile, parentFleetFile: fleetFile };
+    const newest = { commit: MAIN, fleetFile, parentFleetFile: textContent(FLEET.replace("42", "43")) };
     const { shown, document } = await board({}, { lineage: { same: false, newest } });
     expect(document).toMatchObject({ desired: { refused: { code: "stale-generation" } } });
-    expect(shown).toContain("no run applies origin/main: 333333333333 changed desired state but did not raise");
+    expect(shown).toContain("no run applies origin/main: 333333333333 lowered the generation");
     expect(shown).toContain("Run: rollcall generation bump --generation 42");
   });
 

@@ -113,7 +113,7 @@ describe("ci pull-request tells a pull request", () => {
     if (kept === undefined) throw new Error("no plan was kept");
     const gone = "1".repeat(40);
     kept.summary = kept.summary
-      .replace(/merge=[0-9a-f]{40}/, `merge=${gone}`)
+      .replace(/(base|merge)=[0-9a-f]{40}/g, `$1=${gone}`)
       .replace(/digest=[0-9a-f]{64}/, `digest=${"1".repeat(64)}`);
     await trial.own(trial.propose({ ...CHANGE, "host-roles/edge.yaml": edge(2, "three") }));
     expect(trial.comments()[0]).toContain("comparison not possible, commit 1111111 no longer exists");

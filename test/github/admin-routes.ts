@@ -1,0 +1,77 @@
+import sodium from "libsodium-wrappers";
+import { listed, ok } from "./answers.ts";
+import { exampleOf } from "./contract.ts";
+import type { Call, Route } from "./routes.ts";
+
+await sodium.ready;
+const KEY = sodium.crypto_box_keypair();
+
+const ADMIN = ["administration:write"];
+export const ADMIN_PERMISSIONS = [...ADMIN, "environments:write", "secrets:read", "actions:read", "metadata:read"];
+
+const environmentOf = ({ operation }: Call): string => operation.path.environment_name ?? "";
+const branchesOf = (call: Call): readonly string[] => call.world.environmentBranches.get(environmentOf(call)) ?? [];
+
+/** The operations that change settings. Secrets are opened with libsodium itself. */
+export const adminRoutes: Readonly<Record<string, Route>> = {
+  "actions/set-github-actions-default-workflow-permissions-repository": {
+    needs: ADMIN,
+    answer: ({ world, body }) => {
+      world.workflowToken = { ...world.workflowToken, ...body };
+      return { status: 204 };
+    },
+  },
+  "repos/create-or-update-environment": {
+    needs: ADMIN,
+    answer: (call) => {
+      const { world, body } = call;
+      const name = environmentOf(call);
+      world.environments = [...world.environments.filter((one) => one.name !== name), { name, ...body }];
+      world.environmentSecrets.set(name, world.environmentSecrets.get(name) ?? []);
+      return ok({ ...exampleOf("environment"), name, protection_rules: [] });
+    },
+  },
+  "repos/list-deployment-branch-policies": {
+    needs: ["actions:read"],
+    answer: (call) => listed(branchesOf(call).map((name) => ({ name })), "branch_policies"),
+  },
+  "repos/create-deployment-branch-policy": {
+    needs: ADMIN,
+    answer: (call) => {
+      call.world.environmentBranches.set(environmentOf(call), [...branchesOf(call), call.body.name]);
+      return ok(call.body);
+    },
+  },
+  "actions/get-environment-public-key": {
+    needs: ["environments:read"],
+    answer: () => ok({ key_id: "1", key: Buffer.from(KEY.publicKey).toString("base64") }),
+  },
+  "actions/create-or-update-environment-secret": {
+    needs: ["environments:write"],
+    answer: (call) => {
+      const { world, body, operation } = call;
+      const value = sodium.crypto_box_seal_open(Buffer.from(body.encrypted_value, "base64"), KEY.publicKey, KEY.privateKey, "text");
+      const values = { ...world.secretValues.get(environmentOf(call)), [operation.path.secret_name ?? ""]: value };
+      world.secretValues.set(environmentOf(call), values);
+      world.environmentSecrets.set(environmentOf(call), Object.keys(values));
+      return ok({}, 201);
+    },
+  },
+  "repos/create-deploy-key": {
+    needs: ADMIN,
+    answer: ({ world, body }) => {
+      if (!body.read_only) world.deployKeys.push(body.key);
+      return ok(exampleOf("deploy-key"), 201);
+    },
+  },
+  "repos/create-repo-ruleset": {
+    needs: ADMIN,
+    answer: ({ world, body }) => {
+      for (const ref of body.conditions.ref_name.include as string[]) {
+        const branch = ref === "~DEFAULT_BRANCH" ? world.defaultBranch : ref.replace("refs/heads/", "");
+        world.rules.set(branch, [...(world.rules.get(branch) ?? []), ...body.rules]);
+      }
+      return ok({ id: world.id(), source: "acme/fleet", name: body.name, enforcement: body.enforcement }, 201);
+    },
+  },
+};

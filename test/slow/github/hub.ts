@@ -1,0 +1,176 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { parse } from "yaml";
+import { runProcess } from "../../fleet/run-process.ts";
+import { gitIn } from "../../git-remote/git-in.ts";
+import { serve } from "../../git-remote/http-remote.ts";
+import { type GitHubServer, startGitHub } from "../../github/server.ts";
+import { type Pull, World } from "../../github/world.ts";
+
+export const BRANCH = "trunk";
+export type MergeMethod = "merge" | "squash" | "rebase";
+
+export interface Played {
+  readonly code: number;
+  readonly log: string;
+  /** The directory with the run's artifact. */
+  readonly artifact: string;
+}
+
+/** Plays GitHub's part around act: the API, git over HTTP, secrets, merge refs and the merge button. */
+export class Hub {
+  readonly world = new World(Date.now());
+  readonly remote: string;
+  readonly #folder: string;
+  #api: GitHubServer | null = null;
+  readonly #clock = setInterval(() => Object.assign(this.world, { now: Date.now() }), 200);
+  readonly #server = createServer((request, response) => {
+    const password = atob(request.headers.authorization?.split(" ")[1] ?? "").slice("x:".length);
+    if (this.#admits(password, request.url?.includes("receive-pack") === true)) serve(this.#folder, request, response, false);
+    else response.writeHead(403).end();
+  });
+
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.remote = join(folder, "acme/fleet");
+    this.world.defaultBranch = BRANCH;
+    gitIn(folder, "init", "--quiet", "--bare", "-b", BRANCH, this.remote);
+  }
+
+  async start(): Promise<void> {
+    this.#api = await startGitHub(this.world);
+    await once(this.#server.listen(0, "127.0.0.1"), "listening");
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#clock);
+    this.#server.close();
+    await this.#api?.close();
+  }
+
+  get apiUrl(): string {
+    return this.#api?.url ?? "";
+  }
+
+  git(...words: string[]): string {
+    return gitIn(this.remote, ...words);
+  }
+
+  /** Once the observed branch has rules, no token may push. That is stricter than GitHub, which would admit other branches. */
+  #admits(password: string, isPush: boolean): boolean {
+    const { deployKeys, tokens, rules } = this.world;
+    if (deployKeys.includes(password)) return true;
+    const permissions = tokens.get(password)?.permissions ?? [];
+    return isPush ? permissions.includes("contents:write") && !rules.has("observed") : permissions.length > 0;
+  }
+
+  /** Runs a workflow with the permissions and the environment's secrets of one of its jobs. */
+  async play(file: string, job: string, event: string, payload: object = {}, ref = `refs/heads/${BRANCH}`): Promise<Played> {
+    const id = this.world.id();
+    const folder = join(this.#folder, `run-${id}`);
+    mkdirSync(folder);
+    // act does not know these two keys.
+    const text = this.git("show", `${ref}:.github/workflows/${file}`).replace(/^ +(queue: max|deployment: false)\n/gm, "");
+    const { on, jobs } = parse(text);
+    if (event === "push") assert.deepEqual(on.push.branches, [BRANCH]);
+    const { permissions, environment } = jobs[job];
+    const granted = Object.entries(permissions).map((entry) => entry.join(":").replace("-", "_"));
+    const secrets = {
+      ...this.world.secretValues.get(environment?.name ?? environment),
+      GITHUB_TOKEN: this.world.token(`job-token-${id}`, { permissions: ["metadata:read", ...granted] }),
+    };
+    const repository = { id: 1, full_name: "acme/fleet", default_branch: BRANCH, private: true };
+    writeFileSync(join(folder, file), text);
+    writeFileSync(join(folder, "event.json"), JSON.stringify({ ref, repository, ...payload }));
+    const variables = {
+      GITHUB_SERVER_URL: `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`,
+      GITHUB_API_URL: this.apiUrl,
+      GITHUB_GRAPHQL_URL: `${this.apiUrl}/graphql`,
+      GITHUB_REPOSITORY: "acme/fleet",
+      GITHUB_REF: ref,
+      GITHUB_RUN_ID: id,
+      SHA_REF: this.git("rev-parse", ref),
+      ARTIFACT: join(folder, "artifact"),
+    };
+    const words = [
+      event,
+      `--directory=${folder}`,
+      `--workflows=${file}`,
+      "--eventpath=event.json",
+      "--actor=octocat",
+      "--platform=ubuntu-24.04=-self-hosted",
+      "--action-offline-mode",
+      "--no-skip-checkout",
+      "--no-cache-server",
+      "--cache-server-addr=127.0.0.1",
+      "--artifact-server-addr=127.0.0.1",
+      "--container-daemon-socket=-",
+      ...[...new Set(text.match(/(?<=uses: )\S+/g))].map((uses) => `--local-repository=${uses}=${this.#action(uses, folder)}`),
+      ...Object.entries(secrets).map(([name, value]) => `--secret=${name}=${value}`),
+      ...Object.entries(variables).map(([name, value]) => `--env=${name}=${value}`),
+    ];
+    const env = { PATH: process.env.PATH, HOME: folder, ACT_DISABLE_VERSION_CHECK: "1", DOCKER_HOST: `unix://${folder}/no-docker` };
+    const { code, stdout, stderr } = await runProcess("act", words, { env, timeoutMs: 300_000 });
+    return { code, log: stdout + stderr, artifact: variables.ARTIFACT };
+  }
+
+  /** rollcall's action comes from the pinned commit of the fleet's own repository. */
+  #action(uses: string, run: string): string {
+    if (uses.startsWith("actions/")) return join(import.meta.dirname, uses.includes("checkout") ? "checkout" : "upload");
+    const folder = join(run, "action");
+    mkdirSync(folder);
+    this.git(`--work-tree=${folder}`, "restore", `--source=${uses.replace("acme/fleet@", "")}`, ":/");
+    return folder;
+  }
+
+  open(branch: string): number {
+    const headSha = this.git("rev-parse", branch);
+    const files = this.git("diff", "--name-only", `${BRANCH}...${branch}`).split("\n").map((filename) => ({ filename }));
+    const { number } = this.world.pull("octocat", { headSha, headBranch: branch, baseBranch: BRANCH, files });
+    const tree = this.git("merge-tree", "--write-tree", BRANCH, branch);
+    this.git("update-ref", `refs/pull/${number}/head`, headSha);
+    this.git("update-ref", `refs/pull/${number}/merge`, this.git("commit-tree", "-p", BRANCH, "-p", branch, "-m", "test merge", tree));
+    return number;
+  }
+
+  check(number: number): Promise<Played> {
+    const side = (ref: string) => ({ ref, sha: this.git("rev-parse", ref), repo: { full_name: "acme/fleet" } });
+    const pull_request = { number, state: "open", head: side(this.#pull(number).headBranch), base: side(BRANCH) };
+    return this.play("pull-request.yml", "plan", "pull_request", { action: "opened", number, pull_request }, `refs/pull/${number}/merge`);
+  }
+
+  command(number: number, body: string): Promise<Played> {
+    const { id } = this.world.comment(number, "octocat", body);
+    const user = { login: "octocat", type: "User" };
+    const comment = { id, body, user, created_at: new Date().toISOString() };
+    return this.play("comment.yml", "command", "issue_comment", { action: "created", issue: { number, pull_request: {} }, sender: user, comment });
+  }
+
+  /** Merges a pull request and deletes its branch. */
+  merge(number: number, method: MergeMethod): void {
+    const pull = this.#pull(number);
+    const before = this.git("rev-parse", BRANCH);
+    const clone = join(this.#folder, `merge-${number}`);
+    this.git("clone", "--quiet", this.remote, clone);
+    if (method === "rebase") gitIn(clone, "cherry-pick", `${before}..${pull.headSha}`);
+    else {
+      gitIn(clone, "merge", "--no-commit", method === "merge" ? "--no-ff" : "--squash", pull.headSha);
+      gitIn(clone, "commit", "-m", `Merge #${number}`);
+    }
+    gitIn(clone, "push", "--quiet", "origin", BRANCH, `:${pull.headBranch}`);
+    const commits = this.git("rev-list", `${before}..${BRANCH}`).split("\n");
+    Object.assign(this.world.issues.get(number) ?? {}, { state: "closed", pull: { ...pull, merged: true, commits } });
+  }
+
+  planComment(number: number): string {
+    return [...this.world.comments.values()].find(({ issue }) => issue === number)?.body ?? "";
+  }
+
+  #pull(number: number): Pull {
+    return this.world.issues.get(number)?.pull ?? assert.fail(`there is no pull request ${number}`);
+  }
+}

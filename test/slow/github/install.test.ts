@@ -1,0 +1,23 @@
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { runProcess } from "../../fleet/run-process.ts";
+import { bareRemote, emptyFolder, fleetCheckout } from "../../git-remote/bare-remote.ts";
+import { gitIn } from "../../git-remote/git-in.ts";
+import { copyPackageSources } from "../../workflows/package-sources.ts";
+
+it("installs globally from a git URL, and then writes workflows without a release", async () => {
+  const [source, prefix] = [emptyFolder(), emptyFolder()];
+  const succeeds = async (file: string, ...words: string[]): Promise<void> => {
+    const { code, stdout, stderr } = await runProcess(file, words, { timeoutMs: 500_000 });
+    expect(code, stdout + stderr).toBe(0);
+  };
+  copyPackageSources(source);
+  gitIn(source, "init", "--quiet");
+  gitIn(source, "add", ".");
+  gitIn(source, "commit", "--quiet", "-m", "source");
+  await succeeds("npm", "install", "--global", "--prefer-offline", "--no-audit", "--prefix", prefix, `git+file://${source}`);
+
+  const remote = bareRemote();
+  await succeeds(join(prefix, "bin/rollcall"), "-C", fleetCheckout(remote), "workflows", "--write");
+  expect(remote.file(remote.git("tag"), "action.yml")).toContain("main: main.mjs");
+});

@@ -1,0 +1,13 @@
+name: upload stand-in
+description: Copies the artifact to where the test reads it.
+inputs:
+  name: { description: Ignored. }
+  path: { description: A directory. }
+  if-no-files-found: { description: Ignored. }
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      env:
+        FROM: ${{ inputs.path }}
+      run: cp -r "$FROM/." "$ARTIFACT"
