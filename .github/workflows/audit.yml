@@ -12,6 +12,7 @@ concurrency:
 
 jobs:
   audit:
+    if: ${{ vars.ROLLCALL_FLEET == 'true' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: rollcall
@@ -37,6 +38,7 @@ jobs:
         with:
           ref: ${{ github.event.repository.default_branch }}
           path: fleet
+          ssh-key: ${{ secrets.ROLLCALL_PUSH_KEY }}
           fetch-depth: 0
       - id: audit
         uses: ./controller/action

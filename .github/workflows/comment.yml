@@ -50,6 +50,7 @@ jobs:
         with:
           ref: ${{ github.event.repository.default_branch }}
           path: fleet
+          ssh-key: ${{ secrets.ROLLCALL_PUSH_KEY }}
           fetch-depth: 0
       - id: comment
         uses: ./controller/action
@@ -63,7 +64,7 @@ jobs:
 
   # `/rollcall plan --live`, after the job above has seen write permission: reads nodes, from main's code, and changes nothing.
   live:
-    if: ${{ needs.command.outputs.live == 'true' }}
+    if: ${{ vars.ROLLCALL_FLEET == 'true' && needs.command.outputs.live == 'true' }}
     needs: [command]
     runs-on: ubuntu-24.04
     timeout-minutes: 30

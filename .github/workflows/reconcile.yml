@@ -32,6 +32,7 @@ concurrency:
 
 jobs:
   reconcile:
+    if: ${{ vars.ROLLCALL_FLEET == 'true' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 75
     # The key to the nodes is a secret of this environment, which only the default branch may deploy to.
@@ -61,6 +62,7 @@ jobs:
         with:
           ref: ${{ github.event.repository.default_branch }}
           path: fleet
+          ssh-key: ${{ secrets.ROLLCALL_PUSH_KEY }}
           fetch-depth: 0
       - id: reconcile
         uses: ./controller/action

@@ -33,7 +33,11 @@ export const adminRoutes: Readonly<Record<string, Route>> = {
   },
   "repos/list-deployment-branch-policies": {
     needs: ["actions:read"],
-    answer: (call) => listed(branchesOf(call).map((name) => ({ name })), "branch_policies"),
+    answer: (call) =>
+      listed(
+        branchesOf(call).map((name) => ({ name })),
+        "branch_policies",
+      ),
   },
   "repos/create-deployment-branch-policy": {
     needs: ADMIN,
@@ -50,7 +54,12 @@ export const adminRoutes: Readonly<Record<string, Route>> = {
     needs: ["environments:write"],
     answer: (call) => {
       const { world, body, operation } = call;
-      const value = sodium.crypto_box_seal_open(Buffer.from(body.encrypted_value, "base64"), KEY.publicKey, KEY.privateKey, "text");
+      const value = sodium.crypto_box_seal_open(
+        Buffer.from(body.encrypted_value, "base64"),
+        KEY.publicKey,
+        KEY.privateKey,
+        "text",
+      );
       const values = { ...world.secretValues.get(environmentOf(call)), [operation.path.secret_name ?? ""]: value };
       world.secretValues.set(environmentOf(call), values);
       world.environmentSecrets.set(environmentOf(call), Object.keys(values));

@@ -70,7 +70,7 @@ function bodyProblems(operation: Operation, described: Json, body: unknown): str
   const schema = content?.["application/json"]?.schema;
   if (schema === undefined) return body === undefined ? [] : ["a body is not described"];
   const pointer = `${operation.pointer}/requestBody/content/application~1json/schema`;
-  const names = propertiesOf(schema);
+  const names = propertiesOf(resolved(schema));
   const unknown = Object.keys((body ?? {}) as Json).filter((name) => !names.has(name));
   return [...complaints(pointer, body ?? {}, "body"), ...unknown.map((name) => `body.${name} is not described`)];
 }

@@ -37,7 +37,7 @@ const READ = ["issues:read", "pull_requests:read"];
 /** What GitHub does on an operation. The description's own checks of requests come before. */
 export const ROUTES: Readonly<Record<string, Route>> = {
   ...settingsRoutes,
-...adminRoutes,
+  ...adminRoutes,
   "repos/create-commit-status": {
     needs: ["statuses:write"],
     answer: ({ world, operation, body }) => {
@@ -47,7 +47,8 @@ export const ROUTES: Readonly<Record<string, Route>> = {
   },
   "repos/list-deployments": {
     needs: ["deployments:read"],
-    answer: ({ world, query }) => listed(world.deployments.filter(({ sha, task }) => sha === query.get("sha") && task === query.get("task"))),
+    answer: ({ world, query }) =>
+      listed(world.deployments.filter(({ sha, task }) => sha === query.get("sha") && task === query.get("task"))),
   },
   "repos/create-deployment": {
     needs: ["deployments:write"],

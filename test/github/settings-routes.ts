@@ -15,7 +15,13 @@ export const settingsRoutes: Readonly<Record<string, Route>> = {
         template_repository: _template,
         ...own
       } = exampleOf("full-repository-default-response");
-      return ok({ ...own, language: null, full_name: "acme/fleet", default_branch: world.defaultBranch, private: true });
+      return ok({
+        ...own,
+        language: null,
+        full_name: "acme/fleet",
+        default_branch: world.defaultBranch,
+        private: true,
+      });
     },
   },
   "actions/get-github-actions-permissions-repository": {

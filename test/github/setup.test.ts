@@ -16,7 +16,8 @@ async function newRepository(workflows = FLEET_WORKFLOWS) {
     repository: { workingTree: async () => textFiles({ "roster/fleet.yaml": "version: 2\ngeneration: 1\n" }) },
     mergedWorkflow: async (file: string) => workflows.get(file) ?? "",
   };
-  const setup = (options: Partial<SetupOptions> = {}) => runGitHubSetup(ports, { apply: true, sshKey: "the key", approvals: 1, ...options });
+  const setup = (options: Partial<SetupOptions> = {}) =>
+    runGitHubSetup(ports, { apply: true, sshKey: "the key", approvals: 1, ...options });
   const writes = () => made.github.requests.filter((id) => !/\/(get|list)/.test(id));
   return { ...made, setup, writes };
 }
@@ -35,25 +36,35 @@ it("shows the changes first, makes exactly those, and then has nothing to do", a
 
 it("keeps the protection of an existing environment", async () => {
   const { setup, world } = await newRepository();
-  world.environments = [{ name: "rollcall", protection_rules: [{ id: 1, node_id: "a", type: "wait_timer", wait_timer: 30 }] }];
+  world.environments = [
+    { name: "rollcall", protection_rules: [{ id: 1, node_id: "a", type: "wait_timer", wait_timer: 30 }] },
+  ];
   world.environmentSecrets.set("rollcall", []);
   await setup();
-  expect(world.environments[0]).toMatchObject({ wait_timer: 30, deployment_branch_policy: { custom_branch_policies: true } });
+  expect(world.environments[0]).toMatchObject({
+    wait_timer: 30,
+    deployment_branch_policy: { custom_branch_policies: true },
+  });
 });
 
-it.each(["repos/create-deployment-branch-policy", "repos/create-deploy-key"])("locks nothing when %s fails, and continues later", async (on) => {
-  const { setup, world, github } = await newRepository();
-  github.fault({ on, kind: "answer", status: 422 });
-  expect((await setup()).exitCode).toBe(1);
-  expect(world.rules.has("observed")).toBe(false);
-  expect((await setup()).exitCode).toBe(0);
-  expect([world.rules.has("observed"), world.environmentBranches.get("rollcall")]).toEqual([true, ["main"]]);
-});
+it.each(["repos/create-deployment-branch-policy", "repos/create-deploy-key"])(
+  "locks nothing when %s fails, and continues later",
+  async (on) => {
+    const { setup, world, github } = await newRepository();
+    github.fault({ on, kind: "answer", status: 422 });
+    expect((await setup()).exitCode).toBe(1);
+    expect(world.rules.has("observed")).toBe(false);
+    expect((await setup()).exitCode).toBe(0);
+    expect([world.rules.has("observed"), world.environmentBranches.get("rollcall")]).toEqual([true, ["main"]]);
+  },
+);
 
 it("refuses to lock out older workflows, or to store the key where other branches can read it", async () => {
   const { setup, world, writes } = await newRepository(new Map([...FLEET_WORKFLOWS, ["audit.yml", "name: old"]]));
   await expect(setup()).rejects.toThrow("audit.yml on the default branch does not use ROLLCALL_PUSH_KEY");
-  world.environments = [{ name: "rollcall", deployment_branch_policy: { protected_branches: false, custom_branch_policies: true } }];
+  world.environments = [
+    { name: "rollcall", deployment_branch_policy: { protected_branches: false, custom_branch_policies: true } },
+  ];
   world.environmentBranches.set("rollcall", ["main", "dev/*"]);
   await expect(setup()).rejects.toThrow("also open to dev/*");
   expect(writes()).toEqual([]);

@@ -92,7 +92,7 @@ export class World {
   readonly environmentBranches = new Map<string, readonly string[]>();
   /** Decrypted secrets, by environment. */
   readonly secretValues = new Map<string, Record<string, string>>();
-secrets: string[] = [];
+  secrets: string[] = [];
   environments: Made[] = [];
   /** Names, by environment. */
   readonly environmentSecrets = new Map<string, readonly string[]>();

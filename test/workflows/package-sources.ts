@@ -1,7 +1,17 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 
-const SOURCES = ["src", "schemas", "test/embedded", ".github/action", ".gitignore", "package.json", "package-lock.json", "build.mjs", "prepare.mjs"];
+const SOURCES = [
+  "src",
+  "schemas",
+  "test/embedded",
+  ".github/action",
+  ".gitignore",
+  "package.json",
+  "package-lock.json",
+  "build.mjs",
+  "prepare.mjs",
+];
 
 /** Copies what a build needs, without asking git: the checkout may have no .git. */
 export function copyPackageSources(target: string): void {

@@ -1,10 +1,10 @@
-import { copyPackageSources } from "./package-sources.ts";
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { EVENTS } from "./events.ts";
+import { copyPackageSources } from "./package-sources.ts";
 import { runWorkflow } from "./run-workflow.ts";
 import { workflowOf } from "./workflow-file.ts";
 

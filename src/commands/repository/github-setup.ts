@@ -168,13 +168,13 @@ async function observedSteps(
     if (!(await mergedWorkflow(file)).includes(PUSH_SECRET))
       notReady(
         `${file} on the default branch does not use ${PUSH_SECRET}, and would be locked out`,
-        "run rollcall workflows --write, take over the lines that it shows, and merge",
+        `run rollcall workflows --write and merge; in a file that you edited, add ssh-key: \${{ secrets.${PUSH_SECRET} }} to the first checkout`,
       );
   const pair = newKeyPair();
   return [
     {
       what: "add a new deploy key with write access",
-      run: () => forge.addDeployKey("rollcall observed state", pair.public.trim()),
+      run: () => forge.addDeployKey("rollcall: observed state", pair.public.trim()),
     },
     ...ENVIRONMENTS.map((name) => ({
       what: `store that key as the secret ${PUSH_SECRET} in ${name}`,

@@ -37,10 +37,8 @@ export async function runWorkflows(
   if (newer !== null) return newer;
   const state = loadState(await repository.workingTree());
   if ("exitCode" in state) return state;
-  const needsIdentity = unitsOf(state, { states: new Map(), reports: new Map() }).some(({ secrets }) =>
-    secrets.some((reference) => reference.startsWith("age:")),
-  );
-  const secrets = [...state.fleet.secrets.env, ...(needsIdentity ? ["ROLLCALL_AGE_KEY"] : [])];
+  // A secret that is not set arrives empty, so the first encrypted value needs no change to the workflows.
+  const secrets = [...state.fleet.secrets.env, "ROLLCALL_AGE_KEY"];
   const { sshSigner: signer, shardSize } = state.fleet;
   const changes: WorkflowChange[] = [];
   const reports = REPORTS.filter((name) => state.fleet.github?.[name]);

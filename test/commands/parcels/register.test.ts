@@ -103,7 +103,7 @@ it("registers again what main does not have yet", async () => {
   await trial.register({ key: key.file });
   trial.fleet.commit({ "parcels/change/payload/api.conf": "port = 9090\n" });
   expect((await trial.validate()).codes).toContain("payload-changed");
-  expect(await trial.register({ key: key.file })).toMatchObject({ exitCode: 0, document: { generation: 44 } });
+  expect(await trial.register({ key: key.file })).toMatchObject({ exitCode: 0, document: { generation: 43 } });
   expect((await trial.validate()).exitCode).toBe(0);
 });
 

@@ -228,10 +228,13 @@ describe("a record that is broken", () => {
 describe("what the fleet says of drift", () => {
   it("reports it only after alert_after consecutive audits, and counts again once it was gone", async () => {
     const world = await proved();
-    const exit = async (times = 2) => (await audit(world, { says: { "roster/fleet.yaml": `drift: { alert_after: ${times} }\n` } })).exit;
+    const exit = async (times = 2): Promise<number | undefined> =>
+      (await audit(world, { says: { "roster/fleet.yaml": `drift: { alert_after: ${times} }\n` } })).exit;
     world.write("n1", "a", BY_HAND);
     expect([await exit(3), await exit(3), await exit(3)]).toEqual([0, 0, 1]);
-    await audit(world, { says: { "roster/fleet.yaml": "drift: { alert_after: 2 }\n", "host-roles/a.yaml": "mode: observe\n" } });
+    await audit(world, {
+      says: { "roster/fleet.yaml": "drift: { alert_after: 2 }\n", "host-roles/a.yaml": "mode: observe\n" },
+    });
     expect([await exit(), await exit()]).toEqual([0, 1]);
   });
 

@@ -12,7 +12,16 @@ async function installAct(): Promise<boolean> {
   const isInstalled = () => ["act", "node"].every((name) => existsSync(join(TOOLS, "bin", name)));
   for (const installer of ["micromamba", "conda"]) {
     if (isInstalled()) break;
-    const words = ["create", "--yes", "--prefix", TOOLS, "--override-channels", "--channel", "conda-forge", ...PACKAGES];
+    const words = [
+      "create",
+      "--yes",
+      "--prefix",
+      TOOLS,
+      "--override-channels",
+      "--channel",
+      "conda-forge",
+      ...PACKAGES,
+    ];
     await runProcess(installer, words, LONG).catch(() => null);
   }
   return isInstalled();

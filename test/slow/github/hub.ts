@@ -6,13 +6,17 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { runProcess } from "../../fleet/run-process.ts";
-import { gitIn } from "../../git-remote/git-in.ts";
+import { gitIn as anonymousGit } from "../../git-remote/git-in.ts";
 import { serve } from "../../git-remote/http-remote.ts";
 import { type GitHubServer, startGitHub } from "../../github/server.ts";
 import { type Pull, World } from "../../github/world.ts";
 
 export const BRANCH = "trunk";
 export type MergeMethod = "merge" | "squash" | "rebase";
+
+export function gitIn(folder: string, ...words: string[]): string {
+  return anonymousGit(folder, "-c", "user.name=octocat", "-c", "user.email=octocat@example.org", ...words);
+}
 
 export interface Played {
   readonly code: number;
@@ -30,7 +34,8 @@ export class Hub {
   readonly #clock = setInterval(() => Object.assign(this.world, { now: Date.now() }), 200);
   readonly #server = createServer((request, response) => {
     const password = atob(request.headers.authorization?.split(" ")[1] ?? "").slice("x:".length);
-    if (this.#admits(password, request.url?.includes("receive-pack") === true)) serve(this.#folder, request, response, false);
+    if (this.#admits(password, request.url?.includes("receive-pack") === true))
+      serve(this.#folder, request, response, false);
     else response.writeHead(403).end();
   });
 
@@ -69,12 +74,21 @@ export class Hub {
   }
 
   /** Runs a workflow with the permissions and the environment's secrets of one of its jobs. */
-  async play(file: string, job: string, event: string, payload: object = {}, ref = `refs/heads/${BRANCH}`): Promise<Played> {
+  async play(
+    file: string,
+    job: string,
+    event: string,
+    payload: object = {},
+    ref = `refs/heads/${BRANCH}`,
+  ): Promise<Played> {
     const id = this.world.id();
     const folder = join(this.#folder, `run-${id}`);
     mkdirSync(folder);
     // act does not know these two keys.
-    const text = this.git("show", `${ref}:.github/workflows/${file}`).replace(/^ +(queue: max|deployment: false)\n/gm, "");
+    const text = this.git("show", `${ref}:.github/workflows/${file}`).replace(
+      /^ +(queue: max|deployment: false)\n/gm,
+      "",
+    );
     const { on, jobs } = parse(text);
     if (event === "push") assert.deepEqual(on.push.branches, [BRANCH]);
     const { permissions, environment } = jobs[job];
@@ -109,18 +123,26 @@ export class Hub {
       "--cache-server-addr=127.0.0.1",
       "--artifact-server-addr=127.0.0.1",
       "--container-daemon-socket=-",
-      ...[...new Set(text.match(/(?<=uses: )\S+/g))].map((uses) => `--local-repository=${uses}=${this.#action(uses, folder)}`),
+      ...[...new Set(text.match(/(?<=uses: )\S+/g))].map(
+        (uses) => `--local-repository=${uses}=${this.#action(uses, folder)}`,
+      ),
       ...Object.entries(secrets).map(([name, value]) => `--secret=${name}=${value}`),
       ...Object.entries(variables).map(([name, value]) => `--env=${name}=${value}`),
     ];
-    const env = { PATH: process.env.PATH, HOME: folder, ACT_DISABLE_VERSION_CHECK: "1", DOCKER_HOST: `unix://${folder}/no-docker` };
+    const env = {
+      PATH: process.env.PATH,
+      HOME: folder,
+      ACT_DISABLE_VERSION_CHECK: "1",
+      DOCKER_HOST: `unix://${folder}/no-docker`,
+    };
     const { code, stdout, stderr } = await runProcess("act", words, { env, timeoutMs: 300_000 });
     return { code, log: stdout + stderr, artifact: variables.ARTIFACT };
   }
 
   /** rollcall's action comes from the pinned commit of the fleet's own repository. */
   #action(uses: string, run: string): string {
-    if (uses.startsWith("actions/")) return join(import.meta.dirname, uses.includes("checkout") ? "checkout" : "upload");
+    if (uses.startsWith("actions/"))
+      return join(import.meta.dirname, uses.includes("checkout") ? "checkout" : "upload");
     const folder = join(run, "action");
     mkdirSync(folder);
     this.git(`--work-tree=${folder}`, "restore", `--source=${uses.replace("acme/fleet@", "")}`, ":/");
@@ -129,25 +151,42 @@ export class Hub {
 
   open(branch: string): number {
     const headSha = this.git("rev-parse", branch);
-    const files = this.git("diff", "--name-only", `${BRANCH}...${branch}`).split("\n").map((filename) => ({ filename }));
+    const files = this.git("diff", "--name-only", `${BRANCH}...${branch}`)
+      .split("\n")
+      .map((filename) => ({ filename }));
     const { number } = this.world.pull("octocat", { headSha, headBranch: branch, baseBranch: BRANCH, files });
     const tree = this.git("merge-tree", "--write-tree", BRANCH, branch);
     this.git("update-ref", `refs/pull/${number}/head`, headSha);
-    this.git("update-ref", `refs/pull/${number}/merge`, this.git("commit-tree", "-p", BRANCH, "-p", branch, "-m", "test merge", tree));
+    this.git(
+      "update-ref",
+      `refs/pull/${number}/merge`,
+      this.git("commit-tree", "-p", BRANCH, "-p", branch, "-m", "test merge", tree),
+    );
     return number;
   }
 
   check(number: number): Promise<Played> {
     const side = (ref: string) => ({ ref, sha: this.git("rev-parse", ref), repo: { full_name: "acme/fleet" } });
     const pull_request = { number, state: "open", head: side(this.#pull(number).headBranch), base: side(BRANCH) };
-    return this.play("pull-request.yml", "plan", "pull_request", { action: "opened", number, pull_request }, `refs/pull/${number}/merge`);
+    return this.play(
+      "pull-request.yml",
+      "plan",
+      "pull_request",
+      { action: "opened", number, pull_request },
+      `refs/pull/${number}/merge`,
+    );
   }
 
   command(number: number, body: string): Promise<Played> {
     const { id } = this.world.comment(number, "octocat", body);
     const user = { login: "octocat", type: "User" };
     const comment = { id, body, user, created_at: new Date().toISOString() };
-    return this.play("comment.yml", "command", "issue_comment", { action: "created", issue: { number, pull_request: {} }, sender: user, comment });
+    return this.play("comment.yml", "command", "issue_comment", {
+      action: "created",
+      issue: { number, pull_request: {} },
+      sender: user,
+      comment,
+    });
   }
 
   /** Merges a pull request and deletes its branch. */

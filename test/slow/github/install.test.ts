@@ -15,7 +15,16 @@ it("installs globally from a git URL, and then writes workflows without a releas
   gitIn(source, "init", "--quiet");
   gitIn(source, "add", ".");
   gitIn(source, "commit", "--quiet", "-m", "source");
-  await succeeds("npm", "install", "--global", "--prefer-offline", "--no-audit", "--prefix", prefix, `git+file://${source}`);
+  await succeeds(
+    "npm",
+    "install",
+    "--global",
+    "--prefer-offline",
+    "--no-audit",
+    "--prefix",
+    prefix,
+    `git+file://${source}`,
+  );
 
   const remote = bareRemote();
   await succeeds(join(prefix, "bin/rollcall"), "-C", fleetCheckout(remote), "workflows", "--write");

@@ -9,9 +9,8 @@ import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
 import { MAIN } from "../../fleet/command-line.ts";
 import { startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
-import { gitIn } from "../../git-remote/git-in.ts";
 import { ADMIN_PERMISSIONS } from "../../github/admin-routes.ts";
-import { BRANCH, Hub, type MergeMethod, type Played } from "./hub.ts";
+import { BRANCH, gitIn, Hub, type MergeMethod, type Played } from "./hub.ts";
 
 assert.equal(execFileSync("ip", ["route"], { encoding: "utf8" }), "", "this must run without a route");
 
@@ -32,13 +31,18 @@ const env: NodeJS.ProcessEnv = {
 
 const git = (...words: string[]): string => gitIn(infra, ...words);
 const write = (path: string, text: string): void => writeFileSync(join(infra, path), text);
-const edit = (path: string, from: string | RegExp, to: string): void => write(path, readFileSync(join(infra, path), "utf8").replace(from, to));
-const onNodes = (command: string): Promise<string[]> => Promise.all(fleet.nodes.map(async (node) => (await node.exec(command)).stdout));
+const edit = (path: string, from: string | RegExp, to: string): void =>
+  write(path, readFileSync(join(infra, path), "utf8").replace(from, to));
+const onNodes = (command: string): Promise<string[]> =>
+  Promise.all(fleet.nodes.map(async (node) => (await node.exec(command)).stdout));
 const reconcile = (): Promise<Played> => hub.play("reconcile.yml", "reconcile", "push");
 const audit = (): Promise<Played> => hub.play("audit.yml", "audit", "schedule");
 
 async function rollcall(line: string, expected = 0, where = infra): Promise<string> {
-  const { code, stdout, stderr } = await runProcess(process.execPath, [MAIN, "-C", where, ...line.split(" ")], { env, timeoutMs: 120_000 });
+  const { code, stdout, stderr } = await runProcess(process.execPath, [MAIN, "-C", where, ...line.split(" ")], {
+    env,
+    timeoutMs: 120_000,
+  });
   assert.equal(code, expected, `rollcall ${line}\n${stdout}${stderr}`);
   return stdout + stderr;
 }
@@ -67,8 +71,12 @@ async function localFleet(): Promise<void> {
   edit("roster/fleet.yaml", /$/, "github: { statuses: true }\n");
   write("roster/known_hosts", readFileSync(fleet.knownHostsFile, "utf8"));
   for (const role of ROLES)
-    write(`host-roles/${role}.yaml`, `role: ${role}\nversion: 1\ndescription: Test.\nresources:\n  - { type: file, path: /etc/${role}, content: old }\n`);
-  for (const { name, address } of fleet.nodes) await rollcall(`node add ${name} --class server --address ${address} roles=${ROLES.join()}`);
+    write(
+      `host-roles/${role}.yaml`,
+      `role: ${role}\nversion: 1\ndescription: Test.\nresources:\n  - { type: file, path: /etc/${role}, content: old }\n`,
+    );
+  for (const { name, address } of fleet.nodes)
+    await rollcall(`node add ${name} --class server --address ${address} roles=${ROLES.join()}`);
   commit();
   await rollcall("reconcile");
   edit("host-roles/host.yaml", /$/, "  - { type: file, path: /etc/canceled, content: x }\n");
@@ -94,12 +102,16 @@ async function firstRun(): Promise<void> {
   await rollcall("rollout start role:host");
   await green(reconcile());
   assert.deepEqual(await onNodes("cat /etc/canceled"), ["x", "x"]);
-  assert.deepEqual(hub.world.statuses.map(({ state }) => state), ["pending", "failure", "success"]);
+  assert.deepEqual(
+    hub.world.statuses.map(({ state }) => state),
+    ["pending", "failure", "success"],
+  );
 }
 
 async function signedState(): Promise<void> {
   const key = newKeyPair();
-  for (const secrets of [...hub.world.secretValues.values(), env]) Object.assign(secrets, { ROLLCALL_SIGNING_KEY: key.private });
+  for (const secrets of [...hub.world.secretValues.values(), env])
+    Object.assign(secrets, { ROLLCALL_SIGNING_KEY: key.private });
   await green(reconcile());
   await green(audit());
   git("switch", "--quiet", "-c", "signers");
@@ -128,7 +140,13 @@ async function fivePullRequests(): Promise<void> {
     pulls.set(role, hub.open(role));
   }
   await Promise.all([...pulls.values()].map((pull) => green(hub.check(pull))));
-  const order: Record<string, MergeMethod> = { gamma: "rebase", alpha: "squash", omega: "merge", beta: "rebase", delta: "squash" };
+  const order: Record<string, MergeMethod> = {
+    gamma: "rebase",
+    alpha: "squash",
+    omega: "merge",
+    beta: "rebase",
+    delta: "squash",
+  };
   for (const [role, method] of Object.entries(order)) {
     const pull = pulls.get(role) ?? 0;
     // Its merge ref is four merges old by now. A new plan must not show those changes being undone.
@@ -155,7 +173,10 @@ async function forgottenBump(): Promise<void> {
   for (const part of ["stale-generation", "/infra/roster/fleet.yaml#L", "workflow-changed", `pull request ${other}`])
     assert.ok(hub.planComment(pull).includes(part), `${part} is missing in\n${hub.planComment(pull)}`);
   await green(hub.command(pull, "/rollcall bump"));
-  assert.equal(hub.git("diff", "--name-only", "forgotten^", "forgotten"), "infra/host-roles/alpha.yaml\ninfra/roster/fleet.yaml");
+  assert.equal(
+    hub.git("diff", "--name-only", "forgotten^", "forgotten"),
+    "infra/host-roles/alpha.yaml\ninfra/roster/fleet.yaml",
+  );
   git("switch", "--quiet", BRANCH);
 }
 
@@ -163,16 +184,25 @@ async function drift(): Promise<void> {
   await onNodes("rm /etc/beta");
   const { code, log } = await audit();
   assert.notEqual(code, 0, log);
-  const issue = [...hub.world.issues.values()].find(({ title, state }) => title.startsWith("Audit") && state === "open");
+  const issue = [...hub.world.issues.values()].find(
+    ({ title, state }) => title.startsWith("Audit") && state === "open",
+  );
   assert.match(issue?.body ?? "", /\/etc\/beta/, log);
   await rollcall("board", 1);
 }
 
 async function cancelledRun(): Promise<void> {
-  edit("host-roles/alpha.yaml", /$/, '  - { type: command, id: slow, run: "touch /run/started; sleep 600", creates: /run/finished }\n');
+  edit(
+    "host-roles/alpha.yaml",
+    /$/,
+    '  - { type: command, run: "touch /run/started; sleep 600", creates: /run/finished }\n',
+  );
   await rollcall("generation bump");
   push();
-  const run = spawn(process.execPath, [MAIN, "-C", infra, "reconcile"], { env: { ...env, GITHUB_ACTIONS: "true" }, stdio: "inherit" });
+  const run = spawn(process.execPath, [MAIN, "-C", infra, "reconcile"], {
+    env: { ...env, GITHUB_ACTIONS: "true" },
+    stdio: "inherit",
+  });
   while (!(await onNodes("sleep 0.3; ls /run/started")).join("")) assert.equal(run.exitCode, null);
   const lock = () => hub.git("log", "-1", "--format=%B", "observed-lock");
   assert.doesNotMatch(lock(), /"holder": ?null/);
@@ -182,9 +212,18 @@ async function cancelledRun(): Promise<void> {
 }
 
 try {
-  for (const step of [localFleet, stateLeftBehind, firstRun, signedState, fivePullRequests, forgottenBump, drift, cancelledRun]) {
+  for (const step of [
+    localFleet,
+    stateLeftBehind,
+    firstRun,
+    signedState,
+    fivePullRequests,
+    forgottenBump,
+    drift,
+    cancelledRun,
+  ]) {
     await step();
-    console.log(`passed: ${step.name}`);
+    process.stdout.write(`passed: ${step.name}\n`);
   }
 } finally {
   await fleet.stop();

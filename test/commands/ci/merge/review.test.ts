@@ -186,7 +186,15 @@ describe("what was reviewed", () => {
     expect(world.site("web-02")).toBe("two\n");
   });
 
-  it("can be accepted for a reason, which stays on the record", async () => {
+  it("is not needed for the first fleet id, which migrate adds, but for a different one", async () => {
+    const world = await settled();
+    world.commit({ "roster/fleet.yaml": fleet(2, { fleet: { id: "7c1f0a3b5d7e9f10" } }) }, "migrate");
+    expect((await world.reconcile()).result.exitCode).toBe(0);
+    world.commit({ "roster/fleet.yaml": fleet(3, { fleet: { id: "0123456789abcdef" } }) }, "rename");
+    expect((await world.reconcile()).result.document).toMatchObject({ error: { code: "escalation" } });
+  });
+
+it("can be accepted for a reason, which stays on the record", async () => {
     const world = await settled();
     const before = world.head;
     world.commit(removal, "straight to main");
