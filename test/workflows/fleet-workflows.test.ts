@@ -291,7 +291,7 @@ describe("this repository's own workflows", () => {
     const reachesNodes = name === "reconcile" || name === "audit";
     if (reachesNodes) {
       const asPushed = await play(name, events[name], { text, environment: { PATH: path } });
-      expect(asPushed.jobs[name]?.result).toBe("skipped");
+      expect(conclusions(asPushed)[name]).toBe("skipped");
     }
     const vars = reachesNodes ? { ROLLCALL_FLEET: "true" } : {};
     const run = await play(name, events[name], { text, vars, environment: { PATH: path } });

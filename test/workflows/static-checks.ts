@@ -3,8 +3,6 @@ import { validate } from "@actions/languageservice";
 import { createLinter } from "actionlint";
 import { TextDocument } from "vscode-languageserver-textdocument";
 
-let lint: Promise<(input: string, path: string) => { line: number; message: string; kind: string }[]> | undefined;
-
 /** What actionlint 1.7 does not know yet, and GitHub does. */
 const WRONG = [
   /unexpected key "deployment" for "environment" section/,
@@ -21,7 +19,8 @@ export async function staticProblems(path: string, content: string): Promise<str
   const service = told.map((one) => `github line ${one.range.start.line + 1}: ${one.message}`);
   // actionlint reads workflows only.
   if (/action\.ya?ml$/.test(path)) return service;
-  lint ??= createLinter();
-  const linted = (await lint)(content, path).filter((one) => !WRONG.some((wrong) => wrong.test(one.message)));
+  // One instance runs out of WebAssembly memory after a few files.
+  const lint = await createLinter();
+  const linted = lint(content, path).filter((one) => !WRONG.some((wrong) => wrong.test(one.message)));
   return [...service, ...linted.map((one) => `actionlint line ${one.line}: ${one.message}`)];
 }

@@ -4,7 +4,6 @@ import { renderWorkflows, type WorkflowChange } from "../../render/repository/wo
 import type { WorkflowSetup } from "../../render/workflows/parts.ts";
 import { digestOf, isAsWritten, newerVersionIn, stamped, stampIn } from "../../render/workflows/stamp.ts";
 import { workflowTexts } from "../../render/workflows/workflow-files.ts";
-import { unitsOf } from "../../units/index.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";

@@ -161,6 +161,7 @@ describe("the audit's issue", () => {
         units: [],
         damaged: [],
         outcomes: [],
+        reports: [],
       },
       ...{
         hadRecord: true,

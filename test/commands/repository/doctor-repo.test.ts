@@ -73,7 +73,7 @@ describe("doctor --repo", () => {
     const { result, problems, text } = await diagnosed(await trial({ permissions: ADMIN }), []);
     expect(result.exitCode).toBe(1);
     expect(problems).toEqual([
-      ...["required-check", "up-to-date", "pull-request-required", "stale-approvals", "no-force-push"],
+      ...["required-check", "pull-request-required", "stale-approvals", "no-force-push"],
       ...["environment", "environment-branches", "ssh-key", "record-protected", "record-protected", "record-protected"],
       ...["workflow-pull-request", "workflow-reconcile", "workflow-audit", "workflow-comment"],
     ]);
@@ -136,8 +136,8 @@ describe("doctor --repo", () => {
   ])("sees %s", async (_what, code, broken) => {
     const made = await sound();
     broken(made);
-    const { problems, result } = await diagnosed(made);
-    expect(problems).toContain(code);
+    const { problems, advice, result } = await diagnosed(made);
+    expect(code === "up-to-date" ? advice : problems).toContain(code);
     expect(result.exitCode).toBe(1);
   });
 

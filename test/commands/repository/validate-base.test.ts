@@ -152,7 +152,10 @@ describe("the generation fence", () => {
     };
     expect(await bump(null)).toMatchObject({ generation: 43 });
     fleet.commit({ "host-roles/edge/files/motd": "corrected\n" });
-    expect(await bump(null)).toMatchObject({ generation: 43, changed: expect.arrayContaining(["host-roles/edge.yaml"]) });
+    expect(await bump(null)).toMatchObject({
+      generation: 43,
+      changed: expect.arrayContaining(["host-roles/edge.yaml"]),
+    });
     expect(await bump(43)).toMatchObject({ generation: 44 });
     expect(await bump(43)).toMatchObject({ ok: false });
   });

@@ -30,7 +30,9 @@ it("--enabled and --state are hidden, warn, and keep every command away from the
 
 it("agent logs does not connect to a node with enabled: false", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
-  expect(fleet.rollcall("node", "agent", "add", "n1", "scribe", "launch.command=scribe", "user=ops")).toMatchObject({ code: 0 });
+  expect(fleet.rollcall("node", "agent", "add", "n1", "scribe", "launch.command=scribe", "user=ops")).toMatchObject({
+    code: 0,
+  });
   fleet.rollcall("node", "set", "n1", "--enabled", "false");
   expect(fleet.rollcall("agent", "logs", "n1/scribe")).toEqual({
     code: 2,

@@ -213,7 +213,7 @@ describe("any plan as a comment", () => {
         expect(lines.filter((line) => line === PLAN_MARK)).toHaveLength(1);
         const prose = withoutCode(body.split("\n").slice(2).join("\n")).replace(/\]\(https:[^)\s]*\)/g, "]");
         expect(prose).not.toMatch(/@[A-Za-z0-9]|(^|\s)#\d|\bGH-\d/i);
-        expect(prose.match(/<details>/g)?.length ?? 0).toBe(prose.match(/<\/details>/g)?.length ?? 0);
+        expect(prose.match(/<details( open)?>/g)?.length ?? 0).toBe(prose.match(/<\/details>/g)?.length ?? 0);
         const tags = [...prose.matchAll(/(?<!\\)<\/?[a-z!][^>\n]*/gi)].map(([tag]) => tag);
         expect(tags.filter((tag) => !/^<\/?(details|summary|code|sub)$/.test(tag))).toEqual([]);
       }),

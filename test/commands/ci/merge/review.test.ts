@@ -194,7 +194,7 @@ describe("what was reviewed", () => {
     expect((await world.reconcile()).result.document).toMatchObject({ error: { code: "escalation" } });
   });
 
-it("can be accepted for a reason, which stays on the record", async () => {
+  it("can be accepted for a reason, which stays on the record", async () => {
     const world = await settled();
     const before = world.head;
     world.commit(removal, "straight to main");

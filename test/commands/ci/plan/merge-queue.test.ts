@@ -24,7 +24,15 @@ it("accepts the second of two pull requests with one generation, in a merge queu
   const second = await queued(behind.merge, first.merge);
   expect(second.exitCode, second.text).toBe(0);
   const author = ["-c", "user.name=t", "-c", "user.email=t@example.org"];
-const squashed = trial.remote.git(...author, "commit-tree", "-p", first.merge, "-m", "squashed", `${behind.merge}^{tree}`);
+  const squashed = trial.remote.git(
+    ...author,
+    "commit-tree",
+    "-p",
+    first.merge,
+    "-m",
+    "squashed",
+    `${behind.merge}^{tree}`,
+  );
   trial.remote.git("branch", "queue", squashed);
   expect((await queued(squashed, first.merge)).exitCode).toBe(0);
   expect(second.summary).toContain("Merge queue");
