@@ -226,6 +226,8 @@ export interface ObservedStore {
     readonly live: ObservedFiles;
     readonly holder?: LockHolder | null;
     readonly isOpen?: boolean;
+    /** A signing key is set but the newest commit is unsigned. It must be signed before main requires signatures, or it would be ignored. */
+    readonly needsSignature?: boolean;
     readonly begins?: string;
     readonly changed?: readonly string[];
   }>;

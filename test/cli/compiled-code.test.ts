@@ -23,7 +23,7 @@ test("what a longer verb compiled is kept for the next one, and written once", (
       const { size, ino } = statSync(join(folder, file));
       return { size, ino };
     };
-    const short = keptAfter("validate");
+    const short = keptAfter("--help");
     const long = keptAfter("plan");
     expect(long.size).toBeGreaterThan(1.2 * short.size);
     expect(keptAfter("validate")).toEqual(long);

@@ -94,7 +94,8 @@ async function readBoth(ports: StorePorts, known?: RecordCommits): ReturnType<Ob
     observed: await believed(ports, "observed", tips),
     live: await believed(ports, "live", tips),
   };
-  return { ...files, isOpen, holder: lockHolder(lock) };
+  const needsSignature = await ports.signed.wantsSignature(tips.observed);
+return { ...files, isOpen, holder: lockHolder(lock), ...(needsSignature && { needsSignature }) };
 }
 
 /** null: nobody can tell any more what has changed, or somebody else has written. */

@@ -99,8 +99,9 @@ async function withTheirChanges(
 function setupIn(text: string): WorkflowSetup | null {
   const [, action, version] = /uses: (\S+@\S+) # v(\S+)\n +with:\n +command: /.exec(text) ?? [];
   if (action === undefined || version === undefined) return null;
-  const secrets = [...text.matchAll(/^ +(\w+): \$\{\{ secrets\.\1 \}\}$/gm)].map(([, name = ""]) => name);
-  const [, signer = null] = /^ +ssh-signer: (\S+)$/m.exec(text) ?? [];
+  const mentioned = [...text.matchAll(/^ +(\w+): \$\{\{ secrets\.\1 \}\}$/gm)].map(([, name = ""]) => name);
+  const secrets = [...new Set(mentioned)];
+const [, signer = null] = /^ +ssh-signer: (\S+)$/m.exec(text) ?? [];
   const [, size] = /^ +--shard-size\n +(\d+)$/m.exec(text) ?? [];
   const shardSize = size === undefined ? null : Number(size);
   const nameIn = (pattern: RegExp): string => String(parse(pattern.exec(text)?.[1] ?? '""', { schema: "failsafe" }));

@@ -46,7 +46,8 @@ export async function idleRun<Answer>(
   try {
     // Whoever holds it is at work, or died: that is for who takes the lock.
     if (((await read()).holder ?? null) !== null) return null;
-    return await work({
+    if ((await read()).needsSignature) return null;
+return await work({
       store: {
         read,
         record: async (edit) => unchanged((await read()).observed, edit),

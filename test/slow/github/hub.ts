@@ -123,7 +123,7 @@ export class Hub {
       "--cache-server-addr=127.0.0.1",
       "--artifact-server-addr=127.0.0.1",
       "--container-daemon-socket=-",
-      ...[...new Set(text.match(/(?<=uses: )\S+/g))].map(
+      ...[...new Set(text.match(/(?<= uses: )\S+/g))].map(
         (uses) => `--local-repository=${uses}=${this.#action(uses, folder)}`,
       ),
       ...Object.entries(secrets).map(([name, value]) => `--secret=${name}=${value}`),

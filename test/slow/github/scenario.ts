@@ -114,7 +114,8 @@ async function signedState(): Promise<void> {
     Object.assign(secrets, { ROLLCALL_SIGNING_KEY: key.private });
   await green(reconcile());
   await green(audit());
-  git("switch", "--quiet", "-c", "signers");
+  for (const branch of ["observed", "observed-live"]) assert.match(hub.git("cat-file", "commit", branch), /^gpgsig/m);
+git("switch", "--quiet", "-c", "signers");
   write("roster/allowed_signers", `record namespaces="git" ${key.public}\n`);
   await rollcall("generation bump");
   push();
