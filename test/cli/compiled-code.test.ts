@@ -60,16 +60,15 @@ test("validate, plan and board keep what they checked; what changes anything kee
   const fleet = gitFleet();
   const kept = (...words: string[]) => {
     rmSync(join(fleet.root, ".git/rollcall-checked"), { force: true });
-    rmSync(join(fleet.root, ".git/rollcall-imagined"), { force: true });
     const { status, stderr } = spawnSync(process.execPath, [`${ROOT}dist/main.js`, "-C", fleet.root, ...words], {
       encoding: "utf8",
     });
     expect([words, [0, 1].includes(status ?? -1), stderr]).toEqual([words, true, ""]);
-    return readdirSync(join(fleet.root, ".git")).filter((name) => /^rollcall-(checked|imagined)$/.test(name));
+    return readdirSync(join(fleet.root, ".git")).filter((name) => /^rollcall-checked$/.test(name));
   };
   fleet.commit({ "roster/fleet.yaml": FLEET, "roster/nodes/a.yaml": node("a"), "host-roles/host.yaml": role("host") });
   expect(kept("validate")).toEqual(["rollcall-checked"]);
-  expect(kept("plan")).toEqual(["rollcall-checked", "rollcall-imagined"]);
+  expect(kept("plan")).toEqual(["rollcall-checked"]);
   expect(kept("board")).toEqual(["rollcall-checked"]);
   expect(kept("node", "show", "a")).toEqual([]);
   expect(kept("generation", "bump", "--generation", "42")).toEqual([]);

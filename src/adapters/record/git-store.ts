@@ -95,7 +95,7 @@ async function readBoth(ports: StorePorts, known?: RecordCommits): ReturnType<Ob
     live: await believed(ports, "live", tips),
   };
   const needsSignature = await ports.signed.wantsSignature(tips.observed);
-return { ...files, isOpen, holder: lockHolder(lock), ...(needsSignature && { needsSignature }) };
+  return { ...files, isOpen, holder: lockHolder(lock), ...(needsSignature && { needsSignature }) };
 }
 
 /** null: nobody can tell any more what has changed, or somebody else has written. */

@@ -101,7 +101,7 @@ function setupIn(text: string): WorkflowSetup | null {
   if (action === undefined || version === undefined) return null;
   const mentioned = [...text.matchAll(/^ +(\w+): \$\{\{ secrets\.\1 \}\}$/gm)].map(([, name = ""]) => name);
   const secrets = [...new Set(mentioned)];
-const [, signer = null] = /^ +ssh-signer: (\S+)$/m.exec(text) ?? [];
+  const [, signer = null] = /^ +ssh-signer: (\S+)$/m.exec(text) ?? [];
   const [, size] = /^ +--shard-size\n +(\d+)$/m.exec(text) ?? [];
   const shardSize = size === undefined ? null : Number(size);
   const nameIn = (pattern: RegExp): string => String(parse(pattern.exec(text)?.[1] ?? '""', { schema: "failsafe" }));

@@ -47,7 +47,7 @@ export async function idleRun<Answer>(
     // Whoever holds it is at work, or died: that is for who takes the lock.
     if (((await read()).holder ?? null) !== null) return null;
     if ((await read()).needsSignature) return null;
-return await work({
+    return await work({
       store: {
         read,
         record: async (edit) => unchanged((await read()).observed, edit),

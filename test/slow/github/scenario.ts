@@ -115,7 +115,7 @@ async function signedState(): Promise<void> {
   await green(reconcile());
   await green(audit());
   for (const branch of ["observed", "observed-live"]) assert.match(hub.git("cat-file", "commit", branch), /^gpgsig/m);
-git("switch", "--quiet", "-c", "signers");
+  git("switch", "--quiet", "-c", "signers");
   write("roster/allowed_signers", `record namespaces="git" ${key.public}\n`);
   await rollcall("generation bump");
   push();

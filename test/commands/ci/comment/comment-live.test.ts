@@ -41,6 +41,7 @@ const CHANGE = textFiles({
   ),
 });
 const BASE = "b".repeat(40);
+const CONFLICTING = "e".repeat(40);
 const MERGE = "d".repeat(40);
 
 async function scene({
@@ -105,7 +106,10 @@ async function scene({
       return new MemoryStore(refs, clock);
     },
     history: { commit: async (id) => ({ id, firstParent: null }) },
-    commits: { pullRequest: async ({ headSha }) => ({ merge: MERGE, base: BASE, head: headSha }) },
+    commits: {
+      pullRequest: async ({ headSha }) =>
+        headSha === CONFLICTING ? { problem: "it conflicts with main" } : { merge: MERGE, base: BASE, head: headSha },
+    },
     repository: {
       main: async () => ({ branch: "origin/main", commit: BASE }),
       at: async (ref) => (ref === MERGE ? CHANGE : MAIN),
@@ -163,11 +167,11 @@ describe("ci comment --live", () => {
     expect(answers).toEqual([expect.stringContaining("Commands need write permission")]);
   });
 
-  it("plans nothing that is not the newest commit", async () => {
-    const { result, asked, answers } = await scene({ headSha: "e".repeat(40) });
+  it("plans nothing when the newest commit cannot be merged", async () => {
+    const { result, asked, answers } = await scene({ headSha: CONFLICTING });
     expect(result.exitCode).toBe(1);
     expect(asked).toEqual([]);
-    expect(answers).toEqual([expect.stringContaining("not-seen")]);
+    expect(answers).toEqual([expect.stringContaining("it conflicts with main")]);
   });
 
   it("plans no commit that was pushed after the comment: whoever asked has not seen it", async () => {
