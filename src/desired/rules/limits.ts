@@ -2,6 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { contentsIn, type FileContent, INLINE_LIMIT } from "../../model/file-content.ts";
 import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
 import type { Declared } from "../../resources/contract.ts";
+import { provides } from "../../resources/index.ts";
 import type { Draft, Entry } from "../draft.ts";
 import { FILE_LIMIT, MEMORY_LIMIT, MIB } from "../limits.ts";
 import { problemOf } from "../problem-at.ts";
@@ -40,7 +41,7 @@ function oversizedFiles({ files }: Draft): readonly Diagnostic[] {
 }
 
 function unstreamed({ record, content }: Declared): readonly FileContent[] {
-  const isPlainFile = record.type === "file" && !("template" in record && record.template === true);
+  const isPlainFile = provides(record, "file") && !("template" in record && record.template === true);
   return content === null || (isPlainFile && content.size > INLINE_LIMIT) ? [] : [content];
 }
 

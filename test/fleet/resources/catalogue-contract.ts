@@ -128,6 +128,14 @@ export function catalogueContract(host: () => RoleFleet, manager: "apt" | "dnf" 
     await runsAsPlanned(host());
     expect(await look()).toEqual(removed());
   });
+
+  step("remove what is not declared any more", async () => {
+    await host().applies(all("create"));
+    await host().applies([]);
+    host().merge(cases.flatMap(removal));
+    await runsAsPlanned(host());
+    expect(await look()).toEqual(removed());
+  });
 }
 
 function removal({ remove, create }: Case): Resources {
