@@ -1,5 +1,6 @@
 import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
+import { provides } from "../resources/index.ts";
 import type { PatchRecord } from "../resources/patch/patch-record.ts";
 import type { KindOfParcel } from "./command-parcel.ts";
 import { ROLES } from "./role.ts";
@@ -41,7 +42,7 @@ export function patchRecord(
 function pinnedPackages(node: Node, state: DesiredState): readonly string[] {
   const records = ROLES.assignments(node, state).flatMap(({ resources }) => resources.map(({ record }) => record));
   return records.flatMap((record) =>
-    record.type === "package" && "name" in record && "version" in record && record.version
+    provides(record, "package") && "name" in record && "version" in record && record.version
       ? [String(record.name).replace(/:.*/, "")]
       : [],
   );

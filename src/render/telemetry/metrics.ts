@@ -125,7 +125,7 @@ function secondsBetween(from: string | undefined, to: string): number {
 
 function counter(name: string, help: string, of: readonly Labels[]): string {
   const alike = [...groupBy(of, lettersOf)].sort(([a], [b]) => (a < b ? -1 : 1));
-  return `# HELP ${name} ${help}\n# TYPE ${name} counter\n${alike.map(([labels, those]) => `${name}${labels} ${those.length}\n`).join("")}`;
+  return `# HELP ${name} ${help}\n${alike.map(([labels, those]) => `${name}${labels} ${those.length}\n`).join("")}`;
 }
 
 function gauge(name: string, help: string, samples: readonly Sample[]): string {

@@ -112,11 +112,11 @@ case $rc_line in
 Id=*) rc_id=\${rc_line#*=} ;;
 ActiveState=*) rc_active=\${rc_line#*=} ;;
 SubState=*) rc_active=$rc_active/\${rc_line#*=} ;;
-NRestarts=*) rc_restarts=\${rc_line#*=}
+'NRestarts='*) rc_restarts=\${rc_line#*=}
 # systemd promises no order of properties, so a service is judged again if this one came last.
 [ -z "$rc_early" ] || { rc_judge "\${rc_early#=}"; rc_early='' rc_restarts=''; } ;;
 ActiveEnterTimestampMonotonic=*) rc_up=\${rc_line#*=} ;;
-InvocationID=*) rc_judge "\${rc_line#*=}"
+'InvocationID='*) rc_judge "\${rc_line#*=}"
 [ "$rc_restarts\${rc_id##*.}" != service ] || rc_early="=\${rc_line#*=}"
 rc_restarts='' ;;
 esac
