@@ -1,7 +1,7 @@
 import { readDraft } from "../../desired/draft.ts";
 import { nodeFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
-import { ownerOf, rolloutId } from "../../model/unit.ts";
+import { ownerOf, rolloutId, unitId } from "../../model/unit.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { DesiredFiles } from "../../ports.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
@@ -122,7 +122,7 @@ export async function doubtfulReplacement(
     const [had, has, hadUnit] = [rolesIn(before), rolesIn(after), new Set(earlier.nodes(name, before))];
     for (const node of [...open].filter((one) => !hadUnit.has(one))) {
       const lost = without(had.get(node), has.get(node));
-      const gained = without(has.get(node), had.get(node)).filter((role) => `role:${role}` !== unit);
+      const gained = without(has.get(node), had.get(node)).filter((role) => unitId("role", role) !== unit);
       const brought = broughtBy.get(node);
       const why =
         brought === undefined ? unclearSwap(lost, gained) : earlierRemoval(without(lost, restored.get(node)), gained);
