@@ -20,7 +20,7 @@ let fleet: ParcelFleet;
 const both = (text: string) => [text, text];
 
 beforeAll(async () => {
-  fleet = await ParcelFleet.start("portable", 2, undefined, true);
+  fleet = await ParcelFleet.start("portable", 2, undefined, undefined, true);
   for (const [index, script] of [ONLY_BUSYBOX, LIKE_MACOS].entries())
     expect(await fleet.nodes[index].exec(`set -e\n${script}`)).toMatchObject({ code: 0 });
   expect(
