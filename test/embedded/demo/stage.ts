@@ -48,7 +48,7 @@ export async function setStage(example: string, main: string): Promise<Stage> {
     copyFleetRepository(example, repository, fleet.nodes);
     await commitAll(repository, "The example fleet");
     const rollcall = [process.execPath, main, "-C", repository];
-    const drafts = join(example, "test", "embedded", "demo", "parcels");
+    const drafts = join(example, "..", "embedded", "demo", "parcels");
     return { fleet, drafts, repository, keyFile, rollcall, environment: environmentFor(keyFile), strike };
   } catch (error) {
     await strike();

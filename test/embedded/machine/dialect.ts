@@ -9,7 +9,7 @@ const MEANINGLESS: readonly RegExp[] = [
   // From then on `read` in a loop would read the first line of its file for ever.
   /^ *exec <\/dev\/null$/gm,
   // Files have no attributes here.
-  /^ *cp --attributes-only .*$/gm,
+  /^ *cp --attributes-only .*--no-preserve.*$/gm,
   // In a command substitution it would close the descriptors of the whole script.
   /^ *exec 3>&- 9>&-$/gm,
 ];

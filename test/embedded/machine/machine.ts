@@ -52,6 +52,8 @@ export class Machine {
   constructor(seed: NodeSeed, aptMs: number) {
     this.name = seed.name;
     this.node = debianNode(seed);
+    // Here the real scripts create it.
+    this.node.files.remove("/var/lib/rollcall");
     this.#aptMs = aptMs;
     // A node that was just switched on could not tell "never" from "at the start".
     letTimePass(this.node, UPTIME_MS);
