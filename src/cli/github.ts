@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import { EXIT, refused } from "../commands/result.ts";
+import { Refused } from "../kit/expected-error.ts";
 import type { Fleet } from "./fleet.ts";
 import type { Run } from "./output.ts";
 import { writerInto } from "./repository.ts";
@@ -42,6 +43,11 @@ export function addWorkflows(program: Command, run: Run): void {
             const isLocal = async () => (await commitOf(folder, `refs/heads/${observedBranch}`)) !== undefined;
             const notes = bundled === null ? [] : [`the action is on origin as the tag ${await bundled.push()}`];
             if (!hasOrigin || !(await isLocal())) return notes;
+            // In an empty repository, GitHub would make the observed branch the default one.
+            if ((await repository.main()) === null) {
+              const hint = "run git push -u origin HEAD, then this command again";
+              throw new Refused({ code: "no-main-branch", message: "origin has no default branch yet", hint });
+            }
             // Reading moves observed state that exists only in this clone to the remote.
             await fleet.store(observedBranch).read();
             const both = `origin has its own branch ${observedBranch}, which runs will use; the local one was not pushed`;

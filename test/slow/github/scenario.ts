@@ -87,6 +87,7 @@ async function localFleet(): Promise<void> {
 
 async function stateLeftBehind(): Promise<void> {
   git("remote", "add", "origin", hub.remote);
+  assert.match(await rollcall("workflows --write", 2), /no default branch yet/);
   git("push", "--quiet", "-u", "origin", BRANCH);
   gitIn(folder, "clone", "--quiet", hub.remote, "colleague");
   assert.match(await rollcall("reconcile", 2, join(folder, "colleague/infra")), /state-missing/);
