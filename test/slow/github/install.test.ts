@@ -14,7 +14,7 @@ it("installs globally from a git URL, and then writes workflows without a releas
   copyPackageSources(source);
   gitIn(source, "init", "--quiet");
   gitIn(source, "add", ".");
-  gitIn(source, "commit", "--quiet", "-m", "source");
+  gitIn(source, "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "--quiet", "-m", "source");
   await succeeds(
     "npm",
     "install",
