@@ -1,5 +1,5 @@
 role: lb
-version: 1
+version: 2
 description: haproxy in front of the web nodes of its environment.
 syntax: jinja
 # A new web node enters the list of servers only once it is healthy.
@@ -7,7 +7,8 @@ rollout: { after: [role:web] }
 health:
   - { http_ok: "http://127.0.0.1/lb-health" }
 resources:
-  - { type: package, name: haproxy }
+  - { type: package, names: [haproxy, socat] }
+  - { type: file, path: /usr/local/sbin/lbctl, source: lbctl, mode: "0755" }
   - type: file
     path: /etc/haproxy/haproxy.cfg
     source: haproxy.cfg.j2

@@ -1,12 +1,16 @@
 role: web
-version: 1
+version: 2
 description: The shop behind nginx.
 syntax: jinja
 vars:
   database: "{{ nodes('role:db', environment) | first }}"
   # To deploy an archive instead of files/shop/, set in a group: release: { version: …, url: …, sha256: … }
   release_dir: "/opt/shop/{{ release.version | default('bundled') }}"
-rollout: { after: [role:db] }
+rollout: { after: [role:db], max_unavailable: 1 }
+drain:
+  on: [role:lb]
+  out: lbctl disable "$NODE"
+  in: lbctl enable "$NODE"
 health:
   - { http_ok: "http://127.0.0.1:{{ web_port }}/" }
 resources:

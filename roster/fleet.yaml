@@ -2,6 +2,11 @@
 # Its addresses are reserved for documentation. Start your own copy with: rollcall init --example
 version: 2
 fleet: { id: "51a4d48a9370b41205f059edd298d3d4" }
-generation: 8
+generation: 9
 
 defaults: { user: deploy, become: sudo }
+
+# Every change reaches staging first. Add `soak: 30m` to it, or `approval: manual` to production, to wait in between.
+stages:
+  - { name: staging, match: ["label:env=staging"] }
+  - { name: production }

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from "commander";
-import type { Word } from "../commands/rollout/rollout-signal.ts";
+import type { OperatorCommand } from "../commands/rollout/rollout-signal.ts";
 import { BUDGET, duration, wholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
 
@@ -20,7 +20,8 @@ export function addRolloutVerbs(program: Command, run: Run): void {
   addReader(rollout, run, "get", "print the whole state as one document");
   addStatus(rollout, run);
   addReader(rollout, run, "nodes", "list its nodes");
-  for (const [word, description] of Object.entries(WORDS)) addWord(rollout, run, word as Word["say"], description);
+  for (const [word, description] of Object.entries(WORDS))
+    addWord(rollout, run, word as OperatorCommand["say"], description);
   addLog(program, run);
   addCompact(program.command("observed").description("maintain the branch with the observed state"), run);
 }
@@ -98,7 +99,7 @@ function addReconcile(program: Command, run: Run): void {
     );
 }
 
-const WORDS: Readonly<Record<Word["say"], string>> = {
+const WORDS: Readonly<Record<OperatorCommand["say"], string>> = {
   start: "start a manual parcel, or restart a canceled rollout with all nodes that are due",
   pause: "start no further wave until resume",
   resume: "continue a paused rollout; failed nodes wait for retry",
@@ -106,6 +107,7 @@ const WORDS: Readonly<Record<Word["say"], string>> = {
   force: "parcels only: continue without verification; needs --reason",
   skip: "parcels only: continue without these nodes; needs --reason",
   rollback: "upgrades only: put the version before back on every node",
+  promote: "approve the next stage; before the soak has ended it needs --reason",
   "approve-canary": "let the next nodes follow a claimed canary, or that of a breaking upgrade",
   retry: "retry the failed nodes, or the nodes named",
 };
@@ -148,7 +150,7 @@ interface WordFlags {
   readonly acceptAlreadyTrue?: boolean;
 }
 
-function addWord(rollout: Command, run: Run, say: Word["say"], description: string): void {
+function addWord(rollout: Command, run: Run, say: OperatorCommand["say"], description: string): void {
   const command = rollout.command(say).description(description).argument("<unit>", UNIT);
   if (say === "skip" || say === "retry") command.argument(say === "skip" ? "<nodes...>" : "[nodes...]", "node names");
   if (say === "resume")

@@ -33,6 +33,7 @@ export interface Fleet {
   /** Which fleet this is (DESIGN §3.7); null: it has no identity yet. */
   readonly identity: FleetIdentity | null;
   readonly observedBranch: string;
+  readonly stages: readonly Stage[];
   readonly vars: ValueMap;
   readonly defaults: {
     readonly user: string;
@@ -80,6 +81,13 @@ export interface Fleet {
   readonly notify: { readonly url: string; readonly on: readonly Notice[] } | null;
   /** Parcels that no run carries out any more. */
   readonly withdrawn: readonly { parcel: string; reason: string; by: string; at: string }[];
+}
+
+export interface Stage {
+  readonly name: string;
+  readonly match: readonly string[];
+  readonly soakMs: number;
+  readonly needsApproval: boolean;
 }
 
 export interface FleetIdentity {
@@ -156,6 +164,8 @@ export interface RoleRollout extends Partial<Fleet["rollout"]> {
   readonly concurrent?: boolean;
   /** Ids of the roles that are rolled out first, on whichever nodes they are. */
   readonly after?: readonly string[];
+  /** How many of its nodes in one stage may be changing, drained or unhealthy at once. */
+  readonly maxUnavailable?: number;
 }
 
 /** What a role with `syntax: jinja` was rendered from for a node. */
@@ -183,6 +193,7 @@ export interface Role {
   readonly reboot: "never" | "if-needed";
   /** What its rollouts want otherwise than the fleet. */
   readonly rollout: RoleRollout;
+  readonly drain?: { readonly on: readonly string[]; readonly out: string; readonly in: string } | undefined;
   readonly resources: readonly Declared[];
   /** Names the rollout: SHA-256 over manifest and shipped files (DESIGN §3.2). */
   readonly digest: string;

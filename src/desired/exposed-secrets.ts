@@ -1,3 +1,4 @@
+import { headOf } from "../model/file-content.ts";
 import { TEXT_LIMIT } from "../model/node/node-question.ts";
 import { withoutPrivateKeys } from "../model/secret/private-keys.ts";
 import { secretReason } from "../model/secret/secret.ts";
@@ -42,7 +43,8 @@ const WARNING = {
 export const exposedSecrets: Rule = (draft) => {
   const keys = draft.files.paths.filter((path) => {
     const content = path.startsWith("host-roles/") && path.includes("/files/") ? draft.files.read(path) : undefined;
-    const text = content === undefined || content.size > TEXT_LIMIT ? "" : new TextDecoder().decode(content.bytes());
+    const text =
+      content === undefined || content.size > TEXT_LIMIT ? "" : new TextDecoder().decode(headOf(content, content.size));
     return withoutPrivateKeys(text) !== text;
   });
   return [

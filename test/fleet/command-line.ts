@@ -79,7 +79,7 @@ export class FleetRepository {
   }
 
   git(...words: string[]): string {
-    return execFileSync("git", ["-C", this.folder, ...words], { encoding: "utf8" });
+    return execFileSync("git", ["-C", this.folder, ...words], { encoding: "utf8", maxBuffer: 256 * 1024 * 1024 });
   }
 
   async rollcall(...words: string[]): Promise<Ran> {

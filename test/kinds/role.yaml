@@ -42,3 +42,4 @@ dies:
       - { type: file, path: /etc/systemd/system/NAME.service, content: "[Service]\nExecStart=/bin/app\n" }
       - { type: systemd_unit, name: NAME.service, state: started, unit_file: /etc/systemd/system/NAME.service }
 runs: { host-roles/NAME.yaml: { resources: [{ type: command, run: RUN, creates: /srv/NAME-TEXT }] } }
+drained: { host-roles/NAME.yaml: { rollout: { max_unavailable: "1" }, drain: { out: take out, in: put back } } }

@@ -20,6 +20,8 @@ export const SEARCHES: readonly NamedSearch[] = [
   search("killed runs", "n1 n2 | a", "runs versions killed", 3, 50),
   search("what leaves and returns", "n1 n2 | a | remove", "runs roles roster addresses hands", 3, 300),
   search("changed variables", "n1 n2 d1 | a", "runs versions power", 3, 50, VARIABLES),
+  search("stages", "n1 n2 d1 | a | staged", "runs versions power", 3, 50),
+  search("drains and killed runs", "n1 n2 d1 | a | staged drained", "runs versions killed", 3, 50),
   search("secrets", "n1 n2 | a | secret", "runs versions secrets", 4, 100),
   search("claims and declines", "n1 n2 d1 | a", "runs versions words", 3, 200),
 ];

@@ -56,7 +56,7 @@ describe("the drift item's schema", () => {
     for (const wrong of [
       { severity: "info" },
       { action_to_apply: { verb: "unmask" } },
-      { resource: { type: "cron", id: "x" } },
+      { resource: { type: "printer", id: "x" } },
     ]) {
       expect(driftItemSchema.safeParse({ ...item("drift"), ...wrong }).success).toBe(false);
     }

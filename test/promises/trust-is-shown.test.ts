@@ -106,6 +106,7 @@ const NODE_KEYS: Readonly<Record<string, string | null>> = {
 };
 const FLEET_KEYS: Readonly<Record<string, string | null>> = {
   version: null,
+  stages: "[{ name: first, match: [web-01] }, { name: rest }]",
   vars: null,
   generation: null,
   fleet: `{ id: ${"ab".repeat(16)}, home: mallory/fleet }`,

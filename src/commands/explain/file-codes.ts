@@ -4,6 +4,8 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "empty-group": "No node is a member of a group. A node must fit every selector of match:, or be listed under nodes:.",
   "group-conflict": "Two groups of a node set a variable or fact differently. Give one a higher priority:.",
   "unknown-group": "No node is in a group of that name. Groups are the files of roster/groups/.",
+  "invalid-stage": "A stage has no node, no match, or the name of another. Correct stages: in roster/fleet.yaml.",
+  "stage-not-ready": "An earlier stage is not applied, or its soak has not ended. Wait, or promote with --reason.",
   "jinja-not-enabled": "A role contains Jinja, which is shipped as text. Add syntax: jinja to have it rendered.",
   "missing-fact":
     "A template reads a fact that the roster lacks, so the role waits there: rollcall node facts --write.",

@@ -17,6 +17,8 @@ export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
   ignore: "A difference does not count for a while, with a reason.",
   "last-healthy": "While this wave runs, no other healthy node of its kind is left.",
   node: "The merge would reach a node that the reviewed plan did not reach.",
+  "no-gate": "Nothing waits for this approval. rollcall board shows what the rollout waits for.",
+  setting: "A setting changes that decides how nodes are reached, in which order they change, or who can read secrets.",
   "node-leaves":
     "A node leaves the roster. What was applied there stays. To remove our own files: rollcall node leave NODE.",
   risk: "The merge would do something riskier than the reviewed plan.",
@@ -48,6 +50,7 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   "never-reported": "The node has never been read. The next run reads it.",
   stale: "The node has not answered for too long.",
   "waits-for-secret": "The last run did not have a secret that the unit names. Set it for the next run.",
+  drained: "The node was taken out of service for a change. The next run puts it back if it is healthy.",
   "stale-secret":
     "A run had an earlier value of a secret, and did not apply it. Update the value, or name it in ROLLCALL_RESTORE_SECRETS.",
   unhealthy: "A health check fails on the node. Repair the service; the next audit or run notices its recovery.",

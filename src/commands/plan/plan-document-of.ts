@@ -8,10 +8,12 @@ import { olderCommits, planItems, visitsOf } from "../../engine/predict/plan-ite
 import { withPossibleItems } from "../../engine/predict/possible-items.ts";
 import type { PredictionInput } from "../../engine/predict/prediction.ts";
 import { sourceOfThen } from "../../engine/predict/renamed-nodes.ts";
+import { together } from "../../engine/run/joint-waves.ts";
 import { type Diagnostic, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
+import type { Marker } from "../../model/record/marker.ts";
 import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts";
-import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
+import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
 import type { KeptRecord } from "../../ports/earlier-runs.ts";
@@ -228,7 +230,13 @@ function planAsRun(state: DesiredState, record: ObservedRecord, now: Date): Flee
     planFleet(state, record, now, { heal: state.fleet.drift.heal, readFirst }).units;
   const [units, later] = [after(unread), after(new Set(state.nodes.map(({ name }) => name)))];
   const first = units.findIndex(({ next }) => next.kind === "start");
-  return { ...plan, units: units.map((unit, index) => (index > first ? (later[index] ?? unit) : unit)) };
+  const markerOn = (node: string, id: string): Marker | undefined =>
+    record.states.get(node)?.markers.find(({ unit }) => unit === id);
+  const withFirst = new Set<UnitPlan>(together(units, { markerOn }));
+  return {
+    ...plan,
+    units: units.map((unit, index) => (index > first && !withFirst.has(unit) ? (later[index] ?? unit) : unit)),
+  };
 }
 
 function findingsOf(diagnostics: readonly Diagnostic[]) {

@@ -10,6 +10,7 @@ import { renderSignalled } from "../../render/run/rollout.ts";
 import { isKept } from "../../units/kinds.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { signalGroup } from "./group.ts";
+import { promote } from "./promote.ts";
 import { noRollout } from "./rollout-read.ts";
 import {
   chosenRollout,
@@ -37,12 +38,21 @@ export interface Word {
   readonly runId: string;
 }
 
+export interface OperatorCommand extends Omit<Word, "say"> {
+  readonly say: Word["say"] | "promote";
+}
+
 /**
  * `rollout pause|resume|cancel|force|skip|rollback|retry|start UNIT`: one event in the log, refused where the
  * newest state would not take it. No lock is taken: a run at work reads it before its next wave. 0 said, or nothing to
  * say · 1 the record could not be written · 2 refused (DESIGN §5).
  */
-export async function runRolloutSignal(ports: RolloutPorts, word: Word): Promise<CommandResult> {
+export async function runRolloutSignal(
+  ports: RolloutPorts,
+  { say, ...request }: OperatorCommand,
+): Promise<CommandResult> {
+  if (say === "promote") return promote(await readRollouts(ports), request, ports.clock.now());
+  const word = { ...request, say };
   const usage = usageOf(word);
   if (usage !== null) return refused(usage, EXIT.usage);
   const view = await readRollouts(ports);

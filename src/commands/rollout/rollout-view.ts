@@ -2,6 +2,7 @@ import { loadDesired } from "../../desired/load-desired.ts";
 import { nearest } from "../../desired/schema/nearest.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { unitId } from "../../model/scalar.ts";
+import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { standingPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type GroupStanding, groupStandings } from "../../plan/groups/group-standing.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
@@ -18,6 +19,8 @@ export type RolloutPorts = Pick<Ports, "repository" | "store" | "clock">;
 
 export interface RolloutView {
   readonly store: ObservedStore;
+  /** null: main is not there or not valid. */
+  readonly plans: readonly UnitPlan[] | null;
   /** What was last carried out; null: nothing was. */
   readonly reconciled: ObservedRecord["reconciled"];
   /** All rollouts of the record, by id. */
@@ -47,6 +50,7 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   const plans = state === null || !merged ? null : standingPlan(state, record, ports.clock.now()).units;
   return {
     store,
+    plans,
     reconciled: record.reconciled,
     rollouts: foldAll(record.rollouts),
     wanted: plans === null ? null : new Map(plans.map(({ unit }) => [unit.id, unit.digest])),

@@ -26,6 +26,7 @@ export function assembleRole(
     onRelease: file.on_release,
     reboot: file.reboot ?? "never",
     rollout: file.rollout,
+    drain: file.drain,
     resources: resourcesOf(file),
     digest: roleDigest(file),
   }));

@@ -21,6 +21,7 @@ import { resourceIds } from "./resource-ids.ts";
 import { listedSecrets, resourceProblems } from "./resource-problems.ts";
 import { auditChecks, editedFiles, notifiedUnits } from "./resource-references.ts";
 import type { Rule } from "./rule.ts";
+import { drainHosts, stageMembers } from "./stages.ts";
 import { templates } from "./templates.ts";
 import { unloadedNetwork } from "./unloaded-network.ts";
 import { unrenderedJinja } from "./unrendered-jinja.ts";
@@ -41,6 +42,8 @@ const RULES: readonly Rule[] = [
   rolloutOrder,
   knownSelectors,
   templates,
+  stageMembers,
+  drainHosts,
   groupConflicts,
   emptyGroups,
   unrenderedJinja,

@@ -17,6 +17,7 @@ import { secretRef, secretRefText, secretVariable } from "../../model/secret/sec
 import type { Fleet } from "../desired-state.ts";
 import { parcelId } from "./parcel.ts";
 import { fleetRollout } from "./rollout.ts";
+import { stagesSchema } from "./stages.ts";
 import { variables } from "./variables.ts";
 
 /** A git branch name, as far as `git check-ref-format` can be told from the text. */
@@ -152,6 +153,7 @@ const fleetKeys = z.strictObject({
     .optional()
     .meta({ readOnly: true })
     .describe("Written by `rollcall migrate`, and needed to read older commits and nodes. Do not edit it."),
+  stages: stagesSchema,
   vars: variables.describe("[Variables](variables.md) of all nodes. They replace the defaults of roles."),
   withdrawn: z
     .array(z.strictObject({ parcel: parcelId, reason: text, by: text, at: moment }))
@@ -192,6 +194,7 @@ function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
     notify: keys.notify === undefined ? null : { url: secretRefText(keys.notify.url.secret_ref), on: keys.notify.on },
     withdrawn: keys.withdrawn,
     vars: keys.vars,
+    stages: keys.stages,
     ...(keys.migrated !== undefined && { removeOnRelease: keys.migrated.remove_on_release }),
   };
 }

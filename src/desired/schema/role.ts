@@ -4,6 +4,7 @@ import { onlyFor } from "../../resources/common-keys.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { stepText, verifyReader } from "../../resources/procedure/verify.ts";
 import { rolloutOverrides } from "./rollout.ts";
+import { drainSchema } from "./stages.ts";
 import { variables } from "./variables.ts";
 
 const ROLE_KEYS = {
@@ -38,6 +39,7 @@ const ROLE_KEYS = {
     ),
   vars: variables.describe("Defaults of its [variables](variables.md)."),
   rollout: rolloutOverrides,
+  drain: drainSchema,
   health: z
     .array(z.union([stepText, ...verifyReader.options]))
     .default([])

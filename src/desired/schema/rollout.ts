@@ -70,6 +70,11 @@ export const rolloutOverrides = z
       .describe(
         "Roles that go first across the fleet: this one waits while they have due nodes, except nodes marked down.",
       ),
+    max_unavailable: positiveInteger
+      .optional()
+      .describe(
+        "How many of its nodes in one stage may be changing, drained or unhealthy at once, whichever role or parcel changes them.",
+      ),
     canary: name.optional().describe("The node that goes first, instead of the one that is chosen."),
     concurrent: boolean.optional().describe("Two nodes in the first wave, for what touches a lock or a counter."),
     on_failure: onFailure.optional(),
@@ -82,6 +87,7 @@ export const rolloutOverrides = z
       ...(keys.health_wait !== undefined && { healthWaitMs: keys.health_wait }),
       ...(keys.health_timeout !== undefined && { healthTimeoutMs: keys.health_timeout }),
       ...(keys.after !== undefined && { after: keys.after }),
+      ...(keys.max_unavailable !== undefined && { maxUnavailable: keys.max_unavailable }),
       ...(keys.canary !== undefined && { canary: keys.canary }),
       ...(keys.concurrent !== undefined && { concurrent: keys.concurrent }),
       ...(keys.on_failure !== undefined && { onFailure: keys.on_failure }),

@@ -5,7 +5,7 @@ import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import { checkItems } from "../../plan/document/check-items.ts";
 import { plannedItem } from "../../plan/document/planned-item.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { attemptsOf } from "../../plan/fleet/attempts.ts";
+import { reviewedNodes } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -37,7 +37,7 @@ export function visitsOf(plan: FleetPlan): ReadonlyMap<string, readonly Expected
       release: { unit: unit.id, action: "release" },
     } as const;
     const actions = new Map(unit.targets.map(({ node, action }) => [node, action]));
-    for (const node of attemptsOf(unitPlan).flat()) addTo(visits, node, visit[actions.get(node) ?? "converge"]);
+    for (const node of reviewedNodes(unitPlan)) addTo(visits, node, visit[actions.get(node) ?? "converge"]);
   }
   return visits;
 }

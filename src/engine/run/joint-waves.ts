@@ -2,8 +2,9 @@ import { inTurns } from "../../kit/in-turns.ts";
 import { plural } from "../../kit/text.ts";
 import { type StartingPlan, sharedVisits, startingPlans } from "../../plan/fleet/attempts.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
+import { turnsOf } from "../../plan/fleet/turns.ts";
 import { announceWave, nextNodes } from "./announce-wave.ts";
-import { type RolloutRun, turnsOf } from "./rollout-run.ts";
+import type { RolloutRun } from "./rollout-run.ts";
 import type { Ledger } from "./run-record.ts";
 import { RunningWave } from "./run-rollout.ts";
 
@@ -55,10 +56,8 @@ async function runTogether(plans: readonly StartingPlan[], context: RolloutRun):
   const others = `, with ${plural(waves.length - 1, "other unit")},`;
   if (first !== undefined && (await first.record("starts", others))) {
     for (const wave of waves) wave.heed();
-    const turns = turnsOf(
-      waves.map(({ unit }) => unit),
-      run.parallel,
-    );
+    const units = waves.map(({ unit }) => unit);
+    const turns = turnsOf(units, run.parallel, (node) => visits.interrupts(units, node));
     await inTurns(targets, turns, async ({ node }) => {
       const own = parts.filter(({ wave, target }) => target.node === node && !wave.isHeld);
       if (own.length === 0 || !(await stopCheck.mayGoOn())) return;

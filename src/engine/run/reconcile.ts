@@ -3,6 +3,7 @@ import type { DriftReport } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { rolloutId } from "../../model/unit.ts";
 import type { StartingPlan } from "../../plan/fleet/attempts.ts";
+import { attemptsOf } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { finishedParcels, planFleet, visitKey } from "../../plan/fleet/planner.ts";
 import { type ReconciledUnit, unfinishedNodes, unitAfter } from "../../plan/fleet/unit-after.ts";
@@ -13,6 +14,7 @@ import type { RunContext } from "../node/run-context.ts";
 import { type HandedWave, handOut, isForOthers } from "../shards/hand-out.ts";
 import type { NodeLook } from "../visit/node-look.ts";
 import type { Visits } from "../visit/visits.ts";
+import { restore } from "./drains.ts";
 import { runWaves, together } from "./joint-waves.ts";
 import type { RolloutRun, Visit } from "./rollout-run.ts";
 import type { Ledger } from "./run-record.ts";
@@ -85,6 +87,7 @@ class Reconciliation {
   readonly #request: ReconcileRequest;
   readonly #run: RunContext;
   readonly #stopCheck: StopCheck;
+  readonly #startedAt: Date;
   readonly #visits: Visit[];
   /** {@link visitKey}: each is visited once in a run, so that it ends. */
   readonly #visited = new Set<string>();
@@ -103,6 +106,7 @@ class Reconciliation {
     this.#visits = [...done];
     this.#atWork = new Set(done.map(({ unit }) => unit));
     this.#run = run;
+    this.#startedAt = run.clock.now();
     const deadline = budgetMs === null ? null : new Date(run.clock.now().getTime() + budgetMs);
     this.#stopCheck = new StopCheck({ clock: run.clock, deadline, lock: run.lock ?? null, interrupted });
   }
@@ -135,6 +139,7 @@ class Reconciliation {
   /** All that is due, and the end of it; true: operators have said something meanwhile. */
   async #rest(mayBegin: boolean): Promise<boolean> {
     const { ledger, state, reviews = [] } = this.#request;
+    if (mayBegin) await this.#restoreDrained();
     const isThrough = mayBegin && (await this.#units());
     for (const { unit, next, rollout } of this.#plan(new Set()).units) {
       const isSaid = ledger.record.rollouts.get(rolloutId(unit.id, unit.digest))?.at(-1)?.event === "completed";
@@ -164,6 +169,20 @@ class Reconciliation {
     const { generation } = state.fleet;
     const merged = reviews.length === 0 ? {} : { pull_requests: [...reviews] };
     ledger.reconciled({ v: 1, generation, commit, missing_secrets: [...missingSecrets].sort(), ...merged });
+  }
+
+  /** Puts back the healthy nodes that an earlier run left out of service, except those that this run changes again. */
+  async #restoreDrained(): Promise<void> {
+    const { state, ledger } = this.#request;
+    for (const { name: node } of state.nodes) {
+      const marker = ledger.record.states.get(node)?.markers.find(({ drained }) => drained !== undefined);
+      if (marker === undefined || !(await this.#stopCheck.mayGoOn())) continue;
+      if (this.#plan().units.some((plan) => plan.unit.id === marker.unit && attemptsOf(plan).flat().includes(node)))
+        continue;
+      const message = await restore(node, { ...this.#request, run: this.#run });
+      if (message !== null)
+        this.#visits.push({ unit: marker.unit, outcome: { node, outcome: "failed", message }, reports: [] });
+    }
   }
 
   /** False: the run ends before it. */
@@ -200,7 +219,7 @@ class Reconciliation {
       if (back.length > 0) continue;
       const plans = this.#starting(units);
       if (plans.length === 0) return true;
-      const end = await this.#carryOut(plans, { ...context, heard: this.#heard });
+      const end = await this.#carryOut(plans, { ...context, drains: context, heard: this.#heard });
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
       if (end === "silent") for (const plan of plans) await this.#findAnswering(plan);
     }
@@ -259,6 +278,7 @@ class Reconciliation {
       this.#planned = {
         of,
         plan: planFleet(state, ledger.record, now, {
+          startedAt: this.#startedAt,
           ...options,
           missingSecrets,
           visited,
@@ -273,7 +293,7 @@ class Reconciliation {
   #standing(): FleetPlan {
     const { state, ledger, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
     const { nodes: _nodes, ...everywhere } = options;
-    const wanted = { ...everywhere, missingSecrets, silentStay: true, keepsHours: true };
+    const wanted = { ...everywhere, missingSecrets, silentStay: true, keepsHours: true, startedAt: this.#startedAt };
     return planFleet(state, ledger.record, this.#run.clock.now(), wanted);
   }
 

@@ -1,10 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import type { Turns } from "../../kit/in-turns.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { RolloutEvent, RolloutTarget } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/record/rollout-event.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
-import type { Unit } from "../../units/contract.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { Applied, Visits } from "../visit/visits.ts";
 import type { Ledger } from "./run-record.ts";
@@ -18,6 +16,8 @@ export interface RolloutRun {
   readonly actor: string;
   readonly visits: Visits;
   readonly ledger: Ledger;
+  /** Absent in the jobs of a sharded wave, which never drains. */
+  readonly drains?: DrainContext;
   readonly stopCheck: StopCheck;
   readonly run: RunContext;
   /** By unit. */
@@ -41,6 +41,8 @@ export type WaveRun = Omit<RolloutRun, "actor" | "escapes" | "reviews" | "read" 
   readonly ledger: WaveLedger;
 };
 
+export type DrainContext = Pick<RolloutRun, "state" | "ledger" | "visits" | "run">;
+
 export type WaveLedger = Pick<
   Ledger,
   "append" | "mark" | "markerOn" | "report" | "heartbeat" | "mayAnswer" | "flush" | "flushedAt"
@@ -56,15 +58,4 @@ export interface Visit {
   readonly unit: string;
   readonly outcome: NodeOutcome;
   readonly reports: readonly DriftReport[];
-}
-
-/** Where services may be away, a quarter of the units' targets of a class at a time (DESIGN §3.4). */
-export function turnsOf(units: readonly Unit[], parallel: number): Turns<Pick<RolloutTarget, "node">> {
-  const classes = new Map(units.flatMap(({ targets }) => targets.map((target) => [target.node, target.class])));
-  const most = ({ targets }: Unit, name: string) => Math.floor(targets.filter((one) => one.class === name).length / 4);
-  return {
-    limit: Math.min(...units.map(({ pace }) => pace.parallel), parallel),
-    groupOf: ({ node }) => classes.get(node) ?? "",
-    most: (name) => Math.min(...units.flatMap((unit) => (unit.pace.interrupts ? most(unit, name) : []))),
-  };
 }

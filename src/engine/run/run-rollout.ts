@@ -5,7 +5,9 @@ import type { RolloutEventBody, RolloutTarget } from "../../model/record/rollout
 import { rolloutId } from "../../model/unit.ts";
 import { holdsAll } from "../../plan/fleet/next-round.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
+import { turnsOf } from "../../plan/fleet/turns.ts";
 import { isOnHold, wordsHeard } from "../../plan/rollout/holder.ts";
+import { Availability } from "../../plan/stages/availability.ts";
 import { rotatedSecrets, secretChange } from "../../record/recorded-items.ts";
 import type { Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
@@ -14,7 +16,8 @@ import { type Attempt, begunMarker, type CarriedOut, startedEvent } from "../vis
 import type { NodeLook } from "../visit/node-look.ts";
 import type { Applied } from "../visit/visits.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
-import { turnsOf, type WaveRun } from "./rollout-run.ts";
+import { drain, restore } from "./drains.ts";
+import type { WaveRun } from "./rollout-run.ts";
 
 /** A long wave is recorded meanwhile, and signals are read, every so many milliseconds (DESIGN §3.4). */
 const RECORD_EVERY_MS = 60_000;
@@ -60,12 +63,16 @@ export class RunningWave {
     const begun = new Set<string>();
     if (await this.record("starts")) {
       this.heed();
-      await inTurns(able, turnsOf([this.unit], this.#context.run.parallel), async (target) => {
-        if (this.isHeld || !(await this.#context.stopCheck.mayGoOn())) return;
-        begun.add(target.node);
-        await this.visit(target);
-        await this.recordMeanwhile([this]);
-      });
+      await inTurns(
+        able,
+        turnsOf([this.unit], this.#context.run.parallel, (node) => this.#context.visits.interrupts([this.unit], node)),
+        async (target) => {
+          if (this.isHeld || !(await this.#context.stopCheck.mayGoOn())) return;
+          begun.add(target.node);
+          await this.visit(target);
+          await this.recordMeanwhile([this]);
+        },
+      );
       await this.readAgain();
     }
     this.close(able.filter(({ node }) => !begun.has(node)));
@@ -126,9 +133,10 @@ export class RunningWave {
 
   /** Recorded before the first step, of each node on which there is one (DESIGN §3.4). */
   #begin(targets: readonly RolloutTarget[], machineOn: (target: RolloutTarget) => string | null): void {
-    const { ledger, run, state } = this.#context;
+    const { ledger, run, state, drains } = this.#context;
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
+    const availability = drains && new Availability(state, drains.ledger.record);
     for (const target of targets) {
       const node = nodes.get(target.node);
       if (node === undefined) continue;
@@ -136,14 +144,41 @@ export class RunningWave {
       const before = ledger.markerOn(target.node, unit.id);
       this.#before.set(target.node, before);
       const marker = begunMarker(before, visited);
-      ledger.mark(target.node, marker);
+      const drained = [
+        ...new Set([
+          ...(marker.drained ?? []),
+          ...(availability?.drained(unit, node.name) ?? []).map(({ name }) => name),
+        ]),
+      ];
+      ledger.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
       this.#append(startedEvent(target.node, marker));
     }
   }
 
   async visit(target: RolloutTarget): Promise<void> {
     const attempt = this.attemptOn(target);
-    this.visited(target, attempt, await this.#context.visits.carryOut(this.unit, target, attempt, this.#context.run));
+    const { visits, run, onNode, drains } = this.#context;
+    const { node } = target;
+    const { marker } = attempt;
+    const failure =
+      drains && marker?.drained && this.#before.has(node) ? await drain(node, marker.drained, drains) : null;
+    if (marker !== undefined && failure !== null) {
+      const outcome = { node, outcome: "failed", message: failure.message } as const;
+      run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
+      this.#settle(node, {
+        outcome,
+        marker: failure.isUndone ? null : { ...marker, result: "differs" },
+        look: null,
+        drift: [],
+      });
+      return;
+    }
+    this.visited(target, attempt, await visits.carryOut(this.unit, target, attempt, run));
+    const message = drains && marker?.drained ? await restore(node, drains) : null;
+    if (message === null) return;
+    // Each further node would stay out of service too.
+    this.isHeld = true;
+    onNode({ unit: this.unit.id, outcome: { node, outcome: "failed", message }, reports: [] });
   }
 
   /** `waves`: all that share its visits. */

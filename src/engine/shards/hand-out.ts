@@ -2,6 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { contentsIn } from "../../model/file-content.ts";
 import type { StartingPlan } from "../../plan/fleet/attempts.ts";
+import { mayInterrupt } from "../../plan/stages/availability.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 import { announceWave, type WavePlan } from "../run/announce-wave.ts";
@@ -38,6 +39,9 @@ export function sizeOf({ unit, shards }: HandedWave) {
 export function isForOthers({ unit, next, asked, proved }: StartingPlan, size: number, state: DesiredState): boolean {
   if (asked !== null || (unit.mustFailFirst && proved.length === 0)) return false;
   if ((next.waves[0]?.length ?? 0) <= size) return false;
+  // Drains are run and recorded by the job that holds the lock.
+  if ([...state.roles.values()].some((role) => role.drain !== undefined && mayInterrupt(unit, role, state)))
+    return false;
   return (
     contentsIn([state.roles, state.parcels]).reduce((sum, content) => sum + content.size, 0) <= SHARD_CONTENT_LIMIT
   );

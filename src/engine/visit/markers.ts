@@ -121,6 +121,7 @@ function marker(before: Marker | undefined, result: Marker["result"], visited: V
     run_id: run.runId,
     at: at.toISOString(),
     ...(requires.length === 0 ? {} : { requires: [...requires] }),
+    ...(before?.drained && { drained: before.drained }),
     failures,
     proved: result === "released" ? (before?.proved ?? null) : provedBefore(before),
   };

@@ -2,12 +2,14 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { WayBack } from "../../model/node/node-effect.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
+import { unitKey } from "../../model/node/node-question.ts";
 import type { RolloutTarget } from "../../model/record/rollout-event.ts";
-import { ownerOf } from "../../model/unit.ts";
+import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { SecretValues, VisitKind } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { isStillRead } from "../../units/index.ts";
 import { expectingHealth } from "../node/health-expectation.ts";
@@ -25,13 +27,14 @@ import {
 } from "../node/observe-node.ts";
 import { KeyTrial } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { convergeNode } from "./converge-node.ts";
+import { carryOutSteps, convergeNode } from "./converge-node.ts";
 import { withoutEnd } from "./endless-visits.ts";
 import { asApart, carriedOut, jointVisit, type Part } from "./joint-visit.ts";
 import { type Attempt, type CarriedOut, gradeOf, markerOf, visitKind } from "./markers.ts";
 import { afterNeededReboot } from "./needed-reboot.ts";
 import { type NodeLook, noLook } from "./node-look.ts";
-import { verdictAsRead } from "./node-verdict.ts";
+import { outputFilter, verdictAsRead } from "./node-verdict.ts";
+import { errorSummary } from "./service-failures.ts";
 import { withPayloads } from "./shipped-payloads.ts";
 import { withConflicts } from "./unit-conflicts.ts";
 import { forgetWaysBack, settledVisit, takenBackLate, undoneAlone } from "./way-back.ts";
@@ -65,6 +68,7 @@ export class Visits {
   readonly #nodes: ReadonlyMap<string, Node>;
   readonly #machines: Machines;
   readonly #key = new KeyTrial();
+  readonly #commands = new Map<string, Promise<unknown>>();
   readonly #record: VisitsOptions["record"];
   readonly #now: Date;
   readonly #looks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();
@@ -241,6 +245,59 @@ export class Visits {
       return [{ outcome, marker, look: newReport(whole.observed, run.secrets), drift }];
     });
     return (await Promise.all(read)).flat();
+  }
+
+  /** Whether a change of these units may interrupt anything there. A service that starts for the first time does not. */
+  interrupts(units: readonly Unit[], name: string): boolean {
+    return units.some((unit) => {
+      const observed = unit.repeats && unit.reboot === "never" ? this.#observedFor(unit, name) : null;
+      if (
+        observed === null ||
+        observed.entries.some(({ role, release }) => release !== undefined || role.name !== ownerOf(unit.id))
+      )
+        return true;
+      const services = observed.work.roles.flatMap(({ resources }) =>
+        resources.flatMap(({ record }) => resourceType(record.type).unit?.(record) ?? []),
+      );
+      return services.some((service) => observed.facts.units.get(unitKey(service))?.activeState !== "inactive");
+    });
+  }
+
+  /** No change is running there, the role's health checks pass, and none of its services is down. */
+  async isServing(name: string, role: string, run: RunContext): Promise<boolean> {
+    await this.look([name], run);
+    const observed = this.#observed(name, new Set([role]));
+    if (observed === null || observed.facts.busy) return false;
+    // After a rollback the node lacks what only the new version has, checks included.
+    const applied =
+      this.#record.states.get(name)?.markers.find(({ unit }) => unit === unitOfOwner(role))?.proved?.resources ?? [];
+    return !observed.entries.some(
+      ({ resource: { record }, item }) =>
+        applied.some(({ id }) => id === record.id) && (isHealthCheck(record) || item.observed?.active === false),
+    );
+  }
+
+  /** Runs a command that belongs to no resource, one at a time on each node. Returns why it failed. */
+  runOn(name: string, what: string, text: string, run: RunContext): Promise<string | null> {
+    const result = Promise.resolve(this.#commands.get(name)).then(async () => {
+      this.#looks.delete(name);
+      const [look] = await this.look([name], run);
+      const observed = this.#observed(name, new Set());
+      if (observed === null || look?.outcome) return look?.outcome?.message ?? "it could not be read";
+      const done = await carryOutSteps(
+        observed,
+        [{ role: what, resource: what, needs: [], effects: [{ do: "run-command", run: text, creates: null }] }],
+        run,
+      );
+      if (done.kind === "failure") return done.message;
+      this.#keep(name, this.#whole(done.after), run);
+      const failed = done.results.find(({ state }) => state !== "done");
+      return failed === undefined
+        ? null
+        : errorSummary([failed.detail], outputFilter(observed, run.secrets.redact)) || "it failed";
+    });
+    this.#commands.set(name, result);
+    return result;
   }
 
   /** At the end of a run: nobody takes back what was applied. */

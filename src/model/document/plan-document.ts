@@ -102,7 +102,7 @@ const item = z.strictObject({
   /** Every text of it that a shell of the node may run, whole. */
   runs: z.array(
     z.strictObject({
-      step: z.enum(["apply", "verify", "rollback", "health", "validate"]),
+      step: z.enum(["apply", "verify", "rollback", "health", "validate", "drain out", "drain in"]),
       text: z.string(),
       as: words,
     }),
@@ -211,6 +211,17 @@ const plannedUnit = z.strictObject({
   }),
   /** For those who decide. */
   notes: z.array(words),
+  /** Absent in a fleet without stages. `groups` also has what waiting stages will get, and `waves` does not. */
+  stages: z
+    .array(
+      z.strictObject({
+        name: label,
+        nodes: z.array(label),
+        state: z.enum(["skipped", "open", "blocked", "soaking", "approval"]),
+        detail: words,
+      }),
+    )
+    .optional(),
   duration: z.strictObject({
     /** From how long it took before; null: it never ran. */
     expected_ms: count.nullable(),

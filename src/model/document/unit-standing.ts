@@ -15,6 +15,8 @@ export const STANDINGS = [
   "due",
   /** Scheduled runs go on with it when `rollout.hours` open. */
   "out-of-hours",
+  /** A stage waits for a soak or an approval. */
+  "staged",
   /** For another unit, or for a secret. */
   "waiting",
   /** An operator stopped it. */

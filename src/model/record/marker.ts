@@ -66,6 +66,8 @@ export const markerSchema = z.strictObject({
   at: moment,
   /** Units on which what is there of it may rest, so that they leave after it; left out: none. */
   requires: z.array(unitId).optional(),
+  /** Roles for which this change took the node out of service. Recorded before `drain.out`, and removed after `drain.in`. */
+  drained: z.array(label).optional(),
   /** How many different changes in a row failed here. */
   failures: count,
   /** null: nothing of it was ever proved here. */

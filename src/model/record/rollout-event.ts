@@ -111,6 +111,14 @@ const BODIES = [
   z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count }),
   /** Every target is applied: what `revert` goes back to. */
   z.strictObject({ event: z.literal("completed") }),
+  /** An operator opened a stage for the results with this digest, and for the nodes that release the unit. */
+  z.strictObject({
+    event: z.literal("promoted"),
+    stage: label,
+    version: digest,
+    leaving: z.array(label),
+    overrides: z.boolean(),
+  }),
   z.strictObject({ event: z.literal("superseded"), by: words }),
   /** An operator takes back what was signalled, and every failure with it: `rollout start` (DESIGN §3.4). */
   z.strictObject({ event: z.literal("start-requested"), reason: words.nullable() }),

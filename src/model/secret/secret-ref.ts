@@ -67,7 +67,7 @@ const PROBLEMS: Readonly<Record<SecretScheme, (target: string) => string | null>
       return "must name a file of the repository by a plain path: no leading /, //, ./, ../ or .git";
     return path.endsWith(".age")
       ? null
-      : "must name a secret of `rollcall secret set`, or an encrypted file whose name ends in .age";
+      : "must name a secret of `rollcall secret set NAME`, or an encrypted file whose name ends in .age";
   },
 };
 

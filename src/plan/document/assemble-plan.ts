@@ -14,6 +14,7 @@ import type { ObservedRecord } from "../../record/observed-record.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptsOf, sharedVisits, startingPlans } from "../fleet/attempts.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
+import { Availability } from "../stages/availability.ts";
 import { downStanding } from "../status/down-verdict.ts";
 import { silenceOf } from "../status/reachability.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
@@ -139,6 +140,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     healthy: plans.length === 0 ? new Map() : healthyByClass(source, nodes),
     versionBefore: (plan) => versionBefore(plan, source),
     items: source.items,
+    availability: new Availability(source.state, source.record),
     nodeDurations: nodeDurations(source.record),
     scheduleMs: source.scheduleMs,
   };

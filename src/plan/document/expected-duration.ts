@@ -1,6 +1,14 @@
+import type { DesiredState } from "../../desired/desired-state.ts";
+import { groupBy } from "../../kit/group-by.ts";
+import type { PlannedGroup } from "../../model/document/plan-document.ts";
 import type { RolloutEvent } from "../../model/record/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { assignmentsOf } from "../../units/index.ts";
+import { attemptsOf } from "../fleet/attempts.ts";
+import type { UnitPlan } from "../fleet/fleet-plan.ts";
+import { turnsOf } from "../fleet/turns.ts";
 
 /** By unit: milliseconds that a node took, the median of all that are on record. */
 export function nodeDurations({ rollouts }: ObservedRecord): ReadonlyMap<string, number> {
@@ -13,14 +21,38 @@ export function nodeDurations({ rollouts }: ObservedRecord): ReadonlyMap<string,
   return new Map([...taken].flatMap(([unit, values]) => (values.length === 0 ? [] : [[unit, median(values)]])));
 }
 
-/** Waves one after the other, in each `parallel` nodes at a time; null: it never ran before. */
+/** The turns of all waves, each as long as a node took before and at least its health wait. null: neither is known. */
 export function expectedDuration(
-  waves: readonly (readonly string[])[],
+  plan: UnitPlan,
+  groups: readonly PlannedGroup[],
   perNode: number | undefined,
-  parallel: number,
+  state: DesiredState,
 ): number | null {
-  if (perNode === undefined) return null;
-  return waves.reduce((sum, wave) => sum + Math.ceil(wave.length / parallel) * perNode, 0);
+  const { unit } = plan;
+  const waves = attemptsOf(plan);
+  const first = state.nodes.find(({ name }) => name === waves[0]?.[0]);
+  const assignment = first && assignmentsOf(first, state).find((one) => one.unit === unit.id);
+  const hasChecks = assignment?.resources.some(({ record }) => isHealthCheck(record));
+  const waits = groups.some(
+    ({ items }) => hasChecks || items.some(({ verb, params }) => verb === "start" && params.reload !== true),
+  );
+  const waitMs = waits ? (assignment?.healthWaitMs ?? 0) : 0;
+  if (perNode === undefined && waitMs === 0) return null;
+  const fresh = new Set(
+    groups.flatMap(({ nodes, items }) =>
+      items.some(({ verb, basis }) => verb === "start" && basis === "unknown") ? nodes : [],
+    ),
+  );
+  const { limit, groupOf, most } = turnsOf([unit], state.fleet.rollout.parallel, (node) => !fresh.has(node));
+  const turns = waves.map((wave) =>
+    Math.max(
+      wave.length / limit,
+      ...[...groupBy(wave, (node) => groupOf({ node }))].map(
+        ([group, nodes]) => nodes.length / Math.max(1, most(group)),
+      ),
+    ),
+  );
+  return turns.reduce((sum, count) => sum + Math.ceil(count), 0) * Math.max(perNode ?? 0, waitMs);
 }
 
 function durationsIn(events: readonly RolloutEvent[]): number[] {

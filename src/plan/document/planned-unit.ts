@@ -5,12 +5,16 @@ import { compareText } from "../../kit/compare-text.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import { some } from "../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import type { Unit } from "../../units/contract.ts";
-import { attemptsOf } from "../fleet/attempts.ts";
+import { attemptsOf, reviewedNodes } from "../fleet/attempts.ts";
+import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { escapesOf, type UnitNext, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { hoursOf } from "../fleet/next-round.ts";
+import type { Availability } from "../stages/availability.ts";
 import { blastRadius, type HealthyByClass, wavesWithRestarts } from "./blast-radius.ts";
+import { withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
 import { failureWords, rollsBackAutomatically } from "./failure-words.ts";
 import { unreadFiles } from "./unread-files.ts";
@@ -19,6 +23,7 @@ import { unreadFiles } from "./unread-files.ts";
 export interface UnitContext {
   readonly state: DesiredState;
   readonly healthy: HealthyByClass;
+  readonly availability: Availability;
   /** By unit: the version that the base has; null: it has none of it. */
   readonly versionBefore: (plan: UnitPlan) => number | null;
   /** By unit, then by node. */
@@ -39,7 +44,9 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
   const hours = hoursOf(unit);
   const attempts = attemptsOf(plan);
   const attempted = new Set(attempts.flat());
-  const groups = groupsOf(plan, attempted, context.items.get(unit.id) ?? new Map());
+  const groups = groupsOf(plan, new Set(reviewedNodes(plan)), context.items.get(unit.id) ?? new Map()).map((group) =>
+    withDrainItems(group, unit, context.availability),
+  );
   const waves = wavesWithRestarts(attempts, groups);
   const before = new Set([...attempted].flatMap((node) => context.before.get(node) ?? []));
   const shared = context.shared.get(unit.id) ?? null;
@@ -59,7 +66,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     reasons: reasonsOf(plan),
     targets: unit.targets.map(({ node, class: ofClass, action }) => ({ node, class: ofClass, action })),
     left_out: next.kind === "start" ? [...next.leftOut] : [],
-    pending: pendingOf(plan, attempted),
+    pending: pendingOf(plan, new Set(reviewedNodes(plan))),
     after: context.order.filter((one) => before.has(one) && !isBeside(one)),
     blast_radius: { ...blastRadius(waves, groups, context.healthy), reboots: unit.reboot !== "never" },
     rollback: {
@@ -67,7 +74,11 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       on_failure: failureWords(unit, next, groups),
       automatic: rollsBackAutomatically(unit, next, groups),
     },
+    ...(plan.stages.length === 0
+      ? {}
+      : { stages: plan.stages.map(({ name, nodes, state, detail }) => ({ name, nodes: [...nodes], state, detail })) }),
     notes: [
+      ...plan.stages.map(stageNote),
       ...unit.notes,
       ...recheckNotes(groups),
       ...exampleNotes(groups),
@@ -75,7 +86,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
       ...(hours === null ? [] : [`scheduled runs continue only ${hours.text}`]),
     ],
     duration: {
-      expected_ms: expectedDuration(attempts, context.nodeDurations.get(unit.id), context.state.fleet.rollout.parallel),
+      expected_ms: expectedDuration(plan, groups, context.nodeDurations.get(unit.id), context.state),
       worst_wait_ms: context.scheduleMs,
     },
     counts: countItems(groups),
@@ -84,6 +95,12 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     escapes: escapesOf(plan),
     conflicts: [],
   };
+}
+
+function stageNote({ name, nodes, detail }: UnitStage): string {
+  return nodes.length === 0
+    ? `stage ${name} is skipped: ${detail}`
+    : `stage ${name} (${some(nodes)}) ${detail || "is part of this run"}`;
 }
 
 function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {

@@ -10,10 +10,23 @@ export function attemptsOf({ next }: UnitPlan): readonly (readonly string[])[] {
   return next.kind === "start" ? next.waves : [];
 }
 
+/** The nodes whose changes a plan shows: those of the next run, and those of stages that open later without another review. */
+export function reviewedNodes(plan: UnitPlan): readonly string[] {
+  const later =
+    plan.next.kind === "stopped" ? [] : plan.stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
+  return [...new Set([...attemptsOf(plan).flat(), ...later])];
+}
+
 /** In the order of a run: what nodes are to have, then what leaves them, in reverse, so that what others require goes last. */
 export function startingPlans(plans: readonly UnitPlan[]): readonly StartingPlan[] {
   const due = plans.filter((plan): plan is StartingPlan => plan.next.kind === "start");
-  return [...due.filter((plan) => !isLeaving(plan)), ...requiringFirst(due.filter(isLeaving).reverse())];
+  // Every unit finishes a stage before any goes on to the next.
+  const stageOfWave = ({ stages, next }: StartingPlan): number =>
+    stages.findIndex(({ nodes }) => nodes.includes(next.waves[0]?.[0] ?? ""));
+  return [
+    ...due.filter((plan) => !isLeaving(plan)).sort((a, b) => stageOfWave(a) - stageOfWave(b)),
+    ...requiringFirst(due.filter(isLeaving).reverse()),
+  ];
 }
 
 /** By what they required when they were applied: nothing declares it any more. */
@@ -38,8 +51,7 @@ function isLeaving({ next }: StartingPlan): boolean {
 /**
  * Units for which this gives the same may share the visits of their first wave; null: it goes alone. They are of one kind, were never on
  * the nodes of that wave, and require none of the units that are due: ten new roles or sixty new agents take one visit, and are recorded
- * together. What one of them does to a machine harms no further one: either all nodes that are due are in this wave, or the units have
- * nothing to do with each other.
+ * together. A failure is attributed by the step, service or health check that shows it, and a node that is cut off stops them all.
  */
 export function sharedVisits(
   { unit, next, asked }: StartingPlan,
@@ -48,7 +60,6 @@ export function sharedVisits(
 ): string | null {
   const [wave = []] = next.waves;
   const joins =
-    (unit.independent === true || next.waves.length === 1) &&
     unit.repeats &&
     unit.reboot === "never" &&
     ![...unit.requires, ...(unit.policy.after ?? [])].some((id) => due.has(id)) &&

@@ -19,6 +19,8 @@ export interface FleetPlan {
 }
 
 export interface PlanOptions {
+  /** When the run began. Absent: it is about to. */
+  readonly startedAt?: Date;
   /** What changed on nodes is repaired: `drift.heal` for a reconcile, always for an apply (DESIGN §3.2). */
   readonly heal: boolean;
   /** An operator asked for this run with `apply`. */
@@ -52,6 +54,8 @@ export interface OwnerlessRollout {
 }
 
 export interface UnitPlan {
+  /** Empty in a fleet without stages, and when nothing is due. */
+  readonly stages: readonly UnitStage[];
   readonly unit: Unit;
   /** One of each target, by node name. */
   readonly cells: readonly Cell[];
@@ -104,7 +108,12 @@ export type UnitNext =
   /** Some target is behind and no node can be visited: all are declined or down. Never green. */
   | { readonly kind: "no-node"; readonly detail: string }
   /** Another unit must come first, or the last run did not have a secret. */
-  | { readonly kind: "waiting"; readonly on: readonly string[]; readonly nodes: readonly string[] };
+  | {
+      readonly kind: "waiting";
+      readonly on: readonly string[];
+      readonly nodes: readonly string[];
+      readonly stage?: UnitStage;
+    };
 
 /**
  * What a run that was asked for some nodes only (`apply NODE…`) may attempt now. The waves stay those of all candidates, and
@@ -123,4 +132,16 @@ export interface RefusedNode {
   readonly wave: number | null;
   /** One line: who must come first. */
   readonly why: string;
+}
+
+/** Where one stage stands with a unit's change. */
+export interface UnitStage {
+  readonly name: string;
+  /** Its due nodes. */
+  readonly nodes: readonly string[];
+  readonly state: "skipped" | "open" | "blocked" | "soaking" | "approval";
+  /** Completes a sentence that begins with the stage's name. */
+  readonly detail: string;
+  /** The digest of what its nodes are to get, which a promotion names. */
+  readonly version: string;
 }

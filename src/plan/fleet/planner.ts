@@ -10,6 +10,11 @@ import { contestedBy } from "../rollout/conflicts.ts";
 import { holderOf } from "../rollout/holder.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { takenBackUnit } from "../rollout/taken-back.ts";
+import { Availability, drainedNodes } from "../stages/availability.ts";
+import type { StageContext } from "../stages/stage-gate.ts";
+import { stageContext } from "../stages/stage-gate.ts";
+import { stagedNext } from "../stages/staged-next.ts";
+import { withinBudget } from "../stages/within-budget.ts";
 import type { Cell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
 import { ignoredDrift } from "../status/ignored-drift.ts";
@@ -20,7 +25,7 @@ import { cellsOf, proofsOf, type StatusContext, seenNodes } from "../status/stat
 import { BlockedUnits, type Earlier, leavingLast, unitsRequiring } from "./blocked-units.ts";
 import { type DueOptions, type DueTarget, digestsProved, dueTarget, leftOut } from "./due-targets.ts";
 import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "./fleet-plan.ts";
-import { nextOf, opensFor } from "./next-round.ts";
+import { opensFor } from "./next-round.ts";
 import { currentRollouts, nodesBrokenBy, ownerless, rolloutsOf, supersededOf } from "./outdated-rollouts.ts";
 import { remediesOf } from "./remedies.ts";
 import { RoleOrder } from "./role-order.ts";
@@ -45,18 +50,22 @@ export function planFleet(
   const rollouts = rolloutsOf(record);
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const current = currentRollouts(units, rollouts, nodes);
+  const staging = stageContext(state, record, options.startedAt ?? now);
   const context: Context = {
     ...{ state, record, now, options, nodes },
     facts: nodeFacts(state, record, now, options.readFirst),
     seen: seenNodes({ nodes, record }),
     ...{ rollouts, current, contested: new Set([...current.values()].flatMap(contestedBy)) },
     brokenBy: nodesBrokenBy(units, current),
+    drainedNodes: drainedNodes(record),
     units: new Map(units.map((unit) => [unit.id, unit])),
     ignores: ignoredDrift(state.fleet.drift.ignore, now),
     damaged: damagedLogs(record, state.fleet.observedBranch),
     ...{ blocked: new BlockedUnits(), required: new Set(units.flatMap(({ requires }) => requires)) },
     unfinished: new Map(),
-    order: new RoleOrder(),
+    order: new RoleOrder(staging.stageOf),
+    staging,
+    availability: new Availability(state, record),
     missingSecrets: options.missingSecrets ?? new Set(record.reconciled?.missing_secrets),
   };
   const planned = units.map((unit) => planUnit(unit, context));
@@ -69,7 +78,8 @@ export function planFleet(
   };
 }
 
-interface Context extends Pick<StatusContext, "nodes" | "record" | "now" | "ignores" | "contested" | "brokenBy"> {
+interface Context
+  extends Pick<StatusContext, "nodes" | "record" | "now" | "ignores" | "contested" | "brokenBy" | "drainedNodes"> {
   readonly state: DesiredState;
   readonly options: PlanOptions;
   readonly facts: ReadonlyMap<string, NodeFacts>;
@@ -82,6 +92,8 @@ interface Context extends Pick<StatusContext, "nodes" | "record" | "now" | "igno
   readonly damaged: ReadonlyMap<string, LogDamage>;
   readonly blocked: BlockedUnits;
   readonly order: RoleOrder;
+  readonly staging: StageContext;
+  readonly availability: Availability;
   /** By group: the component that the others wait for. */
   readonly unfinished: Map<string, string>;
   /** Units that others require. */
@@ -101,34 +113,50 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const proofs = withSkippedMacs(unit, proofsOf(unit, { ...context, rollout }, context.seen), rollout, context);
   const cells = cellsOf(unit, { ...statusContext(context), rollout, open, held, damage, missing }, proofs);
   const all = dueOf(unit, { cells, proofs }, { rollout, open }, context);
-  const blockers = [...missing, ...context.order.blockers(unit)];
+
   const waiting = new Map(
-    (blockers.length + unit.requires.length + earlier.size === 0 ? [] : all).flatMap(({ candidate }) => {
-      const { node, action, away } = candidate;
-      // It waits for nothing but its own return.
-      if (away) return [];
-      const on =
-        action === "release" ? (earlier.get(node) ?? []) : [...blockers, ...blocked.before(node, unit.requires)];
-      return on.length === 0 ? [] : [[node, on] as const];
-    }),
+    (missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size === 0 ? [] : all).flatMap(
+      ({ candidate }) => {
+        const { node, action, away } = candidate;
+        // It waits for nothing but its own return.
+        if (away) return [];
+        const on =
+          action === "release"
+            ? (earlier.get(node) ?? [])
+            : [...missing, ...context.order.blockers(unit, node), ...blocked.before(node, unit.requires)];
+        return on.length === 0 ? [] : [[node, on] as const];
+      },
+    ),
   );
   const due = waiting.size === 0 ? all : all.filter(({ candidate }) => !waiting.has(candidate.node));
   const proved = provedOn(unit, { cells, proofs });
-  const alone = nextOf({
-    ...{ unit, cells, rollout, held, due, proved },
-    released: releasedOn(due, unit, context),
-    leftOut: cells.flatMap((cell) => leftOut(cell) ?? []),
-    visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
-    atOnce: options.atOnce === true,
-    opens: options.keepsHours === true ? opensFor(unit, context.now) : null,
-    remedies: (failed) => remediesOf(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
-  });
+  const {
+    next: alone,
+    stages,
+    witnesses,
+  } = stagedNext(
+    {
+      ...{ unit, cells, rollout, held, due, proved },
+      released: releasedOn(due, unit, context),
+      leftOut: cells.flatMap((cell) => leftOut(cell) ?? []),
+      visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
+      atOnce: options.atOnce === true,
+      opens: options.keepsHours === true ? opensFor(unit, context.now) : null,
+      remedies: (failed) => remediesOf(unit, failed, rollout, { ...context, isSomewhere: proved.length > 0 }),
+    },
+    all,
+    context.staging,
+    (planned) => withinBudget(planned, unit, context.availability),
+  );
   const next = inItsTurn(unit, afterWaiting(unit, waiting, stoppedBy(damage, alone, rollout)), context);
   const asked = options.nodes === undefined ? null : askedOf(next, options.nodes, due);
   const moved = unit.repeats ? [] : unit.targets.filter((_, index) => needsCheck(proofs[index]));
   const unread = new Set([
     ...unreadOn(unit, cells, context),
     ...movedSince(open, context),
+    ...witnesses,
+    // A budget is only as good as the knowledge of who is healthy.
+    ...(next.kind === "start" ? context.availability.peers(unit, next.waves.flat()) : []),
     ...moved.map(({ node }) => node),
   ]);
   const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));
@@ -152,6 +180,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
       unread: [...unread],
       after: requiringOf(unit, all, context),
     },
+    stages,
     supersedes: supersededOf(unit, own, rollout),
   };
 }
@@ -292,6 +321,7 @@ function stoppedBy(damage: LogDamage | null, next: UnitNext, rollout: Rollout | 
 }
 
 function afterWaiting({ enforced }: Unit, waiting: ReadonlyMap<string, readonly string[]>, next: UnitNext): UnitNext {
+  if (next.kind === "waiting" && next.stage?.state !== "blocked") return next;
   if (!enforced || waiting.size === 0 || next.kind === "start" || next.kind === "stopped") return next;
   return { kind: "waiting", on: [...new Set([...waiting.values()].flat())].sort(), nodes: [...waiting.keys()] };
 }
@@ -300,7 +330,18 @@ function statusContext(context: Context) {
   const { state, nodes, record, now, options, ignores, contested, brokenBy } = context;
   const { generation, rollout: policy } = state.fleet;
   const staleMs = policy.heartbeatStaleMs;
-  return { nodes, record, ignores, contested, brokenBy, now, staleMs, heal: options.heal, generation };
+  return {
+    nodes,
+    record,
+    ignores,
+    contested,
+    brokenBy,
+    drainedNodes: context.drainedNodes,
+    now,
+    staleMs,
+    heal: options.heal,
+    generation,
+  };
 }
 
 function dueOf(

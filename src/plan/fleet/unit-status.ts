@@ -5,7 +5,7 @@ import { parseUnit } from "../../model/unit.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Cell, PendingReason } from "../status/cell.ts";
-import type { FleetPlan, UnitNext, UnitPlan } from "./fleet-plan.ts";
+import type { FleetPlan, UnitNext, UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { planFleet } from "./planner.ts";
 
 /** How a unit stands and what to do next. Whoever tells people of a unit prints this value and adds no words of its own. */
@@ -35,10 +35,19 @@ export function unitStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "cells
     case "out-of-hours":
       return { standing: next.kind, detail: `goes on ${next.opens}, or now`, hint: "rollcall reconcile" };
     case "waiting":
+      if (next.stage !== undefined) return stageStatus(unit.id, next.stage);
       return { standing: "waiting", detail: `${waitsFor(next.on)}${besideNote(unit, next)}`, hint: "" };
     default:
       return settled(unit.id, cells);
   }
+}
+
+function stageStatus(unit: string, { name, state, detail }: UnitStage): UnitStatus {
+  return {
+    standing: state === "blocked" ? "waiting" : "staged",
+    detail: `${name} ${detail}`,
+    hint: state === "approval" ? `rollcall rollout promote ${unit}` : "",
+  };
 }
 
 /** Runs have nothing more to do about it as things are. */
@@ -123,6 +132,7 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
   failed: "failed",
   "proof-lost": "drift",
   unhealthy: "failed",
+  drained: "failed",
   "stale-secret": "failed",
   "not-repeated": "drift",
   "unsupported-os": "unsupported",

@@ -141,6 +141,7 @@ function advance(draft: Draft, event: Exclude<RolloutEvent, Created | { event: "
     case "node-failed":
       moveNode(draft, event);
       return;
+    case "promoted":
     case "completed":
     case "run-ended":
       return;

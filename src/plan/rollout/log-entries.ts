@@ -53,6 +53,8 @@ function wordsOf(event: RolloutEvent, left: "released" | "taken back" | null): s
   switch (event.event) {
     case "created":
       return `${left === null ? "started" : `to be ${left}, started`} by ${event.created_by}: ${some(event.targets.map(({ node }) => node))}, generation ${event.generation}${event.commit === null ? ", not merged" : `, commit ${event.commit.slice(0, 7)}`}`;
+    case "promoted":
+      return `promoted to ${event.stage}`;
     case "escape":
       return `bypassed ${event.gate}: ${event.reason}`;
     case "reviewed":

@@ -65,6 +65,8 @@ export const PENDING_REASONS = [
   "unhealthy",
   /** The last run had an earlier value of a secret than the node has. */
   "stale-secret",
+  /** It was taken out of service for a change, and has not been put back. */
+  "drained",
   /** Another machine stands where this was applied. */
   "other-machine",
   /** The parcel ran before the node's name or address changed, and only an explicit `apply` runs it again. */
@@ -89,7 +91,7 @@ export type PendingReason = (typeof PENDING_REASONS)[number];
 
 /** No apply helps there. Each run reads the node again, to notice when it is over. */
 export function isUnrepairable(reason: PendingReason): boolean {
-  return reason === "unhealthy" || reason === "stale-secret";
+  return reason === "unhealthy" || reason === "drained" || reason === "stale-secret";
 }
 
 /** Why a pending node is not even a candidate for waves; null: it is one. */

@@ -1,4 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
+import { ownerOf } from "../../model/unit.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import { isStateDamaged } from "../../record/record-damage.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
@@ -23,6 +24,8 @@ export interface StatusContext
   readonly ignores: Ignores;
   /** Units that a later change has undone somewhere. */
   readonly contested: ReadonlySet<string>;
+  /** Nodes that are out of service for some role. */
+  readonly drainedNodes: ReadonlySet<string>;
 }
 
 /**
@@ -31,7 +34,18 @@ export interface StatusContext
  * for otherwise, and `not-for-me` from then on. What is to be released is neither declined nor claimed.
  */
 export function cellsOf(unit: Unit, context: StatusContext, proofs = proofsOf(unit, context)): Cell[] {
-  return unit.targets.map((target, index) => cellOf(unit, target, proofs[index] ?? NO_PROOF, context));
+  const cells = unit.targets.map((target, index) => cellOf(unit, target, proofs[index] ?? NO_PROOF, context));
+  return context.drainedNodes.size === 0 ? cells : cells.map((cell) => orDrained(cell, context));
+}
+
+/** A role that serves no requests is not applied, whichever unit's change left it so. */
+function orDrained(cell: Cell, { record }: StatusContext): Cell {
+  const { node, unit } = cell;
+  const marker = record.states.get(node)?.markers.find(({ drained }) => drained?.includes(ownerOf(unit)));
+  if (marker === undefined) return cell;
+  const detail = `out of service since a change of ${marker.unit}; a run puts it back once it is healthy`;
+  if (cell.state === "pending") return { ...cell, detail: `${cell.detail}; drained: ${detail}` };
+  return { node, unit, state: "pending", reason: "drained", since: marker.at, detail, hint: "rollcall reconcile" };
 }
 
 const NO_PROOF = { kind: "none" } as const;

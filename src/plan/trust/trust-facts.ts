@@ -84,6 +84,13 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
       ...{ code: "ignore" as const, node: host, subject: resource, value: `"${reason}", until ${until}` },
     })),
     ...withdrawn.flatMap(({ parcel, reason, by }) => fact("withdrawn", `"${reason}" (${by})`, parcel)),
+    ...fleet.stages.flatMap(({ name, match, soakMs, needsApproval }, index) =>
+      fact(
+        "setting",
+        `${name}: ${match.join(" ") || "the rest"}, soak ${soakMs / 1000}s, ${needsApproval ? "manual" : "no"} approval`,
+        `stages.${index}`,
+      ),
+    ),
     ...Object.entries(settings).flatMap(([key, value]) => fact("setting", value, key)),
   ];
 }

@@ -44,6 +44,8 @@ function line(event: RolloutEvent): string {
   switch (event.event) {
     case "created":
       return `waves: ${event.waves.map(namesWords).join(" → ")}`;
+    case "promoted":
+      return `promoted to ${event.stage}`;
     case "escape":
       return `gate ${event.gate} bypassed: ${event.reason}`;
     case "reviewed":

@@ -10,6 +10,7 @@ export const STANDING_WORDS: Readonly<Record<Standing, string>> = {
   due: "due",
   "out-of-hours": "outside rollout.hours",
   waiting: "waiting",
+  staged: "between stages",
   paused: "paused",
   canceled: "canceled",
   "rolled-back": "rolled back",

@@ -88,11 +88,11 @@ function countLines(document: PlanDocument, { run }: PlanFrame, detail: Detail):
 function durations({ units }: PlanDocument): readonly string[] {
   const attempted = units.filter(({ waves }) => waves.length > 0);
   const known = attempted.flatMap(({ duration }) => duration.expected_ms ?? []);
-  const waits = attempted.flatMap(({ duration }) => duration.worst_wait_ms ?? []);
+
   const sum = known.reduce((total, ms) => total + ms, 0);
-  const wait = waits.length === 0 ? "" : `, then up to ${durationWords(Math.max(...waits))} for the next scheduled run`;
+
   if (attempted.length === 0) return [];
-  return known.length < attempted.length ? [] : [`about ${durationWords(sum)}${wait}`];
+  return known.length < attempted.length ? [] : [`about ${durationWords(sum)}`];
 }
 
 /** From when the facts are; nodes with the same story share it. */

@@ -23,6 +23,11 @@ signatures: required
 ssh_signer: https://ca.example.org/1.0/ssh/sign
 shard_size: 10000
 notify: { url: { secret_ref: "env:HOOK_URL" }, on: [paused, failed, incident] }
+github: { statuses: true, deployments: false }
+vars: { domain: example.org }
+stages:
+  - { name: staging, match: ["label:env=staging"], soak: 30m }
+  - { name: production, approval: manual }
 withdrawn:
   - { parcel: 2026-05-tz, reason: "the zone is set by DHCP now", by: octocat, at: 2026-05-06T10:00:00Z }
 `,
@@ -40,6 +45,7 @@ roles: [shop]
 profiles: []
 labels: { region: eu }
 vars: { workers: "4" }
+facts: { os_family: debian, architecture: x86_64 }
 machine_id: 5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03
 agents:
   - name: scribe
@@ -69,9 +75,14 @@ risk: risky
 on_release: keep
 reboot: never
 rollout: { hours: "Mon-Fri 08:00-17:00 Europe/Berlin", parallel: 10, failure_threshold: 0.1, health_wait: 30s, canary: web-01, concurrent: false, on_failure: rollback }
+syntax: jinja
+vars: { port: 8080 }
+health:
+  - { http_ok: "http://127.0.0.1:8080/" }
+drain: { out: touch /run/shop.drained, in: rm -f /run/shop.drained }
 resources:
   - { type: package, name: shop, version: present }
-  - { type: file, path: /etc/shop.conf, content: "port = 8080\\n", mode: "0640", group: shop }
+  - { type: file, path: /etc/shop.conf, content: "port = {{ port }}\\n", mode: "0640", group: shop }
   - { type: systemd_unit, name: shop.service, state: started, enabled: true }
 `,
   "parcels/2026-11-utc/parcel.yaml": `id: 2026-11-utc

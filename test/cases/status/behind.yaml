@@ -5,6 +5,9 @@
   heartbeat: null
   log: [begin web-01, fail web-01]
   cell: { state: pending, reason: unsupported-os, hint: 'rollcall node decline web-01 role:edge --generation 42 --reason "…"' }
+- name: applied, but still out of service
+  marker: { drained: [edge] }
+  cell: { state: pending, reason: drained, hint: rollcall reconcile }
 - name: disabled in its node file
   node: { inactive: disabled }
   cell: { state: pending, reason: disabled, hint: rollcall node set web-01 enabled= --generation 42 }

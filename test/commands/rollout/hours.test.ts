@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import { turnsOf } from "../../../src/engine/run/rollout-run.ts";
+import { turnsOf } from "../../../src/plan/fleet/turns.ts";
 import { NO_RECORD } from "../../../src/record/observed-record.ts";
 import { putFile } from "../../../src/simulation/files/file-effects.ts";
 import { unitsOf } from "../../../src/units/index.ts";
@@ -92,7 +92,7 @@ it("a role that may reboot takes a quarter of a class at a time, as one that res
   const mostOf = (more: object) => {
     const { state } = loadDesired(textFiles({ ...files, "host-roles/host.yaml": role("one", more) }));
     const [unit] = state === null ? [] : unitsOf(state, NO_RECORD);
-    return unit === undefined ? null : turnsOf([unit], 50).most("web");
+    return unit === undefined ? null : turnsOf([unit], 50, () => true).most("web");
   };
   expect([mostOf({}), mostOf({ reboot: "if-needed" })]).toEqual([Number.POSITIVE_INFINITY, 2]);
 });

@@ -44,6 +44,8 @@ const FLEET_OPTIONS = [
   "shared",
   "single",
   "guarded",
+  "staged",
+  "drained",
 ] as const;
 type FleetOption = (typeof FLEET_OPTIONS)[number];
 
@@ -132,7 +134,10 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
         contents[at] = merged(contents[at], filled(content, { NODE }));
       }
   }
-  const fleet = `version: 2\ngeneration: ${generation}\nrollout: { parallel: 3 }\nsecrets: { env: [TOKEN] }\n${heal}`;
+  const stages = options.includes("staged")
+    ? "stages: [{ name: first, match: [class:desktop] }, { name: rest }]\n"
+    : "";
+  const fleet = `version: 2\ngeneration: ${generation}\nrollout: { parallel: 3 }\nsecrets: { env: [TOKEN] }\n${heal}${stages}`;
   const texts = Object.entries(contents).map(([path, content]) => [path, stringify(content, { schema: "failsafe" })]);
   return { "roster/fleet.yaml": fleet, ...Object.fromEntries(texts) };
 }

@@ -48,7 +48,10 @@ describe("secretRef", () => {
     ["file:/run/secrets/token", file],
     ["age:/etc/x.age", age],
     ["age:../x.age", age],
-    ["age:secrets/db", "must name an encrypted file whose name ends in .age"],
+    [
+      "age:secrets/db",
+      "must name a secret of `rollcall secret set NAME`, or an encrypted file whose name ends in .age",
+    ],
   ])("refuses %j", (written, message) => {
     const result = secretRef.safeParse(written);
     expect(result.success ? result.data : result.error.issues.map((issue) => issue.message)).toEqual([message]);

@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { PlannedGroup, PlannedItem } from "../../../src/model/document/plan-document.ts";
 import type { RolloutEvent } from "../../../src/model/record/rollout-event.ts";
 import { blastRadius, wavesWithRestarts } from "../../../src/plan/document/blast-radius.ts";
 import { expectedDuration, nodeDurations } from "../../../src/plan/document/expected-duration.ts";
+import { planFleet } from "../../../src/plan/fleet/planner.ts";
+import { FLEET, node as nodeFile, role, textFiles } from "../../desired/text-files.ts";
 import { NOTHING_OBSERVED } from "../../engine/predict/proved-record.ts";
 
 const restart: PlannedItem = {
@@ -85,8 +88,20 @@ describe("how long a unit takes", () => {
 
   it("counts waves one after the other, and in each as many nodes at a time as may be", () => {
     const waves = [["a"], ["b"], ["c", "d", "e", "f", "g"]];
-    expect(expectedDuration(waves, 20_000, 2)).toBe(100_000);
-    expect(expectedDuration(waves, undefined, 2)).toBeNull();
-    expect(expectedDuration([], 20_000, 2)).toBe(0);
+    const { state } = loadDesired(
+      textFiles({
+        "roster/fleet.yaml": `${FLEET}rollout: { parallel: 2 }\n`,
+        "roster/nodes/a.yaml": nodeFile("a", "roles: [web]\n"),
+        "host-roles/web.yaml": role("web", "", "\n  - { type: directory, path: /srv/web }"),
+      }),
+    );
+    const [plan] = planFleet(state, NOTHING_OBSERVED, new Date(0)).units;
+    const duration = (waves, perNode, items = []) =>
+      expectedDuration({ ...plan, next: { ...plan.next, waves } }, [{ nodes: waves.flat(), items }], perNode, state);
+    expect(duration(waves, 20_000)).toBe(100_000);
+    expect(duration(waves, undefined)).toBeNull();
+    expect(duration([], 20_000)).toBe(0);
+    // Each of the five turns takes at least the default health wait.
+    expect(duration(waves, undefined, [{ verb: "start", params: {} }])).toBe(50_000);
   });
 });

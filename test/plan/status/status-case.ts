@@ -137,6 +137,7 @@ export function contextOf(given: StatusCase): StatusContext {
     missing: given.missing,
     ignores: () => undefined,
     contested: new Set(),
+    drainedNodes: new Set(["web-01"]),
     brokenBy: new Map(),
     now: new Date("2026-11-30T10:00:00Z"),
     staleMs: 24 * 3_600_000,

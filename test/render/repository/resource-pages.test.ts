@@ -119,7 +119,9 @@ describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the page of %s", (nam
 });
 
 it("every reason in the code is on some page", () => {
-  const further = (["patch", "procedure", "session", "upgrade", "upgrade_config"] as const).map(resourceType);
+  const further = (["facts", "health", "patch", "procedure", "session", "upgrade", "upgrade_config"] as const).map(
+    resourceType,
+  );
   const types = [...(RESOURCE_CATALOGUE as unknown as readonly ResourceType[]), ...further];
   const documented = new Set(types.flatMap((type) => reasonsOf(type)));
   const sources = readdirSync("src/resources", { recursive: true, encoding: "utf8" })

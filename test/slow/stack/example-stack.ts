@@ -26,12 +26,20 @@ export class ExampleStack {
   }
 
   async #prepare() {
-    await offerDebianPackages(this.fleet.nodes, ["haproxy", "nginx", "postgresql", "python3", "python3-psycopg2"]);
+    await offerDebianPackages(this.fleet.nodes, [
+      "haproxy",
+      "socat",
+      "nginx",
+      "postgresql",
+      "python3",
+      "python3-psycopg2",
+    ]);
     for (const folder of ["host-roles", "roster/groups", "parcels"])
       cpSync(new URL(`../../../${folder}`, import.meta.url), `${this.repository.folder}/${folder}`, {
         recursive: true,
       });
-    const settings = "defaults: { user: ops, step_timeout: 600s }\nrollout: { health_wait: 1s, health_timeout: 15s }";
+    const settings =
+      "signatures: off\ndefaults: { user: ops, step_timeout: 600s }\nrollout: { health_wait: 1s, health_timeout: 15s }";
     this.repository.write({
       "roster/fleet.yaml": exampleFile("roster/fleet.yaml").replace(/^defaults: .*/m, settings),
       "roster/known_hosts": readFileSync(this.fleet.knownHostsFile, "utf8"),

@@ -96,6 +96,54 @@ it("rotates the database password and the API token", async () => {
   await expectWorkingStack("1.1");
 });
 
+/** Sends up to 20 requests a second through the production haproxy for as long as `change` takes, and returns the failures. */
+async function lostRequests(change) {
+  await stack.output("core", "rm -f /run/stop");
+  const loop =
+    "for i in $(seq 12000); do [ ! -e /run/stop ] || break; curl -s -m 30 -o /dev/null -w '%{http_code}\\n' http://127.0.0.1/; sleep 0.05; done";
+  const load = stack.nodes.core.exec(loop, { timeoutMs: 600_000 });
+  await change().finally(() => stack.output("core", "touch /run/stop"));
+  const statuses = (await load).stdout.trim().split("\n");
+  expect(statuses.length).toBeGreaterThan(20);
+  return statuses.filter((status) => status !== "200");
+}
+
+const onWebNodes = (command) => Promise.all(["web-01", "web-02"].map((node) => stack.output(node, command)));
+
+it("loses no request in a deploy with restarts", async () => {
+  const path = "host-roles/web/files/shop.service";
+  const slowStart = repository.read(path).replace("User=", "ExecStartPre=/bin/sleep 1\nUser=");
+  const before = await onWebNodes("systemctl show -p MainPID shop");
+  expect(await lostRequests(() => expectApplied({ [path]: slowStart }))).toEqual([]);
+  for (const [index, process] of (await onWebNodes("systemctl show -p MainPID shop")).entries())
+    expect(process).not.toBe(before[index]);
+});
+
+it("loses no request in a deploy that only fails in production", async () => {
+  const path = "host-roles/web/files/nginx.conf.j2";
+  const original = repository.read(path);
+  const broken = original.replace("8000", "{{ 8000 if node.labels.env == 'staging' else 8001 }}");
+  const deploy = async () =>
+    expect(await stack.merge({ [path]: broken })).toEqual([expect.stringMatching(/web-0\d rolled-back .* 502/)]);
+  expect(await lostRequests(deploy)).toEqual([]);
+  await expectWorkingStack("1.1");
+  await expectApplied({ [path]: original });
+});
+
+it("loses no request in a patch with reboots", async () => {
+  const bootId = "cat /proc/sys/kernel/random/boot_id";
+  const before = await onWebNodes(
+    `apt-get -qq install demo-tool=1.2 >/dev/null; touch /run/reboot-required; ${bootId}`,
+  );
+  const path = "parcels/monthly-patches/parcel.yaml";
+  repository.write({ [path]: repository.read(path).replace("[all]", "[web-01, web-02]") });
+  await stack.succeed("register", "monthly-patches");
+  expect(await lostRequests(() => expectApplied())).toEqual([]);
+  expect(await onWebNodes("demo-tool")).toEqual(["demo-tool 2:0.9~rc1", "demo-tool 2:0.9~rc1"]);
+  for (const id of await onWebNodes(bootId)) expect(before).not.toContain(id);
+  await expectWorkingStack("1.1");
+});
+
 it("puts a new node into haproxy after it is healthy", async () => {
   stack.writeNode("web-03", "web-01");
   await stack.succeed("node", "facts", "web-03", "--write");

@@ -1,13 +1,13 @@
 import { nearest } from "../../../desired/schema/nearest.ts";
 import { visible } from "../../../render/text/printable.ts";
-import type { Word } from "../../rollout/rollout-signal.ts";
+import type { OperatorCommand } from "../../rollout/rollout-signal.ts";
 
 /** What somebody asked for in a comment (DESIGN §6). Anybody can write one: nothing in it is trusted, and it is near no shell. */
 export type CommentCommand =
   | { readonly kind: "help" }
   | { readonly kind: "plan"; readonly live: boolean }
   | { readonly kind: "status"; readonly unit: string }
-  | ({ readonly kind: "word" } & Pick<Word, "say" | "unit" | "nodes" | "reason" | "acceptAlreadyTrue">)
+  | ({ readonly kind: "word" } & Pick<OperatorCommand, "say" | "unit" | "nodes" | "reason" | "acceptAlreadyTrue">)
   /** For a run that has the key to the nodes. `about`: one unit, or names of nodes. */
   | { readonly kind: "run"; readonly verb: "apply" | "check" | "audit"; readonly about: readonly string[] }
   | { readonly kind: "bump" }
@@ -51,6 +51,7 @@ const ROWS = {
     usage: 'force UNIT --reason "…"',
     does: "parcels only: continue without verification; recorded as an escape",
   },
+  promote: { usage: "promote UNIT", does: "approve the next stage" },
   "approve-canary": {
     usage: "approve-canary UNIT",
     does: "breaking upgrades only: the other nodes may follow the canary",

@@ -4,7 +4,7 @@ import { markdownCode, markdownText } from "../../../render/text/markdown-text.t
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../result.ts";
 import { runRolloutStatus } from "../../rollout/rollout-read.ts";
-import { runRolloutSignal, type Word } from "../../rollout/rollout-signal.ts";
+import { type OperatorCommand, runRolloutSignal } from "../../rollout/rollout-signal.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import type { Posting } from "../plan/post-plan.ts";
 import { type PullRequestPorts, planAndTell } from "../plan/pull-request.ts";
@@ -21,7 +21,15 @@ export interface CommentWish {
 }
 
 /** Words after which there is something for a run to do. */
-const MOVES_ON: ReadonlySet<Word["say"]> = new Set(["resume", "force", "skip", "retry", "start"]);
+const MOVES_ON: ReadonlySet<OperatorCommand["say"]> = new Set([
+  "resume",
+  "force",
+  "skip",
+  "retry",
+  "start",
+  "approve-canary",
+  "promote",
+]);
 
 /**
  * `ci comment`: one `/rollcall …` (DESIGN §6). A reaction at once, the word through the same code as `rollcall rollout …`,

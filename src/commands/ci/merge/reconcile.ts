@@ -140,6 +140,9 @@ function lastWords(report: MergeReport, { exitCode }: CommandResult, refusal: Re
       todo: [stopped.reason === "unrecorded" ? stopped.hint : again],
     };
   }
+  const staged = units.filter(({ standing }) => standing === "staged").map(({ unit }) => unit);
+  if (exitCode === EXIT.ok && staged.length > 0)
+    return { standing: `waiting for the next stage: ${staged.join(", ")}`, todo };
   const later = units.filter(({ standing }) => standing === "out-of-hours").map(({ unit }) => unit);
   if (exitCode === EXIT.ok && later.length > 0)
     return { standing: `outside rollout.hours: ${later.join(", ")}; the rest is applied`, todo };

@@ -1,0 +1,66 @@
+import type { NewRolloutEvent } from "../../model/record/rollout-event.ts";
+import { rolloutId } from "../../model/unit.ts";
+import { closedStage } from "../../plan/stages/staged-next.ts";
+import { appendEvents } from "../../record/append-events.ts";
+import type { CommandResult } from "../result.ts";
+import { EXIT, refused } from "../result.ts";
+import type { RolloutView } from "./rollout-view.ts";
+
+interface PromotionRequest {
+  readonly unit: string;
+  readonly reason: string | null;
+  readonly by: string;
+  readonly runId: string;
+}
+
+/** `rollout promote UNIT`: opens the next stage for exactly what main declares now. With a reason it also overrides the earlier stages. */
+export async function promote(
+  view: RolloutView,
+  { unit: named, reason, by, runId }: PromotionRequest,
+  now: Date,
+): Promise<CommandResult> {
+  const plan = view.plans?.find(
+    ({ unit }) => unit.id === named || (named.includes("@") && `${unit.id}@${unit.digest}`.startsWith(named)),
+  );
+  const stage = closedStage(plan?.stages ?? []);
+  if (plan === undefined || stage === undefined)
+    return refused(
+      { code: "no-gate", message: `no stage of ${named} is waiting`, hint: "rollcall board" },
+      EXIT.refused,
+    );
+  const { id, digest, targets } = plan.unit;
+  const isEarly =
+    stage.state !== "approval" ||
+    plan.stages.slice(0, plan.stages.indexOf(stage)).some(({ nodes }) => nodes.length > 0);
+  if (isEarly && reason === null) {
+    const why = stage.state === "approval" ? "follows a stage that is not applied yet" : stage.detail;
+    return refused(
+      {
+        code: "stage-not-ready",
+        message: `${id}: ${stage.name} ${why}`,
+        hint: `wait, or override it: rollcall rollout promote ${id} --reason "…"`,
+      },
+      EXIT.refused,
+    );
+  }
+  const shared = { at: now.toISOString(), run_id: runId, actor: by };
+  const leaving = targets.flatMap(({ node, action }) =>
+    action === "release" && stage.nodes.includes(node) ? node : [],
+  );
+  const events: NewRolloutEvent[] = [
+    { event: "promoted", stage: stage.name, version: stage.version, leaving, overrides: isEarly, ...shared },
+  ];
+  if (isEarly && reason !== null) events.push({ event: "escape", gate: `stage ${stage.name}`, reason, ...shared });
+  const record = await view.store.record((files) => appendEvents(files, id, digest, runId, events), {
+    message: `chore(rollout): promote ${id}`,
+    lock: null,
+  });
+  if (record.kind === "failed")
+    return refused({ code: record.code, message: record.message, hint: record.hint }, EXIT.failed);
+  const message = `${id} is promoted to ${stage.name}${isEarly ? " as an override" : ""}`;
+  return {
+    exitCode: EXIT.ok,
+    document: { recorded: true, id: rolloutId(id, digest), signal: "promote", message },
+    text: () => `${message}\nnext: rollcall reconcile\n`,
+  };
+}

@@ -1,0 +1,35 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+import { resolve } from "../parcels/targets.ts";
+import { stageOf } from "../stage-of.ts";
+import { at, nodesByRole, type Rule } from "./rule.ts";
+
+/** A stage without nodes would let every change through untested. */
+export const stageMembers: Rule = ({ fleet, nodes, names }) => {
+  if (fleet === null || nodes.length < names.nodes.size) return [];
+  const { stages } = fleet.value;
+  const used = new Set(stages.length === 0 ? [] : nodes.map(({ value }) => stageOf(value, stages, names.roles)));
+  return stages.flatMap(({ name, match }, index) => {
+    const problem = (message: string, hint: string): Diagnostic =>
+      at(fleet, ["stages", index], { code: "invalid-stage", message, hint });
+    if (stages.findIndex((other) => other.name === name) < index)
+      return problem(`there are two stages named ${name}`, "Rename one.");
+    if (match.length === 0 && index < stages.length - 1)
+      return problem(`the stage ${name} has no match`, "Only the last stage takes the remaining nodes.");
+    return used.has(index) ? [] : problem(`the stage ${name} has no node`, "Correct its match:, or remove the stage.");
+  });
+};
+
+export const drainHosts: Rule = (draft) =>
+  draft.roles.flatMap((role) => {
+    const resolved = (role.value.drain?.on ?? []).map((selector) => resolve(selector, draft));
+    const problem = resolved.find((one) => one.problem !== null)?.problem;
+    if (problem) return at(role, ["drain", "on"], { code: "unknown-target", ...problem });
+    const hasHost = resolved[0]?.fits.some((node) => resolved.every(({ fits }) => fits.includes(node))) ?? true;
+    if (hasHost || !nodesByRole(draft).has(role.stem)) return [];
+    return at(role, ["drain", "on"], {
+      code: "unknown-target",
+      severity: "warning",
+      message: "no node fits all of these selectors, so nothing is drained",
+      hint: "Correct them, or remove drain:.",
+    });
+  });

@@ -1,0 +1,150 @@
+import type { DesiredState, Node, Role } from "../../desired/desired-state.ts";
+import { selects } from "../../desired/selectors.ts";
+import { stageOf } from "../../desired/stage-of.ts";
+import { cached } from "../../kit/cached.ts";
+import type { Marker } from "../../model/record/marker.ts";
+import { ownerOf, unitOfOwner } from "../../model/unit.ts";
+import type { ObservedRecord } from "../../record/observed-record.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import type { Unit } from "../../units/contract.ts";
+import { declarationsOf } from "../../units/index.ts";
+
+/** Which roles a change disturbs on a node, and how many nodes of those roles may be out of service. */
+export class Availability {
+  readonly #state: DesiredState;
+  readonly #record: ObservedRecord;
+  readonly #roles: readonly Role[];
+  readonly #nodes: ReadonlyMap<string, Node>;
+  readonly #disturbed = new Map<string, readonly Role[]>();
+  readonly #hosts = new Map<string, readonly string[]>();
+
+  constructor(state: DesiredState, record: ObservedRecord) {
+    this.#state = state;
+    this.#record = record;
+    this.#roles = [...state.roles.values()].filter(
+      ({ mode, drain, rollout }) => mode === "enforce" && (drain !== undefined || rollout.maxUnavailable !== undefined),
+    );
+    this.#nodes = new Map(this.#roles.length === 0 ? [] : state.nodes.map((node) => [node.name, node]));
+  }
+
+  /** The roles with `drain` or `max_unavailable` that this unit may interrupt there. A first install interrupts nothing. */
+  disturbed(unit: Unit, node: string): readonly Role[] {
+    const roles = cached(this.#disturbed, unit.id, () =>
+      this.#roles.filter((role) => mayInterrupt(unit, role, this.#state)),
+    );
+    return roles.filter(({ name }) => this.#serves(name, node));
+  }
+
+  drained(unit: Unit, node: string): readonly Role[] {
+    return this.disturbed(unit, node).filter(({ drain }) => drain !== undefined);
+  }
+
+  /** All nodes that count against a `max_unavailable` which a change of these nodes uses. */
+  peers(unit: Unit, nodes: readonly string[]): readonly string[] {
+    const roles = [...new Set(nodes.flatMap((node) => this.disturbed(unit, node)))].filter(
+      ({ rollout }) => rollout.maxUnavailable !== undefined,
+    );
+    return [...this.#nodes.values()]
+      .filter(({ name, down }) => down === null && roles.some((role) => this.#serves(role.name, name)))
+      .map(({ name }) => name);
+  }
+
+  /** The nodes that run a role's drain commands for this node: those of its own stage, if there are any. */
+  hosts({ name, drain }: Role, node: string): readonly string[] {
+    const on = drain?.on ?? [];
+    if (on.length === 0) return [node];
+    return cached(this.#hosts, `${name} ${this.#stageOf(node)}`, () => {
+      const fitting = this.#state.nodes.filter((host) =>
+        on.every((selector) => selects(selector, host, this.#state.roles)),
+      );
+      const near = fitting.filter((host) => this.#stageOf(host.name) === this.#stageOf(node));
+      // A balancer that is marked down or not installed yet sends no requests.
+      const isWorking = (host: Node): boolean =>
+        host.down === null && !host.inactive && on.every((selector) => !this.#awaitsInstall(selector, host));
+      return (near.length > 0 ? near : fitting).filter(isWorking).map((host) => host.name);
+    });
+  }
+
+  /** The nodes of a role, in the stage of `node`, that are drained or unhealthy. */
+  unavailable({ name }: Role, node: string): readonly string[] {
+    const isOut = (other: string): boolean =>
+      drainedRoles(this.#record, other).includes(name) ||
+      (this.#record.reports
+        .get(other)
+        ?.items.some(({ role, resource }) => role === name && this.#wasApplied(name, other, resource)) ??
+        false);
+    return [...this.#nodes.keys()].filter(
+      (other) => this.#serves(name, other) && this.#stageOf(other) === this.#stageOf(node) && isOut(other),
+    );
+  }
+
+  /** A failing check counts only if the node has passed it before: a new one may need the change. */
+  #wasApplied(role: string, node: string, check: { readonly type: string; readonly id: string }): boolean {
+    return (
+      isHealthCheck(check) && this.#markerOf(role, node)?.proved?.resources.some(({ id }) => id === check.id) === true
+    );
+  }
+
+  #awaitsInstall(selector: string, host: Node): boolean {
+    const role = this.#state.roles.get(ownerOf(selector));
+    return (
+      selector.includes(":") &&
+      role?.mode === "enforce" &&
+      !this.#serves(role.name, host.name) &&
+      !host.claims.some(({ unit }) => unit === selector)
+    );
+  }
+
+  #serves(role: string, node: string): boolean {
+    const marker = this.#markerOf(role, node);
+    return marker !== undefined && marker.proved !== null && marker.result !== "released";
+  }
+
+  #markerOf(role: string, node: string): Marker | undefined {
+    return this.#record.states.get(node)?.markers.find(({ unit }) => unit === unitOfOwner(role));
+  }
+
+  #stageOf(name: string): number {
+    const node = this.#nodes.get(name);
+    return node === undefined ? 0 : stageOf(node, this.#state.fleet.stages, this.#state.roles);
+  }
+}
+
+/** The roles for which a node is out of service, as far as observed state knows. */
+export function drainedRoles({ states }: Pick<ObservedRecord, "states">, node: string): readonly string[] {
+  return states.get(node)?.markers.flatMap(({ drained = [] }) => drained) ?? [];
+}
+
+export function drainedNodes({ states }: Pick<ObservedRecord, "states">): ReadonlySet<string> {
+  return new Set(
+    [...states].flatMap(([node, { markers }]) => (markers.some(({ drained }) => drained !== undefined) ? node : [])),
+  );
+}
+
+/** The role itself, any parcel, anything that may reboot, and a role that restarts one of its services or writes a file that one reads. */
+export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
+  if (unit.id === unitOfOwner(role.name) || !unit.repeats || unit.reboot !== "never") return true;
+  const services = role.resources.flatMap(({ record }) => resourceType(record.type).unit?.(record).name ?? []);
+  const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));
+  const unitFiles = role.resources
+    .flatMap((one) =>
+      one.content !== null && isUnitFile(declaredPath(one)) ? new TextDecoder().decode(one.content.bytes()) : [],
+    )
+    .join("\n");
+  return (declarationsOf(state).get(ownerOf(unit.id))?.resources ?? []).some((resource) => {
+    const { record } = resource;
+    const path = declaredPath(resource);
+    const named = [
+      ...(record.restarts ?? []),
+      ...(record.reloads ?? []),
+      resourceType(record.type).unit?.(record).name,
+    ];
+    return (
+      services.some((name) => named.includes(name)) ||
+      isUnitFile(path) ||
+      (path !== null && unitFiles.includes(`${path}\n`))
+    );
+  });
+}

@@ -1,0 +1,163 @@
+import type { DesiredState, Stage } from "../../desired/desired-state.ts";
+import { stageOf } from "../../desired/stage-of.ts";
+import { sha256Hex } from "../../kit/digest.ts";
+import { some } from "../../kit/text.ts";
+import type { Marker } from "../../model/record/marker.ts";
+import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import { rolloutId } from "../../model/unit.ts";
+import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { Unit } from "../../units/contract.ts";
+import type { UnitStage } from "../fleet/fleet-plan.ts";
+import type { Standing } from "../fleet/next-round.ts";
+import type { Cell } from "../status/cell.ts";
+
+export interface StageContext {
+  readonly stages: readonly Stage[];
+  /** The index of each node's stage. Empty for a fleet without stages. */
+  readonly stageOf: ReadonlyMap<string, number>;
+  readonly record: ObservedRecord;
+  /** A soak must have ended by then. A run passes its own start, because that is when it checks the earlier stages again. */
+  readonly soakedBy: Date;
+}
+
+export function stageContext(
+  { fleet: { stages }, nodes, roles }: DesiredState,
+  record: ObservedRecord,
+  soakedBy: Date,
+): StageContext {
+  return {
+    stages,
+    stageOf: new Map(stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, stages, roles)])),
+    record,
+    soakedBy,
+  };
+}
+
+export interface GateInput extends Pick<Standing, "unit" | "cells"> {
+  readonly index: number;
+  /** The nodes of this stage that wait for the gate. */
+  readonly waiting: readonly string[];
+  /** Nodes of earlier stages that this run changes first. */
+  readonly coming: ReadonlySet<string>;
+}
+
+export interface StageGate extends Pick<UnitStage, "state" | "detail" | "version"> {
+  /** Nodes of earlier stages whose health the gate relies on. */
+  readonly witnesses: readonly string[];
+}
+
+/** Whether a stage may get a unit's change. */
+export function stageGate(input: GateInput, context: StageContext): StageGate {
+  const { unit, index, coming } = input;
+  const { stages, stageOf: indexes, record } = context;
+  const results = unit.targets.flatMap(({ node, digest }) => (indexes.get(node) === index ? `${node}=${digest}` : []));
+  const version = sha256Hex(results.sort().join(" "));
+  const promotion = promotionOf(input, version, context);
+  if (promotion?.overrides)
+    return { state: "open", detail: `promoted early by ${promotion.actor}`, version, witnesses: [] };
+  const earlier = changedEarlier(input, context);
+  const gate = { version, witnesses: earlier.filter(({ isDone }) => isDone).map(({ node }) => node) };
+  const isUnreachable = (node: string): boolean => (record.heartbeats.get(node)?.failing_since ?? null) !== null;
+  const missing = earlier.filter(({ node, isDone }) => (isDone ? isUnreachable(node) : !coming.has(node)));
+  if (missing[0] !== undefined)
+    return {
+      ...gate,
+      state: "blocked",
+      detail: `waits for ${missing[0].stage.name}: ${some(missing.map(({ node, problem }) => `${node} (${problem})`))}`,
+    };
+  const approval = stages[index]?.needsApproval === true && promotion === undefined;
+  const soak = soakOf(earlier, context.soakedBy);
+  if (soak !== null)
+    return {
+      ...gate,
+      witnesses: [],
+      state: "soaking",
+      detail: `waits ${soak}${approval ? ", and then for approval" : ""}`,
+    };
+  if (approval) return { ...gate, state: "approval", detail: "waits for approval" };
+  return { ...gate, state: "open", detail: promotion === undefined ? "" : `approved by ${promotion.actor}` };
+}
+
+interface EarlierNode {
+  readonly node: string;
+  readonly stage: Stage;
+  readonly isDone: boolean;
+  readonly changedAt: number;
+  readonly problem: string;
+}
+
+/** The targets of this change in earlier stages: those that lack their result, or got it after the waiting nodes got their last. */
+function changedEarlier(
+  { unit, cells, index, waiting }: GateInput,
+  { stages, stageOf: indexes, record }: StageContext,
+): readonly EarlierNode[] {
+  const targets = new Map(unit.targets.map((target, position) => [target.node, { ...target, cell: cells[position] }]));
+  // Only a check of the node shows whether a secret from outside the repository has changed there.
+  const lastApplied = (node: string): number =>
+    isRotation(targets.get(node)?.cell) ? 0 : Date.parse(markerOf(unit, node, record)?.proved?.at ?? "") || 0;
+  const since = waiting.reduce((oldest, node) => Math.min(oldest, lastApplied(node)), Infinity);
+  const isLeaving = waiting.some((node) => targets.get(node)?.action === "release");
+  return [...indexes].flatMap(([node, own]) => {
+    const stage = stages[own];
+    if (own >= index || stage === undefined) return [];
+    const marker = markerOf(unit, node, record);
+    const { cell, digest } = targets.get(node) ?? {};
+    const changedAt = Date.parse(marker?.at ?? "");
+    const isTarget =
+      cell === undefined
+        ? isLeaving && marker?.result === "released" && changedAt >= since
+        : cell.state !== "not-for-me" && (marker?.proved?.digest !== digest || changedAt >= since);
+    return isTarget
+      ? { node, stage, changedAt, isDone: cell === undefined || cell.state === "applied", problem: problemOf(cell) }
+      : [];
+  });
+}
+
+function problemOf(cell: Cell | undefined): string {
+  if (cell?.state !== "pending") return cell?.state === "claimed" ? "only claimed" : "unreachable";
+  return ["failed", "down", "unhealthy", "unreachable"].includes(cell.reason) ? cell.reason : "not applied";
+}
+
+function soakOf(earlier: readonly EarlierNode[], now: Date): string | null {
+  const soaking = earlier.filter(({ stage }) => stage.soakMs > 0);
+  const later = soaking.find(({ isDone }) => !isDone)?.stage;
+  if (later !== undefined)
+    return `for a soak of ${later.soakMs < 120_000 ? `${later.soakMs / 1000} s` : `${Math.round(later.soakMs / 60_000)} min`} in ${later.name}`;
+  const end = soaking.reduce((latest, { changedAt, stage }) => Math.max(latest, changedAt + stage.soakMs), 0);
+  return end > now.getTime()
+    ? `for the soak to end at ${new Date(end).toISOString().slice(0, 19).replace("T", " ")} UTC`
+    : null;
+}
+
+type Promotion = Extract<RolloutEvent, { event: "promoted" }>;
+
+/** A promotion counts for the results that it named, and only once: a node that was changed since needs a new one. */
+function promotionOf(
+  { unit, index, waiting }: GateInput,
+  version: string,
+  { stages, record }: StageContext,
+): Promotion | undefined {
+  const events = record.rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];
+  const last = events.findLast(
+    (event): event is Promotion => event.event === "promoted" && event.stage === stages[index]?.name,
+  );
+  if (last === undefined) return undefined;
+  const markers = waiting.map((node) => markerOf(unit, node, record));
+  if (markers.some((marker) => marker?.result === "converged" && Date.parse(marker.at) > Date.parse(last.at)))
+    return undefined;
+  if (last.version === version) return last;
+  // A node that has released the unit is no target any more, which must not void the promotion of the others.
+  return waiting.every(
+    (node) => last.leaving.includes(node) && unit.targets.some((one) => one.node === node && one.action === "release"),
+  )
+    ? last
+    : undefined;
+}
+
+function isRotation(cell: Cell | undefined): boolean {
+  return cell?.state === "pending" && cell.reason === "secret-changed";
+}
+
+function markerOf({ id }: Unit, node: string, { states }: ObservedRecord): Marker | undefined {
+  return states.get(node)?.markers.find(({ unit }) => unit === id);
+}

@@ -1,0 +1,109 @@
+import type { UnitTarget } from "../../units/contract.ts";
+import type { DueTarget } from "../fleet/due-targets.ts";
+import type { UnitNext, UnitStage } from "../fleet/fleet-plan.ts";
+import { nextOf, type Standing } from "../fleet/next-round.ts";
+import type { StageContext, StageGate } from "./stage-gate.ts";
+import { stageGate } from "./stage-gate.ts";
+
+export interface Staged {
+  readonly next: UnitNext;
+  readonly stages: readonly UnitStage[];
+  /** Nodes to check before a stage opens. */
+  readonly witnesses: readonly string[];
+}
+
+type Start = Extract<UnitNext, { kind: "start" }>;
+
+/**
+ * Plans each stage like a fleet of its own, so that no node of a later stage can stand in for a canary. `all` has
+ * the due nodes that wait for other units too. `shape` divides the waves of one stage further.
+ */
+export function stagedNext(
+  standing: Standing,
+  all: readonly DueTarget[],
+  context: StageContext,
+  shape: (next: UnitNext) => UnitNext,
+): Staged {
+  const { unit, cells } = standing;
+  if (context.stages.length === 0 || standing.atOnce || !unit.enforced || all.length === 0)
+    return { next: shape(nextOf(standing)), stages: [], witnesses: [] };
+  const coming = new Set<string>();
+  const witnesses = new Set<string>();
+  const nexts: UnitNext[] = [];
+  const stages = context.stages.map(({ name }, index): UnitStage => {
+    const isOwn = ({ node }: { node: string }): boolean => context.stageOf.get(node) === index;
+    const own = all.filter(({ candidate }) => isOwn(candidate));
+    const nodes = own.map(({ candidate }) => candidate.node);
+    if (own.length === 0) return { name, nodes, state: "skipped", detail: "nothing to change", version: "" };
+    const exempt = exemptions(standing, own, isOwn);
+    const waiting = nodes.filter((node) => !exempt.has(node));
+    const { witnesses: relied, ...gate } =
+      waiting.length === 0 ? OPEN : stageGate({ unit, cells, index, waiting, coming }, context);
+    for (const node of relied) witnesses.add(node);
+    const due = standing.due.filter(
+      ({ candidate }) => isOwn(candidate) && (gate.state === "open" || exempt.has(candidate.node)),
+    );
+    const next = shape(
+      nextOf({
+        ...standing,
+        unit: { ...unit, targets: unit.targets.filter(isOwn) },
+        cells: cells.filter(isOwn),
+        due,
+        proved: standing.proved.filter(isOwn),
+        released: standing.released.filter(isOwn),
+      }),
+    );
+    if (due.length > 0) nexts.push(next);
+    if (next.kind === "start") for (const node of next.waves.flat()) coming.add(node);
+    return { name, nodes, ...gate };
+  });
+  const starts = nexts.filter((next) => next.kind === "start");
+  const next =
+    joined(starts) ??
+    nexts.find(({ kind }) => kind !== "nothing" && kind !== "no-node") ??
+    waitingAt(stages, standing) ??
+    nextOf({ ...standing, due: [] });
+  return { next, stages, witnesses: [...witnesses] };
+}
+
+const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] };
+
+/** Repairs, returns to a node's last applied content, rollbacks of upgrades, and new nodes that get what their stage already runs. */
+function exemptions(
+  { unit, cells }: Standing,
+  due: readonly DueTarget[],
+  isOwn: (target: UnitTarget) => boolean,
+): ReadonlySet<string> {
+  const cohorts = new Map(unit.targets.map(({ node, cohort }) => [node, cohort]));
+  const running = new Set(
+    unit.targets
+      .filter((target, index) => isOwn(target) && cells[index]?.state === "applied")
+      .map(({ cohort }) => cohort),
+  );
+  const isExempt = ({ because, candidate }: DueTarget): boolean =>
+    unit.repeats
+      ? because === "heal" || (because === "joined" && running.has(cohorts.get(candidate.node)))
+      : because === "leaving";
+  return new Set(due.filter(isExempt).map(({ candidate }) => candidate.node));
+}
+
+function joined([first, ...later]: readonly Start[]): Start | undefined {
+  if (first === undefined) return undefined;
+  return {
+    ...first,
+    waves: [first, ...later].flatMap(({ waves }) => waves),
+    targets: [first, ...later].flatMap(({ targets }) => targets),
+  };
+}
+
+function waitingAt(stages: readonly UnitStage[], standing: Standing): UnitNext | undefined {
+  const stage = closedStage(stages);
+  if (stage === undefined) return undefined;
+  // A pause is more telling than the gate behind it.
+  if (standing.held !== null) return nextOf(standing);
+  return { kind: "waiting", on: [`stage ${stage.name}`], nodes: stages.flatMap(({ nodes }) => nodes), stage };
+}
+
+export function closedStage(stages: readonly UnitStage[]): UnitStage | undefined {
+  return stages.find(({ state }) => state !== "open" && state !== "skipped");
+}
