@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -20,9 +20,13 @@ describe("npm start", () => {
   });
 
   /** Plays the demo into pipes; `onOutput` sees all of stdout so far. */
-  async function play(environment: NodeJS.ProcessEnv, onOutput = (_output: string, _stop: () => void) => {}) {
+  async function play(
+    environment: NodeJS.ProcessEnv,
+    onOutput = (_output: string, _stop: () => void) => {},
+    flags: string[] = [],
+  ) {
     const env = { ...process.env, TMPDIR: temporary, NO_COLOR: "1", FORCE_COLOR: undefined, ...environment };
-    const child = spawn(process.execPath, ["dist/demo.js"], { cwd: root, env });
+    const child = spawn(process.execPath, ["dist/demo.js", ...flags], { cwd: root, env });
     const output = { stdout: "", stderr: "" };
     child.stderr.on("data", (piece) => (output.stderr += piece));
     child.stdout.on("data", (piece) => {
@@ -33,8 +37,19 @@ describe("npm start", () => {
     return { exitCode, ...output };
   }
 
-  it("tells the whole story, and leaves nothing behind", async () => {
+  it("shows a plan, a rollout, a failed canary and drift in about 100 lines, and ends with the board's path", async () => {
     const { exitCode, stdout, stderr } = await play({});
+    expect([exitCode, stderr]).toEqual([0, ""]);
+    expect(stdout).toMatch(/│ +\+ +gzip on;.*rolled.back.*unknown directive.*changed on the node/s);
+    const lines = stdout.trimEnd().split("\n");
+    expect(lines.length).toBeLessThanOrEqual(110);
+    const board = readFileSync(lines.at(-1).replace(/^The HTML board: +/, ""), "utf8");
+    expect(board.match(/unknown directive/g)).toHaveLength(1);
+    expect(readdirSync(temporary)).toEqual([]);
+  }, 180_000);
+
+  it("plays the long tour with --full, and leaves nothing behind", async () => {
+    const { exitCode, stdout, stderr } = await play({}, undefined, ["--full"]);
     expect(stderr).not.toContain("did not come out");
     expect(exitCode).toBe(0);
     expect(stdout.match(/^(\$ rollcall|root@).*$/gm)).toEqual(
@@ -73,7 +88,7 @@ describe("npm start", () => {
       if (output.includes("$ rollcall reconcile")) stop();
     });
     expect(exitCode).toBe(130);
-    expect(stdout).not.toContain("The board");
+    expect(stdout).not.toContain("The audit");
     expect(readdirSync(temporary)).toEqual([]);
   }, 180_000);
 });

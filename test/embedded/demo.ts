@@ -1,22 +1,32 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { SHORT_STORY } from "./demo/short-story.ts";
 import { type Stage, setStage } from "./demo/stage.ts";
 import { story } from "./demo/story.ts";
-import { narrator, tell } from "./demo/tell.ts";
+import { type Audience, narrator, runQuietly, tell } from "./demo/tell.ts";
 
 /**
  * `npm start`: the main job for the reader to watch, by the real commands, over real SSH, on simulated nodes. Exit status 0
  * when the story came out as told, 1 when not, 130 when it was cut short. With `--stay` the fleet stays up afterwards.
+ * `--full` plays the long tour instead.
  */
 const here = dirname(fileURLToPath(import.meta.url));
 const say = narrator(process.stdout);
 const interruption = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => interruption.abort());
 
-const stage = await setStage(join(exampleFleet(here), "test/sample-fleet"), join(here, "main.js")).catch(cannotBegin);
+const isFull = process.argv.includes("--full");
+const commentFile = join(here, "demo-plan.md");
+const boardFile = join(here, "demo-board.html");
+const source = join(exampleFleet(here), isFull ? "test/sample-fleet" : "test/embedded/demo/fleet");
+
+const stage = await setStage(source, join(here, "main.js")).catch(cannotBegin);
 try {
   if (stage !== null) process.exitCode = await play(stage);
+} catch (error) {
+  if (!interruption.signal.aborted) throw error;
+  process.exitCode = 130;
 } finally {
   await stage?.strike();
 }
@@ -30,43 +40,38 @@ function cannotBegin(error: unknown): null {
 
 async function play(set: Stage): Promise<number> {
   introduce(set);
-  const audience = { stream: process.stdout, signal: interruption.signal, stdio: "inherit" } as const;
-  const trouble = await tell(story(), set, audience);
+  const { signal } = interruption;
+  if (!isFull) await runQuietly(set, ["reconcile"], signal);
+  // A terminal redraws progress in place. Anywhere else, a line for each step would bury the short story.
+  const progress = isFull || process.stderr.isTTY ? "inherit" : "ignore";
+  const audience: Audience = { stream: process.stdout, signal, stdio: ["ignore", "inherit", progress], commentFile };
+  const trouble = await tell(isFull ? story() : SHORT_STORY, set, audience);
   if (interruption.signal.aborted) return 130;
   if (trouble !== null) {
     console.error(`\nThe story did not come out as told: ${trouble}`);
     return 1;
   }
+  await runQuietly(set, ["board", "--html", boardFile], signal, isFull ? 0 : 1);
   conclude();
   if (process.argv.includes("--stay")) await stay(set);
   return 0;
 }
 
-function introduce({ fleet, repository }: Stage): void {
-  say.title("rollcall");
+function introduce({ fleet }: Stage): void {
   say.line("rollcall applies what a git repository declares for each machine, and verifies it.");
-  say.line();
   say.line(
-    `Here are ${fleet.nodes.length} simulated Debian machines, each behind an SSH server of its own in this process:`,
+    `The nodes ${fleet.nodes.map(({ name }) => name).join(", ")} are simulated; rollcall, git and SSH are real.`,
   );
-  say.line();
-  for (const node of fleet.nodes) say.line(`  ${node.name.padEnd(10)}127.0.0.1:${node.port}`);
-  say.line();
-  say.line("and a copy of roster/, host-roles/ and parcels/, the example fleet, with these addresses:");
-  say.line();
-  say.line(`  ${repository}`);
-  say.line();
-  say.line("The machines are simulated; rollcall, its SSH and its scripts are the real ones.");
 }
 
 function conclude(): void {
-  say.title("That was the loop");
-  say.line("declare (git) → compare → act (SSH) → read back. Where to go next:");
+  say.title("Next");
+  say.line("docs/tutorial.md       the same workflow on your own machines");
+  say.line("npm start -- --stay    keep these nodes running, and type the commands yourself");
+  if (!isFull) say.line("npm start -- --full    a longer tour, with parcels, service upgrades and terminal agents");
   say.line();
-  say.line("  roster/ host-roles/ parcels/   the fleet that you watched, to be read in five minutes");
-  say.line("  README.md                      a fleet of your own, and every command");
-  say.line("  npm start -- --stay            this fleet again, left running for you to type the commands yourself");
-  say.line("  npm test                       what holds all this up; on Linux as root with real machines");
+  if (!isFull) say.line(`The whole plan comment: ${commentFile}`);
+  say.line(`The HTML board:         ${boardFile}`);
 }
 
 /** Nodes may still be at work for nobody; and whatever was cut off may have hidden the cursor. */

@@ -71,6 +71,16 @@ export const EXAMPLE_PACKAGES: readonly RepositoryPackage[] = [
   ...["3.0.14-1~deb12u2", "3.0.17-1~deb12u3"].map((version) =>
     repositoryPackage({ name: "openssl", version, architecture: "amd64", files: [program("/usr/bin/openssl")] }),
   ),
+  repositoryPackage({
+    name: "nginx",
+    version: "1.22.1-9",
+    starts: ["nginx.service"],
+    files: [
+      program("/usr/sbin/nginx"),
+      conffile("/etc/nginx/nginx.conf", "events {}\nhttp { include shop.conf; }\n"),
+      unit("nginx.service", "ExecStart=/usr/sbin/nginx\n"),
+    ],
+  }),
   repositoryPackage({ name: "tmux", version: "3.3a-3", architecture: "amd64", files: [program("/usr/bin/tmux")] }),
   repositoryPackage({ name: "telnetd", version: "0.17+2.4-2+deb12u1", files: [program("/usr/sbin/telnetd")] }),
 ];

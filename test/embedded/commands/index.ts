@@ -7,7 +7,7 @@ import { FILE_COMMANDS } from "./files.ts";
 import { IDENTITY_COMMANDS } from "./identity.ts";
 import { PROCESS_COMMANDS } from "./processes.ts";
 import { STAT_COMMANDS } from "./stat.ts";
-import { systemctl } from "./systemctl.ts";
+import { journalctl, systemctl } from "./systemctl.ts";
 import { runningTmux } from "./tmux.ts";
 
 /** Every program that a node has beside those of just-bash, or instead of them. */
@@ -20,6 +20,7 @@ export const NODE_COMMANDS: Readonly<Record<string, NodeCommand>> = {
   ...PACKAGE_COMMANDS,
   ...PROCESS_COMMANDS,
   ...STAT_COMMANDS,
+  journalctl,
   systemctl,
   "running-tmux": runningTmux,
 };

@@ -43,6 +43,13 @@ const LONG = [
   ],
 ];
 
+/** The journal holds only what a crashed service logged last. */
+export const journalctl: NodeCommand = (args, _shell, { node }) => {
+  const name = args.find((arg) => arg.startsWith("_SYSTEMD_UNIT="))?.split("=")[1];
+  const line = name === undefined ? undefined : node.runtime.get(unitKey({ name, user: null }))?.crash?.says;
+  return line === undefined ? DONE : printed(`${line}\n`);
+};
+
 /** systemctl over the in-memory model of units. */
 export const systemctl: NodeCommand = (args, _shell, { node }) => {
   const options = readOptions(args, { short: "M:p:Pqlfat:H:", long: LONG });

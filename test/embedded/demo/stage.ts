@@ -26,15 +26,25 @@ export interface Stage {
 /** Long enough for the eye to follow apt, milliseconds. */
 const APT_MS = 200;
 
-/** `example`: the repository with the example fleet; `main`: rollcall's bundle. */
+/** `example`: the fleet directory to copy; `main`: rollcall's bundle. */
 export async function setStage(example: string, main: string): Promise<Stage> {
   const plans = declaredNodes(example).map((name) => {
     const installed = [...EXAMPLE_OUTDATED, ...(EXAMPLE_INSTALLED[name] ?? [])];
     return { name, repository: EXAMPLE_PACKAGES, installed, aptMs: APT_MS };
   });
   const fleet = await startEmbeddedFleet(plans);
-  for (const { machine } of fleet.nodes)
-    machine.node.crashing.set("shop.service", { afterMs: 300, says: "no catalogue", where: runsBroken });
+  for (const { machine } of fleet.nodes) {
+    machine.node.crashing.set("shop.service", {
+      afterMs: 300,
+      says: "no catalogue",
+      where: holds("/usr/local/bin/shop", BROKEN_RELEASE),
+    });
+    machine.node.crashing.set("nginx.service", {
+      afterMs: 100,
+      says: 'unknown directive "gzpi" in /etc/nginx/shop.conf:3',
+      where: holds("/etc/nginx/shop.conf", "gzpi"),
+    });
+  }
   const folder = mkdtempSync(join(tmpdir(), "rollcall-demo-"));
   const strike = async (): Promise<void> => {
     await fleet.close();
@@ -46,7 +56,7 @@ export async function setStage(example: string, main: string): Promise<Stage> {
     mkdirSync(repository);
     writeFileSync(keyFile, fleet.clientKey.privateKey, { mode: 0o600 });
     copyFleetRepository(example, repository, fleet.nodes);
-    await commitAll(repository, "The example fleet");
+    await commitAll(repository, "Declare the fleet");
     const rollcall = [process.execPath, main, "-C", repository];
     const drafts = join(example, "..", "embedded", "demo", "parcels");
     return { fleet, drafts, repository, keyFile, rollcall, environment: environmentFor(keyFile), strike };
@@ -56,9 +66,11 @@ export async function setStage(example: string, main: string): Promise<Stage> {
   }
 }
 
-function runsBroken({ files }: MemoryNode): boolean {
-  const program = files.get("/usr/local/bin/shop");
-  return program?.type === "file" && contentText(program.content).includes(BROKEN_RELEASE);
+function holds(path: string, text: string): (node: MemoryNode) => boolean {
+  return ({ files }) => {
+    const file = files.get(path);
+    return file?.type === "file" && contentText(file.content).includes(text);
+  };
 }
 
 /** Only the demo's own key is offered to its nodes. */

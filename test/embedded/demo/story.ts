@@ -5,7 +5,7 @@ export interface Scene {
   readonly title: string;
   /** Plain lines, at most 100 characters each. */
   readonly says: readonly string[];
-  readonly does: RollcallCommand | AtTheConsole | MergedChange;
+  readonly does: RollcallCommand | AtTheConsole | MergedChange | ProposedEdit | { readonly kind: "comment" };
   /** Looks at the nodes from inside; a sentence when they are not as told, else null. */
   readonly proof?: (fleet: EmbeddedFleet) => Promise<string | null>;
 }
@@ -15,6 +15,16 @@ export interface RollcallCommand {
   readonly kind: "rollcall";
   readonly args: readonly string[];
   readonly exit: number;
+  /** Commits the proposed edit to main with this message before the command runs. */
+  readonly mergeFirst?: string;
+}
+
+/** An unmerged change to one line, with the generation incremented. */
+export interface ProposedEdit {
+  readonly kind: "edit";
+  readonly path: string;
+  readonly from: string;
+  readonly to: string;
 }
 
 /** Somebody works on a node by hand. */
@@ -37,7 +47,7 @@ export interface MergedChange {
 const VICTIM = "web-01";
 const WORKS = "systemctl is-active chrony.service gyrum-prober.service";
 
-/** The main job, told from the first look to the last (DESIGN §1, §3.4). */
+/** The tour of `npm start -- --full`: a first rollout, agents, parcels, a failing upgrade and drift repair. */
 export function story(): readonly Scene[] {
   return [...firstRollout(), ...agents(), ...emptyProof(), ...failingUpgrade(), ...driftByHand()];
 }
@@ -121,7 +131,7 @@ function failingUpgrade(): readonly Scene[] {
       },
     },
     {
-      title: "One machine tries it and goes back, the other stays unchanged",
+      title: "The canary is rolled back, and the other node stays unchanged",
       says: [
         "rollcall upgrades one machine and watches the service, which ends a moment after its start. That",
         "machine gets back the program that it had, and the rollout stops with exit status 1.",
@@ -135,7 +145,7 @@ function failingUpgrade(): readonly Scene[] {
       does: { kind: "rollcall", args: ["board", "--unit", "parcel:shop-1.2.0"], exit: 1 },
     },
     {
-      title: "The way out",
+      title: "Withdraw the upgrade",
       says: ["The next pull request is what rollcall parcel withdraw shop-1.2.0 writes."],
       does: {
         kind: "merge",
@@ -206,7 +216,7 @@ async function inTheShop(fleet: EmbeddedFleet, version: string): Promise<string 
   return null;
 }
 
-async function everywhere(fleet: EmbeddedFleet, script: string, otherwise: string): Promise<string | null> {
+export async function everywhere(fleet: EmbeddedFleet, script: string, otherwise: string): Promise<string | null> {
   for (const node of fleet.nodes) {
     const { exitCode } = await node.shell(script);
     if (exitCode !== 0) return `${node.name} ${otherwise}`;

@@ -1,10 +1,12 @@
-import { spawn } from "node:child_process";
+import { execFile, type StdioOptions, spawn } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import pc from "picocolors";
+import { planComment } from "../../../src/render/plan/plan-comment.ts";
 import { commitAll } from "../fleet-repository.ts";
+import { planExcerpt } from "./plan-excerpt.ts";
 import type { Stage } from "./stage.ts";
-import type { AtTheConsole, MergedChange, RollcallCommand, Scene } from "./story.ts";
+import type { AtTheConsole, MergedChange, ProposedEdit, RollcallCommand, Scene } from "./story.ts";
 
 /** A terminal, a file, a pipe. */
 export interface Page {
@@ -18,7 +20,9 @@ export interface Audience {
   /** Ends the command at work. */
   readonly signal: AbortSignal;
   /** What becomes of rollcall's own words: `inherit` shows them as they come. */
-  readonly stdio: "inherit" | "ignore";
+  readonly stdio: StdioOptions;
+  /** Where the whole plan comment is saved. */
+  readonly commentFile?: string;
 }
 
 /** Columns that the reader is taken to have. */
@@ -30,7 +34,7 @@ export async function tell(scenes: readonly Scene[], stage: Stage, audience: Aud
     const say = narrator(audience.stream);
     say.title(`${index + 1} · ${scene.title}`);
     for (const line of scene.says) say.line(line);
-    say.line();
+    if (scene.says.length > 0) say.line();
     const trouble = (await perform(scene.does, stage, audience)) ?? (await scene.proof?.(stage.fleet)) ?? null;
     if (audience.signal.aborted) return null;
     if (trouble !== null) return `scene ${index + 1}, "${scene.title}": ${trouble}`;
@@ -40,7 +44,36 @@ export async function tell(scenes: readonly Scene[], stage: Stage, audience: Aud
 
 async function perform(does: Scene["does"], stage: Stage, audience: Audience): Promise<string | null> {
   if (does.kind === "rollcall") return runRollcall(does, stage, audience);
+  if (does.kind === "edit") return propose(does, stage, audience);
+  if (does.kind === "comment") return showComment(stage, audience);
   return does.kind === "console" ? workByHand(does, stage, audience) : merge(does, stage, audience);
+}
+
+/** Runs a command that the reader does not need to see, and returns its output. */
+export function runQuietly(stage: Stage, args: readonly string[], signal: AbortSignal, exit = 0): Promise<string> {
+  const [program = "", ...first] = stage.rollcall;
+  return new Promise((resolve, reject) => {
+    execFile(program, [...first, ...args], { env: stage.environment, signal }, (error, stdout, stderr) => {
+      if ((error === null ? 0 : error.code) === exit) resolve(stdout);
+      else reject(new Error(`rollcall ${asTyped(args)} did not exit with ${exit}:\n${stdout}${stderr}`));
+    });
+  });
+}
+
+async function propose({ path, from, to }: ProposedEdit, stage: Stage, audience: Audience): Promise<null> {
+  const file = join(stage.repository, path);
+  writeFileSync(file, readFileSync(file, "utf8").replace(from, to));
+  narrator(audience.stream).line(`${path}\n  - ${from}\n  + ${to}`);
+  await runQuietly(stage, ["generation", "bump"], audience.signal);
+  return null;
+}
+
+async function showComment(stage: Stage, { signal, stream, commentFile }: Audience): Promise<null> {
+  const plan = JSON.parse(await runQuietly(stage, ["plan", "--diff", "--json"], signal));
+  const comment = planComment(plan, { mark: null, run: null, files: null, notes: [], look: { kind: "first" } }, 65_536);
+  if (commentFile !== undefined) writeFileSync(commentFile, comment);
+  for (const line of planExcerpt(comment)) narrator(stream).line(`  │ ${line}`);
+  return null;
 }
 
 async function merge({ message, adds, edits }: MergedChange, stage: Stage, audience: Audience): Promise<string | null> {
@@ -64,7 +97,12 @@ async function merge({ message, adds, edits }: MergedChange, stage: Stage, audie
   return null;
 }
 
-async function runRollcall({ args, exit }: RollcallCommand, stage: Stage, audience: Audience): Promise<string | null> {
+async function runRollcall(
+  { args, exit, mergeFirst }: RollcallCommand,
+  stage: Stage,
+  audience: Audience,
+): Promise<string | null> {
+  if (mergeFirst !== undefined) await commitAll(stage.repository, mergeFirst);
   const shown = asTyped(args);
   narrator(audience.stream).command(`$ rollcall ${shown}`);
   const [program = "", ...first] = stage.rollcall;
