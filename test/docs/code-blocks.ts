@@ -1,0 +1,16 @@
+import { readFileSync } from "node:fs";
+
+export interface CodeBlock {
+  readonly language: string;
+  readonly text: string;
+  /** The fleet file that a comment in the first line names. */
+  readonly path: string | undefined;
+}
+
+/** The fenced code blocks of a Markdown page, in order. */
+export function codeBlocks(page: string): CodeBlock[] {
+  return [...readFileSync(page, "utf8").matchAll(/^( *)```(\w*)\n(.*?)^\1```/gms)].map(([, indent, language, body]) => {
+    const text = body.replace(new RegExp(`^${indent}`, "gm"), "");
+    return { language, text, path: /^# (?:in )?((?:roster|host-roles|parcels)\/\S+\.yaml)/.exec(text)?.[1] };
+  });
+}
