@@ -3,7 +3,7 @@
 // JavaScript action.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { chmod, copyFile, cp, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { chmod, copyFile, cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -31,6 +31,7 @@ const shared = {
     __ROLLCALL_VERSION__: JSON.stringify(version),
     // The action of this version, `OWNER/rollcall@COMMIT`: a release knows it, and builds the package after it.
     __ROLLCALL_ACTION__: JSON.stringify(process.env.ROLLCALL_ACTION ?? ""),
+    __ROLLCALL_EXAMPLE__: JSON.stringify(await exampleFiles()),
     // yaml looks for its debugging switches at every token; a look at the environment is slow.
     "process.env.LOG_TOKENS": "undefined",
     "process.env.LOG_STREAM": "undefined",
@@ -106,6 +107,18 @@ if (!action) {
   );
   spawnSync(process.execPath, [main, "plan"], { cwd: copy, stdio: "ignore" });
   await rm(copy, { recursive: true });
+}
+
+/** The files of `init --example`. The draft parcel is left out, because a pull request cannot add a draft. */
+async function exampleFiles() {
+  const files = {};
+  for (const directory of ["host-roles", "roster"])
+    for (const name of (await readdir(join(root, directory), { recursive: true })).sort()) {
+      const path = `${directory}/${name.replaceAll("\\", "/")}`;
+      if (/\/(\.|__pycache__)/.test(path) || !(await stat(join(root, path))).isFile()) continue;
+      files[path] = (await readFile(join(root, path), "utf8")).replaceAll("\r\n", "\n");
+    }
+  return files;
 }
 
 /** What the packages within ask to be passed on with them. */

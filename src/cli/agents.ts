@@ -10,7 +10,7 @@ import { doctorRepo } from "./repository.ts";
 
 const LOOKS = {
   status: "show the agents of nodes: running or not, and what differs, read-only",
-  doctor: "the same, with what each finding means and what to do",
+  doctor: "like status, with an explanation and a fix for each finding",
   verify: "the same as status; exit 1 when anything differs",
 } as const satisfies Record<AgentLook, string>;
 
@@ -32,12 +32,12 @@ export function addAgentVerbs(program: Command, run: Run): void {
 
 /** `agent attach` and `agent logs`: one agent, to be seen (DESIGN §5). */
 function addTerminalVerbs(program: Command, run: Run): void {
-  const agent = program.command("agent").description("see what an agent does");
+  const agent = program.command("agent").description("attach to a terminal agent, or read its logs");
   agent
     .command("attach")
     .description("open the agent's terminal; Ctrl-b d leaves it running")
     .argument("<node/name>")
-    .option("--watch", "only look: keys do nothing", false)
+    .option("--watch", "attach read-only", false)
     .action(
       run(async (fleet, which: string, { watch }: { watch: boolean }) => {
         const { runAgentAttach } = await import("../commands/agents/agent-terminal.ts");
@@ -48,7 +48,7 @@ function addTerminalVerbs(program: Command, run: Run): void {
     .command("logs")
     .description("show the agent's journal, with the last lines of runs that failed")
     .argument("<node/name>")
-    .option("--lines <n>", "how many", wholeNumber, 100)
+    .option("--lines <n>", "number of lines", wholeNumber, 100)
     .action(
       run(async (fleet, which: string, { lines }: { lines: number }) => {
         const { runAgentLogs } = await import("../commands/agents/agent-terminal.ts");

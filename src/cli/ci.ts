@@ -30,7 +30,7 @@ interface MergeOptions {
 export function addCiVerbs(program: Command, run: Run): void {
   const ci = program.command("ci").description("commands for the GitHub workflows");
   const verb = (name: string, description: string) =>
-    ci.command(name).description(description).option("--output <folder>", "folder for the full documents");
+    ci.command(name).description(description).option("--output <folder>", "directory for the full documents");
   verb("pull-request", "post the plan of a merge to its pull request; contacts no node")
     .option("--from-run", "post for a pull request run that could not write the comment", false)
     .option(...SCHEDULE)
@@ -44,15 +44,15 @@ export function addCiVerbs(program: Command, run: Run): void {
   verb("reconcile", "the merge run: compare with the reviewed plan, apply, report on GitHub")
     .option(...BUDGET)
     .option("--accept-escalation <reason>", "allow changes that were not reviewed")
-    .option("--take-over-lock <reason>", "take the fleet's lock from whoever has it")
+    .option("--take-over-lock <reason>", "take over the fleet lock from its holder")
     .option("--main-rewritten <reason>", "accept that main no longer descends from what was last reconciled")
-    .option("--instead <command>", "not the merge run, but this: apply UNIT|NODE…, or check UNIT|NODE…")
-    .option("--answer-to <comment>", "of --instead: the issue, the comment and its author that asked")
-    .option("--shard-size <n>", "leave waves of more nodes to further jobs, about so many each", wholeNumber)
-    .option("--shard <name>", "not the merge run, but one such job's part of a wave")
-    .option("--wave <name>", "after these jobs: record what they did, and begin nothing")
-    .option("--cancelled", "of --wave: a job was cancelled, so start no further run")
-    .option("--handed <folder>", "of --shard and --wave: what the jobs before left", ".")
+    .option("--instead <command>", "run this instead of reconciling: apply UNIT|NODE…, or check UNIT|NODE…")
+    .option("--answer-to <comment>", "with --instead: the issue, comment and author of the request")
+    .option("--shard-size <n>", "split larger waves into jobs of about this many nodes", wholeNumber)
+    .option("--shard <name>", "apply one job's part of a wave")
+    .option("--wave <name>", "record the results of a wave's jobs, and start nothing")
+    .option("--cancelled", "with --wave: a job was cancelled, so start no further run")
+    .option("--handed <folder>", "with --shard and --wave: the output of the earlier jobs", ".")
     .action(
       run(async (fleet, options: MergeOptions, command: Command) => {
         const ports = await inWorkflow(fleet, command);

@@ -22,8 +22,12 @@ export function addNodeVerbs(program: Command, run: Run): void {
     .option("--dry-run", "show what would change, without changing it", false)
     .option("--diff", "with --dry-run: also show how file content would change", false)
     .option("--allow-unmerged", "apply what is not on the main branch; needs --reason", false)
-    .option("--allow-unrecorded", "apply while the remote is away, by what was last fetched; needs --reason", false)
-    .option("--reason <text>", "reason, kept in the record")
+    .option(
+      "--allow-unrecorded",
+      "apply the last fetched commit while the remote is unreachable; needs --reason",
+      false,
+    )
+    .option("--reason <text>", "reason, kept in the observed state")
     .option("--wait <duration>", "wait for nodes that do not answer yet, such as 10m", duration("10m"), null)
     .action(
       run(async (fleet, nodes: string[], options: ApplyFlags) => {
@@ -50,10 +54,10 @@ export function addNodeVerbs(program: Command, run: Run): void {
 function addKey(program: Command, run: Run): void {
   program
     .command("key")
-    .description("the controller's own key")
+    .description("manage the controller's SSH key")
     .command("rotate")
     .description(
-      "give every node a new key, or the authority of its certificate, and remove the old one when the new one opens all",
+      "install a new key, or its certificate's CA, on every node; remove the old key once the new one works everywhere",
     )
     .argument("<file>", "the new private key, without a passphrase")
     .action(

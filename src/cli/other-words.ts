@@ -1,7 +1,7 @@
 /** Words that people know from other tools, and what does it here. */
 const OTHER_WORDS: Readonly<Record<string, string>> = {
-  rollback: "to go back: rollcall revert UNIT; for an upgrade: rollcall rollout rollback UNIT",
-  undo: "to go back: rollcall revert UNIT, or rollcall revert COMMIT",
+  rollback: "to roll back: rollcall revert UNIT; for an upgrade: rollcall rollout rollback UNIT",
+  undo: "to roll back: rollcall revert UNIT, or rollcall revert COMMIT",
   nodes: "rollcall node list",
   list: "rollcall node list",
   ls: "rollcall node list",

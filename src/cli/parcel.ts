@@ -22,14 +22,14 @@ interface NewFlags {
 
 /** A change that happens once: begun, registered, withdrawn (DESIGN §3.3). */
 export function addParcelVerbs(program: Command, run: Run): void {
-  const parcel = program.command("parcel").description("a signed change that happens once on each target");
+  const parcel = program.command("parcel").description("create and withdraw parcels, which are one-time changes");
   parcel
     .command("new")
-    .description("begin one: a draft with an example of every step")
+    .description("write a draft parcel")
     .argument("[id]", "such as 2026-11-timeout-30; optional with --from")
     .option(...GENERATION)
     .addOption(new Option("--kind <kind>", "what it does").choices(["command", "upgrade", "patch"]).default("command"))
-    .option("--profile <name>", "of an upgrade: the service's profile")
+    .option("--profile <name>", "for an upgrade: the service's profile")
     .option("--from <file>", "convert an upgrade manifest that has upgrade_id and chain_profile_id")
     .option("--templates <dir>", "with --from: the directory of its Go templates")
     .action(
@@ -64,9 +64,9 @@ export function addParcelVerbs(program: Command, run: Run): void {
     );
   parcel
     .command("withdraw")
-    .description("no run carries it out any more; nodes keep what they have")
+    .description("stop rolling out a parcel; nodes keep what they have")
     .argument("<id>")
-    .requiredOption("--reason <text>", "why, for everybody to read")
+    .requiredOption("--reason <text>", "reason for the withdrawal")
     .option(...GENERATION)
     .action(
       run(async (fleet, id: string, { generation = null, reason }: Guard & { readonly reason: string }) => {
@@ -83,14 +83,14 @@ function addRegister(program: Command, run: Run): void {
   );
   const register = program
     .command("register")
-    .description("check every gate, freeze targets and payload, and sign a parcel")
+    .description("check a parcel, freeze its targets and payload, and sign it")
     .argument("<parcel>", "its id")
     .option(...GENERATION)
     .option("--key <file>", "the SSH key file to sign with (default: ROLLCALL_SIGNING_KEY_FILE, then the SSH agent)")
     .option("--canary <node>", "the node that goes first")
     .option("--concurrent", "two nodes go first, at the same time")
     .addOption(new Option("--risk <risk>", "safe: one wave, and no rollback needed").choices(["risky", "safe"]))
-    .option("--reason <text>", "why a gate is bypassed: shown wherever the parcel is")
+    .option("--reason <text>", "reason for overriding a check, shown with the parcel")
     .action(
       run(async (fleet, id: string, flags: RegisterFlags & Record<string, unknown>) => {
         const { runRegister } = await import("../commands/parcels/register.ts");

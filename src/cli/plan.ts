@@ -22,7 +22,7 @@ export function addPlanVerbs(program: Command, run: Run): void {
     .command("plan")
     .description("show what a merge would do: units, waves and every item; contacts no node")
     .option("--base <ref>", "commit to compare with (default: main)")
-    .option("--live", "read the nodes now instead of using the record", false)
+    .option("--live", "read the nodes now instead of using the observed state", false)
     .option("--diff", "also show how file content would change, except secrets", false)
     .option("--simulate <faults>", "simulate the merge run with faults, such as 'web-02 fails, desk-01 unreachable'")
     .action(

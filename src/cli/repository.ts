@@ -9,17 +9,16 @@ import { keysIn } from "./roster/public-key-file.ts";
 export function addInit(program: Command, run: Run): void {
   program
     .command("init")
-    .description("make a fleet repository here or in a new folder")
-    .argument("[dir]", "the folder", ".")
-    .option(
-      "--authority <file>",
-      "public key of the authority whose SSH certificates open the machines, instead of a key",
-    )
+    .description("create a fleet repository")
+    .argument("[dir]", "the directory", ".")
+    .option("--authority <file>", "public key of an SSH CA that the nodes should trust")
+    .option("--example", "start from the example fleet: haproxy, nginx with an application, and PostgreSQL", false)
     .action(
-      run(async (_fleet, dir: string, { authority: file = null }: { authority?: string | null }) => {
+      run(async (_fleet, dir: string, options: { authority?: string; example: boolean }) => {
+        const { authority: file = null, example } = options;
         const keys = file === null ? [] : await keysIn(file);
         if ("message" in keys) {
-          const hint = "name the file that ssh-keygen wrote beside the authority's key: FILE.pub";
+          const hint = "name the file that ssh-keygen wrote beside the CA's key: FILE.pub";
           return refused({ code: "key", message: keys.message, hint }, EXIT.usage);
         }
         const [authority = null] = keys;
@@ -29,7 +28,13 @@ export function addInit(program: Command, run: Run): void {
         const folder = resolve(program.opts<{ C: string }>().C, dir);
         const { folder: around } = fleetAround(folder);
         if (around === folder) await newRepository(folder);
-        return runInit({ ...fleetAt(folder), folder: dir, around: around === folder ? null : around, authority });
+        return runInit({
+          ...fleetAt(folder),
+          folder: dir,
+          around: around === folder ? null : around,
+          authority,
+          example,
+        });
       }),
     );
 }
@@ -74,7 +79,7 @@ export function addGeneratedVerbs(program: Command, run: Run): void {
   program
     .command("schemas")
     .description("print the JSON Schemas of the repository's files, for editors")
-    .option("--write <dir>", "write them into this folder")
+    .option("--write <dir>", "write them into this directory")
     .action(
       run(async (_fleet, options: { write?: string }) => {
         const { runSchemas } = await import("../commands/repository/schemas.ts");
@@ -83,8 +88,8 @@ export function addGeneratedVerbs(program: Command, run: Run): void {
     );
   program
     .command("docs")
-    .description("print the reference pages of resource types and parcels")
-    .option("--write <dir>", "write them into this folder")
+    .description("generate the reference pages")
+    .option("--write <dir>", "write them into this directory")
     .action(
       run(async (_fleet, options: { write?: string }) => {
         const { runDocs } = await import("../commands/repository/docs.ts");
@@ -106,7 +111,7 @@ export function writerInto(folder: string | undefined): ((file: string, text: st
 export function addExplain(program: Command, run: Run): void {
   program
     .command("explain")
-    .description("say what a code means and what to do, such as locked-out")
+    .description("explain an error or status code, such as locked-out")
     .argument("<code>")
     .action(
       run(async (_fleet, code: string) => {

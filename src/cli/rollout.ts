@@ -30,9 +30,9 @@ function addLog(program: Command, run: Run): void {
   program
     .command("log")
     .description("show what happened, newest first: changes, results and operators' commands")
-    .argument("[node-or-unit]", "only of this node, or of this unit, such as role:edge")
+    .argument("[node-or-unit]", "only this node, or this unit, such as role:edge")
     .option("--most <n>", "how many entries", wholeNumber, 50)
-    .option("--events", "as CloudEvents, a line each, oldest first", false)
+    .option("--events", "print CloudEvents, one per line, oldest first", false)
     .action(
       run(async (fleet, about: string | undefined, { most, events }: { most: number; events: boolean }) => {
         const log = await import("../commands/rollout/log.ts");
@@ -41,7 +41,7 @@ function addLog(program: Command, run: Run): void {
     );
   program
     .command("metrics")
-    .description("print rollouts and the board as metrics, for Prometheus and what reads OpenMetrics")
+    .description("print metrics in the OpenMetrics format")
     .action(
       run(async (fleet) => {
         const { runMetrics } = await import("../commands/rollout/metrics.ts");
@@ -67,8 +67,8 @@ function addReconcile(program: Command, run: Run): void {
       "start without observed state on nodes that this fleet already manages; needs --reason",
       false,
     )
-    .option("--reason <text>", "reason, kept in the record")
-    .option("--scheduled", "nobody waits for this run: keep to rollout.hours", false)
+    .option("--reason <text>", "reason, kept in the observed state")
+    .option("--scheduled", "run unattended, observing rollout.hours", false)
     .action(
       run(
         async (
@@ -106,7 +106,7 @@ const WORDS: Readonly<Record<OperatorCommand["say"], string>> = {
   cancel: "start no further wave until start; applied changes stay",
   force: "parcels only: continue without verification; needs --reason",
   skip: "parcels only: continue without these nodes; needs --reason",
-  rollback: "upgrades only: put the version before back on every node",
+  rollback: "upgrades only: restore the previous version on every node",
   promote: "approve the next stage; before the soak has ended it needs --reason",
   "approve-canary": "let the next nodes follow a claimed canary, or that of a breaking upgrade",
   retry: "retry the failed nodes, or the nodes named",
@@ -156,7 +156,7 @@ function addWord(rollout: Command, run: Run, say: OperatorCommand["say"], descri
   if (say === "resume")
     command.option("--accept-already-true", "accept nodes that needed no change; needs --reason", false);
   command
-    .option("--reason <text>", "reason, kept in the record")
+    .option("--reason <text>", "reason, kept in the observed state")
     .option("--by <name>", "name of the operator (default: you)", oneName)
     .action(
       run(async (fleet, unit: string) => {
@@ -185,7 +185,7 @@ function addCompact(observed: Command, run: Run): void {
       90 * 86_400_000,
     )
     .option("--take-over-lock", "take over the fleet lock from its holder; needs --reason", false)
-    .option("--reason <text>", "reason, kept in the record")
+    .option("--reason <text>", "reason, kept in the observed state")
     .action(
       run(async (fleet, { keep, takeOverLock, reason }: LockFlags & { keep: number }, command: Command) => {
         if (takeOverLock !== (reason !== undefined)) command.error("error: --take-over-lock and --reason go together");

@@ -51,10 +51,10 @@ export function addRosterVerbs(program: Command, run: Run): void {
   addAgentEdits(node, run);
   program
     .command("fleet")
-    .description("the fleet itself")
+    .description("manage the fleet's identity")
     .command("identity")
     .description("make a copied repository a separate fleet")
-    .requiredOption("--new", "a new identity, at home where this repository's remote is")
+    .requiredOption("--new", "generate a new id, and use this repository's remote as home")
     .option(...GENERATION)
     .action(
       run(async (fleet, { generation = null }: Guard) => {
@@ -64,7 +64,7 @@ export function addRosterVerbs(program: Command, run: Run): void {
     );
   program
     .command("revert")
-    .description("prepare a revert in the working tree and raise the generation")
+    .description("prepare a revert in the working tree and increment the generation")
     .argument("<what>", "a commit, or role:<name> for its last completed rollout")
     .option(...GENERATION)
     .action(
@@ -75,11 +75,11 @@ export function addRosterVerbs(program: Command, run: Run): void {
     );
   program
     .command("generation")
-    .description("raise the generation, which every change to the fleet needs")
+    .description("manage the counter that every change must increment")
     .command("bump")
-    .description("raise the generation, and the version of each role that changed")
+    .description("increment the generation, and the version of each role that changed")
     .option(...GENERATION)
-    .option("--above <n>", "raise it above this number", wholeNumber)
+    .option("--above <n>", "set it higher than this number", wholeNumber)
     .option("--base <ref>", "also above this commit: its generation, and versions of its roles")
     .action(
       run(async (fleet, { generation = null, above, base }: Guard & { above?: number; base?: string }) => {

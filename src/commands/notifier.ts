@@ -34,7 +34,7 @@ export class Notifier {
     this.#until = this.#run.clock.now().getTime() + LAST_WORDS_MS;
     const trouble = await this.#sent;
     if (trouble === null) return answer;
-    const line = `warn notify-failed: the webhook was not told: ${trouble}`;
+    const line = `warn notify-failed: the webhook was not notified: ${trouble}`;
     const document = { ...(answer.document as object), notify_failed: trouble };
     return { ...answer, document, text: (paint) => `${answer.text(paint).trimEnd()}\n${line}\n` };
   }

@@ -21,7 +21,7 @@ export function generationFence(base: DesiredFiles, head: DesiredFiles): readonl
   return [
     problemAt(now.source, ["generation"], "value", {
       code: STALE_GENERATION,
-      message: `${describe(changed)} changed, but the generation was not raised (base: ${before}, now: ${now.generation})`,
+      message: `${describe(changed)} changed, but the generation was not incremented (base: ${before}, now: ${now.generation})`,
       hint: `Run: ${bumpCommand(now.generation, before)}`,
     }),
   ];

@@ -3,7 +3,7 @@ import type { Gate } from "./contract.ts";
 /** Whether the parcel is risky is not asked here: `--risk safe` is this gate's escape, and is recorded as such. */
 export const rollback: Gate = {
   name: "rollback",
-  blocks: "A risky parcel that names no command that takes it back. Where `apply` is prose, `rollback` may be too.",
+  blocks: "A risky parcel without a `rollback` command. If `apply` is a manual instruction, `rollback` may be one too.",
   escape: "--risk safe",
   check({ steps }) {
     if (steps.length === 0) return [];

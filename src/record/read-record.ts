@@ -40,7 +40,7 @@ export function readRecord(
   live: ObservedFiles,
   before: ReadBefore | null = null,
 ): ObservedRecord {
-  const damaged: Damage[] = [...foreignCommits("the record", observed), ...foreignCommits(HEARTBEATS, live)];
+  const damaged: Damage[] = [...foreignCommits("the observed state", observed), ...foreignCommits(HEARTBEATS, live)];
   const reading = { damaged, before, shared: new Map<string, Resources>() };
   const states = readEach(observed, STATE, reading);
   const newest = readEach(live, LIVE_REPORT, reading);

@@ -31,7 +31,7 @@ export const presence = z
 const confirm = boolean
   .optional()
   .describe(
-    "true: it may lock rollcall out. The node takes the change back unless a new connection confirms it. Understood without it for sshd, network, firewall, sudo, PAM and keys.",
+    "true: it may lock out SSH, so the node rolls back unless a new connection confirms it. Implied for sshd, network, firewall, sudo, PAM and keys.",
   );
 
 const unitNames = z
@@ -65,7 +65,7 @@ export const environmentName = z.string().regex(/^[A-Za-z_]\w*$/, "must be a var
 
 export const sourcePath = z
   .string()
-  .regex(/^(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+$/u, "must be a path below the role's files folder");
+  .regex(/^(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+$/u, "must be a path below the role's files directory");
 
 export function hasNoPassword(url: string): boolean {
   return !/^\w+:\/\/[^/@]*:[^/@]*@/.test(url);

@@ -49,7 +49,7 @@ export function replyFailure(reply: Reply, become: NodeTarget["become"], changin
         ? {
             outcome: "in-work",
             isLate: true,
-            message: "still at work after visit_timeout; the next run reads the result",
+            message: "still running after visit_timeout; the next run reads the result",
           }
         : { outcome: "timed-out", isLate: true, message: "its answer took too long; the next run asks again" };
     case "lost":

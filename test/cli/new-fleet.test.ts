@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { parse } from "yaml";
 
 const folder = mkdtempSync(join(tmpdir(), "rollcall-new-fleet-"));
 const trace = join(folder, "git-trace");
@@ -123,4 +124,16 @@ it("shows the board as it was known then", () => {
   const note = "note: your local commits are not on origin/main yet, and do not count before: git push\n";
   for (const words of [["board"], ["node", "list"], ["log"], ["reconcile"]])
     expect(rollcall("idle", ...words).notes).toBe(note);
+});
+
+it("init --example copies the example's roles into a valid fleet with its own identity", () => {
+  expect(rollcall(".", "init", "--example", "example").status).toBe(0);
+  expect(rollcall("example", "validate").status).toBe(0);
+  for (const path of ["host-roles", "roster/groups", "roster/nodes"])
+    execFileSync("diff", ["-r", path, join(folder, "example", path)]);
+  const ours = parse(readFileSync("roster/fleet.yaml", "utf8"));
+  const copy = parse(readFileSync(join(folder, "example/roster/fleet.yaml"), "utf8"));
+  expect(copy).toEqual({ ...ours, generation: 1, fleet: { id: expect.not.stringContaining(ours.fleet.id) } });
+  expect(rollcall("example", "node", "set", "core", "address=192.0.2.1").status).toBe(0);
+  expect(rollcall("example", "secret", "list").text).toContain("staging_db_password");
 });

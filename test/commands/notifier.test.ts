@@ -28,5 +28,5 @@ it("a webhook that takes its time does not keep a run, and with it the fleet's l
   const { document, text } = await notifier.told({ exitCode: 0, document: {}, text: () => "done\n" });
   expect(nowMs).toBeLessThan(60_000);
   expect(document).toEqual({ notify_failed: "it answers too slowly" });
-  expect(text(PLAIN)).toBe("done\nwarn notify-failed: the webhook was not told: it answers too slowly\n");
+  expect(text(PLAIN)).toBe("done\nwarn notify-failed: the webhook was not notified: it answers too slowly\n");
 });

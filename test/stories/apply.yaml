@@ -69,7 +69,7 @@
 - name: what was never merged goes past all waves, and the next run brings main again
   fleet: n1 n2 d1 | a
   steps:
-    - { do: apply unmerged n2, exit: 0, has: { a: new other new }, says: [ESCAPE dirty-tree], board: { a: n2 other-digest } }
+    - { do: apply unmerged n2, exit: 0, has: { a: new other new }, says: [OVERRIDE dirty-tree], board: { a: n2 other-digest } }
     - { do: reconcile, exit: 0, has: { a: new new new } }
 - name: what was claimed in an earlier version is due again, and the board says who claimed it
   fleet: n1 | a

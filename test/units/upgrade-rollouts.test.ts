@@ -177,7 +177,7 @@ describe("the strategy", () => {
     expect(versions(desk)).toBe("v1.4.2 v1.4.2 v1.5.0 v1.5.0");
     const watched = desk.nodes.get("n4")?.journal?.find(({ effect }) => effect.do === "watch-service");
     expect(watched?.effect).toMatchObject({ application: null, sync: null, waitMs: 3000 });
-    expect(flat((await desk.board()).text)).toContain('ESCAPE health: "skip_validation: its health is not checked"');
+    expect(flat((await desk.board()).text)).toContain('OVERRIDE health: "skip_validation: its health is not checked"');
   });
 
   it("all_at_once without health checks still sees a program that ends at once", async () => {

@@ -28,7 +28,7 @@ export async function writeWhole(path: string, text: string): Promise<void> {
         hint: DISK_FULL_HINT,
         cause: error,
       });
-    const hint = "name a file in a folder that is there and can be written to";
+    const hint = "name a file in an existing, writable directory";
     throw new Trouble(`${path} cannot be written: ${(error as Error).message}`, {
       code: "file-unwritable",
       hint,

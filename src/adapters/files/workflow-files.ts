@@ -14,6 +14,6 @@ export async function workflowFiles(
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return [];
-    throw new Trouble(message, { code: "workflows-unread", hint: "make the folder readable", cause: error });
+    throw new Trouble(message, { code: "workflows-unread", hint: "make the directory readable", cause: error });
   }
 }

@@ -146,7 +146,7 @@ export class MemoryTransport implements Transport {
       }
       node.atWork = run === null ? node.atWork : run.orphan(fault.orphan);
       if (fault.fault === "link-lost") return lostLink();
-      if (fault.fault === "visit-ends") return failureOf("in-work", "still at work; the next run reads the result");
+      if (fault.fault === "visit-ends") return failureOf("in-work", "still running; the next run reads the result");
       this.#state = "killed";
       throw new ControllerKilled(`killed at ${typeof at === "string" ? at : `step ${at.step}, effect ${at.effect}`}`);
     }

@@ -30,7 +30,7 @@ export async function buildCommits(folder: string, commits: readonly NewCommit[]
   const ids = answer.out.toString("latin1").split("\n").filter(Boolean);
   if (answer.code === 0 && ids.length === commits.length) return { kind: "built", ids };
   const refusal = refusalOf(answer);
-  return { ...refusal, message: `git cannot store the record: ${refusal.message}` };
+  return { ...refusal, message: `git cannot store the observed state: ${refusal.message}` };
 }
 
 function commitCommands(commit: NewCommit, mark: number): string[] {
@@ -63,6 +63,6 @@ function checkedPath(path: string): string {
   const odd = parts.some((part) => ["", ".", ".."].includes(part) || part.toLowerCase() === ".git");
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is refused
   if (odd || path.startsWith('"') || /[\u0000-\u001f\u007f]/.test(path))
-    throw new Error(`not a path of the record: ${path}`);
+    throw new Error(`not a path of the observed state: ${path}`);
   return path;
 }

@@ -23,7 +23,7 @@ export async function untilWon<Answer extends { readonly kind: string }>(
         kind: "failed",
         code: "race-lost",
         message,
-        hint: "try again; check which other runs write to the record",
+        hint: "try again; check which other runs write to the observed state",
       };
     }
     await delay(Math.random() * Math.min(3000, 40 * 2 ** number));

@@ -146,7 +146,7 @@ export class SignedRecord {
   async #tried(): Promise<GitRefusal | null> {
     const rules = await this.#signing.rules();
     if (rules.signers === null) return null;
-    const text = Buffer.from("may this key write the record?");
+    const text = Buffer.from("may this key write the observed state?");
     const answer = await this.#signing.sign(text, rules);
     if (answer?.kind !== "signed") return refusalOf(answer);
     const verdict = await this.#signing.verify(text, Buffer.from(answer.signature), rules.signers);

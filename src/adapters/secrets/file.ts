@@ -16,7 +16,7 @@ export interface FileSourceOptions {
 export function fileSource({ environment }: FileSourceOptions): SecretSource {
   return async (target, { folder }) => {
     const what = `the file ${target}`;
-    if (folder === null) return notListed(what, "Set secrets.folder there to the folder that holds it.");
+    if (folder === null) return notListed(what, "Set secrets.folder there to the directory that holds it.");
     const found = await locate(join(folder, target), what);
     if (found.kind === "missing") return { kind: "absent", why: `${what} does not exist` };
     if (found.kind === "problem") return found;

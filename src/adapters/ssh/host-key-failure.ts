@@ -19,7 +19,7 @@ export function hostKeyFailure(
     return connectFailure("host-key-changed", message);
   }
   const authority = identity.authorityOnly
-    ? ", only an authority (@cert-authority), and it shows no valid certificate of that"
+    ? ", only a CA (@cert-authority), and it shows no valid certificate of that"
     : "";
   const message = `${place(target)} presents ${shown}, but roster/known_hosts has no key for it${authority}; ${howToAdd(target, presented)}`;
   return connectFailure("host-key-unknown", message);

@@ -15,7 +15,7 @@ const REASON_MEANINGS = Object.fromEntries(
   ),
 );
 
-const MEANINGS = new Map(
+export const MEANINGS: ReadonlyMap<string, string> = new Map(
   [
     ...[REASON_MEANINGS, PENDING_MEANINGS, OUTCOME_MEANINGS, FAILURE_MEANINGS, RUN_MEANINGS, FILE_MEANINGS],
     ...[RESOURCE_MEANINGS, TEXT_MEANINGS, PLAN_MEANINGS, GITHUB_MEANINGS],
@@ -27,6 +27,6 @@ export function explain(code: string): CommandResult {
   const meaning = MEANINGS.get(code);
   if (meaning !== undefined)
     return { exitCode: EXIT.ok, document: { code, meaning }, text: () => `${code}\n  ${meaning}\n` };
-  const hint = meant(code, [...MEANINGS.keys()], "codes stand in errors, on the board and in rollcall log");
+  const hint = meant(code, [...MEANINGS.keys()], "codes appear in errors, on the board and in rollcall log");
   return refused({ code: "unknown-code", message: `there is no explanation of ${code}`, hint }, EXIT.usage);
 }

@@ -33,8 +33,8 @@ export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
   "not-tried": "GitHub refused several times, so the rest was not posted. The run's summary has it.",
   "pull-request-required": "Somebody can push to main without review. Require pull requests.",
   "pull-request-target": "Such a workflow runs with secrets for anybody's pull request. Use pull_request.",
-  "record-protected": "People can push to the branches of the record. Let only the workflows' app do that.",
-  "record-signed": "The record is not signed, so who can push to it decides what counts as applied.",
+  "record-protected": "People can push to the branches of the observed state. Let only the workflows' app do that.",
+  "record-signed": "Observed state is not signed, so anyone who can push to it decides what counts as applied.",
   "required-check": "A pull request can be merged while its plan is blocked. Require the check rollcall.",
   "ssh-key": "The environment has no ROLLCALL_SSH_KEY, so no run can reach a node.",
   "ssh-key-everywhere": "The key to the nodes is a secret of the whole repository. Move it to the environment.",
@@ -47,5 +47,5 @@ export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
   "workflow-name": "comment.yml finds the other workflow by its name. Name it as rollcall workflows writes it.",
   "workflow-pins": "An action is used by tag, and a tag can be moved. Pin it by commit.",
   "workflow-unread": "A file in .github/workflows is not YAML, or no workflow.",
-  "workflows-unread": "The folder .github/workflows cannot be read.",
+  "workflows-unread": "The directory .github/workflows cannot be read.",
 };

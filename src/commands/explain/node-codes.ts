@@ -4,13 +4,13 @@ import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 /** What became of a node in a run, and what to do. A new code does not compile without its line. */
 export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
   converged: "All that is declared for this node was read back from it. Nothing to do.",
-  drift: "The node differs from the repository. rollcall check --diff shows how, rollcall apply NODE mends it.",
+  drift: "The node differs from the repository. rollcall check --diff shows how, rollcall apply NODE fixes it.",
   failed:
     "A step failed. The message has its last words; later steps of the unit did not run. Fix it, or rollcall revert UNIT.",
   "rolled-back":
     "The change failed, and the node is as it was before. Fix or revert the change; to try the same again: rollcall rollout retry UNIT NODE.",
   "failed-rollback":
-    "The change failed, and so did its rollback: part of it is still on the node. Mend it there, then fix or revert the change.",
+    "The change failed, and so did its rollback: part of it is still on the node. Fix it there, then fix or revert the change.",
   "not-converged":
     "All steps ran, and something still differs. Often a service or a script changes it back: rollcall check NODE --diff.",
   inconclusive:
@@ -41,7 +41,7 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
   "locked-out":
     "After the change the node accepts no new connection. No other node gets it. Repair the node, revert the change.",
   fenced: "A newer run took over this node, and this one stopped. Look at the newer run.",
-  busy: "Another run is still at work on the node. Try again when it has ended.",
+  busy: "Another run is still changing the node. Try again when it has ended.",
   "foreign-fleet":
     "Another fleet manages this machine. To take it over: rollcall node adopt NODE --reason … and a pull request.",
   "identity-mismatch":
@@ -56,7 +56,7 @@ export const FAILURE_MEANINGS: Readonly<Record<EffectFailure, string>> = {
     "A rollback would overwrite files that changed after the upgrade. Save what you need, then: rollcall rollout force UNIT --reason R.",
   "backup-damaged":
     "The backup of an upgrade is not what was saved, so nothing was put back. Look at it: /var/lib/rollcall/upgrade-backup.",
-  "backup-missing": "This node has no backup of that upgrade, so that there is nothing to go back to.",
+  "backup-missing": "The node has no backup of that upgrade to restore.",
   "command-failed": "A command ended with an error; its last words are in the message.",
   "config-refused":
     "The program that reads this file finds it wrong, so nothing was restarted with it. The message has its words: fix the file.",
@@ -90,16 +90,16 @@ export const FAILURE_MEANINGS: Readonly<Record<EffectFailure, string>> = {
     "A package of the system brought this program and would replace it again. Upgrade the package with a role, or install the program elsewhere.",
   "package-unknown":
     "No source of the node has this package or version. Check the name, the release and apt-get update.",
-  "parent-missing": "The folder is not there. Declare it as a directory before the file.",
+  "parent-missing": "The parent directory does not exist. Declare it above the file.",
   "read-only": "The file system is mounted read-only. Look at the machine: it may have a disk fault.",
-  "special-in-the-way": "Something that is neither file nor directory stands there. Move it away by hand.",
+  "special-in-the-way": "The path is neither a file nor a directory. Move it away by hand.",
   "step-timeout":
     "The step took longer than step_timeout and was stopped. Raise it in roster/fleet.yaml, or find out why it hangs.",
   unhealthy: "The new version did not stay healthy after its start; the message has what it logged last.",
   "unit-failed": "The service did not start or stop. The message has what it logged last.",
   "unit-masked": "The service is masked. On the node: systemctl unmask NAME.",
   "unsafe-path":
-    "A part of the path belongs to another user, who could redirect what root writes. Use a folder of root's, or change its owner.",
+    "A part of the path belongs to another user, who could redirect what root writes. Use a directory of root's, or change its owner.",
   "would-remove-others": "apt would remove other packages for this one. Decide by hand, or declare their removal.",
   "write-failed": "The file could not be written; the message says why.",
   "wrong-program":

@@ -6,12 +6,12 @@ export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
   adopt: "A machine that another fleet manages is taken over.",
   canary: "The first node of the rollout tells less than it could; the line says why.",
   claim: "Somebody says that a unit is in place on a node, and nothing proves it.",
-  "damaged-record": "A file of the record cannot be read. The hint says how to repair it.",
+  "damaged-record": "A file of the observed state cannot be read. The hint says how to repair it.",
   "login-stays": "An account that is no longer declared can still log in, or a removed one still has processes.",
   decline: "A node is left out of a unit, with a reason.",
   destructive: "The merge would remove something that the reviewed plan did not remove.",
   down: "Runs skip the node until it answers its recheck.",
-  escape: "Somebody went past a gate, with a reason.",
+  escape: "An operator overrode a check, with a reason.",
   gone: "Something that was in the reviewed plan is no longer in it.",
   "host-key": "A node is trusted by another key than before. Compare it with the machine's console.",
   ignore: "A difference does not count for a while, with a reason.",
@@ -24,7 +24,7 @@ export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
   risk: "The merge would do something riskier than the reviewed plan.",
   "second-canary-missing": "All targets are of one kind, so only one node tries the change before the others.",
   secret: "A secret is used that was not used before.",
-  signer: "Who may sign parcels or the record changes.",
+  signer: "Who may sign parcels or the observed state changes.",
   trust: "The merge would trust something that the reviewed plan did not show.",
   unit: "The merge would change a unit that the reviewed plan did not change.",
   "unknown-state":
@@ -44,8 +44,7 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   inconclusive: "verify passed before anything ran, so it does not show that the change works.",
   failed: "The last try failed, and nobody asked for another: fix or revert it, or rollcall rollout retry UNIT.",
   down: "The node is marked down. Runs skip it until its recheck passes, or until rollcall node up NODE.",
-  "cut-off":
-    "The node has not answered since a change began there. Look at its console; it may take the change back itself.",
+  "cut-off": "The node has not answered since a change began. Check its console; it may roll back by itself.",
   unreachable: "The node did not answer the last time. The next run tries again.",
   "never-reported": "The node has never been read. The next run reads it.",
   stale: "The node has not answered for too long.",
@@ -55,7 +54,7 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
     "A run had an earlier value of a secret, and did not apply it. Update the value, or name it in ROLLCALL_RESTORE_SECRETS.",
   unhealthy: "A health check fails on the node. Repair the service; the next audit or run notices its recovery.",
   "proof-lost":
-    "It was applied, and changed on the node since. rollcall check NODE shows how, rollcall apply NODE mends it.",
+    "It was applied, and changed on the node since. rollcall check NODE shows how, rollcall apply NODE fixes it.",
   "not-repeated":
     "The parcel ran before the node's name or address changed. Run it here with rollcall apply --unit UNIT NODE, or decline it.",
   "other-machine": "Another machine stands at the node's address now, and has nothing yet.",

@@ -6,9 +6,8 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   key: "The controller's key cannot be used; the message says why.",
   "no-terminal": "An agent's terminal can be opened only from a terminal.",
   "not-a-state": "A parcel is an event, and cannot be reverted. Withdraw it, or undo it with another one.",
-  "not-an-upgrade": "Only upgrades can be rolled back as a rollout. Others go back with rollcall revert UNIT.",
-  "not-asked":
-    "Main does not ask for the unit any more, so no run would take it back. Register what should run instead.",
+  "not-an-upgrade": "Only upgrades support rollout rollback. For other units, use rollcall revert UNIT.",
+  "not-asked": "Main no longer declares the unit, so no run would roll it back. Register what should run instead.",
   "not-answering": "The machine did not answer, so nothing was removed there. Try again when it does.",
   "not-attached": "The agent's terminal could not be opened. rollcall doctor NODE says how the agent is.",
   "note-missing": "A claim needs --note: what was done, and how it was seen.",
@@ -21,18 +20,18 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "unknown-rollout": "A rollout is named UNIT@DIGEST, with the first digits of the digest.",
   "unknown-shell": "There are completions for bash, zsh and fish.",
   "stale-generation":
-    "The files changed, and the generation was not raised above the last one. Run rollcall generation bump, commit and merge.",
+    "The files changed, and the generation was not incremented above the last one. Run rollcall generation bump, commit and merge.",
   "already-a-fleet":
-    "This folder has a fleet already. A copy becomes a fleet of its own with rollcall fleet identity --new.",
-  "behind-main": "main has newer changes than this checkout, which would take them back. Merge or pull main first.",
+    "This directory has a fleet already. A copy becomes a fleet of its own with rollcall fleet identity --new.",
+  "behind-main": "Applying this checkout would undo newer changes on main. Merge or pull main first.",
   "branch-checked-out":
-    "The record's branch is checked out in a working tree, so it cannot be written. Switch that tree to another branch.",
+    "The observed state's branch is checked out in a working tree, so it cannot be written. Switch that tree to another branch.",
   "canary-not-a-target": "canary: names a node that does not get this unit. Name one that does.",
   "changed-meanwhile": "The files changed while the command ran. Run it again.",
   "copied-fleet":
     "This repository is a copy of another fleet, whose machines it would take over. For a fleet of its own: rollcall fleet identity --new.",
   "dirty-tree": "There are uncommitted changes. rollcall applies only what is merged: commit and merge, or stash them.",
-  event: "A ci verb was called by a workflow event that it does not answer. See docs/github.md.",
+  event: "A ci command was called by a workflow event that it does not answer. See docs/github.md.",
   "git-failed": "git could not do what was needed; its message says why. Try git status in the repository.",
   "git-missing": "git is not installed on this machine.",
   "git-too-old": "rollcall needs git 2.36 or newer.",
@@ -42,7 +41,7 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "file-refused":
     "You may not read or write a file that rollcall needs, or its disk is full or read-only. The message names the file.",
   "file-unwritable":
-    "The file you named cannot be written. Name one in a folder that exists and that you may write to.",
+    "The file you named cannot be written. Name one in a directory that exists and that you may write to.",
   "known-hosts-unreadable": "roster/known_hosts cannot be read as OpenSSH's format. Fix the file.",
   "lock-clock":
     "The fleet lock ends further ahead than any run may hold it: some clock is wrong. Correct it, then try again.",
@@ -52,12 +51,12 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
     "The webhook of notify: in roster/fleet.yaml did not take an event. Nothing else was touched by that; check its address and the secret that holds it.",
   "lock-lost": "Another run took over the fleet lock. What was done is recorded; wait for that run.",
   "keys-declared": "A role declares who may log in as the controller's account. Add the new key to that role instead.",
-  locked: "Another run is at work on the fleet. Wait for it; if it is dead: --take-over-lock --reason …",
-  "main-invalid": "What main declares is not valid, and was mended here. Bring that to main with the printed command.",
+  locked: "Another run holds the fleet lock. Wait for it; if it is dead: --take-over-lock --reason …",
+  "main-invalid": "What main declares is not valid, and was fixed here. Bring that to main with the printed command.",
   "main-moved": "main changed while the run began. Run it again.",
   "no-commit": "No commit is checked out here. In a workflow, check out the repository first.",
   "no-forge": "There is no token for GitHub, so nothing was posted. The run itself is not affected.",
-  "no-history": "The folder has no git history. rollcall needs commits to know what is merged.",
+  "no-history": "The directory has no git history. rollcall needs commits to know what is merged.",
   "no-main-branch": "There is no main branch here. Commit to main, or fetch the remote.",
   "no-rollout": "The unit was never rolled out. rollcall reconcile starts it.",
   "not-current": "main asks for another version than the rollout that you named. Name the unit without @digest.",
@@ -70,31 +69,31 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
     "Several nodes refuse the SSH key of the run, and none accepts it. Nothing was recorded. Set ROLLCALL_SSH_KEY_FILE, in a workflow the secret ROLLCALL_SSH_KEY, to the key that opens them.",
   "ssh-key-unusable":
     "The run has no SSH key that it can use. Nothing was recorded. Set ROLLCALL_SSH_KEY_FILE, in a workflow the secret ROLLCALL_SSH_KEY.",
-  "ssh-config":
-    "ROLLCALL_SSH_CONFIG names a file that is not there, or lies in a clone. Keep it on the controller only.",
+  "ssh-config": "ROLLCALL_SSH_CONFIG names a file that is not there, or is in a clone. Keep it on the controller only.",
   "parcel-deleted": "A registered parcel cannot be deleted, only withdrawn: rollcall parcel withdraw ID --reason …",
   "parcel-exists": "There is a parcel of this name, and a parcel happens once. Choose another name.",
   "parcel-immutable":
     "A merged parcel never changes: machines have proved this very text. Make a new one: rollcall parcel new ID.",
-  "parcel-withdrawn": "The parcel is withdrawn: no run carries it out.",
+  "parcel-withdrawn": "The parcel is withdrawn: no run applies it.",
   "payload-changed":
     "A shipped file changed after the parcel was registered. Before the merge register it again; afterwards the printed command restores it.",
-  "push-declined": "A rule of the remote rejected the record. Exempt the observed branches: docs/github.md.",
+  "push-declined": "A rule of the remote rejected the observed state. Exempt the observed branches: docs/github.md.",
   "push-protected":
-    "The record's branches are protected against this account. Put it on the bypass list: docs/github.md.",
+    "The observed state's branches are protected against this account. Put it on the bypass list: docs/github.md.",
   "push-refused": "The remote refused the push; its message says why.",
-  "race-lost": "Other runs wrote to the record again and again. Try again, and look for runs that should not be there.",
+  "race-lost":
+    "Other runs wrote to the observed state again and again. Try again, and look for runs that should not be there.",
   "reason-missing": "The command bypasses a check, so it needs --reason.",
   "record-damaged":
-    "A file of the record cannot be read, and runs would decide wrongly without it. Restore it as the message says.",
+    "A file of the observed state cannot be read, and runs would decide wrongly without it. Restore it as the message says.",
   "record-key":
     "This fleet signs its record, and no key here may. Set ROLLCALL_SIGNING_KEY_FILE to a key that roster/allowed_signers on main lists for git.",
   "record-left-behind":
-    "The record is in this clone, and the remote did not take it. Push it with the printed command.",
+    "The observed state is in this clone, and the remote did not take it. Push it with the printed command.",
   "workflow-newer": "A newer rollcall wrote the workflow files. Update this one, or delete them to downgrade.",
   "migration-needed":
     "The first release wrote this fleet's state or files. Convert them with rollcall migrate, and merge its changes.",
-  "record-newer": "A newer rollcall wrote the record. Update this one.",
+  "record-newer": "A newer rollcall wrote the observed state. Update this one.",
   "record-not-kept":
     "rollcall observed compact has ended the history that --at reads, or this clone was cut. rollcall log still tells what happened.",
   "remote-missing": "The remote repository was not found. Check its address and your access.",
@@ -107,13 +106,13 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "shallow-clone": "The clone lacks history that is needed. git fetch --unshallow; in a workflow: fetch-depth: 0.",
   "still-declared": "The machine is still in the roster, so the next run would come back to it. Remove it there first.",
   "still-needed":
-    "Something on the machine still needs rollcall's files: agents, or a change that is being taken back.",
+    "Something on the machine still needs rollcall's files: agents, or a change that is being rolled back.",
   signature: "The parcel is not signed by a key of roster/allowed_signers on main. Register it again with such a key.",
   "signer-not-merged": "Your key is not on main yet, and nobody approves their own. Merge allowed_signers first.",
   unmerged: "This is not on main. Merge it, or say why it cannot wait: --allow-unmerged --reason …",
-  unrecorded: "A node was changed, and the record could not be written. The next run reads the node again.",
+  unrecorded: "A node was changed, and the observed state could not be written. The next run reads the node again.",
   unregistered: "The parcel is a draft. rollcall register ID checks, freezes and signs it.",
-  usage: "The command line was not understood. rollcall VERB --help shows it.",
+  usage: "The command line was not understood. rollcall COMMAND --help shows it.",
   wave: "It is not this node's turn: an earlier wave has not succeeded. Apply the node that the hint names.",
   "wrong-state": "The rollout cannot take this command now. rollcall rollout status UNIT lists those that it can.",
 };

@@ -119,7 +119,7 @@ const DIFF_OF_APPLY: Refusal = {
 export function objectionTo(standing: RepositoryStanding): Refusal | null {
   const way = 'or pass --allow-unmerged --reason "…"';
   if (!standing.git || standing.head === null) {
-    const message = "this folder has no git history, so nothing in it was reviewed";
+    const message = "this directory has no git history, so nothing in it was reviewed";
     return {
       code: "unmerged",
       message,
@@ -148,7 +148,7 @@ export function objectionTo(standing: RepositoryStanding): Refusal | null {
     return {
       code: "behind-main",
       message,
-      hint: `check out ${standing.mainBranch}, or revert what should go back, ${way}`,
+      hint: `check out ${standing.mainBranch}, or revert what should be undone, ${way}`,
     };
   }
   return null;

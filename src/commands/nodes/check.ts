@@ -22,7 +22,7 @@ export async function runCheck(ports: NodePorts, options: CheckOptions): Promise
       exitCode,
       document: { ...result, left_out: view.leftOut },
       text: (paint) =>
-        `${renderCheck(result, view, paint)}${isOld ? "this folder is older than main: git pull\n" : ""}`,
+        `${renderCheck(result, view, paint)}${isOld ? "this directory is older than main: git pull\n" : ""}`,
     };
   });
 }

@@ -82,7 +82,7 @@ async function left(target: NodeTarget, run: RunContext): Promise<Refusal | null
       `give it back to the roster, and remove them: rollcall node agent remove ${target.name} NAME`,
     );
   if ([...undone.values()].some(({ state }) => state === "armed" || state === "undoing"))
-    return needed("a change there is still being taken back", "try again in a few minutes");
+    return needed("a change there is still being rolled back", "try again in a few minutes");
   const result = await plainChange(target, seen.facts, { steps: [], leaves: true }, run);
   if (!("kind" in result)) return null;
   return result.outcome === "busy" ? needed(result.message, "run the same command again") : silent(result.message);

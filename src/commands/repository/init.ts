@@ -13,27 +13,31 @@ interface NewRepository {
   readonly around: string | null;
   /** Public key of who signs SSH certificates; null: nobody. */
   readonly authority: string | null;
+  /** Whether to start from the example fleet. */
+  readonly example: boolean;
 }
 
 /** `init [DIR]`: a fleet repository that is valid, with what to do next. Files that are there stay as they are. */
 export async function runInit(options: NewRepository): Promise<CommandResult> {
-  const { editor, repository, folder, around, authority } = options;
-  if (around !== null) return alreadyAFleet(`${folder} lies in the fleet repository ${around}`);
+  const { editor, repository, folder, around, authority, example } = options;
+  if (around !== null) return alreadyAFleet(`${folder} is in the fleet repository ${around}`);
   const home = await repository.remote();
   const answer = await editor.exclusively((files, freshId) => {
     if (files.read(FLEET_FILE) !== undefined) return { writes: [], result: null };
-    const writes = newFleetFiles(freshId, home, authority).filter(({ path }) => files.read(path) === undefined);
+    const writes = newFleetFiles(freshId, home, authority, example).filter(
+      ({ path }) => files.read(path) === undefined,
+    );
     return { writes, result: writes.map(({ path }) => path) };
   });
   if (answer.kind === "busy")
     return refused({ code: "busy", message: answer.message, hint: answer.hint }, EXIT.refused);
   const created = answer.result;
   if (created === null)
-    return alreadyAFleet(`${folder === "." ? "this folder" : folder} is a fleet repository already`);
+    return alreadyAFleet(`${folder === "." ? "this directory" : folder} is a fleet repository already`);
   return {
     exitCode: EXIT.ok,
     document: { ok: true, folder, created },
-    text: (paint) => renderInit(folder, created, paint),
+    text: (paint) => renderInit(folder, created, example, paint),
   };
 }
 

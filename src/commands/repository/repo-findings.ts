@@ -164,13 +164,13 @@ export function signedFinding(isSigned: boolean): RepoFinding {
   return finding(
     {
       code: "record-signed",
-      about: "the record is signed",
+      about: "the observed state is signed",
       change:
         'add the public key of ROLLCALL_SIGNING_KEY to roster/allowed_signers: record namespaces="git" ssh-ed25519 …',
       advice: true,
     },
     isSigned,
-    "everyone who can push to the record can make it say that a node is fine",
+    "everyone who can push to the observed state can make it say that a node is fine",
   );
 }
 

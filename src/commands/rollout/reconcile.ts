@@ -283,7 +283,7 @@ const OF_HISTORY: ReadonlySet<string> = new Set<MergeRefusal["code"]>([
 function mendedHere(refusal: Refusal, standing: RepositoryStanding, isRaised: boolean): Refusal {
   if (OF_HISTORY.has(refusal.code)) return refusal;
   const way = isRaised ? wayToMain(standing) : null;
-  if (way !== null) return { ...refusal, hint: `it is raised here, and not on main yet: ${way}` };
+  if (way !== null) return { ...refusal, hint: `it is incremented here, and not on main yet: ${way}` };
   return standing.behind ? { ...refusal, hint: `git pull first. ${refusal.hint}` } : refusal;
 }
 

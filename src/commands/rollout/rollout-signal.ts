@@ -92,7 +92,7 @@ function whyOneWay({ say }: Word, { unit }: NamedUnit, { reversible, wanted }: R
 /** Of a parcel with steps of its own nobody but its author knows what it takes to undo them everywhere. */
 const ONE_WAY: Refusal = {
   code: "not-an-upgrade",
-  message: "only upgrades keep what it takes to go back on every node",
+  message: "only upgrades keep a backup on every node",
   hint: "make a parcel that undoes it: rollcall parcel new ID",
 };
 

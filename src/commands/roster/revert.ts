@@ -243,7 +243,7 @@ function conflicted(conflicts: readonly RevertConflict[]): Refused {
 
 const NO_HISTORY: Refusal = {
   code: "no-history",
-  message: "this folder has no git history, so there is nothing to revert to",
+  message: "this directory has no git history, so there is nothing to revert to",
   hint: "run it in a clone of the fleet repository",
 };
 

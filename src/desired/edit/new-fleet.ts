@@ -1,4 +1,5 @@
 import { FLEET_FILE, roleManifest } from "../layout.ts";
+import { exampleFleet } from "./example-fleet.ts";
 import { plain } from "./yaml-text.ts";
 
 /**
@@ -9,18 +10,20 @@ export function newFleetFiles(
   id: string,
   home: string | null,
   authority: string | null,
+  example = false,
 ): readonly { path: string; text: string }[] {
-  return [
-    { path: FLEET_FILE, text: fleet(id, home) },
-    { path: "roster/known_hosts", text: KNOWN_HOSTS },
-    { path: roleManifest("host"), text: HOST + (authority === null ? "" : trustedAuthority(authority)) },
-  ];
+  const host = roleManifest("host");
+  const files = example ? exampleFleet(fleet(id, home)) : { [FLEET_FILE]: fleet(id, home), [host]: HOST };
+  return Object.entries({ ...files, "roster/known_hosts": KNOWN_HOSTS }).map(([path, text]) => ({
+    path,
+    text: path === host && authority !== null ? text + trustedAuthority(authority) : text,
+  }));
 }
 
 const fleet = (id: string, home: string | null) => `version: 2
 # Which fleet this is. A copy of this repository needs an identity of its own: rollcall fleet identity --new
 fleet: { id: ${plain(id)}${home === null ? "" : `, home: ${plain(home)}`} }
-# Every change raises it: editing commands do, and after an edit by hand: rollcall generation bump
+# Every change must increment this. Editing commands do so; after a manual edit, run: rollcall generation bump
 generation: 1
 # How rollcall logs in. The account needs sudo without a password; become: none for root.
 defaults: { user: deploy, become: sudo }

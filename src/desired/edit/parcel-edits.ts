@@ -60,7 +60,7 @@ export function withdrawParcel(id: string, word: { readonly reason: string } & S
     const path = parcelManifest(id);
     if (files.read(path) === undefined) return refuse(path, unknownParcel(id, files));
     if (files.read(registrationFile(id)) === undefined) {
-      const hint = `Delete the folder ${parcelFolder(id)} instead.`;
+      const hint = `Delete the directory ${parcelFolder(id)} instead.`;
       return refuse(path, {
         code: "unregistered",
         message: `the parcel ${id} is a draft: no run applies it before it is registered`,

@@ -18,6 +18,6 @@ export const drafts: Rule = (draft) => {
 
 function unregistered(id: string) {
   const hint = `Run: rollcall register ${id}`;
-  const message = `the parcel ${id} is a draft: it is not registered, and no run carries it out`;
+  const message = `the parcel ${id} is a draft: it is not registered, and no run applies it`;
   return { code: "unregistered", severity: "warning", message, hint } as const;
 }

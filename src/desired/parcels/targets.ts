@@ -68,7 +68,7 @@ export function resolve(written: string, { nodes, names }: Roster): Resolved {
   }
   if (kind === "label") {
     const labels = nodes.flatMap(({ value: node }) => Object.entries(node.labels).map((entry) => entry.join("=")));
-    const hint = meant(value, labels, "label", "Write label:KEY=VALUE as it stands in roster/nodes/.");
+    const hint = meant(value, labels, "label", "Write label:KEY=VALUE as it is in roster/nodes/.");
     return answer(fits, isKnown, `no node has the label ${value}`, hint);
   }
   const hint = "Write a node's name, all, class:NAME, role:NAME, group:NAME, profile:NAME or label:KEY=VALUE.";

@@ -128,8 +128,8 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly Entry<NodeFil
 function dispute(record: ResourceRecord, file: string, whose: string, place: string): ProblemText | null {
   const why = provides(record, "directory") ? openFolder(record as PathRecord, file) : null;
   if (why !== null) {
-    const message = `no upgrade replaces ${file}: its folder ${why}, as ${whose} declares`;
-    const hint = `${place} give the folder to root alone, and the service another one for what it writes.`;
+    const message = `no upgrade replaces ${file}: its directory ${why}, as ${whose} declares`;
+    const hint = `${place} give the directory to root alone, and the service another one for what it writes.`;
     return { code: "unsafe-path", message, hint };
   }
   const isBroughtOnce = "create_only" in record && record.create_only === true;

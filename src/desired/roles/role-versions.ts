@@ -19,7 +19,7 @@ export function roleVersions(base: DesiredFiles, head: DesiredFiles): readonly D
     if (isMigrated(head) && !isMigrated(base) && value.version === before.version) return [];
     return problemAt(source, ["version"], "value", {
       code: "role-version",
-      message: `the role ${role} changed, but its version was not raised (base: ${before.version}, now: ${value.version})`,
+      message: `the role ${role} changed, but its version was not incremented (base: ${before.version}, now: ${value.version})`,
       hint: `Write version: ${before.version + 1}, or run: rollcall generation bump`,
     });
   });

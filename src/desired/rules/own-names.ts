@@ -35,8 +35,8 @@ export const ownNames: Rule = ({ nodes, profiles, roles, parcels }) => [
     .map((entry) =>
       at(entry, ["id"], {
         code: "parcel-id",
-        message: `the parcel is called ${entry.value.id}, but its folder is called ${entry.stem}`,
-        hint: `Write id: ${entry.stem}, or rename the folder.`,
+        message: `the parcel is called ${entry.value.id}, but its directory is called ${entry.stem}`,
+        hint: `Write id: ${entry.stem}, or rename the directory.`,
       }),
     ),
 ];

@@ -53,7 +53,7 @@ export const listedSecrets: Rule = ({ fleet, nodes, roles, files }) => {
     if (scheme === "env" && !env.includes(target))
       return notListed(reference, `Add ${target} to secrets.env in roster/fleet.yaml.`);
     if (scheme === "file" && folder === null)
-      return notListed(reference, "Set secrets.folder in roster/fleet.yaml to the folder that holds it.");
+      return notListed(reference, "Set secrets.folder in roster/fleet.yaml to the directory that holds it.");
     return null;
   };
   const found = (entry: Entry<unknown>, references: readonly Referred[]) =>

@@ -17,8 +17,10 @@ const choice = z
   .optional();
 
 const agentKeys = z.strictObject({
-  name: agentName.describe("Also the name of its tmux session."),
-  user: account.optional().describe("Login that it runs as, made when missing. Default: `agents.user` of fleet.yaml."),
+  name: agentName.describe("The name of the agent and of its tmux session."),
+  user: account
+    .optional()
+    .describe("The user that it runs as, created if missing. Default: `agents.user` of fleet.yaml."),
   class: choice.describe("What kind of agent it is. The program finds it in ROLLCALL_CLASS."),
   runtime: choice.describe("The program finds it in ROLLCALL_RUNTIME."),
   provider: choice.describe("The program finds it in ROLLCALL_PROVIDER."),

@@ -71,7 +71,8 @@ const MEND = "Fix the value; schemas/ has its exact form.";
 
 function unknownKey(key: string, path: YamlPath, known: readonly string[]): Finding {
   const list = known.length === 0 ? "No keys are allowed here." : `Valid keys: ${known.join(", ")}.`;
-  const hint = didYouMean(key, known, list);
+  // `uid`, `gid` and `pid` are one letter away from `id`, but mean something else.
+  const hint = didYouMean(key, /^[a-z]id$/.test(key) ? [] : known, list);
   return { code: "unknown-key", path, part: "key", message: `unknown key ${quote(key)}`, hint };
 }
 

@@ -9,20 +9,20 @@ import { declaredFacts, variables } from "./variables.ts";
 const unitDigest = z.string().regex(/^[0-9a-f]{12,64}$/, "must be at least the first 12 digits of the unit's digest");
 
 const nodeKeys = z.strictObject({
-  name: name.describe("The file's name without its ending."),
-  class: name.describe("What kind of machine it is. Waves take one of each kind first, and selectors name it."),
+  name: name.describe("Must equal the file name without its extension."),
+  class: name.describe("The kind of machine, used to choose canaries and in selectors."),
   os: z
     .enum(NODE_OSES)
     .default("linux")
     .describe("macOS nodes run only command parcels. Windows nodes can only be declared and claimed."),
-  address: hostAddress.describe("Where SSH finds it. Its host key stands in `roster/known_hosts`."),
-  port: port.optional().describe("Where it differs from `defaults` of fleet.yaml, as the next two."),
-  user: account.optional().describe("The login."),
-  become: z.enum(["sudo", "none"]).optional().describe("How the login becomes root."),
-  transport: z.enum(NODE_TRANSPORTS).optional().describe("`ssh2`, or `openssh` for the program `ssh`."),
-  jump: name.optional().describe("The node through which it is reached."),
-  aliases: z.array(name).default([]).describe("Other names that commands take for it."),
-  roles: z.array(name).default([]).describe("Its roles beside `host`, in apply order."),
+  address: hostAddress.describe("Host name or IP address. Its host key must be in `roster/known_hosts`."),
+  port: port.optional().describe("The SSH port. This key and the next three override `defaults` in fleet.yaml."),
+  user: account.optional().describe("The SSH user."),
+  become: z.enum(["sudo", "none"]).optional().describe("How to become root."),
+  transport: z.enum(NODE_TRANSPORTS).optional().describe("The SSH client."),
+  jump: name.optional().describe("Another node to use as a jump host."),
+  aliases: z.array(name).default([]).describe("Other names that commands accept."),
+  roles: z.array(name).default([]).describe("Its roles in addition to `host`, in apply order."),
   profiles: z.array(name).default([]).describe("Kinds of services it runs, for upgrades: `roster/profiles/NAME.yaml`."),
   labels: z.record(name, text).default({}).describe("For selectors: `label:region=eu`."),
   vars: variables.describe(
@@ -36,11 +36,11 @@ const nodeKeys = z.strictObject({
   declines: z
     .array(z.strictObject({ unit: unitId, reason: text, by: text, at: moment }))
     .default([])
-    .describe("Units that are not for it: `rollcall node decline`."),
+    .describe("Units that it does not get: `rollcall node decline`."),
   claims: z
     .array(z.strictObject({ unit: unitId, digest: unitDigest.optional(), note: text, by: text, at: moment }))
     .default([])
-    .describe("Units in one version that somebody did by hand: `rollcall node claim`."),
+    .describe("Versions of units that were applied by hand: `rollcall node claim`."),
   adopt: z
     .strictObject({ reason: text, by: text, at: moment })
     .optional()

@@ -32,7 +32,7 @@ const payloadPath = z
   .max(1000)
   .regex(/^(?!.*(^|\/)\.{0,2}(\/|$))[^\p{Cc}]+$/u, "must be a plain relative path");
 
-const id = parcelId.describe("The folder's name.");
+const id = parcelId.describe("Must equal the directory name.");
 
 /** What parcels of every kind have. */
 const shared = {
@@ -44,7 +44,9 @@ const shared = {
   supersedes: z
     .array(parcelId)
     .default([])
-    .describe("Older parcels that no longer matter where this one goes: not due, not verified, not counted."),
+    .describe(
+      "Older parcels that this one replaces on its targets. They are no longer applied, verified or counted there.",
+    ),
 };
 
 /** The list is `register`'s own, and stands last. */
@@ -54,10 +56,7 @@ const payload = z.record(payloadPath, z.string().regex(/^sha256:[0-9a-f]{64}$/, 
 export const commandSchema = z.strictObject({
   id,
   title: text.describe("One line for reviewers and for the board."),
-  kind: z
-    .literal("command")
-    .default("command")
-    .describe("A command runs once on each target, and is proved by its verify."),
+  kind: z.literal("command").default("command").describe("Runs once on each target, and is checked by `verify`."),
   targets: z
     .array(text)
     .min(1, "must name a node or a selector")
@@ -69,8 +68,8 @@ export const commandSchema = z.strictObject({
   ),
   verify: z
     .union([stepText, verifyReader])
-    .describe("Exits 0 exactly where the change is in place: a shell step, or one of the built-in readers."),
-  rollback: stepText.optional().describe("Takes the change back. A risky parcel must name it."),
+    .describe("A shell command or built-in check that passes only if the change is in place."),
+  rollback: stepText.optional().describe("Undoes the change. Required for a risky parcel."),
   backup: z
     .array(absolutePath)
     .default([])
@@ -94,7 +93,7 @@ export const commandSchema = z.strictObject({
   waves: z
     .strictObject({
       canary: name.optional().describe("The node that goes first."),
-      concurrent: boolean.prefault("false").describe("Two nodes go first, at the same time, so that races show."),
+      concurrent: boolean.prefault("false").describe("Use two simultaneous canaries, to expose races."),
     })
     .prefault({}),
   ...shared,
@@ -145,16 +144,18 @@ const strategy = z.strictObject({
     .describe(
       "waves: as roles. rolling: batch_size nodes at a time. canary: canary_size nodes first, watched twice as long. all_at_once: one wave.",
     ),
-  batch_size: positiveInteger.optional().describe("Of rolling and canary: nodes of a wave; 1 when left out."),
-  canary_size: positiveInteger.optional().describe("Of canary: nodes of the first wave; 1 when left out."),
+  batch_size: positiveInteger.optional().describe("For rolling and canary: nodes per wave. Default: 1."),
+  canary_size: positiveInteger.optional().describe("For canary: nodes in the first wave. Default: 1."),
   failure_threshold: fraction
     .optional()
-    .describe("Failed ÷ attempted above it pauses; that of the fleet when left out."),
+    .describe(
+      "The rollout stops when more than this share of the attempted nodes has failed. Default: the fleet's value.",
+    ),
   health_wait: duration.optional().describe("How long a node is watched after its start; 60s when left out."),
-  force_continue: boolean.optional().describe("Of all_at_once: failures keep no other node back."),
+  force_continue: boolean.optional().describe("For all_at_once: continue despite failures."),
   skip_validation: boolean
     .optional()
-    .describe("Of all_at_once: nobody waits for the health checks. The service must run all the same."),
+    .describe("For all_at_once: skip the health checks. The service must still be running."),
 });
 
 /** `kind: upgrade` (DESIGN §3.5). */
@@ -167,9 +168,7 @@ export const upgradeSchema = z.strictObject({
     .union([text.transform((one) => [one]), z.array(text).min(1)])
     .optional()
     .describe("The version, or the versions, that it starts from; a node on another one is skipped. Left out: any."),
-  binary_name: text.describe(
-    "The program: the last part of the profile's install_target, or the name of its container.",
-  ),
+  binary_name: text.describe("The file name of the profile's install_target, or the name of its container."),
   target_version: text.describe("The version that runs afterwards, as the profile's version command prints it."),
   target_url: z
     .union([address, z.partialRecord(z.enum(ARCHITECTURES), z.strictObject({ url: address, checksum }))])
@@ -196,13 +195,13 @@ export const upgradeSchema = z.strictObject({
         .enum(["none", "compatible", "breaking"])
         .default("none")
         .describe("Whether the old version can read the state that the new one has written."),
-      notes: text.optional().describe("For those who decide."),
+      notes: text.optional().describe("Notes for reviewers."),
     })
     .prefault({}),
   recovery_plan: text
     .optional()
-    .describe("What to do where the old version cannot read the state any more. Breaking upgrades must have it."),
-  acknowledge_state_risk: boolean.optional().describe("Breaking upgrades must say true."),
+    .describe("What to do if the old version can no longer read the data. Required for breaking upgrades."),
+  acknowledge_state_risk: boolean.optional().describe("Must be true for breaking upgrades."),
   config_changes: z
     .array(
       z.strictObject({
@@ -213,9 +212,7 @@ export const upgradeSchema = z.strictObject({
     )
     .default([])
     .describe("Config files that change with it."),
-  strategy: strategy
-    .optional()
-    .describe("How it goes through its nodes; that of its group, or `type: waves`, when left out."),
+  strategy: strategy.optional().describe("The rollout strategy. Default: its group's, or `type: waves`."),
   ...shared,
   payload: payload.default({}).describe("Every file under templates/ with its hash. `register` writes it."),
 });
@@ -230,7 +227,7 @@ export const groupSchema = z.strictObject({
   failure_policy: z
     .enum(["partial_ok", "rollback_all", "manual"])
     .describe(
-      "When a component fails. partial_ok: those before it stay upgraded. rollback_all: they are taken back, the last first. manual: an operator decides. Nothing after it begins.",
+      "When a component fails. partial_ok: those before it stay upgraded. rollback_all: they are rolled back, the last first. manual: an operator decides. Nothing after it begins.",
     ),
   desired_versions: z
     .record(name, text)
@@ -245,7 +242,7 @@ export const groupSchema = z.strictObject({
     )
     .min(1, "must name a component")
     .describe("The next one begins when the one before is applied and healthy on all its nodes."),
-  strategy: strategy.optional().describe("Of components whose upgrade has none of its own."),
+  strategy: strategy.optional().describe("The default strategy of the components."),
   ...shared,
   payload: payload.default({}).describe("Always empty: a group ships nothing."),
 });
@@ -261,12 +258,12 @@ export const parcelSchema = z.union([commandSchema, upgradeSchema, groupSchema, 
 
 /** `parcels/<id>/registration.yaml`, written by `register`, outside the signed bytes. */
 export const registrationSchema = z.strictObject({
-  generation: positiveInteger.describe("When it was registered: a record, never compared."),
+  generation: positiveInteger.describe("When it was registered. For information only."),
   by: text.describe("Who registered it."),
   at: moment.describe("When."),
   targets: z.array(name).min(1).describe("Nodes, resolved from the manifest's targets and frozen."),
   escapes: z
     .array(z.strictObject({ gate: text, reason: text, by: text }))
     .default([])
-    .describe("Gates that were bypassed, with their reasons: shown whenever the parcel is planned, applied or listed."),
+    .describe("Overridden registration checks with their reasons, shown wherever the parcel is."),
 });

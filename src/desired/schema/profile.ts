@@ -18,8 +18,8 @@ const command = z.strictObject({ command: stepText });
 /** `roster/profiles/<id>.yaml` (DESIGN §3.5): what an upgrade must know of a kind of service. */
 export const profileSchema = z
   .strictObject({
-    profile: name.describe("The file's name without its ending. Nodes name it in `profiles:`."),
-    node_type: name.optional().describe("What kind of member its nodes are, such as `full`; templates may name it."),
+    profile: name.describe("Must equal the file name without its extension. Nodes list it in `profiles:`."),
+    node_type: name.optional().describe("A label for templates, such as `full`."),
     runtime: z
       .discriminatedUnion("type", runtimes)
       .describe(
@@ -27,14 +27,14 @@ export const profileSchema = z
       ),
     install_target: absolutePath
       .optional()
-      .describe("The program's file. An upgrade replaces it. Not for a container, of which the image is replaced."),
+      .describe("The path of the binary that upgrades replace. Not used for containers."),
     data_dir: absolutePath
       .optional()
       .describe("Where the service keeps its state. No upgrade touches it; plans and incidents name it."),
     configs: z
       .array(absolutePath)
       .default([])
-      .describe("Its config files: kept before each upgrade, changed by it or not, and put back with the program."),
+      .describe("Config files that are backed up before every upgrade, and restored with the binary."),
     version: command
       .optional()
       .describe(
@@ -44,19 +44,19 @@ export const profileSchema = z
       .strictObject({
         application: command.optional().describe("Prints `ok`, `degraded` or `critical`."),
         sync: command.optional().describe("Prints `synced`, `syncing` or `stalled`."),
-        restarts: positiveInteger.prefault("3").describe("So many restarts within the health wait are a crash loop."),
+        restarts: positiveInteger
+          .prefault("3")
+          .describe("This many restarts within the health wait count as a crash loop."),
       })
       .prefault({}),
     timeouts: z
       .partialRecord(z.enum(ACTION_NAMES), duration)
       .default({})
-      .describe(
-        "How long an action of an upgrade may take, where its own limit is too short: `{ acquire_artifact: 30m }`.",
-      ),
+      .describe("Timeouts of single actions, such as `{ acquire_artifact: 30m }`."),
     vars: variables.describe(
       "Variables of the templates of config files, as `{{ vars.NAME }}`; a node's own come first.",
     ),
-    keep_backups: positiveInteger.prefault("3").describe("How many upgrades of it can be taken back on a node."),
+    keep_backups: positiveInteger.prefault("3").describe("How many backups each node keeps."),
   })
   .superRefine(({ runtime, install_target }, { addIssue }) => {
     const isNamed = runtimeOf(runtime).programOf(runtime) !== null;

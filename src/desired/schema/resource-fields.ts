@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { duration } from "../../model/scalar.ts";
 import type { ResourceType } from "../../resources/contract.ts";
 import { forEditors } from "./json-schemas.ts";
 
@@ -15,6 +16,8 @@ export interface ResourceField {
 
 interface Property {
   readonly type?: string;
+  readonly pattern?: string;
+  readonly oneOf?: readonly Property[];
   readonly anyOf?: readonly Property[];
   readonly properties?: Readonly<Record<string, Property>>;
   readonly required?: readonly string[];
@@ -67,8 +70,12 @@ function kindOf(property: Property): string {
   if (property.type === "boolean") return "true or false";
   if (property.const !== undefined) return String(property.const);
   if (property.enum !== undefined) return property.enum.join(" or ");
-  if (property.anyOf !== undefined) {
-    const kinds = property.anyOf.map((one) => (mapsIn(one).length > 0 ? "map" : kindOf(one)));
+  if (property.type === "integer" || property.type === "number") return property.type;
+  if (property.pattern !== undefined && property.pattern === duration.meta()?.pattern) return "duration";
+  if (property.pattern?.startsWith("^\\/")) return "absolute path";
+  const variants = property.anyOf ?? property.oneOf;
+  if (variants !== undefined) {
+    const kinds = variants.map((one) => (mapsIn(one).length > 0 ? "map" : kindOf(one)));
     return [...new Set(kinds)].join(" or ");
   }
   if (property.properties !== undefined) return `map of ${Object.keys(property.properties).join(", ")}`;

@@ -8,15 +8,17 @@ import { drainSchema } from "./stages.ts";
 import { variables } from "./variables.ts";
 
 const ROLE_KEYS = {
-  role: name.describe("The file's name without its ending. Nodes name it in `roles:`; every Linux node has `host`."),
-  version: positiveInteger.describe("Every change of the role raises it: `rollcall generation bump`."),
+  role: name.describe(
+    "Must equal the file name without its extension. Nodes list it in `roles:`; every Linux node has `host`.",
+  ),
+  version: positiveInteger.describe("Every change to the role must increment it: `rollcall generation bump`."),
   description: text.describe("One line for reviewers and for the board."),
   requires: z.array(name).default([]).describe("Roles that a node must have as well, and that come first."),
-  mutually_exclusive: z.array(name).default([]).describe("Roles that no node may have beside it."),
+  mutually_exclusive: z.array(name).default([]).describe("Roles that cannot be on the same node."),
   mode: z
     .enum(["enforce", "observe"])
     .default("enforce")
-    .describe("observe: differences are shown, and nothing is changed. So an existing machine is taken in."),
+    .describe("observe: report differences and change nothing. Imported roles start this way."),
   risk: z
     .enum(["risky", "safe"])
     .default("risky")
@@ -24,7 +26,7 @@ const ROLE_KEYS = {
   on_release: z
     .enum(["keep", "remove"])
     .default("keep")
-    .describe("What becomes of its resources on a node that no longer has the role."),
+    .describe("What happens to the resources it created when they are no longer declared for a node."),
   reboot: z
     .enum(["never", "if-needed"])
     .optional()

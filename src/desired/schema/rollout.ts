@@ -8,7 +8,7 @@ type Rollout = Fleet["rollout"];
 
 const onFailure = z
   .enum(["print", "rollback"])
-  .describe("What happens on a node where it fails: the node goes back by itself, or the way back is printed.");
+  .describe("Whether a failed change is rolled back, or the rollback command is only printed.");
 
 const hours = z
   .string()
@@ -22,13 +22,14 @@ const hours = z
     return z.NEVER;
   })
   .describe(
-    "When a scheduled run may begin with what is risky: `Mon-Fri 08:00-17:00 Europe/Berlin`. A merge begins at once.",
+    "When scheduled runs may start risky changes: `Mon-Fri 08:00-17:00 Europe/Berlin`. A merge starts at once.",
   );
 
 const MEANING = {
-  parallel: "Nodes that change at one time, at most.",
-  failure_threshold: "The share of a wave that may fail before the rollout stops.",
-  health_wait: "So long after a start or restart the same process must still run.",
+  parallel: "The maximum number of nodes that change at once.",
+  failure_threshold:
+    "The share of attempted nodes that may fail before the rollout stops. One failure after the canaries never stops it.",
+  health_wait: "How long a service must keep the same process after a start or restart.",
   health_timeout: "How long a role's `health` checks are retried after a change.",
 };
 
@@ -39,7 +40,9 @@ export const fleetRollout = z
     failure_threshold: fraction.prefault("0.2").describe(MEANING.failure_threshold),
     health_wait: duration.prefault("10s").describe(MEANING.health_wait),
     health_timeout: duration.prefault("60s").describe(MEANING.health_timeout),
-    heartbeat_stale: duration.prefault("24h").describe("A node that has not answered for so long is told as silent."),
+    heartbeat_stale: duration
+      .prefault("24h")
+      .describe("Time without a response before a node is reported as unreachable."),
     maintenance_max: duration.optional().meta({ deprecated: true }),
     on_failure: onFailure.default("rollback"),
     hours: hours.optional(),
@@ -75,8 +78,10 @@ export const rolloutOverrides = z
       .describe(
         "How many of its nodes in one stage may be changing, drained or unhealthy at once, whichever role or parcel changes them.",
       ),
-    canary: name.optional().describe("The node that goes first, instead of the one that is chosen."),
-    concurrent: boolean.optional().describe("Two nodes in the first wave, for what touches a lock or a counter."),
+    canary: name.optional().describe("The node that goes first. By default rollcall chooses one."),
+    concurrent: boolean
+      .optional()
+      .describe("Use two simultaneous canaries, for changes that touch a shared lock or counter."),
     on_failure: onFailure.optional(),
     hours: hours.optional(),
   })

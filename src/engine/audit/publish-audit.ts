@@ -30,8 +30,8 @@ export async function publishAudit(
   { state, store, main }: AuditScope,
   { heartbeats, looks, doubts, states, observed, startedAt, run }: Audited,
 ): Promise<Recorded> {
-  if (store === null) return { ok: null, why: "this folder has no git history, so there is no record" };
-  if (!main.is) return { ok: null, why: `${main.why}; the record is of main only` };
+  if (store === null) return { ok: null, why: "this directory has no git history, so there is no record" };
+  if (!main.is) return { ok: null, why: `${main.why}; the observed state is of main only` };
   const known = new Set(state.nodes.map(({ name }) => name));
   const live = await store.publish((files) => liveWrites(files, { known, heartbeats, looks, now: run.clock.now() }));
   const finder = { at: startedAt, run_id: run.runId, actor: "audit" };

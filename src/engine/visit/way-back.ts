@@ -158,7 +158,7 @@ export function undoneAlone(
     return {
       node,
       outcome: "busy",
-      message: "it is taking back a change that was not confirmed; try again in a minute",
+      message: "it is rolling back a change that was not confirmed; try again in a minute",
     };
   const undo = resultOf(record);
   const message = "the run that changed it ended or lost its connection, and the change was not confirmed";

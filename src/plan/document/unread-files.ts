@@ -17,7 +17,7 @@ export function unreadFiles(unit: string, { roles }: DesiredState, groups: reado
     const unread = type.unread?.(record, changed) ?? [];
     return unread.map(
       (file) =>
-        `${type.unit?.(record).name} is not restarted for ${file}: name it in restart_on, unless it reads it anew`,
+        `${type.unit?.(record).name} is not restarted for ${file}: name it in restart_on, unless it reads it again`,
     );
   });
 }

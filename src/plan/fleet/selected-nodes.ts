@@ -20,5 +20,5 @@ export function askedOf(next: UnitNext, nodes: ReadonlySet<string>, due: readonl
 }
 
 function notYet(wave: number, first: readonly string[], waves: number): string {
-  return `scheduled for wave ${wave} of ${waves}; ${some(first)} must succeed first`;
+  return `it is in wave ${wave} of ${waves}, and waits until the change is applied on ${some(first)}; \`stages\` in roster/fleet.yaml set another order`;
 }

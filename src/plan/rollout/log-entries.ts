@@ -41,7 +41,7 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
   const isLeaving = node === null ? leaving.size > 0 : leaving.has(node);
   const told = wordsOf(
     event,
-    isLeaving ? (isKept(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "taken back") : null,
+    isLeaving ? (isKept(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
   );
   if (told === null) return null;
   const { at, actor } = event;
@@ -49,7 +49,7 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
 }
 
 /** null: nothing that a reader of the history looks for. `left`: what became of the unit where it was to leave; null: it was to come. */
-function wordsOf(event: RolloutEvent, left: "released" | "taken back" | null): string | null {
+function wordsOf(event: RolloutEvent, left: "released" | "rolled back" | null): string | null {
   switch (event.event) {
     case "created":
       return `${left === null ? "started" : `to be ${left}, started`} by ${event.created_by}: ${some(event.targets.map(({ node }) => node))}, generation ${event.generation}${event.commit === null ? ", not merged" : `, commit ${event.commit.slice(0, 7)}`}`;

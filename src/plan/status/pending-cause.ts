@@ -72,7 +72,7 @@ function unqualified({ unit, target, node, compared }: Behind): PendingCause | n
 function broken({ unit, target, node, brokenBy }: Behind): PendingCause | null {
   const other = brokenBy.get(node.name);
   if (!unit.reversible || target.action === "release" || other === undefined || other === unit.id) return null;
-  const detail = `${other} failed there and could not be taken back`;
+  const detail = `${other} failed there and could not be rolled back`;
   return { reason: "not-qualified", since: null, detail, hint: `rollcall rollout retry ${other} ${node.name}` };
 }
 

@@ -58,7 +58,7 @@ function both(operands: readonly Value[], at: number, world: World, scope: Scope
 }
 
 const FOLDER: Advice = {
-  reason: "a folder is often there before the change",
+  reason: "a directory is often there before the change",
   hint: "ask for a file in it, or for what the file holds",
 };
 

@@ -121,7 +121,7 @@ function changeFolder([folder]: readonly Value[], world: World, scope: Scope): W
   if (folder === undefined || isEverywhere(shown(folder)) || folder.origin === "$HOME")
     return [{ ...world, status: 0 }];
   const advice = {
-    reason: "a folder is often there before the change",
+    reason: "a directory is often there before the change",
     hint: "ask for a file in it, or for what the file holds",
   };
   return askNode(world, scope, `test -d ${shown(folder)}`, { kind: "weak", advice });

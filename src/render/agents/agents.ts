@@ -71,7 +71,7 @@ const AGENT_ADVICE: Readonly<Record<AgentCode, readonly string[]>> = {
     "Look at it: rollcall agent attach NODE/NAME --watch. Then rename or close it there.",
   ],
   "unsafe-path": [
-    "A folder or file that only root may write is a link, belongs to another user, or is writable for others.",
+    "A directory or file that only root may write is a link, belongs to another user, or is writable for others.",
     "Nothing is done about any agent of the node. Find out who changed it, then restore owner root and its mode.",
   ],
   "disabled-running": ["The agent runs, and the roster disables it.", APPLY],

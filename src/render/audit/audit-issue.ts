@@ -59,7 +59,7 @@ export function auditTitle(view: AuditView): string {
     ...(view.hadRecord || view.intentional.length === 0 ? [] : ["nodes differ, no earlier run to compare with"]),
     ...(view.silence.length === 0 ? [] : [`${awayNodes(view.silence)} not responding`]),
     ...(view.unread.length > awayNodes(view.silence) ? [`${view.unread.length} not read`] : []),
-    ...(view.damaged.length === 0 ? [] : ["the record is unreadable"]),
+    ...(view.damaged.length === 0 ? [] : ["the observed state is unreadable"]),
   ];
   return `Audit: ${parts.length === 0 ? (view.nothing ?? "needs attention") : parts.join(", ")}`;
 }
@@ -148,7 +148,7 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
         `${markdownCode(host)} ${markdownCode(cut(resource, detail.characters))} "${text(reason)}" until ${text(until)}`,
     ),
     ...section(
-      "Unreadable in the record",
+      "Unreadable in the observed state",
       damaged,
       detail,
       ({ path, message }) => `${markdownCode(cut(path, detail.characters))} ${text(message)}`,

@@ -81,7 +81,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     section(paint.yellow("marked down"), view.verdicts, verdictRow, paint),
     section(paint.yellow("no longer ignored"), view.expiredIgnores, ignoreRow, paint),
     section(
-      paint.red("unreadable in the record"),
+      paint.red("unreadable in the observed state"),
       view.damaged,
       ({ path, message }) => [visible(path), visible(message)],
       paint,

@@ -82,5 +82,5 @@ function silentLines(board: Board): readonly string[] {
 function damagedLines({ damaged }: Board): readonly string[] {
   if (damaged.length === 0) return [];
   const lines = damaged.map(({ path, message }) => `- ${markdownCode(path)} ${markdownText(message)}`);
-  return ["", "Unreadable files in the record, ignored:", "", ...lines];
+  return ["", "Unreadable files in the observed state, ignored:", "", ...lines];
 }

@@ -36,7 +36,7 @@ export interface BoardBlock {
   readonly standing: string;
   readonly rows: readonly BoardRow[];
   /** Escapes, warnings, ignored signals: never folded. */
-  readonly loud: readonly { readonly label: "ESCAPE" | "warning" | "ignored"; readonly text: string }[];
+  readonly loud: readonly { readonly label: "OVERRIDE" | "warning" | "ignored"; readonly text: string }[];
   /** The command that moves the whole unit on; empty: none, or a row has it. */
   readonly next: string;
 }
@@ -100,7 +100,7 @@ export function awayNodes(silent: readonly { readonly behind: readonly string[] 
 
 /** Who is silent, and since when (DESIGN §3.3); without a failed attempt nobody has asked. `lasting`: without what was said at the last one. */
 export function silentWords({ since, detail, behind }: Readonly<SilentWords>, lasting: boolean): string {
-  const what = detail === "" ? "not checked" : "silent";
+  const what = detail === "" ? "not checked" : "no answer";
   const when = since === null ? "never answered" : `${what} since ${shortMoment(since)}`;
   const through = behind.length === 0 ? "" : `; cuts off ${behindWords(behind)}`;
   return `${when}${through}${lasting || detail === "" ? "" : `: ${detail}`}`;
@@ -201,7 +201,7 @@ function standingOf({ standing, next, pending }: BoardUnit): string {
 function loudOf(unit: BoardUnit): BoardBlock["loud"] {
   return [
     ...unit.escapes.map(({ gate, reason, by, at }) => ({
-      label: "ESCAPE" as const,
+      label: "OVERRIDE" as const,
       text: `${gate}: "${reason}" (${by}, ${at.slice(0, 10)})`,
     })),
     ...unit.warnings.map((text) => ({ label: "warning" as const, text })),

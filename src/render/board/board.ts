@@ -80,7 +80,9 @@ export function standsOn({ source, branch, unmerged, refused }: Board["desired"]
 const MOST_DAMAGED = 5;
 
 function damagedLines(damaged: Board["damaged"]): readonly string[] {
-  const lines = damaged.slice(0, MOST_DAMAGED).map(({ path, message }) => `ignored in the record: ${path}: ${message}`);
+  const lines = damaged
+    .slice(0, MOST_DAMAGED)
+    .map(({ path, message }) => `ignored in the observed state: ${path}: ${message}`);
   const left = damaged.length - lines.length;
   return left > 0 ? [...lines, `and ${left} more: rollcall board --json`] : lines;
 }
@@ -108,7 +110,7 @@ function rowLines(block: BoardBlock, paint: Paint): readonly string[] {
   const lines = columns(rows.flatMap(cells), "  ");
   const colours = rows.flatMap((row) => cells(row).map((_, index) => (index === 0 ? colourOf(row, paint) : same)));
   const loud = block.loud.map(({ label, text }) => {
-    const colour = label === "ESCAPE" ? paint.red : paint.yellow;
+    const colour = label === "OVERRIDE" ? paint.red : paint.yellow;
     return `  ${colour(label.padEnd(LABEL))}  ${visible(text)}`;
   });
   const next = block.next === "" ? [] : [`  ${paint.cyan(`next: ${visible(block.next)}`)}`];

@@ -71,7 +71,7 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
       .slice(-MOST)
       .map(
         ({ gate, reason, by }) =>
-          `\n**ESCAPE** past ${markdownText(gate)}: "${markdownText(cut(reason, 300))}" (${markdownText(by)})`,
+          `\n**OVERRIDE** past ${markdownText(gate)}: "${markdownText(cut(reason, 300))}" (${markdownText(by)})`,
       ),
     "",
   ].join("\n");

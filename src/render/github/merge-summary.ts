@@ -107,7 +107,7 @@ function escapeLines(rows: readonly MergeRow[]): readonly string[] {
   const told = rows.flatMap(({ unit, escapes }) =>
     escapes.map(
       ({ gate, reason, by }) =>
-        `- **ESCAPE** ${markdownCode(unit)} past ${markdownText(gate)}: "${markdownText(cut(reason, 400))}" (${markdownText(by)})`,
+        `- **OVERRIDE** ${markdownCode(unit)} past ${markdownText(gate)}: "${markdownText(cut(reason, 400))}" (${markdownText(by)})`,
     ),
   );
   return told.length === 0 ? [] : ["", ...bounded(told)];

@@ -46,6 +46,13 @@ export function causesOf({ board, silent }: Pick<PageView, "board" | "silent">):
   return [...[...byCommand.values()].map(merged), ...silence(silent), ...damage(board)];
 }
 
+/** Removes the error messages that the list of causes already shows, so that the page gives each of them once. */
+export function withoutRepeats(text: string, causes: readonly Cause[]): string {
+  for (const { why } of causes)
+    for (const line of why) if (text.endsWith(` ${line}`)) return text.slice(0, -line.length).replace(/:? $/, "");
+  return text;
+}
+
 /** Units that the next run moves on. */
 export function movingOn({ units }: Board): readonly BoardUnit[] {
   return units.filter(({ enforced, next }) => enforced && next.hint === BY_THE_NEXT_RUN);
@@ -146,5 +153,5 @@ function damage({ damaged }: Board): readonly Cause[] {
   if (damaged.length === 0) return [];
   const why = damaged.slice(0, MOST_REASONS).map(({ path, message }) => `${path}: ${message}`);
   const what = `${plural(damaged.length, "file")} cannot be read and ${damaged.length === 1 ? "is" : "are"} ignored`;
-  return [{ subject: "the record", what, units: [], since: null, why, hint: "" }];
+  return [{ subject: "the observed state", what, units: [], since: null, why, hint: "" }];
 }

@@ -6,11 +6,11 @@ import { type Html, html } from "./html.ts";
 export type Mark = "applied" | "claimed" | Sign | "none" | "seen";
 
 const MARKS: Readonly<Record<Mark, { readonly glyph: string; readonly meaning: string }>> = {
-  applied: { glyph: "●", meaning: "applied: read back on the node" },
-  claimed: { glyph: "◐", meaning: "claimed: somebody says so" },
+  applied: { glyph: "●", meaning: "applied: verified on the node" },
+  claimed: { glyph: "◐", meaning: "claimed: reported by an operator" },
   waits: { glyph: "○", meaning: "pending: waits for its turn" },
-  you: { glyph: "▲", meaning: "pending: needs somebody" },
-  silent: { glyph: "×", meaning: "pending: node silent or marked down" },
+  you: { glyph: "▲", meaning: "pending: needs attention" },
+  silent: { glyph: "×", meaning: "pending: node unreachable or marked down" },
   none: { glyph: "–", meaning: "not for me: declined" },
   seen: { glyph: "◌", meaning: "only observed, nothing is due" },
 };

@@ -3,6 +3,7 @@ import { plural } from "../../kit/text.ts";
 import type { NodeStanding, UnitThere } from "../../plan/status/node-standing.ts";
 import { whyPending } from "../board/board-view.ts";
 import { CONTACT } from "../board/nodes.ts";
+import { type Cause, withoutRepeats } from "./causes.ts";
 import { type Html, html, NOTHING } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { number, when } from "./words.ts";
@@ -10,18 +11,18 @@ import { number, when } from "./words.ts";
 /** So many nodes have a line each; of more, those that stand alike are named together. */
 const MOST_LINES = 500;
 
-export function nodes({ nodes: all }: PageView): Html {
-  const body = all.length <= MOST_LINES ? table(all) : alike(all);
+export function nodes({ nodes: all }: PageView, causes: readonly Cause[]): Html {
+  const body = all.length <= MOST_LINES ? table(all, causes) : alike(all);
   return html`<section id=nodes><h2>Nodes</h2>
 ${body}</section>
 `;
 }
 
-function table(all: readonly NodeStanding[]): Html {
-  return html`<div class=scroll tabindex=0 role=region aria-label=Nodes><table class=list><thead><tr><th scope=col>node<th scope=col>class<th scope=col>contact<th scope=col>last answer<th scope=col>units<th scope=col>last applied</thead><tbody>${all.map(line)}</tbody></table></div>`;
+function table(all: readonly NodeStanding[], causes: readonly Cause[]): Html {
+  return html`<div class=scroll tabindex=0 role=region aria-label=Nodes><table class=list><thead><tr><th scope=col>node<th scope=col>class<th scope=col>contact<th scope=col>last answer<th scope=col>units<th scope=col>last applied</thead><tbody>${all.map((node) => line(node, causes))}</tbody></table></div>`;
 }
 
-function line(node: NodeStanding): Html {
+function line(node: NodeStanding, causes: readonly Cause[]): Html {
   const { node: name, class: kind, os, contact, detail, last_answer, units } = node;
   const last = units
     .flatMap(({ unit, last_applied }) => (last_applied === null ? [] : { unit, ...last_applied }))
@@ -30,19 +31,19 @@ function line(node: NodeStanding): Html {
       null,
     );
   const said = contact === "ok" ? html`${CONTACT.ok}` : html`<b class=you>${CONTACT[contact]}</b> ${detail}`;
-  return html`<tr class=f><th scope=row>${name}<td>${kind} <small>${os}</small><td>${said}<td>${when(last_answer)}<td>${unitWords(units)}<td>${last === null ? "nothing yet" : html`${last.unit} ${when(last.at)}${last.by === null ? "" : ` by ${last.by}`}`}
+  return html`<tr class=f><th scope=row>${name}<td>${kind} <small>${os}</small><td>${said}<td>${when(last_answer)}<td>${unitWords(units, causes)}<td>${last === null ? "nothing yet" : html`${last.unit} ${when(last.at)}${last.by === null ? "" : ` by ${last.by}`}`}
 `;
 }
 
 type Applied = NonNullable<UnitThere["last_applied"]> & Pick<UnitThere, "unit">;
 
 /** What is applied is counted, what is not is named. */
-function unitWords(units: readonly UnitThere[]): Html {
+function unitWords(units: readonly UnitThere[], causes: readonly Cause[]): Html {
   const applied = units.filter(({ state }) => state === "applied").length;
   const others = units.filter(({ state }) => state !== "applied");
   return html`${number(applied)} applied${others.map(
     ({ unit, state, reason, detail }) =>
-      html`<br>${unit} <b>${STATES[state]}</b> ${reason === null ? detail : whyPending({ reason, detail })}`,
+      html`<br>${unit} <b>${STATES[state]}</b> ${reason === null ? detail : withoutRepeats(whyPending({ reason, detail }), causes)}`,
   )}`;
 }
 

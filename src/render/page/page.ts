@@ -32,8 +32,8 @@ export function page(view: PageView): string {
 <title>${verdict.text} · rollcall board</title><style>${raw(STYLE)}</style>
 ${header(view)}
 <main><section id=verdict><h1 class=${verdict.kind}>${verdict.text}</h1><p>${boardSummary(board)}</p>${standsOn(board.desired).map((line) => html`<p class=you>${line}</p>`)}</section>
-<div class=two>${todo(causes)}${goingOn(view)}</div>
-${mapSection(view)}${differences(view)}${latest(view)}${units(view)}${nodes(view)}</main>
+<div class=two>${todo(causes)}${goingOn(view, causes)}</div>
+${mapSection(view)}${differences(view)}${latest(view)}${units(view, causes)}${nodes(view, causes)}</main>
 <script>${raw(SCRIPT)}</script>
 `.markup;
 }

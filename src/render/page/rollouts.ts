@@ -1,13 +1,13 @@
 import { plural } from "../../kit/text.ts";
 import type { Board } from "../../model/document/board.ts";
 import { nodeNames } from "../text/node-names.ts";
-import { movingOn } from "./causes.ts";
+import { type Cause, movingOn, withoutRepeats } from "./causes.ts";
 import { type Html, html, NOTHING } from "./html.ts";
 import type { PageView, RolloutView, WaveView } from "./page-view.ts";
 import { commands, number, when } from "./words.ts";
 
 /** Rollouts that are not over, as the board has them, and what the next run will begin. */
-export function goingOn({ board, rollouts }: PageView): Html {
+export function goingOn({ board, rollouts }: PageView, causes: readonly Cause[]): Html {
   const open = rollouts.filter((one) => isOpen(one, board));
   const next = movingOn(board);
   const waiting = html`<article><h3>Next run</h3><p>${next
@@ -16,8 +16,8 @@ export function goingOn({ board, rollouts }: PageView): Html {
     .join(
       ", ",
     )}${next.length > MOST_UNITS ? ` and ${next.length - MOST_UNITS} more units` : ""}</p>${commands("rollcall reconcile")}</article>`;
-  return html`<section id=now><h2>Going on</h2>
-${open.slice(0, MOST_OPEN).map(rolloutArticle)}${next.length === 0 ? NOTHING : waiting}${
+  return html`<section id=now><h2>In progress</h2>
+${open.slice(0, MOST_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? NOTHING : waiting}${
   open.length + next.length === 0 ? html`<p class=dim>No rollout is open.</p>` : NOTHING
 }</section>
 `;
@@ -30,13 +30,13 @@ function isOpen({ id, over }: RolloutView, { units }: Board): boolean {
   return !over && units.some(({ rollout }) => rollout?.id === id);
 }
 
-function rolloutArticle(rollout: RolloutView): Html {
+function rolloutArticle(rollout: RolloutView, causes: readonly Cause[]): Html {
   const { unit, state, detail, waves, begun, last, why } = rollout;
   const all = waves.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const applied = waves.reduce((sum, wave) => sum + wave.applied, 0);
   const stopped = state === "running" || state === "pending" ? "waits" : "you";
   return html`<article class=f><h3><a href="#${unit}">${unit}</a> <b class=${stopped}>${state.replaceAll("_", " ")}</b> <small>${number(applied)} of ${number(all)} nodes applied, begun ${when(begun)}</small></h3>
-${detail === "" ? NOTHING : html`<p>${detail}</p>`}<table class=waves><tbody>${waves.map((wave, index) => waveRow(wave, index, { begun, last }))}</tbody></table>
+${detail === "" ? NOTHING : html`<p>${withoutRepeats(detail, causes)}</p>`}<table class=waves><tbody>${waves.map((wave, index) => waveRow(wave, index, { begun, last }))}</tbody></table>
 ${why.map((line) => html`<p class=dim>${line}</p>`)}</article>
 `;
 }

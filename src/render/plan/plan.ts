@@ -253,7 +253,7 @@ function kindPaint({ kind }: PlannedItem, paint: Paint): (text: string) => strin
 function ending(document: PlanDocument, { diff, next = null }: PlanView, paint: Paint): string[] {
   const { blocks, counts, trust, units, live } = document;
   if (blocks.length > 0)
-    return [paint.red(`blocked by ${plural(blocks.length, "problem")}: to be mended before the merge`)];
+    return [paint.red(`blocked by ${plural(blocks.length, "problem")}: to be fixed before the merge`)];
   const then = next === null ? [] : [paint.bold(`next: ${visible(next)}`)];
   if (counts.units === 0) {
     return [

@@ -2,7 +2,7 @@ import type { ResourceField } from "../../desired/schema/resource-fields.ts";
 
 /** The keys of a file or of a part of one. */
 export function fieldTable(fields: readonly ResourceField[]): string {
-  return table(["key", "kind", "default", "meaning"], fields.map(fieldRow));
+  return table(["Key", "Type", "Default", "Description"], fields.map(fieldRow));
 }
 
 function fieldRow({ key, kind, fallback, required, meaning }: ResourceField): readonly string[] {

@@ -1,13 +1,27 @@
 import { quote } from "../../shell/text.ts";
 import type { Paint } from "../text/colour.ts";
 
+const FIRST_NODE = [
+  "ssh-keyscan -t ed25519 ADDRESS >> roster/known_hosts   # then compare it with the machine's console",
+  "rollcall node add NAME --class server --address ADDRESS",
+  "export ROLLCALL_SSH_KEY_FILE=~/.ssh/id_ed25519         # the key that the account deploy accepts",
+];
+
+const EXAMPLE_NODES = [
+  "rollcall node set NAME address=ADDRESS                 # for each node in roster/nodes/",
+  "ssh-keyscan -t ed25519 ADDRESS >> roster/known_hosts   # then compare it with the machine's console",
+  "export ROLLCALL_SSH_KEY_FILE=~/.ssh/id_ed25519         # the key that the account deploy accepts",
+  "rollcall node facts --write",
+  "rollcall secret keygen                                 # then set ROLLCALL_AGE_KEY_FILE as it says",
+  "rollcall secret list",
+  "openssl rand -hex 16 | rollcall secret set NAME        # for each secret in that list",
+];
+
 /** What was made, and the way to the first machine, as commands that run as printed once their capitals are filled in. */
-export function renderInit(folder: string, created: readonly string[], paint: Paint): string {
+export function renderInit(folder: string, created: readonly string[], example: boolean, paint: Paint): string {
   const steps = [
     ...(folder === "." ? [] : [`cd ${quote(folder.replace(/^-/, "./-"))}`]),
-    "ssh-keyscan -t ed25519 ADDRESS >> roster/known_hosts   # then compare it with the machine's console",
-    "rollcall node add NAME --class server --address ADDRESS",
-    "export ROLLCALL_SSH_KEY_FILE=~/.ssh/id_ed25519         # the key that the account deploy accepts",
+    ...(example ? EXAMPLE_NODES : FIRST_NODE),
     "rollcall check --diff                                  # what would change; nothing is changed",
     'git add -A && git commit -m "first machine"',
     "rollcall reconcile && rollcall board",

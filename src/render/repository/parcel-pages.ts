@@ -30,7 +30,7 @@ export function gateTable(): string {
     blocks,
     flag === null ? "–" : code(flag),
   ]);
-  return table(["gate", "what it blocks", "way past it"], rows);
+  return table(["Check", "What it blocks", "Override"], rows);
 }
 
 function page(): string {
@@ -84,7 +84,7 @@ ${exampleFile("parcels/api-v1.5.0/parcel.yaml")}
 
 ${fieldTable(fileFields(groupSchema))}
 
-## What a check says of it
+## Reported differences
 
 ${table(
   ["severity", "reason", "when"],

@@ -29,7 +29,7 @@ function indexPage(types: readonly ResourceType[]): string {
 
 # Resource types
 
-The resources that a role can declare, one folder each under \`src/resources/\`. Resources are compared and applied in the order of
+The resources that a role can declare. Resources are compared and applied in the order of
 the role's list.
 
 ${table(["type", "what it is", "verbs"], rows)}
@@ -43,7 +43,8 @@ ${table(
 )}
 
 A resource that rollcall created and that no role of the node declares any more is *released*: a \`warn\` whose first reason is
-\`released\`. It is kept unless its role has \`on_release: remove\`. What existed on the node before is never removed.
+\`released\`. It is kept unless its role has \`on_release: remove\`. What existed on the node before is never removed. A kept resource is reported until the next
+apply of its role, and a kept [login](../access.md#removing-a-person) until it is gone.
 
 A parcel is one resource on its nodes, of the type \`procedure\`: ${PROCEDURE.summary}
 
@@ -61,7 +62,7 @@ JSON Schema for editors: [\`schemas/role.json\`](../../schemas/role.json) · dri
 
 const SEVERITY_ROWS: Readonly<Record<Severity, readonly string[]>> = {
   drift: ["`apply` changes it", "no", "1"],
-  warn: ["shown in every report, not changed", "yes", "0"],
+  warn: ["reported, not changed", "yes", "0"],
   error: ["cannot be observed or cannot be applied; not changed, the reason says why", "no", "1"],
 };
 

@@ -164,7 +164,7 @@ function loudLines({ tookOver, units, damaged }: ReconcileView, paint: Paint): r
   const loud = (words: string): string => paint.red(paint.bold(words));
   const escapes = units.flatMap(({ unit, escapes: own }) =>
     own.map(
-      ({ gate, reason, by }) => `${loud(`ESCAPE ${visible(gate)}`)} ${unit}: "${visible(reason)}" (${visible(by)})`,
+      ({ gate, reason, by }) => `${loud(`OVERRIDE ${visible(gate)}`)} ${unit}: "${visible(reason)}" (${visible(by)})`,
     ),
   );
   return [

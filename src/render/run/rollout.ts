@@ -34,7 +34,7 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutAspects, p
     ...loud.map((line) => `  ${paint.yellow("!")} ${visible(line)}`),
     ...rollout.escapes.map(
       ({ gate, reason: said, by, at }) =>
-        `  ${paint.red(paint.bold(`ESCAPE ${visible(gate)}`))}: "${visible(said)}" by ${visible(by)} ${shownMoment(at)}`,
+        `  ${paint.red(paint.bold(`OVERRIDE ${visible(gate)}`))}: "${visible(said)}" by ${visible(by)} ${shownMoment(at)}`,
     ),
     ...rollout.ignored.slice(-3).map(({ event, why: because }) => paint.dim(`  ignored ${event}: ${visible(because)}`)),
     ...damaged.map((one) => `  ${paint.red("damaged")} ${visible(one)}`),

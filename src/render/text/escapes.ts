@@ -12,7 +12,7 @@ export interface Escape {
 export function escapeLines(escapes: readonly Escape[], paint: Paint): string {
   const lines = escapes.map(({ gate, reason, by }) => {
     const who = by === undefined ? "" : ` by ${visible(by)}`;
-    return `${paint.red(paint.bold(`ESCAPE ${gate}`))}${who}: "${visible(reason)}"\n`;
+    return `${paint.red(paint.bold(`OVERRIDE ${gate}`))}${who}: "${visible(reason)}"\n`;
   });
   return lines.join("");
 }

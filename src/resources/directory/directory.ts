@@ -73,7 +73,7 @@ export const directory: ResourceType<DirectoryRecord> = {
   summary:
     "A directory: its mode, owner and group, or its absence. Optionally a shipped tree, and what else it may contain.",
   query:
-    "lstat of all paths and their parent folders; for paths to be removed, whether they are empty; `find` for purge and recurse",
+    "lstat of all paths and their parent directories; for paths to be removed, whether they are empty; `find` for purge and recurse",
   docs: DIRECTORY_DOCS,
   schema,
   problems: ({ record }) => [...pathProblems(record.path), ...contentProblems(record)],

@@ -44,7 +44,7 @@ export const env: ResourceType<EnvRecord> = {
   replay: replayPath,
   provides: "file",
   summary: "An environment file for systemd's EnvironmentFile=, with secrets by reference.",
-  query: "lstat of all paths and their parent folders; the content of small regular files",
+  query: "lstat of all paths and their parent directories; the content of small regular files",
   docs: ENV_DOCS,
   schema,
   problems: ({ record }) => envProblems(record),

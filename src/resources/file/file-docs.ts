@@ -21,7 +21,7 @@ export const FILE_DOCS: ResourceDocs = {
   verbs: [
     {
       verb: "write",
-      does: "writes the file in a private folder beside it, sets owner and mode there, and renames it into place",
+      does: "writes the file in a private directory beside it, sets owner and mode there, and renames it into place",
       params: { ...OWNED_PARAMS, sha256: "of the new content", size: "size of the new content in bytes" },
     },
     ...ATTRIBUTE_VERBS,

@@ -63,7 +63,7 @@ const schema = z
     template: boolean
       .prefault("false")
       .describe(
-        "Fill in `{{ node.name }}` and the node's address, class, os, labels and vars. Without it the content is written unchanged.",
+        "Render the content: as Jinja in a role with `syntax: jinja`, otherwise by substituting `{{ node.name }}` and the node's address, class, os, labels and vars.",
       ),
     validate: validateCandidate,
     create_only: boolean
@@ -85,7 +85,7 @@ export const file: ResourceType<FileRecord> = {
   replay: replayPath,
   provides: "file",
   summary: "A regular file: its content, mode, owner and group, or its absence.",
-  query: "lstat of all paths and their parent folders; sha256sum of regular files",
+  query: "lstat of all paths and their parent directories; sha256sum of regular files",
   docs: FILE_DOCS,
   schema,
   problems: (resource): readonly Problem[] => fileProblems(resource),

@@ -47,12 +47,12 @@ export const PATH_OBSTACLES: readonly ReasonDoc[] = [
   {
     codes: ["parent-missing"],
     severity: "error",
-    means: "the parent folder does not exist, and no earlier resource creates it",
+    means: "the parent directory does not exist, and no earlier resource creates it",
   },
   {
     codes: ["unsafe-path"],
     severity: "error",
-    means: "another user could redirect what root writes; followed by the folder that makes it possible",
+    means: "another user could redirect what root writes; followed by the directory that makes it possible",
   },
 ];
 

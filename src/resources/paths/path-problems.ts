@@ -16,7 +16,7 @@ export function pathProblems(path: string): readonly Problem[] {
     return [error("kernel-path", "path", `${path} is made by the kernel, not kept on a disk`, hint)];
   }
   if (inside(STATE_FOLDER))
-    return [error("reserved-path", "path", `${STATE_FOLDER} is rollcall's own`, "choose another folder")];
+    return [error("reserved-path", "path", `${STATE_FOLDER} is rollcall's own`, "choose another directory")];
   if (new TextEncoder().encode(name).length > NAME_LIMIT)
     return [error("name-too-long", "path", `a file name has at most ${NAME_LIMIT} bytes`, "choose a shorter name")];
   return [];

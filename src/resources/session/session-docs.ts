@@ -6,7 +6,7 @@ export const SESSION_DOCS: ResourceDocs = {
   verbs: [
     {
       verb: "start",
-      does: "restarts the agent, which makes its session anew; brings back the server's socket without touching an agent",
+      does: "restarts the agent with a new session, or restores the server's socket without touching an agent",
       params: {
         restart: "true: the agent is restarted",
         because: "ids of the changed resources that cause it",

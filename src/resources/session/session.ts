@@ -39,7 +39,8 @@ const schema = z
 export const session: ResourceType<SessionRecord> = {
   type: "session",
   summary: "A running agent, with the tmux session in which it is seen.",
-  query: "systemctl show of the agents; sessions of their tmux server; lstat of the folders that only rollcall writes",
+  query:
+    "systemctl show of the agents; sessions of their tmux server; lstat of the directories that only rollcall writes",
   docs: SESSION_DOCS,
   schema,
   guards: true,

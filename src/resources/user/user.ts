@@ -47,12 +47,12 @@ const schema = z
     name: account.describe("Login name. A new account gets a group of the same name."),
     system: boolean
       .prefault("false")
-      .describe("A new account is one of a service: low number, no login shell, no home folder."),
+      .describe("true: a new account gets a system uid, no login shell and no home directory."),
     uid: positiveInteger
       .refine((uid) => uid < 2 ** 32 - 1, "must be below 4294967295")
       .optional()
       .describe("Numeric user id. By default a new account gets one that no removed account had."),
-    home: absolutePath.optional().describe("Home folder. Not managed when left out; files are not moved."),
+    home: absolutePath.optional().describe("Home directory. Not managed when left out; files are not moved."),
     shell: absolutePath.optional().describe("Login shell. Not managed when left out."),
     groups: z
       .array(account)

@@ -160,7 +160,9 @@ describe("a refusal by the remote", () => {
     writeFileSync(hook, '#!/bin/sh\n[ "$1" = prepared ] && exit 1\nexit 0\n', { mode: 0o755 });
     const failed = await record(storeIn(folder), put({ a: "1" }));
     expect(failed).toMatchObject({ kind: "failed", code: "push-declined" });
-    expect(failed.kind === "failed" && failed.message).toMatch(/^git cannot store the record: .*aborted by hook/);
+    expect(failed.kind === "failed" && failed.message).toMatch(
+      /^git cannot store the observed state: .*aborted by hook/,
+    );
     const unlocked = await storeIn(folder).lock({ holder: "x", runId: "y", leaseMs: 1, takeOver: null });
     expect(unlocked).toMatchObject({ kind: "refused", code: "push-declined" });
     rmSync(hook);

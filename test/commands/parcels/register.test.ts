@@ -58,7 +58,7 @@ it("prints an escape first, with gate, author and reason", async () => {
     reason: "every node has this account",
   });
   expect(exitCode).toBe(0);
-  expect(text).toMatch(/^ESCAPE node-local-path by octocat: "every node has this account"\n/);
+  expect(text).toMatch(/^OVERRIDE node-local-path by octocat: "every node has this account"\n/);
   expect(trial.read("parcels/change/registration.yaml")).toContain(
     'escapes:\n  - { gate: node-local-path, reason: "every node has this account", by: octocat }\n',
   );

@@ -45,7 +45,7 @@ it("says that a webhook was not told, and goes on", async () => {
   const fleet = new FleetDesk(NAMES, files(1, "one\n"));
   const { exit, text, document } = await fleet.reconcile();
   expect([exit, document.notify_failed]).toEqual([0, "this run does not have env:HOOK_URL"]);
-  expect(text).toContain("warn notify-failed: the webhook was not told: this run does not have env:HOOK_URL\n");
+  expect(text).toContain("warn notify-failed: the webhook was not notified: this run does not have env:HOOK_URL\n");
 });
 
 // upgrade-rollout/22.event-started, upgrade-rollout/22.event-progress, upgrade-rollout/22.event-completed

@@ -187,7 +187,7 @@ test("from a pull request to an issue that is closed again", async () => {
   const away = await repository.rollcall("apply", node.name);
   expect([away.code, away.stdout]).toEqual([2, expect.stringContaining("--allow-unrecorded --reason")]);
   const anyway = await repository.rollcall("apply", node.name, "--allow-unrecorded", "--reason", "GitHub is down");
-  expect([anyway.code, anyway.stdout]).toEqual([0, expect.stringContaining('ESCAPE unrecorded: "GitHub is down"')]);
+  expect([anyway.code, anyway.stdout]).toEqual([0, expect.stringContaining('OVERRIDE unrecorded: "GitHub is down"')]);
   expect((await node.exec("cat /etc/site")).stdout).toBe("two\n");
 
   const written = [...world.issues.values(), ...world.comments.values(), ...world.checks];

@@ -67,7 +67,7 @@ describe("the others get their change", () => {
 
   test("where the canary is never done: the board says so, and after three runs it has failed, and a retry begins elsewhere", async () => {
     expect((await change("honest", 4)).code).toBe(0);
-    expect((await change("stuck", 5)).stdout).toContain("in-work: still at work");
+    expect((await change("stuck", 5)).stdout).toContain("in-work: still running");
     const board = await repository.rollcall("board");
     expect(board.stdout).toMatch(/n1 +unfinished since .*: a change started and its result is unknown/);
     expect(board.stdout).toMatch(/n2 n3 n4 .*waits for wave 2 of 2/);

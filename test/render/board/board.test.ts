@@ -284,7 +284,7 @@ describe("the board", () => {
       yellow: wrap,
       cyan: wrap,
     });
-    expect(painted).toContain("<ESCAPE    >");
+    expect(painted).toContain("<OVERRIDE  >");
     expect(painted.replaceAll(/[<>]/g, "")).toBe(text);
   });
 });

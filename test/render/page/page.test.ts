@@ -94,3 +94,9 @@ describe("the page", () => {
     expect(text.match(/onerror=alert\(1\)&gt;\\u202e/g)?.length).toBeGreaterThan(3);
   });
 });
+
+it("gives a failure's message once", () => {
+  const view = viewOf(troubledFleet());
+  const [message] = causesOf(view).find(({ subject }) => subject === "role:edge").why;
+  expect(textOf(page(view)).split(message.split(": ").at(-1))).toHaveLength(2);
+});

@@ -21,6 +21,6 @@ it.each([
 it.each(["my fleet's $(x)", "-fleet", "a*b"])("the cd that init prints enters %s", (folder) => {
   const cwd = emptyFolder();
   mkdirSync(`${cwd}/${folder}`);
-  const [command] = /cd .*/.exec(renderInit(folder, [], PLAIN)) ?? [];
+  const [command] = /cd .*/.exec(renderInit(folder, [], false, PLAIN)) ?? [];
   expect(execFileSync("sh", ["-c", `${command} && pwd`], { cwd, encoding: "utf8" })).toContain(`/${folder}\n`);
 });

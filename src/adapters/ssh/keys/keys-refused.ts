@@ -22,5 +22,5 @@ function adviceOn({ source, value }: KeyCertificate, { user }: NodeTarget): stri
   if (principals.length > 0 && !principals.includes(user)) {
     return `the certificate ${source} is for ${principals.join(", ")}, not for ${user}`;
   }
-  return `its sshd must trust the authority of the certificate ${source} (TrustedUserCAKeys) and not have revoked it, and its clock must be right`;
+  return `its sshd must trust the CA of the certificate ${source} (TrustedUserCAKeys) and not have revoked it, and its clock must be right`;
 }

@@ -112,7 +112,7 @@ async function refuseCommitted(file: string): Promise<void> {
     throw new Trouble(`${file}: ${error.code}`, { code: "ssh-config", hint, cause: error });
   });
   if ((await gitStanding(path, process.env)).kind === "kept-out") return;
-  throw new Trouble(`${file} lies in a git repository, and an ssh_config can run programs`, {
+  throw new Trouble(`${file} is in a git repository, and an ssh_config can run programs`, {
     code: "ssh-config",
     hint: "keep it on this machine only, outside of any clone",
   });

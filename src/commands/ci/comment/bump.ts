@@ -25,7 +25,7 @@ export async function bumped(
   if (!(await ports.commits.fetch(headSha)))
     return { result: cannot("no-commit", `${headSha.slice(0, 7)} is gone`, "comment again"), after: [] };
   const main = await ports.repository.main();
-  const message = `chore: raise the generation\n\nAsked for by ${author}.\n`;
+  const message = `chore: increment the generation\n\nAsked for by ${author}.\n`;
   const editor = ports.branch({ name: branch, head: headSha }, main, numbersOf, message);
   const { reconciled } = await readRollouts(ports);
   const bases = [main, reconciled].flatMap((one) => one?.commit ?? []);

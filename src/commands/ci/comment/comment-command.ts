@@ -34,7 +34,7 @@ const ROWS = {
   apply: { usage: "apply UNIT or NODE…", does: "apply what main declares there, changes by hand undone" },
   bump: {
     usage: "bump",
-    does: "merge main into the branch of this pull request, raise the generation there, and check it again",
+    does: "merge main into the branch of this pull request, increment the generation there, and check it again",
   },
   pause: { usage: "pause UNIT", does: "start no further wave until `resume`" },
   resume: {
@@ -45,11 +45,11 @@ const ROWS = {
   retry: { usage: "retry UNIT [NODE…]", does: "retry the failed nodes, or the nodes named" },
   skip: {
     usage: 'skip UNIT NODE… --reason "…"',
-    does: "parcels only: continue without these nodes; recorded as an escape",
+    does: "parcels only: continue without these nodes; recorded as an override",
   },
   force: {
     usage: 'force UNIT --reason "…"',
-    does: "parcels only: continue without verification; recorded as an escape",
+    does: "parcels only: continue without verification; recorded as an override",
   },
   promote: { usage: "promote UNIT", does: "approve the next stage" },
   "approve-canary": {

@@ -40,10 +40,10 @@ export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
       return observation;
     },
     change: () => {
-      throw new Error("a look at nodes was about to change one");
+      throw new Error("a read-only check tried to change a node");
     },
     confirm: () => {
-      throw new Error("a look at nodes was about to confirm a change");
+      throw new Error("a read-only check tried to confirm a change");
     },
     isSameHost: (one, other) => run.transport.isSameHost(one, other),
     close: () => run.transport.close(),
@@ -82,7 +82,7 @@ function way({ name, os, address, port, user, become, transport, jump }: NodeTar
 function withoutValues(secrets: Secrets): Secrets {
   return {
     ...secrets,
-    resolve: async () => ({ kind: "absent", why: "a look at nodes for a pull request has no secrets" }),
+    resolve: async () => ({ kind: "absent", why: "a check for a pull request has no secrets" }),
     // Nobody has reviewed these names.
     allow: () => {},
   };

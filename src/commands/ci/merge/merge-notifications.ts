@@ -150,7 +150,7 @@ const DEPLOYMENT_STATES: Readonly<Record<RolloutState, DeploymentState>> = {
 const TODO = {
   fenced: "another run is changing this node: check which runs are active",
   "foreign-fleet": "decide which fleet manages the node, then remove it from the roster of the other",
-  "failed-rollback": "part of the failed change is still on the node: mend it there, then fix or revert the change",
+  "failed-rollback": "part of the failed change is still on the node: fix it there, then fix or revert the change",
   "health-unknown": "its health check gives no answer: look at the service there, then retry the rollout",
   "identity-mismatch": "check the address; a reinstalled machine needs its new machine_id in the roster",
   "duplicate-machine": "two nodes are one machine: fix the address of one of them, or remove it",
@@ -164,8 +164,8 @@ function incidentsOf({ outcomes, unrecorded }: Pick<ReconcileResult, "outcomes" 
   const lost = unrecorded.map((node) => ({
     node,
     code: "unrecorded",
-    message: "it was changed, but the record could not be written",
-    todo: "fix the error that prevents writing the record; the next run checks the node again",
+    message: "it was changed, but the observed state could not be written",
+    todo: "fix the error that prevents writing the observed state; the next run checks the node again",
   }));
   return [...new Map([...seen, ...lost].map((one) => [incidentMark(one), one])).values()];
 }

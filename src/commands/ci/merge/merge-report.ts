@@ -215,6 +215,6 @@ function refusalOf({ escalations, kind }: EscalationCheck, acceptedFor: string |
   return {
     code: ESCALATION,
     message: `this run would make changes that nobody reviewed: ${first?.text ?? kind}${more}${late}`,
-    hint: "revert it: rollcall revert COMMIT. Or review what is new and start this workflow anew with a reason in accept_escalation",
+    hint: "revert it: rollcall revert COMMIT. Or review what is new and start this workflow again with a reason in accept_escalation",
   };
 }

@@ -206,7 +206,7 @@ describe("what was reviewed", () => {
     const { result, run } = await world.reconcile({ accept: "the disk is full", startedOn: world.head });
     expect(result.exitCode).toBe(0);
     expect(world.site("web-01")).toBeUndefined();
-    expect(run.summaries.at(-1)).toMatch(/\*\*ESCAPE\*\* `role:web` past escalation: "the disk is full" \(octocat\)/);
+    expect(run.summaries.at(-1)).toMatch(/\*\*OVERRIDE\*\* `role:web` past escalation: "the disk is full" \(octocat\)/);
     expect(JSON.stringify(world.events("escape"))).toContain("the disk is full");
     expect(world.openIssues()).toEqual([]);
   });
