@@ -39,3 +39,7 @@ it("explains no code that does not exist any more", () => {
   });
   expect(known.filter((code) => !source.includes(`"${code}"`) && !source.includes(` ${code}: `))).toEqual([]);
 });
+
+it("explains a code that several resource types share for each of them", () => {
+  expect(explain("missing").document.meaning).toMatch(/For [^:]*\bfile\b.*For user: there is no such account/);
+});

@@ -1,3 +1,4 @@
+import { groupBy } from "../../kit/group-by.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { type CommandResult, EXIT, meant, refused } from "../result.ts";
 import { FILE_MEANINGS } from "./file-codes.ts";
@@ -8,11 +9,18 @@ import { RESOURCE_MEANINGS } from "./resource-codes.ts";
 import { RUN_MEANINGS } from "./run-codes.ts";
 import { TEXT_MEANINGS } from "./text-codes.ts";
 
-/** Why a resource differs, as its page says it. */
+const REASONS = RESOURCE_CATALOGUE.flatMap(({ type, docs }) =>
+  docs.reasons.flatMap(({ codes, means }) => codes.map((code) => ({ code, type, means }))),
+);
+
+/** Why a resource differs. Types share codes such as `missing`, so each meaning names the types that it is for. */
 const REASON_MEANINGS = Object.fromEntries(
-  RESOURCE_CATALOGUE.flatMap(({ docs }) => docs.reasons).flatMap(({ codes, means }) =>
-    codes.map((code) => [code, `A resource differs: ${means}.`]),
-  ),
+  [...groupBy(REASONS, ({ code }) => code)].map(([code, reasons]) => {
+    const sentences = [...groupBy(reasons, ({ means }) => means)].map(
+      ([means, same]) => `For ${same.map(({ type }) => type).join(", ")}: ${means}.`,
+    );
+    return [code, sentences.join(" ")];
+  }),
 );
 
 export const MEANINGS: ReadonlyMap<string, string> = new Map(

@@ -3,10 +3,10 @@ import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 
 /** What became of a node in a run, and what to do. A new code does not compile without its line. */
 export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
-  converged: "All that is declared for this node was read back from it. Nothing to do.",
+  converged: "The node was read after the change, and matches its declaration.",
   drift: "The node differs from the repository. rollcall check --diff shows how, rollcall apply NODE fixes it.",
   failed:
-    "A step failed. The message has its last words; later steps of the unit did not run. Fix it, or rollcall revert UNIT.",
+    "A step failed. The message has its last output; later steps of the unit did not run. Fix it, or rollcall revert UNIT.",
   "rolled-back":
     "The change failed, and the node is as it was before. Fix or revert the change; to try the same again: rollcall rollout retry UNIT NODE.",
   "failed-rollback":
@@ -19,8 +19,7 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
     "What the change needs could not be fetched at this moment. The node was not touched, and the next run tries again.",
   "health-unknown":
     "The new version runs, and a health check of the profile did not say how it is. Look at the service, correct the check, then: rollcall rollout retry UNIT.",
-  conflict:
-    "The change works, and undid something else that was applied on the node. One of the two is no longer meant: withdraw or change it.",
+  conflict: "The change succeeded, but undid another unit on the node. Withdraw or change one of them.",
   skipped: "Nothing that was asked for concerns this node.",
   "unsupported-os":
     "Only command parcels run on macOS, and nothing runs on Windows. The node can be declared, and its units claimed by hand.",
@@ -30,13 +29,13 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
   "host-key-unknown":
     "roster/known_hosts has no key for this address. Compare the fingerprint with the machine's console, then add the printed line.",
   "host-key-changed":
-    "The machine shows another host key than roster/known_hosts has. Reinstalled: replace the line. Otherwise somebody may listen in.",
+    "The host key differs from roster/known_hosts. If the machine was reinstalled, replace the line. Otherwise the connection may be intercepted.",
   "auth-failed": "The machine rejected the SSH key. Check the user, its authorized_keys, and which key this run has.",
   "sudo-refused":
     "The user may not use sudo without a password. Add a NOPASSWD rule, or log in as root with become: none.",
   "timed-out": "The node stopped answering in the middle. The next run reads what became of it.",
   "in-work":
-    "Its steps took longer than visit_timeout. The node goes on by itself, and the next run reads the result: rollcall apply NODE.",
+    "Its steps took longer than visit_timeout. The node continues by itself, and the next run reads the result: rollcall apply NODE.",
   unknown: "The connection broke in the middle. Nothing is repeated blindly: the next run reads what happened.",
   "locked-out":
     "After the change the node accepts no new connection. No other node gets it. Repair the node, revert the change.",
@@ -45,7 +44,7 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
   "foreign-fleet":
     "Another fleet manages this machine. To take it over: rollcall node adopt NODE --reason … and a pull request.",
   "identity-mismatch":
-    "Another machine answers than the roster's machine_id says. Wrong address, or reinstalled: then update machine_id.",
+    "The machine's id differs from machine_id in the roster. Check the address, or update machine_id after a reinstall.",
   "duplicate-machine":
     "Two names in the roster lead to one machine, or a disk was cloned. Remove one, or make a new /etc/machine-id.",
 };
@@ -55,36 +54,34 @@ export const FAILURE_MEANINGS: Readonly<Record<EffectFailure, string>> = {
   "edited-since":
     "A rollback would overwrite files that changed after the upgrade. Save what you need, then: rollcall rollout force UNIT --reason R.",
   "backup-damaged":
-    "The backup of an upgrade is not what was saved, so nothing was put back. Look at it: /var/lib/rollcall/upgrade-backup.",
+    "An upgrade's backup is corrupt, so nothing was restored. Inspect /var/lib/rollcall/upgrade-backup.",
   "backup-missing": "The node has no backup of that upgrade to restore.",
-  "command-failed": "A command ended with an error; its last words are in the message.",
-  "config-refused":
-    "The program that reads this file finds it wrong, so nothing was restarted with it. The message has its words: fix the file.",
+  "command-failed": "A command failed. The message has its last output.",
+  "config-refused": "A validator rejected the file, so nothing was restarted. The message has its output.",
   "content-mismatch":
     "The file arrived damaged and was not put in place. Run again; if it repeats, check the node's disk and memory.",
-  "directory-in-the-way": "A directory stands where a file is declared. Move it away by hand.",
+  "directory-in-the-way": "A file is declared, but the path is a directory. Move it away by hand.",
   "disk-full": "The file system has no room or no inodes left. Free some, then run again.",
   "dpkg-busy": "Another apt or dpkg holds its lock and did not end in time. Run again later.",
-  "fetch-failed":
-    "The program of an upgrade could not be fetched; the service was not touched. The message has the status.",
+  "fetch-failed": "An upgrade's download failed, and the service was not touched. The message has the status.",
   "fetch-later":
-    "The server of an upgrade's program was overloaded or did not answer. Nothing was touched; the next run tries again.",
+    "An upgrade's download server was overloaded or unreachable. Nothing was touched; the next run tries again.",
   immutable: "The file is protected with chattr. Remove the attribute (chattr -i), or the declaration.",
   "link-in-the-way":
-    "A link stands where a file or directory is declared. rollcall neither follows nor replaces it: remove it by hand.",
+    "A file or directory is declared, but the path is a link. rollcall neither follows nor replaces it: remove it by hand.",
   "manager-unreachable":
     "systemd or docker did not answer. Look at the machine: systemctl is-system-running, docker info.",
   "no-downloader":
     "The node has neither curl nor wget, and the controller could not fetch the program for it either. Install one of them with a role.",
   "no-health-data":
-    "A health check of the profile said none of the words that it may say, so the new version was left running. Run it on the node and correct roster/profiles/.",
+    "A health check of the profile gave an unknown answer, so the new version was left running. Run it on the node and correct roster/profiles/.",
   "no-such-owner":
     "The declared user or group does not exist on the node. Create it first, in the same role or one that it requires.",
   "not-removable": "The file or directory could not be removed, often because something is in it or uses it.",
   "not-replaceable":
     "The container cannot be replaced without a loss, so it was not touched. The message says why and what to do.",
   "package-failed":
-    "apt or dpkg failed; its words are in the message. On the node: dpkg --configure -a, apt-get -f install.",
+    "apt or dpkg failed; its output is in the message. On the node: dpkg --configure -a, apt-get -f install.",
   "package-held": "The package is on hold. Release it (apt-mark unhold NAME), or declare the installed version.",
   "package-owned":
     "A package of the system brought this program and would replace it again. Upgrade the package with a role, or install the program elsewhere.",
@@ -95,7 +92,7 @@ export const FAILURE_MEANINGS: Readonly<Record<EffectFailure, string>> = {
   "special-in-the-way": "The path is neither a file nor a directory. Move it away by hand.",
   "step-timeout":
     "The step took longer than step_timeout and was stopped. Raise it in roster/fleet.yaml, or find out why it hangs.",
-  unhealthy: "The new version did not stay healthy after its start; the message has what it logged last.",
+  unhealthy: "A service stopped running or failed a health check. The message has its last output.",
   "unit-failed": "The service did not start or stop. The message has what it logged last.",
   "unit-masked": "The service is masked. On the node: systemctl unmask NAME.",
   "unsafe-path":
@@ -103,5 +100,5 @@ export const FAILURE_MEANINGS: Readonly<Record<EffectFailure, string>> = {
   "would-remove-others": "apt would remove other packages for this one. Decide by hand, or declare their removal.",
   "write-failed": "The file could not be written; the message says why.",
   "wrong-program":
-    "What was fetched cannot run here, or says another version; the service was not touched. Correct target_url.",
+    "The downloaded binary cannot run here or reports another version. The service was not touched. Correct target_url.",
 };

@@ -2,10 +2,10 @@ import type { PendingReason } from "../../plan/status/cell.ts";
 
 /** What a plan asks its reader to decide, or to trust. */
 export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
-  account: "The login or the way to root changes on a node. Who has them controls the machine.",
+  account: "A node's SSH user or its way of becoming root changes.",
   adopt: "A machine that another fleet manages is taken over.",
-  canary: "The first node of the rollout tells less than it could; the line says why.",
-  claim: "Somebody says that a unit is in place on a node, and nothing proves it.",
+  canary: "The canary is a weak test of this change; the plan says why.",
+  claim: "An operator claims that a unit was applied by hand. It is not verified.",
   "damaged-record": "A file of the observed state cannot be read. The hint says how to repair it.",
   "login-stays": "An account that is no longer declared can still log in, or a removed one still has processes.",
   decline: "A node is left out of a unit, with a reason.",
@@ -29,7 +29,7 @@ export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
   unit: "The merge would change a unit that the reviewed plan did not change.",
   "unknown-state":
     "Nobody has read these nodes yet, so the plan cannot say what differs. rollcall plan --live reads them.",
-  unprovable: "No observation can prove the unit on these nodes. Somebody has to claim it.",
+  unprovable: "The unit cannot be verified on these nodes, so it can only be claimed.",
 };
 
 /** Why a unit is not applied on a node, as the board says it. */
@@ -39,7 +39,7 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
     "Only command parcels run on macOS, and nothing runs on Windows. Do it by hand, then: rollcall node claim NODE UNIT --note …",
   "by-hand": "Its steps are for a person. Do them, then: rollcall node claim NODE UNIT --note …",
   "not-qualified": "The node does not run this service, or runs a version that the upgrade does not start from.",
-  refused: "The parcel's signature does not hold, so it runs nowhere. Register it again.",
+  refused: "The parcel's signature is invalid, so it does not run. Register it again.",
   "rolled-back": "Somebody put the version before back. Ship a newer version, or: rollcall rollout retry UNIT NODE.",
   inconclusive: "verify passed before anything ran, so it does not show that the change works.",
   failed: "The last try failed, and nobody asked for another: fix or revert it, or rollcall rollout retry UNIT.",
@@ -52,20 +52,20 @@ export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   drained: "The node was taken out of service for a change. The next run puts it back if it is healthy.",
   "stale-secret":
     "A run had an earlier value of a secret, and did not apply it. Update the value, or name it in ROLLCALL_RESTORE_SECRETS.",
-  unhealthy: "A health check fails on the node. Repair the service; the next audit or run notices its recovery.",
+  unhealthy: "A service stopped running or failed a health check. The message has its last output.",
   "proof-lost":
     "It was applied, and changed on the node since. rollcall check NODE shows how, rollcall apply NODE fixes it.",
   "not-repeated":
     "The parcel ran before the node's name or address changed. Run it here with rollcall apply --unit UNIT NODE, or decline it.",
-  "other-machine": "Another machine stands at the node's address now, and has nothing yet.",
-  unfinished: "A run ended in the middle. The next one goes on.",
+  "other-machine": "A different machine now answers at the node's address, and nothing is applied on it yet.",
+  unfinished: "A run was interrupted. The next one continues.",
   unread: "The node was not read since it or what is asked of it changed. The next run reads it.",
   "secret-changed": "A secret has a new value, and the node still has the old one.",
   "other-digest": "The node has an earlier version of the unit.",
   "health-unknown":
     "The service runs, and its health check gave no answer, which is neither good nor bad. Look at the check.",
-  paused: "Somebody paused the rollout. Go on: rollcall rollout resume UNIT.",
-  canceled: "Somebody canceled the rollout. Begin again: rollcall rollout start UNIT.",
+  paused: "An operator paused the rollout. To continue: rollcall rollout resume UNIT.",
+  canceled: "An operator canceled the rollout. To restart it: rollcall rollout start UNIT.",
   due: "The next run applies it.",
   leaving: "The node no longer has the role, and the next run releases what it left there.",
 };

@@ -66,14 +66,14 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "nothing-to-revert": "The commit changed nothing that rollcall applies, or is not in this clone.",
   "openssh-missing": "Signatures, certificates and transport: openssh need OpenSSH's programs. Install its client.",
   "ssh-key-refused":
-    "Several nodes refuse the SSH key of the run, and none accepts it. Nothing was recorded. Set ROLLCALL_SSH_KEY_FILE, in a workflow the secret ROLLCALL_SSH_KEY, to the key that opens them.",
+    "Several nodes refuse the SSH key of the run, and none accepts it. Nothing was recorded. Set ROLLCALL_SSH_KEY_FILE, in a workflow the secret ROLLCALL_SSH_KEY, to the key that they accept.",
   "ssh-key-unusable":
     "The run has no SSH key that it can use. Nothing was recorded. Set ROLLCALL_SSH_KEY_FILE, in a workflow the secret ROLLCALL_SSH_KEY.",
   "ssh-config": "ROLLCALL_SSH_CONFIG names a file that is not there, or is in a clone. Keep it on the controller only.",
   "parcel-deleted": "A registered parcel cannot be deleted, only withdrawn: rollcall parcel withdraw ID --reason …",
   "parcel-exists": "There is a parcel of this name, and a parcel happens once. Choose another name.",
   "parcel-immutable":
-    "A merged parcel never changes: machines have proved this very text. Make a new one: rollcall parcel new ID.",
+    "A merged parcel never changes: nodes have run this very text. Make a new one: rollcall parcel new ID.",
   "parcel-withdrawn": "The parcel is withdrawn: no run applies it.",
   "payload-changed":
     "A shipped file changed after the parcel was registered. Before the merge register it again; afterwards the printed command restores it.",
@@ -87,7 +87,7 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "record-damaged":
     "A file of the observed state cannot be read, and runs would decide wrongly without it. Restore it as the message says.",
   "record-key":
-    "This fleet signs its record, and no key here may. Set ROLLCALL_SIGNING_KEY_FILE to a key that roster/allowed_signers on main lists for git.",
+    "This fleet signs its observed state, and the run has no authorized key. Set ROLLCALL_SIGNING_KEY_FILE to a key that roster/allowed_signers on main lists for git.",
   "record-left-behind":
     "The observed state is in this clone, and the remote did not take it. Push it with the printed command.",
   "workflow-newer": "A newer rollcall wrote the workflow files. Update this one, or delete them to downgrade.",

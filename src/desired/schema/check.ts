@@ -67,7 +67,7 @@ function mayBeSecret(path: YamlPath): boolean {
   return path.some((step) => step === "env" || step === "vars" || step === "secret_ref");
 }
 
-const MEND = "Fix the value; schemas/ has its exact form.";
+const MEND = "Fix the value. The manual's key reference gives its type.";
 
 function unknownKey(key: string, path: YamlPath, known: readonly string[]): Finding {
   const list = known.length === 0 ? "No keys are allowed here." : `Valid keys: ${known.join(", ")}.`;

@@ -34,9 +34,10 @@ function rolloutArticle(rollout: RolloutView, causes: readonly Cause[]): Html {
   const { unit, state, detail, waves, begun, last, why } = rollout;
   const all = waves.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const applied = waves.reduce((sum, wave) => sum + wave.applied, 0);
+  const isRepeated = withoutRepeats(detail, causes) !== detail;
   const stopped = state === "running" || state === "pending" ? "waits" : "you";
   return html`<article class=f><h3><a href="#${unit}">${unit}</a> <b class=${stopped}>${state.replaceAll("_", " ")}</b> <small>${number(applied)} of ${number(all)} nodes applied, begun ${when(begun)}</small></h3>
-${detail === "" ? NOTHING : html`<p>${withoutRepeats(detail, causes)}</p>`}<table class=waves><tbody>${waves.map((wave, index) => waveRow(wave, index, { begun, last }))}</tbody></table>
+${detail === "" || isRepeated ? NOTHING : html`<p>${detail}</p>`}<table class=waves><tbody>${waves.map((wave, index) => waveRow(wave, index, { begun, last }))}</tbody></table>
 ${why.map((line) => html`<p class=dim>${line}</p>`)}</article>
 `;
 }

@@ -82,7 +82,7 @@ health:
 drain: { out: touch /run/shop.drained, in: rm -f /run/shop.drained }
 resources:
   - { type: package, name: shop, version: present }
-  - { type: file, path: /etc/shop.conf, content: "port = {{ port }}\\n", mode: "0640", group: shop }
+  - { type: file, path: /etc/shop.conf, template: true, content: "port = {{ port }}\\n", mode: "0640", group: shop }
   - { type: systemd_unit, name: shop.service, state: started, enabled: true }
 `,
   "parcels/2026-11-utc/parcel.yaml": `id: 2026-11-utc

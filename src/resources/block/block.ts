@@ -22,7 +22,10 @@ const schema = z
     ...commonKeys,
     path: absolutePath.describe("Absolute path of the file."),
     name: singleLine.max(200).describe("Identifies the block in its file."),
-    content: z.string().optional().describe("The lines between the markers."),
+    content: z
+      .string()
+      .optional()
+      .describe("The lines between the markers. With `template: true` in a Jinja role, they are rendered."),
     marker: singleLine
       .regex(/\{mark\}/, "must contain {mark}")
       .optional()
