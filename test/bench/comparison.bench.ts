@@ -1,0 +1,76 @@
+// Wall time of the same work with several tools on the same real nodes. docs/benchmarks.md has the method.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { startFleet } from "../fleet/fleet.ts";
+import { serviceResources } from "../fleet/resources/two-services.ts";
+import { withLatency } from "./latency.ts";
+import { ansibleTools } from "./tools/ansible.ts";
+import { rollcallTool } from "./tools/rollcall.ts";
+import { scriptTool } from "./tools/script.ts";
+
+const NODES = Number(process.env.BENCH_NODES ?? 10);
+const SERVICES = Array.from({ length: Number(process.env.BENCH_ROLES ?? 2) }, (_, index) => `app${index + 1}`);
+const LATENCY_MS = Number(process.env.BENCH_LATENCY_MS ?? 0);
+const TOOLS = new RegExp(process.env.BENCH_TOOLS ?? "");
+const CONFIG = "/etc/app1/ports";
+
+/** The resources of each service. A change of `ports` restarts the first service. */
+function workload(ports) {
+  const resourcesOf = (name) =>
+    serviceResources(name).map((one) => (one.path === CONFIG ? { ...one, content: ports } : one));
+  return Object.fromEntries(SERVICES.map((name) => [name, resourcesOf(name)]));
+}
+
+async function seconds(work) {
+  const start = performance.now();
+  await work();
+  return (performance.now() - start) / 1000;
+}
+
+/** Times the three runs, and asks the nodes after each whether the tool has done the work. */
+async function measure(tool, nodes) {
+  const everywhere = (command) => Promise.all(nodes.map(async (node) => (await node.exec(command)).stdout));
+  const processes = () => everywhere("systemctl show -p MainPID app1");
+  const paths = SERVICES.flatMap(serviceResources).flatMap(({ path }) => path ?? []);
+  await everywhere(
+    `systemctl disable --now ${SERVICES.join(" ")}; rm -rf ${paths.join(" ")} /var/lib/rollcall; systemctl daemon-reload`,
+  );
+
+  const first = await seconds(tool.prepare(workload("1\n")));
+  expect(await everywhere(`systemctl is-active ${SERVICES.join(" ")}`)).toEqual(
+    nodes.map(() => "active\n".repeat(SERVICES.length)),
+  );
+  const started = await processes();
+
+  const change = await seconds(tool.prepare(workload("2\n"), { service: "app1", path: CONFIG }));
+  expect(await everywhere(`cat ${CONFIG}`)).toEqual(nodes.map(() => "2\n"));
+  const restarted = await processes();
+  expect(restarted.filter((process, index) => process === started[index])).toEqual([]);
+
+  const checks = [await seconds(tool.check)];
+  while (checks[0] < 5 && checks.length < 5) checks.push(await seconds(tool.check));
+  expect(await processes()).toEqual(restarted);
+  return [first, change, checks.sort((a, b) => a - b)[Math.floor(checks.length / 2)]];
+}
+
+test("first apply, a config change with a restart, and no change", { timeout: 7_200_000 }, async () => {
+  const direct = await startFleet({ id: "bench", nodes: NODES, extraPackages: ["python3"] });
+  const folder = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
+  const fleet = LATENCY_MS === 0 ? direct : await withLatency(direct, LATENCY_MS, folder);
+  const tools = [scriptTool(fleet), rollcallTool(fleet), ...ansibleTools(fleet, folder)];
+  try {
+    console.log(
+      `| ${NODES} nodes, ${SERVICES.length} roles, ${LATENCY_MS} ms | First apply | Change with restart | No change |`,
+    );
+    for (const tool of tools.filter(({ name }) => TOOLS.test(name))) {
+      const times = await measure(tool, direct.nodes);
+      console.log(`| ${tool.name} | ${times.map((time) => `${time.toFixed(2)} s`).join(" | ")} |`);
+    }
+  } finally {
+    for (const tool of tools) tool.remove?.();
+    await fleet.stop();
+    rmSync(folder, { recursive: true, force: true });
+  }
+});
