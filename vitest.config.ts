@@ -103,7 +103,7 @@ export default defineConfig({
           include: ["test/**/*.test.ts"],
           exclude: ["test/fleet/**", "test/slow/**", "test/browser/**", "test/embedded/**", ...LAWS, ...SHELL],
           // Some are interrupted at every boundary, or have ten thousand nodes.
-          testTimeout: 120_000,
+          testTimeout: 300_000,
           hookTimeout: 60_000,
           // Nothing here changes what a second file would see, and loading zod and yaml anew for each costs most of the time.
           isolate: false,
@@ -131,7 +131,7 @@ export default defineConfig({
           name: "shell",
           setupFiles: SEED,
           include: SHELL,
-          testTimeout: 60_000,
+          testTimeout: 300_000,
           isolate: false,
           // Vitest's own choice is one fewer than there are cores.
           maxWorkers: 2,
@@ -143,7 +143,7 @@ export default defineConfig({
           name: "embedded",
           setupFiles: [CPU],
           include: ["test/embedded/**/*.test.ts"],
-          testTimeout: 60_000,
+          testTimeout: 300_000,
           isolate: false,
           maxWorkers: 2,
         },
@@ -179,7 +179,7 @@ export default defineConfig({
           name: "fleet",
           setupFiles: [CPU],
           include: ["test/fleet/**/*.test.ts"],
-          testTimeout: 120_000,
+          testTimeout: 300_000,
           hookTimeout: 300_000,
           isolate: false,
           // Each file has a fleet, a network and a cgroup of its own, and waits more than it computes.

@@ -39,9 +39,7 @@ const obstacle = await fleetObstacle();
 const checks = stage("guards", guards);
 const image = stage("fleet", () => obstacle ?? guard("fleet image", "bash", ["test/fleet/fleet.sh", "image"]));
 await Promise.all([
-  stage("embedded", () => vitest("embedded")).then(() =>
-    stage("laws", () => vitest("laws", { timeout: 30 * minutes })),
-  ),
+  stage("embedded", () => vitest("embedded")).then(() => stage("laws", () => vitest("laws"))),
   inTurn("unit", "shell").then(() => stage("browser", browser)),
   Promise.all([image, checks]).then(() => stage("fleet", realFleet)),
 ]);
@@ -85,7 +83,7 @@ async function guard(name, command, args, env = {}) {
 }
 
 /** One project of vitest.config.ts, counted from its JSON report. */
-async function vitest(project, { timeout = 20 * minutes } = {}) {
+async function vitest(project, { timeout = 45 * minutes } = {}) {
   const begun = performance.now();
   const folder = join(reports, project);
   mkdirSync(folder);

@@ -70,7 +70,7 @@ function digestOf(name: string, state: DesiredState): string {
 
 function conduct(name: string, { vars }: Node): Conduct {
   const content = vars[`note_${name}`] ?? "";
-  const run = vars[`run_${name}`];
+  const run = vars[`run_${name}`]?.toString();
   const owner = ownerOf(idOf(name));
   const file = resourceType("file").schema.parse({ type: "file", path: `/srv/${name}`, content });
   const command = { type: "command", run, creates: `/srv/${name}-${content}` };

@@ -16,19 +16,23 @@ interface Case {
   readonly kind?: "agent";
   readonly do: readonly string[];
   readonly says: Readonly<Record<string, string>>;
+  /** What the next run does although no plan can show it. */
+  readonly unplanned?: readonly string[];
   readonly ends: "alone" | "advised";
 }
 
 const cases: readonly Case[] = parse(readFileSync("test/laws/cases.yaml", "utf8"));
 
 describe("what once broke a law", () => {
-  it.each(cases)("$name", async ({ fleet, kind, do: path, says, ends }) => {
+  it.each(cases)("$name", async ({ fleet, kind, do: path, says, ends, unplanned = [] }) => {
     const declared = fleetOf(fleet, kind === "agent" ? AGENT : undefined);
     const operations = operationsOf(declared);
     const world = await settled(declared);
     for (const name of path) expect(await operationNamed(operations, name).run(world), name).toBe(true);
     expect(seen(world).board).toEqual(says);
-    expect((await new Judge().findings(world, path)).map(findingText)).toEqual([]);
+    expect((await new Judge().findings(world, path)).map(findingText)).toEqual(
+      unplanned.map((what) => expect.stringContaining(`foresight: ${what}`)),
+    );
     expect((await new Liveness(new Runs()).endingOf(world)).by).toBe(ends);
   });
 });

@@ -170,6 +170,8 @@
   fleet: n1 n2 d1 | a b | remove
   do: [leave or join n1, delete or restore a, reconcile, leave or join n1]
   says: { b: n1 never-reported }
+  # Only the node's own state file still knows of the role, and a plan does not contact nodes.
+  unplanned: ["file:/srv/a was touched on n1, unplanned"]
   ends: alone
 - name: the advice to mend a role with a secret says that the secret is needed
   fleet: n1 n2 d1 | a b | secret

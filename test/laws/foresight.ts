@@ -25,10 +25,11 @@ export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): strin
       const commands = effects.flatMap((effect) =>
         effect.do === "run-step" ? effect.step.run : effect.do === "run-command" ? effect.run : [],
       );
+      if (plan.units.some(({ unit, rechecked }) => unit === `role:${role}` && rechecked?.includes(node))) return [];
       if (commands.length === 0) return shown.length === 0 ? [`${resource} was touched on ${node}, unplanned`] : [];
       const planned = items.flatMap(({ runs }) => runs.map(({ text }) => text));
       return commands
-        .filter((command) => !planned.includes(command))
+        .filter((command) => !planned.includes(command.replace(/^export NODE=\S+ NODE_ADDRESS=\S+\n/, "")))
         .map((command) => `"${command}" ran on ${node}, unplanned`);
     });
   });

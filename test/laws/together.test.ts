@@ -29,7 +29,7 @@ describe("new roles of a node, where no other node waits for what they prove", (
     ["take a visit each where one requires another", "n1 n2 | a b | safe chain", 4, 4],
     ["take a visit each where one restarts the service of another", "n1 | a | shared", 2, 3],
     ["take a visit each where they may cut the way in", "n1 | a b | guarded", 2, 3],
-    ["take a visit each where they go to a canary first", "n1 n2 | a b", 4, 6],
+    ["share the visit of their canary too", "n1 n2 | a b", 2, 4],
   ])("%s", async (_what, fleet, visits, commits) => {
     const world = new World(fleetOf(fleet));
     expect((await world.reconcile())?.exitCode).toBe(0);

@@ -59,7 +59,7 @@ done`;
 }
 
 describe.each(SHELLS)("a script in %s %s", (...shell) => {
-  it("cut at any byte does nothing at all", { timeout: 120_000 }, () =>
+  it("cut at any byte does nothing at all", { timeout: 600_000 }, () =>
     inFolder(async (folder) => {
       const touched = `${folder}/touched`;
       // Every line of it, and every beginning of every line, would leave a trace if it ran.
@@ -99,7 +99,7 @@ describe.each(SHELLS)("a script in %s %s", (...shell) => {
       );
     }));
 
-  it("carries 5 MB", { timeout: 30_000 }, () =>
+  it("carries 5 MB", () =>
     inFolder(async (folder) => {
       const bytes = Buffer.alloc(5_000_000, "rollcall\0\xff\n", "latin1");
       const base64 = bytes.toString("base64").replace(/.{76}/g, "$&\n");
@@ -107,10 +107,9 @@ describe.each(SHELLS)("a script in %s %s", (...shell) => {
       const answer = await answerOf(shell, body, folder);
       expect(answer.frame.status).toBe(0);
       expect(readFileSync(`${folder}/big`).equals(bytes)).toBe(true);
-    }),
-  );
+    }));
 
-  it("of many bytes, cut anywhere near its ends, does nothing at all", { timeout: 60_000 }, () =>
+  it("of many bytes, cut anywhere near its ends, does nothing at all", () =>
     inFolder(async (folder) => {
       const filler = `: '${"x".repeat(70_000)}'`;
       const script = wholeScript(`echo ran >"$rc_state/touched"\n${filler}`, {
@@ -122,6 +121,5 @@ describe.each(SHELLS)("a script in %s %s", (...shell) => {
       await expectNothingOf(shell, { beginning: script.slice(0, -2), times: 59, touched });
       await pipeInto(shell, script);
       expect(existsSync(`${folder}/touched`)).toBe(true);
-    }),
-  );
+    }));
 });

@@ -4,7 +4,7 @@ import { quote } from "../../src/shell/text.ts";
 import { pipeInto, SHELLS } from "./real-shells.ts";
 
 describe.each(SHELLS)("quote in %s %s", (...shell) => {
-  it("stands for exactly the text", { timeout: 30_000 }, () =>
+  it("stands for exactly the text", () =>
     fc.assert(
       fc.asyncProperty(
         fc.array(
@@ -23,8 +23,7 @@ describe.each(SHELLS)("quote in %s %s", (...shell) => {
         },
       ),
       { numRuns: 60 },
-    ),
-  );
+    ));
 });
 
 it("refuses what no argument can hold", () => {

@@ -112,7 +112,9 @@
   fleet: n1 n2 n3 n4 n5 n6 n7 n8 n9 | a | served
   new: true
   steps:
-    - { do: reconcile, exit: 0, atOnce: 2 }
+    # A first start takes no capacity away.
+    - { do: reconcile, exit: 0, atOnce: 3 }
+    - { do: [edit a, reconcile], exit: 0, atOnce: 2 }
 - name: a wave changes as many as the run may where none does
   fleet: n1 n2 n3 n4 n5 n6 n7 n8 n9 | a
   steps:

@@ -101,7 +101,7 @@ async function convergeOnce(
     const passes = withPass(earlier, { facts: current.facts, steps, waysBack });
     const sent = { acted: passes.steps.length > 0, waysBack, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
-    const result = await change(current, { steps, owned, epoch, waysBack, ...wait }, run);
+    const result = await change(current, { steps, owned, epoch, waysBack, ...wait }, run, earlier?.steps.length);
     if (result.kind === "failure") return { outcome: outcomeOf(before.work, result), after: null, ...sent };
     // Nothing was done where it changed hands meanwhile, maybe to another fleet.
     const answer = result.kind === "stale" ? accepted(before.work, { kind: "observed", facts: result.facts }) : result;
@@ -205,6 +205,7 @@ function change(
   current: ObservedNode,
   { steps, owned, epoch, ...more }: Change,
   run: RunContext,
+  earlierSteps = 0,
 ): Promise<ChangeResult> {
   const { facts, work } = current;
   const authority = authorityToLeave(work.fleet, facts.authority, run.clock.now());
@@ -218,7 +219,12 @@ function change(
   };
   return run.transport.change(work.target, request, (index) => {
     const step = steps[index];
-    const of = { kind: "acting", node: work.node.name, step: index + 1, of: steps.length } as const;
+    const of = {
+      kind: "acting",
+      node: work.node.name,
+      step: earlierSteps + index + 1,
+      of: earlierSteps + steps.length,
+    } as const;
     run.progress.event({ ...of, what: step === undefined ? "" : stepName(step), phase: step?.phase ?? null });
   });
 }

@@ -222,6 +222,8 @@ const plannedUnit = z.strictObject({
       }),
     )
     .optional(),
+  /** Nodes without a current observation, where any resource of the unit may be corrected. */
+  rechecked: z.array(z.string()).optional(),
   duration: z.strictObject({
     /** From how long it took before; null: it never ran. */
     expected_ms: count.nullable(),

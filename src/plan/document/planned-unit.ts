@@ -49,6 +49,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
   );
   const waves = wavesWithRestarts(attempts, groups);
   const before = new Set([...attempted].flatMap((node) => context.before.get(node) ?? []));
+  const rechecked = plan.uncompared.filter((node) => attempted.has(node));
   const shared = context.shared.get(unit.id) ?? null;
   const isBeside = (id: string) => shared !== null && context.shared.get(id) === shared;
   return {
@@ -77,7 +78,11 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     ...(plan.stages.length === 0
       ? {}
       : { stages: plan.stages.map(({ name, nodes, state, detail }) => ({ name, nodes: [...nodes], state, detail })) }),
+    ...(rechecked.length === 0 ? {} : { rechecked }),
     notes: [
+      ...(rechecked.length === 0
+        ? []
+        : [`the state of ${some(rechecked)} is unknown: every resource is checked, and corrected if it differs`]),
       ...plan.stages.map(stageNote),
       ...unit.notes,
       ...recheckNotes(groups),

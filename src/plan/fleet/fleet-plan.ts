@@ -72,6 +72,8 @@ export interface UnitPlan {
   readonly after: ReadonlySet<string>;
   /** Nodes that a run reads before it goes by this plan. */
   readonly unread: readonly string[];
+  /** Nodes that applied this version, but whose last observation does not tell whether they still match it. */
+  readonly uncompared: readonly string[];
   /** Of a run that was asked for some nodes only; null: all that `next` says, wave by wave. */
   readonly asked: AskedNodes | null;
   /** Rollouts of other digests that this one takes the place of. */

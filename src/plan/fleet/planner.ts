@@ -181,6 +181,9 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
       after: requiringOf(unit, all, context),
     },
     stages,
+    uncompared: unit.targets
+      .filter((_, index) => unit.repeats && proofs[index]?.kind === "unread")
+      .map(({ node }) => node),
     supersedes: supersededOf(unit, own, rollout),
   };
 }

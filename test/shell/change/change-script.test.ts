@@ -71,7 +71,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(readdirSync(`${folder}/state/undo`, { recursive: true }).join()).not.toContain("/do");
     }));
 
-  it("tells how a step ended: status, signal, time-out, its own 124, its last words", { timeout: 30_000 }, () =>
+  it("tells how a step ended: status, signal, time-out, its own 124, its last words", () =>
     inFolder(async (folder) => {
       const lines = [
         "exit 255",
@@ -95,8 +95,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(results[4]?.detail.length).toBeLessThanOrEqual(2000);
       expect(results[4]?.detail).toMatch(/line 398\nline 399$/);
       expect(results[5]?.detail).toBe("a\ufffd[2Jbä\ufffd");
-    }),
-  );
+    }));
 
   it("steps read nothing, hold no lock and no channel, and leave a daemon that holds up nobody", () =>
     inFolder(async (folder) => {
@@ -164,7 +163,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       expect(parseVerdict(odd.frame.sections)).toEqual({ kind: "unwritable" });
     }));
 
-  it("keeps few run folders, its own among them", { timeout: 60_000 }, () =>
+  it("keeps few run folders, its own among them", () =>
     inFolder(async (folder) => {
       for (let run = 1; run <= 15; run++) {
         const seen = run === 1 ? null : { epoch: run - 1, runId: `run-${run - 1}` };
@@ -173,18 +172,16 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       }
       expect(readdirSync(`${folder}/runs`).length).toBeLessThanOrEqual(12);
       expect((await tryObserve(shell, folder)).lastRun).toMatchObject({ runId: "run-15", ended: true });
-    }),
-  );
+    }));
 
-  it("prints few enough progress lines never to block, and still reports every step", { timeout: 60_000 }, () =>
+  it("prints few enough progress lines never to block, and still reports every step", () =>
     inFolder(async (folder) => {
       const steps = Array.from({ length: 600 }, () => ({ ...commandStep("true"), effects: [] }));
       const result = await tryChange(shell, folder, { ...FIRST, steps });
       expect(stepsOf(result)).toHaveLength(600);
       expect(result.answer.progress.length).toBeLessThanOrEqual(250);
       expect(result.answer.progress[0]).toBe(0);
-    }),
-  );
+    }));
 
   it("answers under the marks alone: a step cannot print into the answer", () =>
     inFolder(async (folder) => {

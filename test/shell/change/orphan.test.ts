@@ -43,7 +43,7 @@ function heldRun(
 const FENCE_1 = { epoch: 1, runId: "run-1" };
 
 describe.each(SHELLS)("a run in %s %s", (...shell) => {
-  it("whose connection and session die goes on, records everything, and is seen meanwhile", { timeout: 30_000 }, () =>
+  it("whose connection and session die goes on, records everything, and is seen meanwhile", () =>
     inFolder(async (folder) => {
       const held = heldRun(shell, folder);
       await held.begun();
@@ -61,10 +61,9 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       expect(result.verdict).toEqual({ kind: "stale", by: FENCE_1 });
       expect(result.facts).toMatchObject({ busy: false, lastRun: { runId: "run-1", ended: true } });
       expect((await readFile(`${folder}/out`, "utf8")).split("\n").filter((line) => line === "held")).toHaveLength(1);
-    }),
-  );
+    }));
 
-  it("that is alone to its end records the last words of what failed", { timeout: 30_000 }, () =>
+  it("that is alone to its end records the last words of what failed", () =>
     inFolder(async (folder) => {
       const held = heldRun(shell, folder);
       await held.begun();
@@ -76,10 +75,9 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
         ended: true,
         steps: [{ state: "done" }, { state: "failed", detail: "some\nlast\nwords" }, { state: "done" }],
       });
-    }),
-  );
+    }));
 
-  it("survives SIGHUP, and a closed channel under its progress lines", { timeout: 30_000 }, () =>
+  it("survives SIGHUP, and a closed channel under its progress lines", () =>
     inFolder(async (folder) => {
       const held = heldRun(shell, folder);
       await held.begun();
@@ -96,8 +94,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
         ended: true,
         steps: [{ state: "done" }, { state: "failed", detail: "some\nlast\nwords" }, { state: "done" }],
       });
-    }),
-  );
+    }));
 
   it("that went on after the node was read makes what was decided then stale, even when it has ended", () =>
     inFolder(async (folder) => {
@@ -118,7 +115,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       expect(await readFile(`${folder}/out`, "utf8")).toBe("held\nsecond\nthird\n");
     }));
 
-  it("that is fenced stops before its next step, and the newer run decides anew", { timeout: 30_000 }, () =>
+  it("that is fenced stops before its next step, and the newer run decides anew", () =>
     inFolder(async (folder) => {
       const held = heldRun(shell, folder);
       await held.begun();
@@ -149,10 +146,9 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       });
       expect(again.verdict?.kind).toBe("ran");
       expect(await readFile(`${folder}/out`, "utf8")).toBe("held\nthird\n");
-    }),
-  );
+    }));
 
-  it("that does not stop in time leaves the newer run busy", { timeout: 30_000 }, () =>
+  it("that does not stop in time leaves the newer run busy", () =>
     inFolder(async (folder) => {
       const held = heldRun(shell, folder);
       await held.begun();
@@ -167,10 +163,9 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       held.child.stdout?.resume();
       await held.letGo();
       await ended;
-    }),
-  );
+    }));
 
-  it("killed between any two of its processes leaves a record that can be read", { timeout: 30_000 }, () =>
+  it("killed between any two of its processes leaves a record that can be read", () =>
     inFolder(async (folder) => {
       const held = heldRun(shell, folder);
       await held.begun();
@@ -184,8 +179,7 @@ describe.each(SHELLS)("a run in %s %s", (...shell) => {
       });
       const next = { runId: "run-2", epoch: 2, seen: facts.fence, steps: [commandStep("true")] };
       expect((await tryChange(shell, `${folder}/state`, next)).verdict?.kind).toBe("ran");
-    }),
-  );
+    }));
 });
 
 /** Resolves once the fence says so; the newer run writes it before it waits, and nothing else tells that it does. */
