@@ -123,6 +123,28 @@ it.each([
   ],
 ])("gives one diagnostic: %s", (expected, files) => expect(problems(files)).toEqual([expect.stringMatching(expected)]));
 
+it.each([
+  ["{ type: file, path: /a, content: '{{ token }}' }", "Add template: true"],
+  ["{ type: block, path: /a, name: a, content: '{% if b %}x{% endif %}' }", "Add template: true"],
+  ["{ type: service, name: nginx }", "write type: systemd_unit"],
+  ["{ type: ansible.builtin.copy }", "write type: file"],
+  ["{ type: package, name: [git, curl] }", "write names:"],
+  ["{ type: package, name: git, loop: [a] }", "write for_each"],
+  ["{ type: link, path: /a, src: /b }", "write target"],
+  ["{ type: directory, path: '/{{ inventory_hostname }}' }", "node.name"],
+  ["{ type: directory, path: '/{{ ansible_facts.hostname }}' }", "facts.NAME"],
+])("corrects the Ansible habit in %s", (resource, hint) => {
+  const { diagnostics } = loadDesired(fleet(`resources: [${resource}]`));
+  expect(diagnostics).toMatchObject([{ hint: expect.stringContaining(hint) }]);
+});
+
+it("warns of a .j2 file that is not rendered, but not of braces that are meant as text", () => {
+  const shipped = fleet("resources: [{ type: file, path: /a, source: a.j2 }]", { "host-roles/web/files/a.j2": "" });
+  expect(problems(shipped)).toEqual([expect.stringMatching(/^jinja-not-enabled /)]);
+  for (const keys of ["content: '{{ b }}', template: false", "content: '{{ .Name }} {{ $value }}'"])
+    expect(problems(fleet(`resources: [{ type: file, path: /a, ${keys} }]`))).toEqual([]);
+});
+
 it("lets priority decide between groups, and says where a value comes from", () => {
   const files = templated("{{ c }}", "", { "roster/groups/a.yaml": "nodes: [n1]\npriority: 1\nvars: { c: rival }\n" });
   expect(resources(files)).toMatchObject([{ content: "rival" }]);

@@ -4,7 +4,7 @@ import { closedStage } from "../../plan/stages/staged-next.ts";
 import { appendEvents } from "../../record/append-events.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";
-import type { RolloutView } from "./rollout-view.ts";
+import { type RolloutView, unknownUnit } from "./rollout-view.ts";
 
 interface PromotionRequest {
   readonly unit: string;
@@ -22,6 +22,10 @@ export async function promote(
   const plan = view.plans?.find(
     ({ unit }) => unit.id === named || (named.includes("@") && `${unit.id}@${unit.digest}`.startsWith(named)),
   );
+  if (view.plans !== null && plan === undefined && !named.includes("@")) {
+    const known = view.plans.map(({ unit }) => unit.id);
+    return refused(unknownUnit(named, known), EXIT.refused);
+  }
   const stage = closedStage(plan?.stages ?? []);
   if (plan === undefined || stage === undefined)
     return refused(

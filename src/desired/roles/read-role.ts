@@ -13,6 +13,7 @@ import { typed, withTypedVariables } from "../schema/variables.ts";
 import { shippedContent } from "../shipped-content.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
+import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
 import { expandComposites } from "./expand-composites.ts";
 
 /** A manifest as its file has it. */
@@ -112,7 +113,7 @@ export function readResource(
   const type = typeOf(source, path, value);
   if ("code" in type) return { value: null, diagnostics: [type] };
   const { value: written, diagnostics } = checkAgainst(type.schema, value, source, path);
-  if (written === null) return { value: null, diagnostics };
+  if (written === null) return { value: null, diagnostics: diagnostics.map((one) => withAnsibleHint(one, type.type)) };
   const { only, ...record } = written as typeof written & Pick<Declared, "only">;
   return { value: { index, record, ...(only === undefined ? {} : { only }) }, diagnostics: [] };
 }
@@ -182,6 +183,6 @@ function typeOf(source: YamlSource, path: (string | number)[], value: YamlValue)
     return at("value", ["type"], "wrong-type", "must be text", `Write one of ${known.join(", ")}.`);
   const type = TYPES.get(name);
   if (type !== undefined) return type;
-  const hint = didYouMean(name, known, `The types are ${known.join(", ")}.`);
+  const hint = ansibleTypeHint(name) ?? didYouMean(name, known, `The types are ${known.join(", ")}.`);
   return at("value", ["type"], "unknown-resource-type", `there is no resource type ${JSON.stringify(name)}`, hint);
 }

@@ -1,11 +1,13 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { Entry } from "../draft.ts";
+import type { RoleFile } from "../roles/read-role.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import { at, type Rule } from "./rule.ts";
 
 /** A role without `syntax: jinja` ships braces as they are, which somebody who comes from Ansible does not expect. */
 export const unrenderedJinja: Rule = ({ roles }) =>
   roles.flatMap((role) => {
-    if (role.value.syntax === "jinja") return [];
+    if (role.value.syntax === "jinja") return unmarkedTemplates(role);
     const warn = (path: YamlPath, message: string): Diagnostic =>
       at(role, path, {
         code: "jinja-not-enabled",
@@ -30,3 +32,18 @@ export const unrenderedJinja: Rule = ({ roles }) =>
       ? inResources
       : [...inResources, warn(["vars"], "nothing reads these variables")];
   });
+
+/** Ansible renders all inline content, so `template: true` is easy to forget. The `{{ .Name }}` of Go templates is not meant. */
+function unmarkedTemplates(role: Entry<RoleFile>): readonly Diagnostic[] {
+  return (role.value.unexpanded?.resources ?? []).flatMap(({ template, content, source }, index) => {
+    const isInline = typeof content === "string" && /\{[{%][-+]?\s*[A-Za-z_('"]/.test(content);
+    const isShipped = typeof source === "string" && source.endsWith(".j2");
+    if (template !== undefined || !(isInline || isShipped)) return [];
+    return at(role, ["resources", index, isInline ? "content" : "source"], {
+      code: "jinja-not-enabled",
+      severity: "warning",
+      message: "this looks like a template, but reaches the node as text",
+      hint: "Add template: true to have it rendered, or template: false if the text is meant.",
+    });
+  });
+}

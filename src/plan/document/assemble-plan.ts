@@ -2,6 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { addTo } from "../../kit/group-by.ts";
 import { some } from "../../kit/text.ts";
+import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type {
   PlanDocument,
   PlanFinding,
@@ -208,13 +209,13 @@ function countsOf(units: readonly PlannedUnit[], state: DesiredState): PlanDocum
   const counts = { ...NO_ITEMS };
   for (const unit of units)
     for (const kind of Object.keys(counts) as (keyof typeof counts)[]) counts[kind] += unit.counts[kind];
-  const touched = units.filter(({ waves }) => waves.length > 0);
-  const nodes = new Set(touched.flatMap(({ waves }) => waves.flatMap((wave) => wave.nodes)));
+  const touched = units.filter((unit) => affectedNodes(unit).length > 0);
+  const nodes = new Set(touched.flatMap(affectedNodes));
   return { ...counts, units: touched.length, nodes: nodes.size, of_nodes: state.nodes.length };
 }
 
 function worstRisk(units: readonly PlannedUnit[]): PlanDocument["worst_risk"] {
-  const risks = units.filter(({ waves }) => waves.length > 0).map(({ risk }) => risk);
+  const risks = units.filter((unit) => affectedNodes(unit).length > 0).map(({ risk }) => risk);
   return risks.includes("risky") ? "risky" : risks.length > 0 ? "safe" : "none";
 }
 

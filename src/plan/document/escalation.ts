@@ -1,3 +1,4 @@
+import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import { restartOf } from "./blast-radius.ts";
@@ -26,10 +27,12 @@ export interface Escalation {
 export function escalations(reviewed: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
   const known = new Map(reviewed.units.map((unit) => [unit.unit, unit]));
   const found: Escalation[] = [];
-  for (const { unit, waves, targets, risk } of fresh.units) {
-    if (waves.length === 0) continue;
+  for (const planned of fresh.units) {
+    const { unit, waves, targets, risk } = planned;
     const before = known.get(unit);
-    const nodes = waves.flatMap((wave) => wave.nodes).sort();
+    const nodes = [...affectedNodes(planned)].sort();
+    // A unit that only waits between stages may belong to an earlier merge.
+    if (nodes.length === 0 || (before === undefined && waves.length === 0)) continue;
     if (before === undefined) {
       found.push({ code: "unit", unit, nodes, subject: "", text: `${unit} was not in the reviewed plan` });
       continue;

@@ -63,7 +63,7 @@ function unitOf(plan: UnitPlan): BoardUnit {
     applied: applied.map(({ node }) => node),
     claimed: claimed.map(({ node }) => node),
     pending: pending.map((cell) =>
-      pendingOf(cell, { next, rollout: plan.held ?? rollout }, detail, waves.get(cell.node)),
+      pendingOf(behindGate(cell, next), { next, rollout: plan.held ?? rollout }, detail, waves.get(cell.node)),
     ),
     not_for_me: only(cells, "not-for-me").map(({ node, reason, by }) => ({ node, reason, by })),
     grades: { transition: grade("transition"), "already-true": grade("already-true") },
@@ -77,9 +77,17 @@ function unitOf(plan: UnitPlan): BoardUnit {
   };
 }
 
+type PendingCell = Extract<Cell, { state: "pending" }>;
+
+/** No run has tried to reach a new node whose stage is still closed, so it has not failed to answer. */
+function behindGate(cell: PendingCell, next: UnitPlan["next"]): PendingCell {
+  const isUntried = next.kind === "waiting" && next.stage !== undefined && cell.reason === "never-reported";
+  return isUntried ? { ...cell, reason: "due", hint: "rollcall reconcile" } : cell;
+}
+
 /** What holds all of them, and what to do about it, is said of the unit once. */
 function pendingOf(
-  { node, reason, since, detail, hint }: Extract<Cell, { state: "pending" }>,
+  { node, reason, since, detail, hint }: PendingCell,
   { next, rollout }: Pick<UnitPlan, "next" | "rollout">,
   why: string,
   wave: number | undefined,

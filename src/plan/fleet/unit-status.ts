@@ -5,6 +5,7 @@ import { parseUnit } from "../../model/unit.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Cell, PendingReason } from "../status/cell.ts";
+import { missingSecretsText } from "../status/missing-secrets.ts";
 import type { FleetPlan, UnitNext, UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { planFleet } from "./planner.ts";
 
@@ -36,7 +37,7 @@ export function unitStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "cells
       return { standing: next.kind, detail: `goes on ${next.opens}, or now`, hint: "rollcall reconcile" };
     case "waiting":
       if (next.stage !== undefined) return stageStatus(unit.id, next.stage);
-      return { standing: "waiting", detail: `${waitsFor(next.on)}${besideNote(unit, next)}`, hint: "" };
+      return { standing: "waiting", detail: `${waitsFor(next.on, unit)}${besideNote(unit, next)}`, hint: "" };
     default:
       return settled(unit.id, cells);
   }
@@ -87,15 +88,15 @@ function besideNote({ id, kind, targets }: Unit, { on, nodes }: Extract<UnitNext
   return `; if both cannot run side by side, remove ${id} in a pull request of its own`;
 }
 
-/** Units that must come first, and secrets that the last run did not have. */
-function waitsFor(on: readonly string[]): string {
+/** Units that must come first, nodes that must recover, and secrets that the last run did not have. */
+function waitsFor(on: readonly string[], unit: Unit): string {
   const units = on.filter((one) => parseUnit(one) !== undefined);
-  const secrets = on.filter((one) => !units.includes(one));
+  const secrets = on.filter((one) => unit.secrets.includes(one));
+  const others = on.filter((one) => !units.includes(one) && !secrets.includes(one));
   return [
     ...(units.length === 0 ? [] : [`${units.join(", ")} must come first`]),
-    ...(secrets.length === 0
-      ? []
-      : [`the secret ${secrets.join(", ")} was not set in the last run; set it for the next one`]),
+    ...(secrets.length === 0 ? [] : [missingSecretsText(secrets)]),
+    ...others.map((one) => `waits for ${one}`),
   ].join("; ");
 }
 

@@ -70,20 +70,9 @@ export class Availability {
   /** The nodes of a role, in the stage of `node`, that are drained or unhealthy. */
   unavailable({ name }: Role, node: string): readonly string[] {
     const isOut = (other: string): boolean =>
-      drainedRoles(this.#record, other).includes(name) ||
-      (this.#record.reports
-        .get(other)
-        ?.items.some(({ role, resource }) => role === name && this.#wasApplied(name, other, resource)) ??
-        false);
+      drainedRoles(this.#record, other).includes(name) || unhealthyRoles(this.#record, other).includes(name);
     return [...this.#nodes.keys()].filter(
       (other) => this.#serves(name, other) && this.#stageOf(other) === this.#stageOf(node) && isOut(other),
-    );
-  }
-
-  /** A failing check counts only if the node has passed it before: a new one may need the change. */
-  #wasApplied(role: string, node: string, check: { readonly type: string; readonly id: string }): boolean {
-    return (
-      isHealthCheck(check) && this.#markerOf(role, node)?.proved?.resources.some(({ id }) => id === check.id) === true
     );
   }
 
@@ -115,6 +104,15 @@ export class Availability {
 /** The roles for which a node is out of service, as far as observed state knows. */
 export function drainedRoles({ states }: Pick<ObservedRecord, "states">, node: string): readonly string[] {
   return states.get(node)?.markers.flatMap(({ drained = [] }) => drained) ?? [];
+}
+
+/** A failing check counts only if the node has passed it before: a new one may need the change. */
+export function unhealthyRoles({ reports, states }: ObservedRecord, node: string): readonly string[] {
+  const failing = reports.get(node)?.items.filter(({ resource }) => isHealthCheck(resource)) ?? [];
+  return failing.flatMap(({ role, resource }) => {
+    const marker = states.get(node)?.markers.find(({ unit }) => unit === unitOfOwner(role));
+    return marker?.proved?.resources.some(({ id }) => id === resource.id) ? role : [];
+  });
 }
 
 export function drainedNodes({ states }: Pick<ObservedRecord, "states">): ReadonlySet<string> {

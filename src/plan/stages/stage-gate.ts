@@ -4,12 +4,13 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { some } from "../../kit/text.ts";
 import type { Marker } from "../../model/record/marker.ts";
 import type { RolloutEvent } from "../../model/record/rollout-event.ts";
-import { rolloutId } from "../../model/unit.ts";
+import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import type { Standing } from "../fleet/next-round.ts";
 import type { Cell } from "../status/cell.ts";
+import { unhealthyRoles } from "./availability.ts";
 
 export interface StageContext {
   readonly stages: readonly Stage[];
@@ -49,16 +50,17 @@ export interface StageGate extends Pick<UnitStage, "state" | "detail" | "version
 /** Whether a stage may get a unit's change. */
 export function stageGate(input: GateInput, context: StageContext): StageGate {
   const { unit, index, coming } = input;
-  const { stages, stageOf: indexes, record } = context;
+  const { stages, stageOf: indexes } = context;
   const results = unit.targets.flatMap(({ node, digest }) => (indexes.get(node) === index ? `${node}=${digest}` : []));
   const version = sha256Hex(results.sort().join(" "));
   const promotion = promotionOf(input, version, context);
   if (promotion?.overrides)
     return { state: "open", detail: `promoted early by ${promotion.actor}`, version, witnesses: [] };
   const earlier = changedEarlier(input, context);
-  const gate = { version, witnesses: earlier.filter(({ isDone }) => isDone).map(({ node }) => node) };
-  const isUnreachable = (node: string): boolean => (record.heartbeats.get(node)?.failing_since ?? null) !== null;
-  const missing = earlier.filter(({ node, isDone }) => (isDone ? isUnreachable(node) : !coming.has(node)));
+  // A node that has drifted is read again too, because it may have recovered.
+  const witnesses = earlier.filter(({ isDone, problem }) => isDone || problem === DRIFTED).map(({ node }) => node);
+  const gate = { version, witnesses };
+  const missing = earlier.filter(({ node, isDone, problem }) => problem !== null && (isDone || !coming.has(node)));
   if (missing[0] !== undefined)
     return {
       ...gate,
@@ -83,7 +85,7 @@ interface EarlierNode {
   readonly stage: Stage;
   readonly isDone: boolean;
   readonly changedAt: number;
-  readonly problem: string;
+  readonly problem: string | null;
 }
 
 /** The targets of this change in earlier stages: those that lack their result, or got it after the waiting nodes got their last. */
@@ -107,14 +109,24 @@ function changedEarlier(
       cell === undefined
         ? isLeaving && marker?.result === "released" && changedAt >= since
         : cell.state !== "not-for-me" && (marker?.proved?.digest !== digest || changedAt >= since);
-    return isTarget
-      ? { node, stage, changedAt, isDone: cell === undefined || cell.state === "applied", problem: problemOf(cell) }
-      : [];
+    if (!isTarget) return [];
+    const isDone = cell === undefined || cell.state === "applied";
+    return { node, stage, changedAt, isDone, problem: isDone ? nodeProblem(node, record) : problemOf(cell) };
   });
 }
 
-function problemOf(cell: Cell | undefined): string {
-  if (cell?.state !== "pending") return cell?.state === "claimed" ? "only claimed" : "unreachable";
+/** Every role counts, because a change can break a service of another role, and a parcel has no health checks of its own. */
+function nodeProblem(node: string, record: ObservedRecord): string | null {
+  if ((record.heartbeats.get(node)?.failing_since ?? null) !== null) return "unreachable";
+  const [role] = unhealthyRoles(record, node);
+  return role === undefined ? null : `${unitOfOwner(role)} is unhealthy`;
+}
+
+const DRIFTED = "changed on the node";
+
+function problemOf(cell: Cell): string {
+  if (cell.state !== "pending") return "only claimed";
+  if (cell.reason === "proof-lost") return DRIFTED;
   return ["failed", "down", "unhealthy", "unreachable"].includes(cell.reason) ? cell.reason : "not applied";
 }
 

@@ -35,6 +35,9 @@ export function renderSimulation({ simulated, runs, board, boardExit }: Simulati
       ...(result === null ? [paint.red("  the controller was killed")] : []),
       ...(result?.stopped ? [paint.yellow(`  the run ended early: ${result.stopped.reason}`)] : []),
     ]),
+    ...(board.units.some(({ standing }) => standing === "staged")
+      ? [paint.yellow("  the simulation ends at the first soak or approval: faults in later stages were not tried")]
+      : []),
     "",
     renderBoard(board, boardExit, paint),
   ].join("\n");

@@ -1,5 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
+import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument, PlannedUnit } from "../../model/document/plan-document.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { fenced, markdownCode } from "../text/markdown-text.ts";
@@ -68,7 +69,7 @@ function factLine([label, text]: Fact): string {
 export function unitSections(units: readonly PlannedUnit[], nodes: NodesByName, detail: Detail): readonly string[] {
   const shown = units.slice(0, detail.sections);
   return shown.flatMap((unit) => {
-    const facts = unit.waves.length === 0 ? [] : waveFacts(unit, detail);
+    const facts = unit.waves.length === 0 ? laterFacts(unit, detail) : waveFacts(unit, detail);
     return [
       ...unitSection(
         unit,
@@ -128,7 +129,7 @@ function unitSection(unit: PlannedUnit, unusual: readonly Fact[], detail: Detail
 const MOST_NOTES = 6;
 
 function waveFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
-  const { waves, reasons, after, rollback } = unit;
+  const { waves, reasons, after } = unit;
   const hasNoCanary = waves.length === 1 && unit.blast_radius.nodes.length > 1;
   const facts: Fact[] = [["Waves", wavesLine(unit, detail), hasNoCanary]];
   if (reasons !== null && reasons.canary !== "") facts.push(["Canary", `${sentence(reasons.canary, detail)}.`]);
@@ -138,6 +139,17 @@ function waveFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
   const restarts = restartsLine(unit, detail);
   if (restarts !== "") facts.push(["Restarts", restarts]);
   facts.push(["Blast radius", radiusLine(unit, detail), unit.blast_radius.reboots]);
+  return [...facts, ...changeFacts(unit, detail), ["Duration", durationLine(unit.duration)]];
+}
+
+/** A change that waits for its stage has no waves yet, but this is its only review. */
+function laterFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
+  return affectedNodes(unit).length === 0 ? [] : changeFacts(unit, detail).map(([label, text]) => [label, text, true]);
+}
+
+function changeFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
+  const { rollback } = unit;
+  const facts: Fact[] = [];
   facts.push([
     "Rollback",
     `${rollback.tier === "none" ? "none: " : ""}${commandCode(cut(rollback.how, detail.characters))}`,
@@ -146,7 +158,6 @@ function waveFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
   const mayLockOut = unit.groups.some(({ items }) => items.some(({ guarded }) => guarded));
   facts.push(["If it fails", `${sentence(rollback.on_failure, detail)}.`, rollback.automatic !== true || mayLockOut]);
   for (const note of unit.notes.slice(0, MOST_NOTES)) facts.push(["Note", `${sentence(note, detail)}.`, true]);
-  facts.push(["Duration", durationLine(unit.duration)]);
   return facts;
 }
 

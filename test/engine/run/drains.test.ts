@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { standingPlan } from "../../../src/plan/fleet/unit-status.ts";
+import { standingPlan, unitStatus } from "../../../src/plan/fleet/unit-status.ts";
 import { desiredFleet, file, killed, World } from "./reconcile-world.ts";
 
 const NAMES = ["lb1", "lb2", "w1", "w2", "w3"];
@@ -55,6 +55,8 @@ it("changes an unhealthy node first, and no other until it has recovered", async
   const { world, run } = await settled();
   world.node("w3").commands.set("pg_isready", DOWN);
   expect([await run(fleet("two")), await run(fleet("two"))]).toEqual(["out w3, w3", ""]);
+  const { units } = standingPlan(fleet("two"), world.record, world.clock.now());
+  expect(unitStatus(units.at(-1)).detail).toBe("waits for w3 to recover (max_unavailable of role:web)");
   world.node("w3").commands.clear();
   expect(await run(fleet("two"))).toBe(`in w3, ${around("w1", "w2")}`);
 });
@@ -72,4 +74,12 @@ it.each([
   expect(cells(fleet("two"))[0].detail).toContain("drained");
   expect(await run(fleet("two"))).toBe(rest);
   expect(cells(fleet("two")).map(({ state }) => state)).toEqual(["applied", "applied", "applied"]);
+});
+
+it("names the apply that repairs the drift which a run on selected nodes leaves", async () => {
+  const { world } = await settled();
+  world.losesProof("w1", "role:web", "/etc/app");
+  const options = { heal: true, isExplicit: true, nodes: new Set(["lb1"]) };
+  const { result } = await world.reconcile(fleet("one"), { options });
+  expect(result.units.at(-1)).toMatchObject({ standing: "drift", hint: "rollcall apply w1" });
 });

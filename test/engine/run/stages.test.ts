@@ -1,7 +1,11 @@
 import { expect, it } from "vitest";
 import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
 import { promote } from "../../../src/commands/rollout/promote.ts";
+import { escalations } from "../../../src/plan/document/escalation.ts";
+import { boardOf } from "../../../src/plan/fleet/board.ts";
 import { standingPlan, unitStatus } from "../../../src/plan/fleet/unit-status.ts";
+import { renderSimulation } from "../../../src/render/board/simulation.ts";
+import { PLAIN } from "../../../src/render/text/colour.ts";
 import { NEXT, reviewed, SETTLED } from "../../promises/planned.ts";
 import { desiredFleet, file, World } from "./reconcile-world.ts";
 
@@ -14,7 +18,7 @@ const WEB = {
   ],
 };
 
-function fleet(text, { soak, approval, staging = {} } = {}) {
+function fleet(text, { soak, approval, staging = {}, roles = {} } = {}) {
   return desiredFleet({
     fleet: {
       vars: { text },
@@ -28,7 +32,7 @@ function fleet(text, { soak, approval, staging = {} } = {}) {
       p2: { roles: ["web"], address: "192.0.2.2" },
       s: { roles: ["web"], address: "192.0.2.3", ...staging },
     },
-    roles: { web: WEB },
+    roles: { web: WEB, ...roles },
   });
 }
 
@@ -80,6 +84,54 @@ it("opens production after the soak, if staging is still healthy", async () => {
   expect(await run(state)).toBe("p1 p2");
 });
 
+it("keeps production closed while another role is unhealthy in staging", async () => {
+  const { world, run, status } = await settled();
+  const state = fleet("one", { soak: "30m", roles: { host: { resources: [file("/etc/limits", "low")] } } });
+  expect(await run(state)).toBe("s");
+  world.node("s").commands.set("pg_isready", { exitCode: 2, output: "" });
+  expect([await run(state, 31), status(state).detail]).toEqual([
+    "",
+    "production waits for staging: s (role:web is unhealthy)",
+  ]);
+  world.node("s").commands.clear();
+  expect(await run(state)).toBe("p1 p2");
+});
+
+it("reads a staging node again that had drifted", async () => {
+  const { world, run, status } = await settled();
+  const state = fleet("two", { soak: "30m" });
+  await run(state);
+  // Only observed state has the difference: the node itself has recovered.
+  world.losesProof("s", "role:web", "/etc/app");
+  const { detail } = status(state);
+  expect([await run(state, 31), detail]).toEqual(["p1 p2", "production waits for staging: s (changed on the node)"]);
+});
+
+it("says that new nodes, and simulated faults, wait behind a closed stage", async () => {
+  const world = new World(["p1", "p2", "s"]);
+  const state = fleet("one", { approval: "manual" });
+  await world.reconcile(state);
+  const board = boardOf(state, world.record, world.clock.now(), {
+    source: "main",
+    branch: "main",
+    commit: null,
+    unmerged: false,
+  });
+  expect
+    .soft(board.units[0].pending[0])
+    .toMatchObject({ reason: "due", detail: "production waits for approval", hint: "" });
+  expect(renderSimulation({ simulated: "p1 fails", runs: [], board, boardExit: 1 }, PLAIN)).toContain(
+    "faults in later stages were not tried",
+  );
+});
+
+it("suggests the unit when a promotion names it without its kind", async () => {
+  const world = new World([]);
+  const plans = standingPlan(fleet("one"), world.record, world.clock.now()).units;
+  const { document } = await promote({ plans }, { unit: "web", reason: null }, world.clock.now());
+  expect(JSON.stringify(document)).toContain("did you mean role:web?");
+});
+
 it("binds an approval to the values that it was given for", async () => {
   const { run, approve, status } = await settled();
   const [two, three] = ["two", "three"].map((text) => fleet(text, { approval: "manual" }));
@@ -119,6 +171,29 @@ it("shows the reviewer what a waiting stage will get", async () => {
   });
   for (const text of [comment, terminal])
     for (const part of ["waits for a soak of 30 min in staging", "take out"]) expect(text).toContain(part);
+});
+
+const PRODUCTION_ONLY = {
+  "roster/fleet.yaml": `${NEXT}stages: [{ name: staging, match: [web-02] }, { name: production, approval: manual }]\n`,
+  "roster/groups/cached.yaml": "nodes: [web-01]\nroles: [cache]\n",
+  "host-roles/cache.yaml":
+    "role: cache\nversion: 1\ndescription: Test.\nresources: [{ type: directory, path: /srv/a }]\n",
+};
+
+it("counts a change that only a closed stage gets", async () => {
+  const { document, comment, terminal } = await reviewed(PRODUCTION_ONLY);
+  expect(document).toMatchObject({ counts: { units: 1, nodes: 1 }, worst_risk: "risky" });
+  for (const text of [comment, terminal]) expect(text).not.toMatch(/nothing to do|no unit changes|No node is changed/);
+  for (const part of ["stage staging is skipped", "the node is rolled back"]) expect(comment).toContain(part);
+});
+
+it("stops a merge that adds an unreviewed node to a closed stage", async () => {
+  const staging = await reviewed({
+    ...PRODUCTION_ONLY,
+    "roster/groups/cached.yaml": "nodes: [web-02]\nroles: [cache]\n",
+  });
+  const all = await reviewed({ ...PRODUCTION_ONLY, "roster/groups/cached.yaml": "match: [all]\nroles: [cache]\n" });
+  expect(escalations(staging.document, all.document)).toMatchObject([{ code: "node", nodes: ["web-01"] }]);
 });
 
 it("refuses a stage without nodes", () => {

@@ -10,6 +10,17 @@ import { asList, type FunctionTable, isTrue } from "./signature.ts";
 import { TEST_FUNCTIONS } from "./tests.ts";
 import { TEXT_FUNCTIONS } from "./text.ts";
 
+/** Ansible defines some names by itself, so defining them under `vars` would be the wrong advice. */
+function undefinedHint(name: string): string {
+  if (/^inventory_hostname\b/.test(name)) return "Write node.name.";
+  if (/^ansible_host\b/.test(name)) return "Write node.address.";
+  if (/^group_names\b/.test(name)) return "Write node.groups.";
+  if (/^(groups|hostvars)\b/.test(name)) return 'Read other nodes with nodes("group:NAME").';
+  if (/^ansible_(facts|os_family|distribution|architecture|hostname|fqdn|default_ipv|processor|memtotal)/.test(name))
+    return "Write facts.NAME; rollcall node facts lists the names.";
+  return "Define it under vars:, or give it a fallback with | default(…).";
+}
+
 /** What the guards call. */
 const GUARD_FUNCTIONS: FunctionTable = {
   _undefined: {
@@ -17,7 +28,7 @@ const GUARD_FUNCTIONS: FunctionTable = {
       const error = new TemplateError({
         code: "undefined-variable",
         message: `${name} is not defined`,
-        hint: "Define it under vars:, or give it a fallback with | default(…).",
+        hint: undefinedHint(String(name)),
       });
       throw Object.assign(error, { subject: String(name) });
     },

@@ -1,0 +1,58 @@
+import type { Diagnostic } from "../../kit/diagnostic.ts";
+
+/** Ansible's modules, and the resource that does the same. */
+const TYPES: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    apt: "package",
+    apt_repository: "package_repository",
+    authorized_key: "user with authorized_keys",
+    blockinfile: "block",
+    copy: "file",
+    dnf: "package",
+    get_url: "download",
+    lineinfile: "line",
+    service: "systemd_unit",
+    shell: "command",
+    systemd: "systemd_unit",
+    template: "file with template: true",
+    unarchive: "download with unpack: true",
+    yum: "package",
+    yum_repository: "package_repository",
+  }),
+);
+
+/** Ansible's keys and ours. One that depends on the type is listed as `TYPE.KEY`. */
+const KEYS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    dest: "path",
+    insertafter: "after",
+    insertbefore: "before",
+    loop: "for_each",
+    notify: "restarts or reloads",
+    with_dict: "for_each",
+    with_items: "for_each",
+    "block.block": "content",
+    "command.cmd": "run",
+    "cron.job": "run",
+    "directory.src": "source",
+    "download.checksum": "sha256",
+    "download.src": "url",
+    "file.src": "source",
+    "line.regexp": "match",
+    "link.src": "target",
+  }),
+);
+
+export function ansibleTypeHint(module: string): string | undefined {
+  const type = TYPES.get(module.replace(/^ansible\.\w+\./, ""));
+  return type === undefined ? undefined : `For Ansible's ${module}, write type: ${type}.`;
+}
+
+/** Names the key to use where a resource of this type was written as in Ansible. */
+export function withAnsibleHint(diagnostic: Diagnostic, type: string): Diagnostic {
+  const key = diagnostic.key.split(".").at(-1) ?? "";
+  if (diagnostic.code === "wrong-type" && type === "package" && key === "name")
+    return { ...diagnostic, hint: "For several packages, write names: [a, b]." };
+  const ours = diagnostic.code === "unknown-key" ? (KEYS.get(`${type}.${key}`) ?? KEYS.get(key)) : undefined;
+  return ours === undefined ? diagnostic : { ...diagnostic, hint: `For Ansible's ${key}, write ${ours}.` };
+}
