@@ -39,14 +39,17 @@ rollback: rm /var/lib/fixed
 export const NEXT = "version: 2\ngeneration: 42\nsecrets: { env: [API_TOKEN] }\n";
 
 /** What a reviewer of the change reads, in both places. */
-export async function reviewed(change: Files): Promise<{ document: PlanDocument; comment: string; terminal: string }> {
-  const { state, diagnostics } = loadDesired(textFiles(SETTLED));
+export async function reviewed(
+  change: Files,
+  settled: Files = SETTLED,
+): Promise<{ document: PlanDocument; comment: string; terminal: string }> {
+  const { state, diagnostics } = loadDesired(textFiles(settled));
   if (state === null) throw new Error(JSON.stringify(diagnostics[0]));
-  const head = Object.entries({ ...SETTLED, "roster/fleet.yaml": NEXT, ...change });
+  const head = Object.entries({ ...settled, "roster/fleet.yaml": NEXT, ...change });
   const scenario = {
     now: new Date("2026-11-30T10:00:00Z"),
     arguments: ["--base"],
-    base: textFiles(SETTLED),
+    base: textFiles(settled),
     head: textFiles(Object.fromEntries(head.filter(([, text]) => text !== GONE))),
     record: provedRecord(state),
   };

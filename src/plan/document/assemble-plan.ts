@@ -138,6 +138,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     before,
     shared: new Map(starting.map((plan) => [plan.unit.id, sharedVisits(plan, due, markerOn)])),
     state: source.state,
+    baseState: source.baseState,
     healthy: plans.length === 0 ? new Map() : healthyByClass(source, nodes),
     versionBefore: (plan) => versionBefore(plan, source),
     items: source.items,

@@ -8,6 +8,7 @@ import { stableJson } from "../../kit/stable-json.ts";
 import { some } from "../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import type { Unit } from "../../units/contract.ts";
+import { declarationOf } from "../../units/index.ts";
 import { attemptsOf, reviewedNodes } from "../fleet/attempts.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import { escapesOf, type UnitNext, type UnitPlan } from "../fleet/fleet-plan.ts";
@@ -22,6 +23,7 @@ import { unreadFiles } from "./unread-files.ts";
 /** What all units of one plan share. */
 export interface UnitContext {
   readonly state: DesiredState;
+  readonly baseState: DesiredState | null;
   readonly healthy: HealthyByClass;
   readonly availability: Availability;
   /** By unit: the version that the base has; null: it has none of it. */
@@ -71,7 +73,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     after: context.order.filter((one) => before.has(one) && !isBeside(one)),
     blast_radius: { ...blastRadius(waves, groups, context.healthy), reboots: unit.reboot !== "never" },
     rollback: {
-      ...rollbackOf(unit),
+      ...rollbackOf(unit, changesOnlyValues(plan, context) ? "COMMIT" : unit.id),
       on_failure: failureWords(unit, next, groups),
       automatic: rollsBackAutomatically(unit, next, groups),
     },
@@ -116,9 +118,15 @@ function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {
 }
 
 /** Of what happens once, the author's own step; of a state to keep, the one before it. */
-function rollbackOf({ id, repeats, rollback }: Unit): Pick<PlannedUnit["rollback"], "how" | "tier"> {
-  if (repeats) return { how: rollback ?? `rollcall revert ${id}`, tier: "declared" };
+function rollbackOf({ repeats, rollback }: Unit, reverted: string): Pick<PlannedUnit["rollback"], "how" | "tier"> {
+  if (repeats) return { how: rollback ?? `rollcall revert ${reverted}`, tier: "declared" };
   return rollback === null ? { how: "it names no rollback", tier: "none" } : { how: rollback.trim(), tier: "declared" };
+}
+
+/** A variable or a secret changes nodes while the role stays the same, so restoring the role would undo nothing. */
+function changesOnlyValues({ unit, cells }: UnitPlan, { baseState }: UnitContext): boolean {
+  const isOutdated = cells.some((cell) => cell.state === "pending" && cell.reason === "other-digest");
+  return isOutdated && baseState !== null && declarationOf(unit.id, baseState)?.digest === unit.digest;
 }
 
 export const NO_ITEMS: PlanCounts = { create: 0, change: 0, unknown: 0, remove: 0, restart: 0, keep: 0, obstacle: 0 };

@@ -157,6 +157,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     ...witnesses,
     // A budget is only as good as the knowledge of who is healthy.
     ...(next.kind === "start" ? context.availability.peers(unit, next.waves.flat()) : []),
+    ...(next.kind === "waiting" && next.stage === undefined ? context.availability.peers(unit, next.nodes) : []),
     ...moved.map(({ node }) => node),
   ]);
   const coming = new Set(asked?.attempt ?? (next.kind === "start" ? next.waves.flat() : []));

@@ -67,13 +67,21 @@ export class Availability {
     });
   }
 
-  /** The nodes of a role, in the stage of `node`, that are drained or unhealthy. */
+  /** The nodes of a role, in the stage of `node`, that are drained, unhealthy or unreachable. */
   unavailable({ name }: Role, node: string): readonly string[] {
     const isOut = (other: string): boolean =>
-      drainedRoles(this.#record, other).includes(name) || unhealthyRoles(this.#record, other).includes(name);
+      drainedRoles(this.#record, other).includes(name) ||
+      unhealthyRoles(this.#record, other).includes(name) ||
+      this.#isUnreachable(other);
     return [...this.#nodes.keys()].filter(
       (other) => this.#serves(name, other) && this.#stageOf(other) === this.#stageOf(node) && isOut(other),
     );
+  }
+
+  /** By marking a node down or disabling it, an operator accepts the lower capacity. */
+  #isUnreachable(name: string): boolean {
+    const node = this.#nodes.get(name);
+    return node?.down === null && !node.inactive && (this.#record.heartbeats.get(name)?.failing_since ?? null) !== null;
   }
 
   #awaitsInstall(selector: string, host: Node): boolean {

@@ -7,6 +7,7 @@ import { askAgain, silenceHint } from "./authority.ts";
 import type { Behind, PendingCause } from "./behind.ts";
 import type { PendingReason } from "./cell.ts";
 import { firstSeen, isBeyondApply, itemsWords } from "./item-words.ts";
+import { missingSecretsText } from "./missing-secrets.ts";
 import { silenceOf } from "./reachability.ts";
 import { rolloutCause } from "./rollout-cause.ts";
 
@@ -136,8 +137,7 @@ function silent({ unit, node, open, heartbeat, silentBy, now, staleMs }: Behind)
 
 function secretless({ missing }: Behind): PendingCause | null {
   if (missing.length === 0) return null;
-  const names = missing.join(", ");
-  const detail = `the secret ${names} was not set in the last run; set it for the next one`;
+  const detail = missingSecretsText(missing);
   return { reason: "waits-for-secret", since: null, detail, hint: "" };
 }
 

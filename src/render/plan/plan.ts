@@ -1,5 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
+import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type {
   PlanDecision,
   PlanDocument,
@@ -150,7 +151,7 @@ type Fact = readonly [name: string, text: string];
 function unitFacts(unit: PlannedUnit): Fact[] {
   const { waves, left_out, pending, supersedes, next } = unit;
   return [
-    ...(waves.length > 0 ? waveFacts(unit) : []),
+    ...(waves.length > 0 ? waveFacts(unit) : changeFacts(unit)),
     ...left_out.map(({ node, reason, detail }): Fact => ["skipped", `${node}: ${reason}${inBrackets(detail)}`]),
     ...pending.map(({ node, reason, detail }): Fact => ["stays pending", `${node}: ${reason}${inBrackets(detail)}`]),
     ...(supersedes.length > 0
@@ -161,7 +162,7 @@ function unitFacts(unit: PlannedUnit): Fact[] {
 }
 
 function waveFacts(unit: PlannedUnit): Fact[] {
-  const { waves, reasons, after, duration, rollback } = unit;
+  const { waves, reasons, after, duration } = unit;
   const facts: readonly Fact[] = [
     ["waves", waves.map((wave) => namesWords(wave.nodes)).join(" → ")],
     ["canary", reasons?.canary ?? ""],
@@ -172,12 +173,21 @@ function waveFacts(unit: PlannedUnit): Fact[] {
       const told = restarts.map(({ unit: name, how, nodes }) => `${name} ${how} on ${namesWords(nodes)}`);
       return [`wave ${index + 1}`, told.join(", ")];
     }),
-    ["rollback", rollbackWords(rollback)],
-    ["if it fails", rollback.on_failure],
-    ...unit.notes.map((note): Fact => ["note", note]),
+    ...changeFacts(unit),
     ["duration", durationLine(duration)],
   ];
   return facts.filter(([, text]) => text !== "");
+}
+
+/** These also hold for a change that waits for its stage and has no waves yet. */
+function changeFacts(unit: PlannedUnit): Fact[] {
+  if (affectedNodes(unit).length === 0) return [];
+  const { rollback } = unit;
+  return [
+    ["rollback", rollbackWords(rollback)],
+    ["if it fails", rollback.on_failure],
+    ...unit.notes.map((note): Fact => ["note", note]),
+  ];
 }
 
 function inBrackets(detail: string): string {

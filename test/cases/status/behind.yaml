@@ -95,6 +95,9 @@
 - name: without a secret
   missing: ["env:KEY"]
   cell: { state: pending, reason: waits-for-secret, detail: "the secret env:KEY was not set in the last run; set it for the next one", hint: "" }
+- name: without the key of an encrypted secret
+  missing: ["age:key@16d4f338dee0"]
+  cell: { state: pending, reason: waits-for-secret, detail: "the last run could not decrypt age:key@16d4f338dee0; set ROLLCALL_AGE_KEY_FILE or ROLLCALL_AGE_KEY to a recipient's key", hint: "" }
 - name: without a secret, and to be released - that needs none
   release: true
   marker: {}

@@ -80,3 +80,16 @@ it.each([
   expect(document.units[0].groups.map(({ nodes }) => nodes)).toEqual(groups);
   expect(comment.match(/\+hello web-0/g)).toHaveLength(groups.length);
 });
+
+it("names the commit as the rollback of a changed value, because revert refuses the role", async () => {
+  const web =
+    "role: web\nversion: 1\ndescription: Test.\nsyntax: jinja\nvars: { dir: a }\nresources: [{ type: directory, path: '/srv/{{ dir }}' }]\n";
+  const rollbackOf = async (change) =>
+    (await reviewed(change, { ...SETTLED, "host-roles/web.yaml": web })).document.units[0].rollback.how;
+  expect(await rollbackOf({ "roster/groups/web.yaml": "match: [all]\nvars: { dir: b }\n" })).toBe(
+    "rollcall revert COMMIT",
+  );
+  expect(
+    await rollbackOf({ "host-roles/web.yaml": web.replace("version: 1", "version: 2").replace("dir: a", "dir: b") }),
+  ).toBe("rollcall revert role:web");
+});

@@ -5,10 +5,10 @@ import { desiredFleet, file, killed, World } from "./reconcile-world.ts";
 const NAMES = ["lb1", "lb2", "w1", "w2", "w3"];
 const DOWN = { exitCode: 1, output: "refused" };
 
-function fleet(text, more = {}) {
+function fleet(text, more = {}, nodeKeys = {}) {
   const nodes = NAMES.map((name, index) => [
     name,
-    { address: `192.0.2.${index + 1}`, roles: [name.startsWith("w") ? "web" : "lb"] },
+    { address: `192.0.2.${index + 1}`, roles: [name.startsWith("w") ? "web" : "lb"], ...nodeKeys[name] },
   ]);
   const web = {
     risk: "safe",
@@ -82,4 +82,29 @@ it("names the apply that repairs the drift which a run on selected nodes leaves"
   const options = { heal: true, isExplicit: true, nodes: new Set(["lb1"]) };
   const { result } = await world.reconcile(fleet("one"), { options });
   expect(result.units.at(-1)).toMatchObject({ standing: "drift", hint: "rollcall apply w1" });
+});
+
+const W3_OFF = { faults: [{ node: "w3", fault: "unreachable" }] };
+
+it("counts a node that is switched off as unavailable, until it answers", async () => {
+  const { run } = await settled();
+  expect([await run(fleet("two"), W3_OFF), await run(fleet("two"), W3_OFF)]).toEqual(["", ""]);
+  expect(await run(fleet("two"))).toBe(around("w1", "w2", "w3"));
+});
+
+it("continues without a node that is marked down", async () => {
+  const { run } = await settled();
+  const down = { reason: "disk", by: "octocat", since: "2026-12-01T10:05:00Z" };
+  expect(await run(fleet("two"), W3_OFF)).toBe("");
+  expect(await run(fleet("two", {}, { w3: { down } }), W3_OFF)).toBe(around("w1", "w2"));
+});
+
+it("asks an unavailable node again even if it has nothing to change", async () => {
+  const { run } = await settled();
+  const state = fleet(
+    "two",
+    {},
+    { w3: { declines: [{ unit: "role:web", reason: "frozen", by: "octocat", at: "2026-12-01T10:00:00Z" }] } },
+  );
+  expect([await run(state, W3_OFF), await run(state)]).toEqual(["", around("w1", "w2")]);
 });

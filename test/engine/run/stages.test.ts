@@ -184,7 +184,8 @@ it("counts a change that only a closed stage gets", async () => {
   const { document, comment, terminal } = await reviewed(PRODUCTION_ONLY);
   expect(document).toMatchObject({ counts: { units: 1, nodes: 1 }, worst_risk: "risky" });
   for (const text of [comment, terminal]) expect(text).not.toMatch(/nothing to do|no unit changes|No node is changed/);
-  for (const part of ["stage staging is skipped", "the node is rolled back"]) expect(comment).toContain(part);
+  for (const text of [comment, terminal])
+    for (const part of ["stage staging is skipped", "the node is rolled back"]) expect(text).toContain(part);
 });
 
 it("stops a merge that adds an unreviewed node to a closed stage", async () => {
