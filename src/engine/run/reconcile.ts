@@ -292,9 +292,9 @@ class Reconciliation {
   /** How units stand now, on all of their nodes, whichever were asked for. */
   #standing(): FleetPlan {
     const { state, ledger, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
-    const { nodes, ...asked } = options;
+    const { nodes, isExplicit: _isExplicit, ...asked } = options;
     // Drift that `apply NODE` leaves behind is not due: the next `reconcile` would not repair it.
-    const everywhere = nodes === undefined ? asked : { ...asked, heal: state.fleet.drift.heal, isExplicit: false };
+    const everywhere = nodes === undefined ? options : { ...asked, heal: state.fleet.drift.heal };
     const wanted = { ...everywhere, missingSecrets, silentStay: true, keepsHours: true, startedAt: this.#startedAt };
     return planFleet(state, ledger.record, this.#run.clock.now(), wanted);
   }
