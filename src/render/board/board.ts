@@ -57,7 +57,7 @@ function top({ generation, desired, at: then, observed, damaged }: Board, paint:
   const seen =
     observed.commit === null
       ? "nothing is recorded yet"
-      : `record ${observed.commit.slice(0, 7)}${observed.unsigned ? ", unsigned" : ""}`;
+      : `observed state ${observed.commit.slice(0, 7)}${observed.unsigned ? ", unsigned" : ""}`;
   const read = observed.read_at === null ? "no node has answered yet" : `last answer ${shortMoment(observed.read_at)}`;
   const when = then === null ? read : `as it was known at ${shortMoment(then)}; when nodes answered is not kept`;
   return [

@@ -77,7 +77,7 @@ function factsLine({ nodes, observed, live }: PlanDocument): string[] {
     those.length === 1 ? `${those[0]?.node} ${story}` : `${those.length} nodes ${story}`,
   );
   const record =
-    observed.commit === null ? "nothing is recorded yet" : `based on record ${observed.commit.slice(0, 7)}`;
+    observed.commit === null ? "nothing is recorded yet" : `based on observed state ${observed.commit.slice(0, 7)}`;
   return [[live ? "based on what nodes answered now" : record, ...told].join(" · ")];
 }
 

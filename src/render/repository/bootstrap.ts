@@ -19,7 +19,7 @@ export function bootstrapSteps(
     ...(replaced !== null
       ? [
           paint.yellow(
-            `the host key that ${name} had is replaced: user-data that was printed before is void, and a machine that runs there is refused until it boots anew with this.`,
+            `the host key that ${name} had is replaced: user-data that was printed before is void, and a machine that runs there is refused until it boots again with this.`,
           ),
           `its line in roster/known_hosts was: ${replaced}`,
         ]
