@@ -74,6 +74,8 @@ export interface DesiredFiles {
   read(path: string): FileContent | undefined;
   /** What stands in these folders and is not a file: links that lead out, sockets, submodules. Not among `paths`. */
   readonly refused?: readonly RefusedFile[];
+  /** Manifests that are stored as `.yml`, by the `.yaml` path under which they are listed. */
+  readonly storedAs?: ReadonlyMap<string, string> | undefined;
   /** Sets with the same `of` have the very same contents, but for these paths. */
   readonly alike?: { readonly of: object; readonly but: ReadonlyMap<string, unknown> };
 }
@@ -133,7 +135,7 @@ export interface RepositoryStanding {
   readonly git: boolean;
   /** Full commit id; null before the first commit. */
   readonly head: string | null;
-  /** Desired files whose bytes differ from HEAD's, untracked and ignored ones included. */
+  /** Desired files whose bytes differ from HEAD's, untracked ones included. */
   readonly dirty: readonly string[];
   /** The branch that counts as merged: `origin/main`, or the local default branch without a remote; null if unknown. */
   readonly mainBranch: string | null;

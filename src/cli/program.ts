@@ -47,7 +47,9 @@ export async function runProgram(argv: readonly string[], version: string, build
   process.stdout.on("error", endQuietlyWhenReaderLeft);
   const program = commandLine(version, run);
   try {
-    await program.parseAsync([...argv]);
+    await program.parseAsync(
+      namesUnknownCommand(program, argv.slice(2)) ? argv.filter((word) => !/^(-h|--help)$/.test(word)) : [...argv],
+    );
   } catch (error) {
     if (!(error instanceof CommanderError)) return answerFailure(error, json);
     if (error.exitCode === 0) return;
@@ -58,6 +60,18 @@ export async function runProgram(argv: readonly string[], version: string, build
     const hint = known ?? `${["rollcall", ...verbIn(program, argv.slice(2))].join(" ")} --help shows how`;
     answer(refused({ code: "usage", message: shown, hint }, EXIT.usage), json);
   }
+}
+
+/** Commander answers `--help` before it looks at the command's name, so a misspelt command would succeed. */
+function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[]): boolean {
+  if (word === undefined || word === "help" || command.commands.length === 0 || command.registeredArguments.length > 0)
+    return false;
+  if (word.startsWith("-")) {
+    const takesValue = word === "-C" || command.options.some((option) => option.long === word && !option.isBoolean());
+    return namesUnknownCommand(command, rest.slice(Number(takesValue)));
+  }
+  const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+  return next === undefined || namesUnknownCommand(next, rest);
 }
 
 /** The verb that was typed, as far as there is one: `node set`. */

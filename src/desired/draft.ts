@@ -84,6 +84,7 @@ export function readDraft(files: DesiredFiles): Draft {
     readFile(files, path, name, (source) => readParcel(source, name, files)),
   );
   for (const { path, file } of found) if (file.kind === "stray") diagnostics.push(strayFile(path, file.hint));
+  diagnostics.push(...nearMisses(files));
   diagnostics.push(...(files.refused ?? []).map(({ path, reason }) => refusedFile(path, reason)));
   return {
     files,
@@ -181,6 +182,27 @@ function judged<Value>(
   const checked = check(source);
   const value = checked.value === null ? null : { stem, value: checked.value, source };
   return { value, diagnostics: [...diagnostics, ...checked.diagnostics] };
+}
+
+const NEAR_MISSES = [
+  [/^(parcels\/[^/]+)(\/(parcels?|manifest)\.(ya?ml|json)(\.txt)?|\.ya?ml)$/i, "$1/parcel.yaml"],
+  [/^((?:roster\/(?:nodes|groups|profiles)|host-roles)\/[^/]+)\.(json|yam|ymal|ya?ml\.txt)$/i, "$1.yaml"],
+  [/^roster\/known[-_]?hosts?(\.txt)?$/i, "roster/known_hosts"],
+  [/^roster\/allowed[-_]?signers?(\.txt)?$/i, "roster/allowed_signers"],
+] as const;
+
+/** These are warnings, because earlier releases accepted a repository with such files. */
+function nearMisses(files: DesiredFiles): readonly Diagnostic[] {
+  return NEAR_MISSES.flatMap(([pattern, meant]) =>
+    files.paths
+      .filter((path) => pattern.test(path) && files.read(path.replace(pattern, meant)) === undefined)
+      .map(
+        (path): Diagnostic => ({
+          ...strayFile(path, `Rename it to ${path.replace(pattern, meant)}.`),
+          severity: "warning",
+        }),
+      ),
+  );
 }
 
 function strayFile(path: string, hint: string): Diagnostic {

@@ -30,7 +30,9 @@ export function judgeDraft(draft: Draft): LoadedDesired {
   const exceeded = limits(draft);
   const expansion = expandRoles(exceeded.length > 0 ? { ...draft, roles: [] } : draft);
   const found = exceeded.length > 0 ? exceeded : checkRules(draft, expansion);
-  const diagnostics = sortDiagnostics([...draft.diagnostics, ...found]);
+  const diagnostics = sortDiagnostics(
+    [...draft.diagnostics, ...found].map((one) => ({ ...one, file: draft.files.storedAs?.get(one.file) ?? one.file })),
+  );
   const generation = draft.fleet?.value.generation ?? null;
   return { state: hasErrors(diagnostics) ? null : assemble(draft, expansion), generation, diagnostics };
 }

@@ -11,9 +11,13 @@ z.config({ jitless: true });
  */
 export const text = z.string().min(1, "must not be empty");
 
+const TRUE_WORDS = ["true", "True", "TRUE", "yes", "Yes", "YES", "on", "On", "ON"];
+const FALSE_WORDS = ["false", "False", "FALSE", "no", "No", "NO", "off", "Off", "OFF"];
+
 export const boolean = z
-  .enum(["true", "false"], { error: "must be true or false" })
-  .transform((word) => word === "true")
+  .string({ error: "must be true or false" })
+  .refine((word) => TRUE_WORDS.includes(word) || FALSE_WORDS.includes(word), "must be true or false")
+  .transform((word) => TRUE_WORDS.includes(word))
   .meta({ type: "boolean", enum: [true, false] });
 
 export const positiveInteger = z

@@ -5,6 +5,7 @@ import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { DesiredEditor, FileWrite } from "../../ports.ts";
 import { branchPointFleetFile } from "../git/git-repository.ts";
 import { isStaged, stagedName } from "./atomic-write.ts";
+import { storedWrites } from "./desired-entries.ts";
 import { workingTreeFiles } from "./desired-files.ts";
 import { takeEditLock } from "./edit-lock.ts";
 
@@ -28,8 +29,9 @@ export function desiredEditor(folder: string, options: EditorOptions = {}): Desi
       if ("kind" in lock) return lock;
       try {
         await removeLeftovers(root);
-        const { writes, result } = edit(await workingTreeFiles(root), randomBytes(16).toString("hex"));
-        await writeAll(root, writes, options.beforeEffect ?? (() => {}));
+        const files = await workingTreeFiles(root);
+        const { writes, result } = edit(files, randomBytes(16).toString("hex"));
+        await writeAll(root, storedWrites(writes, files), options.beforeEffect ?? (() => {}));
         return { kind: "done", result };
       } finally {
         await lock.release();

@@ -1,5 +1,5 @@
 import path from "node:path/posix";
-import type { RefusedFile } from "../../ports.ts";
+import type { DesiredFiles, FileWrite, RefusedFile } from "../../ports.ts";
 
 /** What stands at a path, in a working tree or in a commit. */
 export type DesiredEntry =
@@ -11,9 +11,20 @@ export interface ResolvedEntries {
   /** Path → the path whose bytes it has: itself, or what a link leads to. Sorted. */
   readonly files: ReadonlyMap<string, string>;
   readonly refused: readonly RefusedFile[];
+  readonly storedAs: ReadonlyMap<string, string>;
 }
 
 const MAX_LINKS = 8;
+
+/** Such a file is listed under its `.yaml` name, so that the rest of the program knows one name for each manifest. */
+export function isYmlManifest(name: string): boolean {
+  return /^(roster\/fleet|(roster\/(nodes|groups|profiles)|host-roles)\/[^/]+)\.yml$/.test(name);
+}
+
+/** The writes with the paths under which their files are stored. */
+export function storedWrites(writes: readonly FileWrite[], { storedAs }: DesiredFiles): readonly FileWrite[] {
+  return writes.map((write) => ({ ...write, path: storedAs?.get(write.path) ?? write.path }));
+}
 
 /**
  * Follows links by name only, so that a working tree and the commit made from it give the same answer, and so that
@@ -22,12 +33,19 @@ const MAX_LINKS = 8;
 export function resolveEntries(entries: ReadonlyMap<string, DesiredEntry>): ResolvedEntries {
   const files = new Map<string, string>();
   const refused: RefusedFile[] = [];
-  for (const name of [...entries.keys()].sort()) {
-    const found = follow(name, entries);
+  const storedAs = new Map<string, string>();
+  const names = [...entries.keys()].map((name) => {
+    const listed = isYmlManifest(name) ? name.replace(/yml$/, "yaml") : name;
+    if (entries.has(listed)) return name;
+    storedAs.set(listed, name);
+    return listed;
+  });
+  for (const name of names.sort()) {
+    const found = follow(storedAs.get(name) ?? name, entries);
     if ("path" in found) files.set(name, found.path);
     else refused.push({ path: name, reason: found.reason });
   }
-  return { files, refused };
+  return { files, refused, storedAs };
 }
 
 function follow(name: string, entries: ReadonlyMap<string, DesiredEntry>): { path: string } | { reason: string } {

@@ -4,10 +4,12 @@ import { basename, join } from "node:path";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports.ts";
-import { demandGit } from "../git/git-process.ts";
+import { gitFolderOf } from "../git/git-folder.ts";
+import { askGit, demandGit } from "../git/git-process.ts";
 import { isStaged } from "./atomic-write.ts";
 import { type DesiredEntry, resolveEntries } from "./desired-entries.ts";
 import { LazyFile } from "./lazy-file.ts";
+import { lineEndConversion } from "./line-endings.ts";
 
 export interface WorkingTree extends DesiredFiles {
   /** What was read and is kept: it stays as it is, whatever happens to the file. */
@@ -15,27 +17,30 @@ export interface WorkingTree extends DesiredFiles {
 }
 
 /**
- * The desired files of a working tree, untracked ones included. Folders are listed now; a file is read when it is first
+ * The desired files of a working tree as `git add -A` would store them. Folders are listed now; a file is read when it is first
  * asked for, once, and hashed only when somebody compares it.
  */
 export async function workingTreeFiles(root: string): Promise<WorkingTree> {
   const entries = new Map<string, DesiredEntry>();
   for (const folder of DESIRED_FOLDERS) await list(root, folder, entries);
+  for (const path of await ignoredPaths(root)) entries.delete(path);
   for (const [path, filter] of await filteredPaths(root, [...entries.keys()])) {
     entries.set(path, { kind: "other", what: `not in git as it is here: its filter is ${filter} (.gitattributes)` });
   }
-  const { files, refused } = resolveEntries(entries);
+  const { files, refused, storedAs } = resolveEntries(entries);
+  const isConverted = lineEndConversion(root);
   const contents = new Map<string, LazyFile>();
   return {
     origin: root,
     paths: [...files.keys()],
     refused,
+    storedAs,
     read(path) {
       const file = files.get(path);
       if (file === undefined) return undefined;
       const known = contents.get(file);
       if (known !== undefined) return known;
-      const content = new LazyFile(`${root}/${file}`);
+      const content = new LazyFile(`${root}/${file}`, () => isConverted(file));
       contents.set(file, content);
       return content;
     },
@@ -44,6 +49,25 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
       return content?.isKept ? content : undefined;
     },
   };
+}
+
+async function ignoredPaths(root: string): Promise<readonly string[]> {
+  if (gitFolderOf(root) === null || !existsSync(root)) return [];
+  const listed = await askGit(
+    root,
+    "-c",
+    "core.fsmonitor=false",
+    "ls-files",
+    "-z",
+    "--others",
+    "--ignored",
+    "--exclude-standard",
+    "--",
+    ...DESIRED_FOLDERS,
+  );
+  const paths = (listed ?? "").split("\0").map((path) => path.replace(/\/$/, ""));
+  // A fleet that is ignored as a whole, such as one in a scratch directory, is no part of the repository around it.
+  return paths.some((path) => /^roster\/fleet\.ya?ml$/.test(path)) ? [] : paths;
 }
 
 const FILE: DesiredEntry = { kind: "file" };

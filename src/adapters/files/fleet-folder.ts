@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
  */
 export function fleetFolder(from: string): string {
   for (let folder = from; ; folder = dirname(folder)) {
-    if (existsSync(join(folder, "roster", "fleet.yaml"))) return folder;
+    if (["fleet.yaml", "fleet.yml"].some((name) => existsSync(join(folder, "roster", name)))) return folder;
     if (existsSync(join(folder, ".git")) || folder === dirname(folder)) return from;
   }
 }

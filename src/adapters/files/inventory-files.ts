@@ -1,42 +1,47 @@
-import { readdir, readFile, stat } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
 
-/** A file of an Ansible inventory; `about`: whose variables it has, null where it lists hosts. */
 interface InventoryFile {
   readonly path: string;
   readonly text: string;
+  /** Whose variables it has; null if it lists hosts. */
   readonly about: { readonly kind: "group" | "host"; readonly name: string } | null;
+  readonly isBesidePlaybook?: boolean;
+}
+
+interface InventoryFiles {
+  readonly files: readonly InventoryFile[];
+  /** Files that Ansible skips. */
+  readonly ignored: readonly string[];
+  /** Variable directories above the inventory, which Ansible reads only for a playbook beside them. */
+  readonly nearby: readonly string[];
 }
 
 const VARIABLES = { group_vars: "group", host_vars: "host" } as const;
+const IGNORED = /(~|\.(orig|bak|swp|rpm|cfg|retry|pyc|pyo|rst|md|txt))$/;
+/** Of several files for one group or host, Ansible reads only the first in this order. */
+const EXTENSIONS = ["", ".yml", ".yaml", ".json"];
 
-/** What Ansible passes over in a folder of inventories. */
-const IGNORED = /(~|\.(orig|bak|ini|cfg|retry|pyc|pyo|rst|md))$/;
-
-/** An inventory, a file or a folder, with the `group_vars` and `host_vars` beside it, in the order in which Ansible reads them. */
-export async function inventoryFiles(
-  path: string,
-): Promise<{ readonly files: readonly InventoryFile[]; readonly ignored: readonly string[] }> {
+/** Reads inventories, each a file or a directory, and their `group_vars` and `host_vars`, in Ansible's order. */
+export function inventoryFiles(paths: readonly string[], playbookFolders: readonly string[]): InventoryFiles {
   try {
-    const isFolder = (await stat(path)).isDirectory();
-    const folder = isFolder ? path : dirname(path);
-    const names = isFolder ? await namesIn(path) : [basename(path)];
-    const inventories = names.filter((name) => !Object.hasOwn(VARIABLES, name));
-    const ignored = isFolder ? inventories.filter((name) => IGNORED.test(name)) : [];
-    const lists = await Promise.all(
-      inventories.filter((name) => !ignored.includes(name)).map((name) => filesUnder(join(folder, name), null)),
+    const ignored: string[] = [];
+    const folders = paths.map((path) => (isFolder(path) ? path : dirname(path)));
+    const all = [...folders, ...playbookFolders];
+    const position = (folder: string): number => all.findIndex((other) => resolve(other) === resolve(folder));
+    const lists = paths.flatMap((path) => filesUnder(path, (file) => !IGNORED.test(file), ignored));
+    const variables = all.flatMap((folder, index) =>
+      position(folder) < index
+        ? []
+        : variableFiles(folder, ignored).map((file) => ({ ...file, isBesidePlaybook: index >= folders.length })),
     );
-    const variables = await Promise.all(
-      Object.entries(VARIABLES).map(async ([name, kind]) => {
-        const owners = await namesIn(join(folder, name));
-        const about = (owner: string) => ({ kind, name: owner.replace(/\.(ya?ml|json)$/, "") });
-        return Promise.all(owners.map((owner) => filesUnder(join(folder, name, owner), about(owner))));
-      }),
-    );
+    const above =
+      playbookFolders.length > 0 ? [] : folders.flatMap((folder) => [join(folder, ".."), join(folder, "../..")]);
     return {
-      files: [...lists.flat(), ...variables.flat(2)],
-      ignored: ignored.map((name) => join(folder, name)),
+      files: [...lists.map((file) => ({ ...file, about: null })), ...variables],
+      ignored,
+      nearby: above.flatMap((folder) => Object.keys(VARIABLES).map((name) => join(folder, name))).filter(existsSync),
     };
   } catch (error) {
     const hint = "give the inventory's file or folder, as ansible -i has it";
@@ -44,18 +49,42 @@ export async function inventoryFiles(
   }
 }
 
-async function filesUnder(path: string, about: InventoryFile["about"]): Promise<readonly InventoryFile[]> {
-  if (!(await stat(path)).isDirectory()) return [{ path, text: await readFile(path, "utf8"), about }];
-  const inside = (await namesIn(path)).filter((name) => !IGNORED.test(name));
-  return (await Promise.all(inside.map((name) => filesUnder(join(path, name), about)))).flat();
+function variableFiles(folder: string, ignored: string[]): InventoryFile[] {
+  const isRead = (path: string): boolean => /\.(ya?ml|json)$|[\\/][^.\\/~]+$/.test(path);
+  const present = namesIn(folder);
+  return Object.entries(VARIABLES).flatMap(([directory, kind]) => {
+    const names = present.includes(directory) ? namesIn(join(folder, directory)) : [];
+    return names.flatMap((entry) => {
+      const path = join(folder, directory, entry);
+      const name = entry.replace(/\.(ya?ml|json)$/, "");
+      if (EXTENSIONS.map((extension) => name + extension).find((one) => names.includes(one)) === entry)
+        return filesUnder(path, isRead, ignored).map((file) => ({ ...file, about: { kind, name } }));
+      ignored.push(path);
+      return [];
+    });
+  });
 }
 
-/** Sorted, hidden ones apart; none where there is no such folder. */
-async function namesIn(folder: string): Promise<readonly string[]> {
-  try {
-    return (await readdir(folder)).filter((name) => !name.startsWith(".")).sort();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-    throw error;
-  }
+function filesUnder(
+  path: string,
+  isRead: (path: string) => boolean,
+  ignored: string[],
+): { path: string; text: string }[] {
+  if (!isFolder(path)) return [{ path, text: readFileSync(path, "utf8") }];
+  const inside = namesIn(path)
+    .filter((name) => !Object.hasOwn(VARIABLES, name) && name !== "vars_plugins")
+    .map((name) => join(path, name));
+  ignored.push(...inside.filter((file) => !isRead(file)));
+  return inside.filter(isRead).flatMap((file) => filesUnder(file, isRead, ignored));
+}
+
+function isFolder(path: string): boolean {
+  return statSync(path).isDirectory();
+}
+
+/** Sorted, without hidden files and dangling links. */
+function namesIn(folder: string): readonly string[] {
+  return readdirSync(folder)
+    .filter((name) => !name.startsWith(".") && existsSync(join(folder, name)))
+    .sort();
 }

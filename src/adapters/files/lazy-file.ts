@@ -6,6 +6,9 @@ import { hexDigest, readRange } from "./read-range.ts";
 /** Bytes; larger files are read again when they are needed again. */
 const KEEP_LIMIT = 1024 * 1024;
 
+/** Bytes; line ends are converted in memory. */
+const CONVERSION_LIMIT = 256 * 1024 * 1024;
+
 /** A file of the working tree: read when it is first asked for, once, and hashed only when somebody compares it. */
 export class LazyFile implements FileContent {
   readonly path: string;
@@ -13,8 +16,12 @@ export class LazyFile implements FileContent {
   #digest: string | undefined;
   #size: number | undefined;
 
-  constructor(path: string) {
+  readonly #isConverted: () => boolean;
+
+  /** `isConverted` tells whether git would store the file with LF. It is asked only about a file with CRLF. */
+  constructor(path: string, isConverted: () => boolean = () => false) {
     this.path = path;
+    this.#isConverted = isConverted;
   }
 
   /** It stays as it is, whatever happens to the file. */
@@ -29,13 +36,21 @@ export class LazyFile implements FileContent {
 
   /** Asked before the bytes are, so that a huge file is refused without being read. */
   get size(): number {
-    if (this.#size === undefined) this.#kept ??= readSmall(this.path);
-    this.#size = this.#kept?.length ?? this.#size ?? statSync(this.path).size;
-    return this.#size;
+    this.#size ??= this.#measure();
+    return this.#kept?.length ?? this.#size;
+  }
+
+  #measure(): number {
+    this.#kept = readSmall(this.path);
+    const size = this.#kept?.length ?? statSync(this.path).size;
+    // readSmall has left the start of the file in ROOM.
+    if (size <= CONVERSION_LIMIT && ROOM.subarray(0, size).includes("\r\n") && this.#isConverted())
+      this.#kept = Buffer.from(readFileSync(this.path, "latin1").replaceAll("\r\n", "\n"), "latin1");
+    return size;
   }
 
   range(offset: number, length: number): Uint8Array {
-    if (this.size <= KEEP_LIMIT) return this.bytes().subarray(offset, offset + length);
+    if (this.size <= KEEP_LIMIT || this.isKept) return this.bytes().subarray(offset, offset + length);
     const file = openSync(this.path, "r");
     try {
       return readRange(file, offset, length);
@@ -45,8 +60,9 @@ export class LazyFile implements FileContent {
   }
 
   bytes(): Uint8Array {
+    this.#size ??= this.#measure();
     if (this.#kept !== undefined) return this.#kept;
-    const read = readSmall(this.path) ?? readFileSync(this.path);
+    const read = readFileSync(this.path);
     if (read.length <= KEEP_LIMIT) this.#kept = read;
     return read;
   }

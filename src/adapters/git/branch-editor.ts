@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { Trouble } from "../../kit/expected-error.ts";
 import { utf8 } from "../../kit/text.ts";
 import type { BranchEditor, Clock, FileWrite, Repository } from "../../ports.ts";
+import { storedWrites } from "../files/desired-entries.ts";
 import { buildCommits } from "../record/build-commits.ts";
 import { prefixOf } from "./git-folder.ts";
 import { gitHistory } from "./git-history.ts";
@@ -23,7 +24,10 @@ export function branchEditor(
   }
 
   async function committed(parent: string, writes: readonly FileWrite[], message: string): Promise<string> {
-    const fromRoot = writes.map(({ path, text }) => ({ path: prefixOf(folder) + path, text }));
+    const fromRoot = storedWrites(writes, await filesAt(parent)).map(({ path, text }) => ({
+      path: prefixOf(folder) + path,
+      text,
+    }));
     const commit = { message, at: clock.now(), parent, tree: "parent" as const, writes: textsOf(fromRoot) };
     const built = await buildCommits(folder, [commit]);
     if (built.kind === "failed") throw new Trouble(built.message, built);

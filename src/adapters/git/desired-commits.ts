@@ -1,14 +1,14 @@
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports.ts";
-import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
+import { type DesiredEntry, isYmlManifest, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
 import type { WorkingTree } from "../files/desired-files.ts";
 import { idOf, readBlobs, treeOf } from "./git-objects.ts";
 
 /** By path the id of its blob, links followed. */
-type Listed = Pick<ResolvedEntries, "refused"> & {
+type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> & {
   readonly ids: ReadonlyMap<string, string>;
-  /** Each is a regular file. */
+  /** Each is a regular file, listed under its own name. */
   readonly isPlain: boolean;
 };
 
@@ -26,7 +26,7 @@ export class DesiredCommits {
   }
 
   async at(commit: string, origin: string, tree: WorkingTree | undefined): Promise<DesiredFiles> {
-    const { ids, refused } = await this.list(commit);
+    const { ids, refused, storedAs } = await this.list(commit);
     const missing = new Set<string>();
     for (const [path, id] of ids) {
       if (this.#contents.has(id)) continue;
@@ -36,12 +36,18 @@ export class DesiredCommits {
     }
     const read = await readBlobs(this.#root, [...missing]);
     for (const [id, content] of read) this.#contents.set(id, content);
-    return { origin, paths: [...ids.keys()], refused, read: (path) => this.#contents.get(ids.get(path) ?? "") };
+    return {
+      origin,
+      paths: [...ids.keys()],
+      refused,
+      storedAs,
+      read: (path) => this.#contents.get(ids.get(path) ?? ""),
+    };
   }
 
   /**
    * Desired files whose bytes are not those of the commit, sorted. Compared here and not asked of `git status`, which is silent
-   * about ignored files and about those it was told to assume unchanged: what was not reviewed must show. Files are read when it is
+   * about files that it was told to assume unchanged: what was not reviewed must show. Files are read when it is
    * asked for.
    */
   async differing(commit: string, tree: DesiredFiles): Promise<() => readonly string[]> {
@@ -71,10 +77,16 @@ async function list(root: string, commit: string): Promise<Listed> {
     if (mode !== "120000") return [path, { kind: "file" }];
     return [path, { kind: "link", target: new TextDecoder().decode(links.get(id)?.bytes()) }];
   });
-  const { files, refused } = resolveEntries(new Map(kinds));
+  const { files, refused, storedAs } = resolveEntries(new Map(kinds));
   const ids = new Map(entries.map(({ path, id }) => [path, id]));
-  const isPlain = entries.every(({ mode }) => mode.startsWith("100"));
-  return { refused, isPlain, ids: new Map([...files].map(([path, target]) => [path, ids.get(target) ?? ""])) };
+  const isPlain =
+    !entries.some(({ path }) => isYmlManifest(path)) && entries.every(({ mode }) => mode.startsWith("100"));
+  return {
+    refused,
+    isPlain,
+    storedAs,
+    ids: new Map([...files].map(([path, target]) => [path, ids.get(target) ?? ""])),
+  };
 }
 
 /** Asked when it is needed, and then known. */

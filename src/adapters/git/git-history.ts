@@ -18,7 +18,8 @@ export function gitHistory(folder: string): History {
     },
     before: (head, moment) => newestBefore(root, head, moment),
     async newestChange(paths, head = "HEAD") {
-      return (await askGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...paths)) || null;
+      const stored = paths.flatMap((path) => [path, path.replace(/\.yaml$/, ".yml")]);
+      return (await askGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...stored)) || null;
     },
     async changes(since, head, most) {
       const range = ["--first-parent", `--max-count=${most}`, `${since}..${head}`, "--", ...DESIRED_FOLDERS];

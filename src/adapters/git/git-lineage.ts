@@ -7,6 +7,7 @@ import { askGit, demandGit } from "./git-process.ts";
 import { converse, fetchRefs, hasRemote, REMOTE, refusalOf } from "./git-remote.ts";
 
 const FLEET_FILE = "roster/fleet.yaml";
+const STORED_NAMES = [FLEET_FILE, "roster/fleet.yml"];
 
 /** Desired files of a commit, links followed. */
 type FilesAt = (commit: string) => Promise<DesiredFiles | undefined>;
@@ -111,8 +112,8 @@ async function lacksHistory(folder: string, head: string): Promise<boolean> {
 }
 
 async function fleetFileAt(folder: string, commit: string, filesAt: FilesAt): Promise<FileContent | undefined> {
-  const [entry] = await treeOf(folder, commit, [FLEET_FILE]);
-  if (entry?.path !== FLEET_FILE) return undefined;
+  const [entry] = await treeOf(folder, commit, STORED_NAMES);
+  if (entry === undefined || !STORED_NAMES.includes(entry.path)) return undefined;
   // A link is followed as everywhere, which needs the other files too.
   if (entry.mode === "120000") return (await filesAt(commit))?.read(FLEET_FILE);
   return (await readBlobs(folder, [entry.id])).get(entry.id);
@@ -128,7 +129,7 @@ export async function fleetFileEdits(
 ): Promise<readonly FleetFileEdit[]> {
   // Without --full-history, git skips a merged branch whose fleet.yaml equals that of main.
   const options = ["--full-history", `--max-count=${MOST_EDITS}`, "--end-of-options"];
-  const listed = await askGit(folder, "rev-list", ...options, `${since}..${head}`, "--", FLEET_FILE);
+  const listed = await askGit(folder, "rev-list", ...options, `${since}..${head}`, "--", ...STORED_NAMES);
   const edits: FleetFileEdit[] = [];
   for (const commit of (listed ?? "").split("\n").filter(Boolean)) {
     const commits = [commit, ...(await parentsOf(folder, commit))];

@@ -16,7 +16,7 @@ import { settingOf } from "./git-settings.ts";
 import type { KeptCommit } from "./kept-commit.ts";
 
 /**
- * The git side of a fleet repository, which may be a folder inside a larger one. The working tree is read without git;
+ * The git side of a fleet repository, which may be a folder inside a larger one. The working tree is read from the disk;
  * a commit costs no process of its own, however many files it has (but one for every 16 MiB of what does not fit into memory).
  */
 export function gitRepository(folder: string, kept?: KeptCommit): Repository {
@@ -154,7 +154,7 @@ async function fileAt(
   path: string,
   from: "folder" | "top" = "folder",
 ): Promise<FileContent | undefined> {
-  const [entry] = await treeOf(folder, commit, [path], from);
+  const [entry] = await treeOf(folder, commit, [path, path.replace(/\.yaml$/, ".yml")], from);
   return entry?.mode.startsWith("100") ? (await readBlobs(folder, [entry.id])).get(entry.id) : undefined;
 }
 

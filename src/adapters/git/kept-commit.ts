@@ -6,9 +6,11 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { CheckedFiles } from "../../ports/checked-files.ts";
 import type { DesiredFiles } from "../../ports.ts";
 import { isStaged } from "../files/atomic-write.ts";
+import { isYmlManifest } from "../files/desired-entries.ts";
 import { hasFilters, type WorkingTree } from "../files/desired-files.ts";
 import { readKept, writeKept } from "../files/kept-file.ts";
 import { LazyFile } from "../files/lazy-file.ts";
+import { lineEndConversion } from "../files/line-endings.ts";
 import { once } from "./desired-commits.ts";
 import { gitFolderOf } from "./git-folder.ts";
 import { idOf, readBlobs } from "./git-objects.ts";
@@ -56,6 +58,7 @@ interface Compared {
  */
 export class KeptCommit {
   readonly #root: string;
+  readonly #isConverted: (path: string) => boolean;
   readonly #checked: CheckedFiles;
   #open: { readonly file: string; readonly version: string; readonly head: string } | null = null;
   #commit: string | null = null;
@@ -70,6 +73,7 @@ export class KeptCommit {
 
   constructor(root: string, checked: CheckedFiles) {
     this.#root = root;
+    this.#isConverted = lineEndConversion(root);
     this.#checked = checked;
   }
 
@@ -162,7 +166,7 @@ export class KeptCommit {
   #read(path: string): FileContent | undefined {
     const known = this.#contents.get(path);
     if (known !== undefined || !this.#values.has(path)) return known;
-    const content = new LazyFile(`${this.#root}/${path}`);
+    const content = new LazyFile(`${this.#root}/${path}`, () => this.#isConverted(path));
     this.#contents.set(path, content);
     const value = this.#values.get(path);
     if (value !== undefined) this.#checked.set(content, { path, value });
@@ -177,7 +181,7 @@ export class KeptCommit {
 
   async #compareHere(commit: string): Promise<Changes | null> {
     const [listed, staged] = await Promise.all([
-      this.#ask("ls-files", "-z", "-v", "--cached", "--others", "--modified", "--deleted"),
+      this.#ask("ls-files", "-z", "-v", "--cached", "--others", "--exclude-standard", "--modified", "--deleted"),
       this.#ask("diff-index", "--cached", ...COMPARED.slice(1), commit),
     ]);
     if (listed === null || staged === null) return null;
@@ -185,9 +189,14 @@ export class KeptCommit {
     const here = [...listed.matchAll(/(?<=^|\0)[^H] ([^\0]+)/g)].map(([, path = ""]) => path);
     const changed = new Set([...here, ...staged.split("\0").filter(Boolean), ...this.#differing]);
     const paths = [...changed].filter((path) => !isStaged(basename(path)));
-    if (paths.length > MOST_READ || paths.some((path) => path.includes("\ufffd"))) return null;
+    if (paths.length > MOST_READ || paths.some((path) => path.includes("\ufffd") || isYmlManifest(path))) return null;
+    // A file that git no longer lists, but that exists, has become ignored.
+    if (paths.some((path) => !listed.includes(` ${path}\0`) && regularFile(`${this.#root}/${path}`) !== undefined))
+      return null;
     if (hasFilters(this.#root, [...this.#values.keys(), ...paths])) return null;
-    const files = paths.map((path) => [path, regularFile(`${this.#root}/${path}`)] as const);
+    const files = paths.map(
+      (path) => [path, regularFile(`${this.#root}/${path}`, () => this.#isConverted(path))] as const,
+    );
     return files.some(([, content]) => content === null) ? null : new Map(files as [string, FileContent | undefined][]);
   }
 
@@ -204,7 +213,7 @@ export class KeptCommit {
     const changed = this.#commit === commit ? "" : await this.#ask("diff-tree", ...COMPARED, this.#commit, commit);
     if (changed === null) return null;
     const paths = [...new Set([...changed.split("\0").filter(Boolean), ...here.keys()])];
-    if (paths.length > MOST_READ) return null;
+    if (paths.length > MOST_READ || paths.some(isYmlManifest)) return null;
     const listed = paths.length === 0 ? "" : await this.#git("ls-tree", "-z", commit, "--", ...paths);
     const entries = listed?.split("\0").filter(Boolean) ?? [];
     // What is no regular file is told by who reads all.
@@ -226,8 +235,8 @@ export class KeptCommit {
 const COMPARED = ["-r", "--relative", "--no-renames", "--name-only", "-z"];
 
 /** undefined: nothing is there; null: something else is. */
-function regularFile(path: string): LazyFile | undefined | null {
+function regularFile(path: string, isConverted?: () => boolean): LazyFile | undefined | null {
   const stats = lstatSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return undefined;
-  return stats.isFile() ? new LazyFile(path) : null;
+  return stats.isFile() ? new LazyFile(path, isConverted) : null;
 }

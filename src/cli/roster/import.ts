@@ -5,6 +5,7 @@ import type { Run } from "../output.ts";
 
 interface ImportFlags {
   readonly ansible?: string;
+  readonly playbookDir?: readonly string[];
   readonly name?: string;
   readonly class?: readonly string[];
   readonly role?: string;
@@ -22,6 +23,7 @@ export function addImport(node: Command, run: Run): void {
     .description("take in a running machine, read-only, or the hosts of an Ansible inventory")
     .argument("[address]", "host name or IP address of the machine")
     .option("--ansible <inventory>", "the inventory's file or folder: a node for each host")
+    .option("--playbook-dir <dir>", "with --ansible: also read the group_vars and host_vars there", collect)
     .option("--name <name>", "name of the node (default: its host name)")
     .option("--class <class>", "its class; with --ansible: a group that is a class (repeatable)", collect)
     .option("--role <role>", "role to write, or one of another machine to compare it with (default: the node's name)")
@@ -40,7 +42,11 @@ export function addImport(node: Command, run: Run): void {
         if (ansible !== undefined) {
           const { inventoryFiles } = await import("../../adapters/files/inventory-files.ts");
           const { runImportAnsible } = await import("../../commands/roster/import-ansible.ts");
-          return runImportAnsible(fleet.editor, { ...(await inventoryFiles(ansible)), classes, generation });
+          return runImportAnsible(fleet.editor, {
+            ...inventoryFiles([ansible], flags.playbookDir ?? []),
+            classes,
+            generation,
+          });
         }
         const { runImportNode } = await import("../../commands/roster/import-node.ts");
         const { name = null, role = null, port = null, user = null, become = null, jump = null } = flags;

@@ -20,8 +20,7 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "health-unprovable":
     "A health check cannot fail, or changes the node. Write a read-only command whose exit status says whether the service works.",
   "alias-clash": "An alias is also the name or alias of another node.",
-  "byte-order-mark": "The file starts with invisible bytes of an editor. Save it as UTF-8 without a byte-order mark.",
-  "carriage-return": "The file has Windows line ends, which would reach the node. Save it with LF.",
+  "carriage-return": "The file has Windows line ends. In a shipped file they reach the node. Save it with LF.",
   "conflicting-resources": "Two roles of one node want the same thing differently. Declare it in one of them.",
   "creates-missing": "A command has no creates:, so nobody can tell whether it has run. Name a path that it makes.",
   "cut-by-comment": "YAML takes ' #' for a comment, and the rest of the line was lost. Quote the line.",
@@ -82,8 +81,8 @@ export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "unused-file": "No resource ships this file.",
   "unused-role": "No node has this role. Add it: rollcall node set NAME roles+=ROLE.",
   "wrong-type": "The key wants another kind of value: text, a list, or a map.",
-  "yaml-alias": "YAML aliases are not read here. Write the value out.",
-  "yaml-anchor": "YAML anchors are not read here. Quote the value if it begins with &.",
+  "yaml-alias": "The alias has no anchor above it, or makes the file too large. Quote a value that begins with *.",
+  "yaml-anchor": "No alias uses this anchor. Quote the value if it begins with &.",
   "yaml-syntax": "The file is not YAML. Fix the line, or quote the value.",
   "yaml-tag": "YAML tags are not read here. Quote the value if it begins with !.",
 };

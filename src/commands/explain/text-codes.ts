@@ -31,6 +31,7 @@ export const TEXT_MEANINGS: Readonly<Record<string, string>> = {
   "unclosed-tag": "A {{ in the template is not closed.",
   undecryptable: "The identity of this runner does not open the file. Encrypt it for this runner too.",
   "yaml-directive": "Lines that begin with % are not read. Remove them.",
-  "yaml-merge-key": "<< is not read. Write the keys out.",
+  "unreadable-host-key": "A line of roster/known_hosts is ignored. Write it as ssh-keyscan prints it, in UTF-8.",
+  "yaml-merge-key": "<< needs a map or a list of maps.",
   "yaml-warning": "The YAML reader warns of this line; what it means is not certain.",
 };

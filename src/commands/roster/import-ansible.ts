@@ -15,6 +15,8 @@ interface Inventory {
   readonly files: readonly InventoryFile[];
   /** What Ansible passes over in a folder. */
   readonly ignored: readonly string[];
+  /** Variable directories that only `--playbook-dir` would read. */
+  readonly nearby: readonly string[];
   /** Groups that are classes. */
   readonly classes: readonly string[];
   readonly generation: number | null;
@@ -41,10 +43,11 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
   return runEdit(editor, { generation: given.generation }, wish, (outcome) => {
     if (read === null || outcome.diagnostics.length > 0) return validity(outcome.generation, outcome.diagnostics);
     const ignored = given.ignored.map((path) => ({ path, reason: "ignored-by-ansible" as const }));
+    const nearby = given.nearby.map((path) => ({ path, reason: "playbook-variables" as const }));
     const changed = outcome.writes.map(({ path }) => path);
     const nodes = read.nodes.filter(({ name }) => changed.includes(nodeFile(name)));
     const leftOut = ofAll([...read.leftOut, ...there]);
-    const said = { nodes, leftOut, unread: [...read.unread, ...ignored], emptyGroups: read.emptyGroups };
+    const said = { nodes, leftOut, unread: [...read.unread, ...ignored, ...nearby], emptyGroups: read.emptyGroups };
     const { ok, generation } = outcome;
     return {
       exitCode: ok ? EXIT.ok : EXIT.failed,

@@ -1,6 +1,13 @@
 import { compareText } from "../../kit/compare-text.ts";
 import type { AnsibleValue, AnsibleVariables, InventoryFile, InventorySection } from "./inventory.ts";
-import { readVariables } from "./yaml-inventory.ts";
+
+export type VariableFile = InventoryFile & { readonly variables: AnsibleVariables };
+
+export interface Inventory {
+  readonly hosts: readonly InventoryHost[];
+  /** The variables of each group, `all` first, in rising precedence. */
+  readonly groups: ReadonlyMap<string, AnsibleVariables>;
+}
 
 export interface InventoryHost {
   readonly name: string;
@@ -19,36 +26,42 @@ const EVERYBODY = "all";
 const BUILT_IN: ReadonlySet<string> = new Set([EVERYBODY, "ungrouped"]);
 
 /** The hosts of an inventory with what Ansible would tell each of them, in the order of the inventory. */
-export function hostsOf(
-  sections: readonly InventorySection[],
-  files: readonly InventoryFile[],
-): readonly InventoryHost[] {
+export function resolveInventory(sections: readonly InventorySection[], files: readonly VariableFile[]): Inventory {
   const names = new Set(sections.flatMap(({ hosts }) => hosts.map(({ name }) => name)));
   const parents = parentsOf(sections);
   const inline = collect(sections.map(({ group, variables }) => [group, variables] as const));
   const own = collect(sections.flatMap(({ hosts }) => hosts.map(({ name, variables }) => [name, variables] as const)));
-  const filed = (kind: "group" | "host"): Named =>
-    collect(
-      files.flatMap(({ about, text }) =>
-        about?.kind === kind ? [[about.name, readVariables(text) ?? new Map()]] : [],
+  const filed = (kind: "group" | "host"): Named[] =>
+    [false, true].map((wanted) =>
+      collect(
+        files.flatMap(({ about, variables, isBesidePlaybook = false }) =>
+          about?.kind === kind && isBesidePlaybook === wanted ? [[about.name, variables]] : [],
+        ),
       ),
     );
   const [groupFiles, hostFiles] = [filed("group"), filed("host")];
+  // Only the first mention of a host can give its port after a colon.
+  const ports = collect(sections.flatMap(({ hosts }) => hosts.map(({ name, port }) => [name, port] as const)));
+  const from = (sources: readonly Named[], owners: readonly string[]): [string, AnsibleValue][] =>
+    sources.flatMap((source) => owners.flatMap((owner) => source.get(owner) ?? [])).flatMap((layer) => [...layer]);
   const listing = collect(sections.flatMap(({ group, hosts }) => hosts.map(({ name }) => [name, group] as const)));
   const order = groupOrder(parents, inline);
-  return [...names].map((name) => {
+  const hosts = [...names].map((name) => {
     const listedIn = [...new Set(listing.get(name))].filter((group) => !BUILT_IN.has(group));
     const groups = withParents(listedIn, parents).sort(order);
-    const from = (said: Named, of: readonly string[]) => of.flatMap((one) => said.get(one) ?? []);
-    const layers = [
-      ...from(inline, [EVERYBODY, ...groups]),
-      ...from(groupFiles, [EVERYBODY, ...groups]),
-      ...from(own, [name]),
-      ...from(hostFiles, [name]),
-    ];
-    const variables = new Map<string, AnsibleValue>(layers.flatMap((layer) => [...layer]));
+    const inherited = groups.length === 0 ? ["ungrouped"] : groups;
+    const port = ports.get(name)?.[0] ?? null;
+    const variables = new Map<string, AnsibleValue>([
+      ...from([inline], [EVERYBODY, ...inherited]),
+      ...from(groupFiles, [EVERYBODY]),
+      ...from(groupFiles, inherited),
+      ...(port === null ? [] : [["ansible_port", { kind: "text", text: port, value: Number(port) }] as const]),
+      ...from([own, ...hostFiles], [name]),
+    ]);
     return { name, listedIn, groups, variables };
   });
+  const ordered = [EVERYBODY, ...[...inline.keys()].filter((group) => !BUILT_IN.has(group)).sort(order)];
+  return { hosts, groups: new Map(ordered.map((group) => [group, new Map(from([inline, ...groupFiles], [group]))])) };
 }
 
 function collect<Value>(said: readonly (readonly [string, Value])[]): ReadonlyMap<string, readonly Value[]> {
@@ -91,7 +104,7 @@ function groupOrder(parents: Parents, variables: Named): (one: string, other: st
   };
   const priority = (group: string): number => {
     const said = (variables.get(group) ?? []).flatMap((one) => one.get("ansible_group_priority") ?? []).at(-1);
-    return said?.kind === "text" ? Number(said.text) || 1 : 1;
+    return said?.kind === "text" ? Number(said.text) : 1;
   };
   return (one, other) => depth(one) - depth(other) || priority(one) - priority(other) || compareText(one, other);
 }

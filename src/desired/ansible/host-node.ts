@@ -6,7 +6,15 @@ import type { InventoryHost } from "./groups.ts";
 import { hostText, type NoTextReason } from "./host-text.ts";
 
 /** Why something of an inventory is not in the repository: stable codes. */
-export type LeftOutReason = NoTextReason | "setting" | "name" | "jump" | "address" | "not-over-ssh" | "exists";
+export type LeftOutReason =
+  | NoTextReason
+  | "setting"
+  | "name"
+  | "jump"
+  | "jump-chain"
+  | "address"
+  | "not-over-ssh"
+  | "exists";
 
 /** A variable or a host that has no place here. */
 export interface LeftOut {
@@ -27,13 +35,13 @@ export interface ImportContext {
 /** A class for hosts that are in no group. */
 const NO_GROUP = "server";
 
-/** What says how Ansible gets to a host, under its old names too. */
+/** What says how Ansible gets to a host, under its old names too. The last one that is set wins, in whichever layer. */
 const WAYS_IN = {
   address: ["ansible_host", "ansible_ssh_host"],
   port: ["ansible_port", "ansible_ssh_port"],
   user: ["ansible_user", "ansible_ssh_user"],
   connection: ["ansible_connection"],
-  jump: ["ansible_ssh_common_args", "ansible_ssh_extra_args", "ansible_ssh_args"],
+  jump: ["ansible_ssh_args", "ansible_ssh_extra_args", "ansible_ssh_common_args"],
 } as const;
 
 /** Say what is so here anyway. */
@@ -51,7 +59,7 @@ export function hostNode(
   };
   const taken = new Set<string>(SAID_HERE);
   const way = (which: keyof typeof WAYS_IN): { readonly name: string; readonly text: string } | null => {
-    const name = WAYS_IN[which].find((one) => host.variables.has(one));
+    const name = WAYS_IN[which].findLast((one) => host.variables.has(one));
     if (name === undefined) return null;
     taken.add(name);
     const said = hostText(name, host.name, host.variables);
@@ -62,12 +70,12 @@ export function hostNode(
     if (said === null || said.text === String(defaults[which])) return null;
     return schema.safeParse(said.text).success ? said.text : leave(said.name, "setting");
   };
-  const connection = way("connection")?.text ?? "ssh";
+  const connection = way("connection")?.text.replace(/^ansible\.(builtin|legacy)\./, "") ?? "ssh";
   const isWindows = /^(winrm|psrp)$/.test(connection);
   if (!isWindows && !/^(ssh|smart|paramiko|paramiko_ssh)$/.test(connection)) {
     return { node: null, leftOut: [{ what: host.name, reason: "not-over-ssh", host: host.name }] };
   }
-  const address = way("address")?.text ?? host.name;
+  const address = way("address")?.text ?? (WAYS_IN.address.some((one) => host.variables.has(one)) ? "" : host.name);
   if (!hostAddress.safeParse(address).success) {
     return { node: null, leftOut: [{ what: host.name, reason: "address", host: host.name }] };
   }
@@ -115,10 +123,11 @@ function jumpOf(
   leave: (what: string, reason: LeftOutReason) => null,
 ): string | null {
   if (said === null) return null;
-  const direct = /(?:-J\s*|ProxyJump[=\s]\s*)["']?([^\s"',]+)/.exec(said.text)?.[1];
+  const direct = /(?:-J\s*|ProxyJump[=\s]\s*)["']?([^\s"']+)/.exec(said.text)?.[1];
   const command = /ProxyCommand[=\s]\s*["']?ssh\s([^"']+)/.exec(said.text)?.[1]?.trim().split(/\s+/).at(-1);
   const through = direct ?? command;
   if (through === undefined) return leave(said.name, "setting");
+  if (through.includes(",")) return leave(`${said.name} (${through})`, "jump-chain");
   const host = through.replace(/^.*@/, "").replace(/:\d+$/, "");
   const jump = nodeNames.get(host);
   // Ansible tells the jump host too to go through itself.

@@ -3,10 +3,10 @@ const MOST_HOSTS = 10_000;
 
 /** `web[01:03].example.org` → `web01…`, `web02…`, `web03…`; `[a:c]` and a step, `[1:9:2]`, as well. Others stay as they are. */
 export function expandHosts(pattern: string): readonly string[] {
-  const match = /^(.*?)\[(\d+|[A-Za-z]):(\d+|[A-Za-z])(?::(\d+))?\](.*)$/.exec(pattern);
+  const match = /^(.*?)\[(\d*|[A-Za-z]):(\d+|[A-Za-z])(?::(\d+))?\](.*)$/.exec(pattern);
   if (match === null) return [pattern];
   const [, before = "", first = "", last = "", step = "1", after = ""] = match;
-  const between = membersOf(first, last, Number(step));
+  const between = membersOf(first || "0", last, Number(step));
   if (between === null) return [pattern];
   const rest = expandHosts(after);
   if (between.length * rest.length > MOST_HOSTS) return [pattern];
@@ -29,6 +29,8 @@ function membersOf(first: string, last: string, step: number): readonly string[]
 
 /** `badwolf.example.org:5309`: an inventory may give the port so. An IPv6 address has more colons. */
 export function splitPort(pattern: string): { readonly pattern: string; readonly port: string | null } {
+  const [, address, number] = /^\[([^\]]*(?:::|\.|(?::\w+){3})[^\]]*)\]:(\d+)$/.exec(pattern) ?? [];
+  if (address !== undefined) return { pattern: address, port: number ?? null };
   const outside = pattern.replace(/\[[^\]]*\]/g, "");
   const port = /^[^:]*:(\d+)$/.exec(outside)?.[1];
   return port === undefined ? { pattern, port: null } : { pattern: pattern.slice(0, -port.length - 1), port };

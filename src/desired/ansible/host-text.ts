@@ -1,4 +1,5 @@
 import { secretInText } from "../../model/secret/secret-in-text.ts";
+import { isSuspectedSecret } from "../import/suspected-secrets.ts";
 import type { AnsibleVariables } from "./inventory.ts";
 
 /** Why a variable does not become text in a node's file: stable codes. */
@@ -20,7 +21,7 @@ export function hostText(name: string, host: string, variables: AnsibleVariables
   if (value === undefined || steps > MOST_STEPS) return { reason: "expression" };
   if (value.kind === "encrypted") return { reason: "secret" };
   if (value.kind !== "text") return { reason: value.kind };
-  if (secretInText(`${name}=${value.text}`) !== null) return { reason: "secret" };
+  if (isSuspectedSecret(name, value.text)) return { reason: "secret" };
   const parts = value.text.split(/\{\{\s*([A-Za-z_]\w*)\s*\}\}/);
   // At odd places stand the names that were found.
   const filled = parts.map((part, index) =>
@@ -30,5 +31,5 @@ export function hostText(name: string, host: string, variables: AnsibleVariables
   if (reasons.includes("secret")) return { reason: "secret" };
   const text = filled.map((part) => ("text" in part ? part.text : "")).join("");
   if (reasons.length > 0 || /\{[{%#]/.test(text)) return { reason: "expression" };
-  return secretInText(`${name}=${text}`) === null ? { text } : { reason: "secret" };
+  return secretInText(`${name}=${text}`) === null && !isSuspectedSecret(name, text) ? { text } : { reason: "secret" };
 }

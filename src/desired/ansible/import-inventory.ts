@@ -1,6 +1,6 @@
 import type { Fleet } from "../desired-state.ts";
 import { type ImportedNode, nameFrom } from "../import/node-text.ts";
-import { hostsOf, type InventoryHost } from "./groups.ts";
+import { type Inventory, type InventoryHost, resolveInventory, type VariableFile } from "./groups.ts";
 import { hostNode, type LeftOut } from "./host-node.ts";
 import { hostText } from "./host-text.ts";
 import { readIniInventory } from "./ini-inventory.ts";
@@ -8,7 +8,9 @@ import { type InventoryFile, type InventorySection, isEncrypted, type UnreadFile
 import { readVariables, readYamlInventory } from "./yaml-inventory.ts";
 
 /** What an inventory becomes: nodes, and all that has no place here (host by host). */
-export interface ImportedInventory {
+export interface ImportedInventory extends Inventory {
+  /** Node names by the names and addresses of their hosts. */
+  readonly nodeNames: ReadonlyMap<string, string>;
   readonly nodes: readonly ImportedNode[];
   readonly leftOut: readonly LeftOut[];
   /** Files that were not read. */
@@ -25,31 +27,44 @@ export function importInventory(
 ): ImportedInventory {
   const read = files.map((file) => ({ file, said: readInventoryFile(file) }));
   const sections = read.flatMap(({ said }) => ("sections" in said ? said.sections : []));
-  const hosts = hostsOf(
+  const inventory = resolveInventory(
     sections,
-    files.filter((_, index) => "sections" in (read[index]?.said ?? {})),
+    read.flatMap(({ file, said }) => ("variables" in said ? { ...file, ...said } : [])),
   );
+  const { hosts } = inventory;
   const context = { defaults, classes, nodeNames: nodeNames(hosts) };
   const made = hosts.map((host) => hostNode(host, context));
   const used = new Set(hosts.flatMap(({ groups }) => groups));
   const groups = new Set(sections.flatMap(({ group, children }) => [group, ...children]));
   return {
+    ...inventory,
+    nodeNames: context.nodeNames,
     nodes: made.flatMap(({ node }) => node ?? []),
     leftOut: made.flatMap(({ leftOut }) => leftOut),
-    unread: read.flatMap(({ file: { path }, said }) => ("reason" in said ? { path, reason: said.reason } : [])),
+    unread: read.flatMap(({ file: { path }, said }) => ("reason" in said ? { path, ...said } : [])),
     emptyGroups: [...groups].filter((group) => !used.has(group) && group !== "all" && group !== "ungrouped"),
   };
 }
 
-type Said = { readonly sections: readonly InventorySection[] } | Pick<UnreadFile, "reason">;
+type Said =
+  | { readonly sections: readonly InventorySection[] }
+  | Pick<VariableFile, "variables">
+  | Omit<UnreadFile, "path">;
 
 function readInventoryFile({ path, text, about }: InventoryFile): Said {
   if (isEncrypted(text)) return { reason: "encrypted" };
-  if (about !== null) return readVariables(text) === null ? { reason: "syntax" } : { sections: [] };
+  if (about !== null) {
+    const variables = readVariables(text);
+    return "line" in variables ? { reason: "syntax", ...variables } : { variables };
+  }
   if (text.startsWith("#!")) return { reason: "program" };
-  const sections = /\.(ya?ml|json)$/.test(path) ? readYamlInventory(text) : readIniInventory(text);
-  if (sections === "plugin") return { reason: "plugin" };
-  return sections === null ? { reason: "syntax" } : { sections };
+  const yaml = readYamlInventory(text);
+  if (yaml === "plugin") return { reason: "plugin" };
+  if (!("line" in yaml)) return { sections: yaml };
+  // Like Ansible, try INI whatever the file is called.
+  const ini = readIniInventory(text);
+  if (!("line" in ini)) return { sections: ini };
+  return { reason: "syntax", ...(/\.(ya?ml|json)$/.test(path) || /^\w+:\s*$/m.test(text) ? yaml : ini) };
 }
 
 /** Names of nodes by the names and addresses of their hosts; two that would be called the same are told apart. */

@@ -1,80 +1,65 @@
-import { type Document, isAlias, isMap, isScalar, isSeq, type Node, parseDocument, Scalar, type YAMLMap } from "yaml";
-import { COMPOSE_OPTIONS } from "../yaml/compose.ts";
+import { isMap, isScalar, isSeq } from "yaml";
+import { entriesOf, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
 import { expandHosts, splitPort } from "./host-range.ts";
-import { type AnsibleValue, type AnsibleVariables, type InventorySection, isEncrypted } from "./inventory.ts";
+import {
+  type AnsibleValue,
+  type AnsibleVariables,
+  type InventorySection,
+  type SyntaxProblem,
+  VAULTED,
+} from "./inventory.ts";
 
-/** A map of Ansible's, where anchors and merge keys are usual; every scalar as written. */
-type Entries = ReadonlyMap<string, Node | null>;
-
-/** How deep groups may lie in each other: beyond that it is an alias to itself. */
-const MAX_DEPTH = 32;
-
-/** An inventory in YAML; null: it is none. `plugin`: it only says which program would list the hosts. */
-export function readYamlInventory(text: string): readonly InventorySection[] | "plugin" | null {
-  const root = rootEntries(text);
-  if (root === null) return null;
-  if (root.entries.has("plugin")) return "plugin";
-  return [...root.entries].flatMap(([group, node]) => groupSections(root.document, group, node, 0));
+/** A YAML inventory, or the JSON of `ansible-inventory --list`. `plugin`: it only names the program that would list the hosts. */
+export function readYamlInventory(text: string): readonly InventorySection[] | "plugin" | SyntaxProblem {
+  const parsed = parseAnsibleYaml(text);
+  if ("line" in parsed) return parsed;
+  const groups = entriesOf(parsed.root);
+  if (isScalar(groups.get("plugin"))) return "plugin";
+  if (![...groups.values()].some((group) => isMap(group) || isSeq(group))) return { line: 1 };
+  const hosts = [...entriesOf(entriesOf(groups.get("_meta")).get("hostvars"))].map(([name, own]) => ({
+    name,
+    port: null,
+    variables: variables(own),
+  }));
+  return [
+    ...[...groups].flatMap(([group, node]) => (group === "_meta" ? [] : groupSections(group, node))),
+    { group: "all", hosts, children: [], variables: new Map() },
+  ];
 }
 
-/** A file of group_vars or host_vars; null: it holds no map. An empty one says nothing. */
-export function readVariables(text: string): AnsibleVariables | null {
-  if (text.replace(/^\s*(#.*|---)?$/gm, "").trim() === "") return new Map();
-  const root = rootEntries(text);
-  return root === null ? null : variables(root.document, root.entries);
+/** A file of group_vars or host_vars. */
+export function readVariables(text: string): AnsibleVariables | SyntaxProblem {
+  const parsed = parseAnsibleYaml(text);
+  if ("line" in parsed) return parsed;
+  return isMap(parsed.root) || typedValue(parsed.root) === null ? variables(parsed.root) : { line: 1 };
 }
 
-function rootEntries(text: string): { readonly document: Document; readonly entries: Entries } | null {
-  const document = parseDocument(text, COMPOSE_OPTIONS);
-  const entries = document.errors.length > 0 ? null : entriesOf(document, document.contents);
-  return entries === null ? null : { document, entries };
-}
-
-function groupSections(document: Document, group: string, node: Node | null, depth: number): InventorySection[] {
-  const said = entriesOf(document, node) ?? new Map<string, Node | null>();
-  const hosts = [...(entriesOf(document, said.get("hosts")) ?? [])].flatMap(([written, own]) => {
+function groupSections(group: string, node: unknown): InventorySection[] {
+  const keys = entriesOf(node);
+  const hosts = members(isSeq(node) ? node : keys.get("hosts")).flatMap(([written, own]) => {
     const { pattern, port } = splitPort(written);
-    const given = new Map(variables(document, entriesOf(document, own) ?? new Map()));
-    if (port !== null) given.set("ansible_port", { kind: "text", text: port });
-    return expandHosts(pattern).map((name) => ({ name, variables: given }));
+    return expandHosts(pattern).map((name) => ({ name, port, variables: variables(own) }));
   });
-  const children = entriesOf(document, said.get("children")) ?? new Map<string, Node | null>();
-  const own = variables(document, entriesOf(document, said.get("vars")) ?? new Map());
-  const below =
-    depth === MAX_DEPTH ? [] : [...children].flatMap(([name, one]) => groupSections(document, name, one, depth + 1));
-  return [{ group, hosts, children: [...children.keys()], variables: own }, ...below];
+  const children = members(keys.get("children"));
+  return [
+    { group, hosts, children: children.map(([name]) => name), variables: variables(keys.get("vars")) },
+    ...children.flatMap(([name, child]) => groupSections(name, child)),
+  ];
 }
 
-function variables(document: Document, entries: Entries): AnsibleVariables {
-  return new Map([...entries].map(([name, node]) => [name, ansibleValue(resolved(document, node))]));
+/** Hosts and children may be a map, a list of names or one name. */
+function members(node: unknown): readonly (readonly [string, unknown])[] {
+  if (isSeq(node)) return node.items.flatMap(members);
+  return isScalar(node) && typedValue(node) !== null ? [[String(node.value), null]] : [...entriesOf(node)];
 }
 
-function ansibleValue(node: Node | null): AnsibleValue {
-  if (isMap(node)) return { kind: "map" };
-  if (isSeq(node)) return { kind: "list" };
-  const written = isScalar(node) ? String(node.value ?? "") : "";
-  const isNothing = isScalar(node) && node.type === Scalar.PLAIN && /^(~|null)$/i.test(written);
-  const text = isNothing ? "" : written;
-  return node?.tag === "!vault" || isEncrypted(text) ? { kind: "encrypted" } : { kind: "text", text };
+function variables(node: unknown): AnsibleVariables {
+  return new Map([...entriesOf(node)].map(([name, value]) => [name, ansibleValue(value)]));
 }
 
-/** Its own keys win over merged ones, `<<: *base`. */
-function entriesOf(document: Document, written: unknown, depth = 0): Entries | null {
-  const map = resolved(document, written as Node | null);
-  if (!isMap(map) || depth > MAX_DEPTH) return null;
-  const pairs = (map as YAMLMap<unknown, Node | null>).items.map(
-    ({ key, value }) => [isScalar(key) ? String(key.value) : "", value] as const,
-  );
-  const merged = pairs.flatMap(([key, value]) => {
-    if (key !== "<<") return [];
-    const node = resolved(document, value);
-    // Of several the first wins.
-    const maps = isSeq(node) ? (node.items as Node[]).toReversed() : [node];
-    return maps.flatMap((one) => [...(entriesOf(document, one, depth + 1) ?? [])]);
-  });
-  return new Map([...merged, ...pairs.filter(([key]) => key !== "<<")]);
-}
-
-function resolved(document: Document, node: Node | null): Node | null {
-  return isAlias(node) ? ((node.resolve(document) as Node | undefined) ?? null) : node;
+function ansibleValue(node: unknown): AnsibleValue {
+  const value = typedValue(node);
+  if (value === VAULTED) return { kind: "encrypted", value };
+  if (typeof value === "object" && value !== null) return { kind: isSeq(node) ? "list" : "map", value };
+  return { kind: "text", text: value === null ? "" : String(isScalar(node) ? node.value : value), value };
 }

@@ -12,6 +12,7 @@ export function overlay(files: DesiredFiles, writes: readonly FileWrite[]): Desi
     origin: files.origin,
     paths: [...paths].sort(),
     refused: files.refused ?? [],
+    storedAs: files.storedAs,
     read: (path) => (written.has(path) ? written.get(path) : files.read(path)),
   };
 }

@@ -1,6 +1,8 @@
 import {
+  isAlias,
   isCollection,
   isMap,
+  isNode,
   isPair,
   isScalar,
   isSeq,
@@ -37,6 +39,7 @@ export function setEntry(text: string, key: string, entry: string, value: string
   const typed = TYPED.has(`${key}.${entry}`) ? scalar(value) : plain(value);
   const written = `${plain(entry)}: ${typed}`;
   if (outer === undefined) return insertKey(text, key, `{ ${written} }`, order);
+  if (isShared(outer.value)) return null;
   if (!isMap(outer.value)) return replaceNode(text, outer, `{ ${written} }`);
   const pair = pairOf(outer.value, entry);
   if (pair !== undefined) return replaceValue(text, pair, value, typed);
@@ -47,6 +50,7 @@ export function setEntry(text: string, key: string, entry: string, value: string
 export function addItem(text: string, key: string, item: string, order: readonly string[]): NewText {
   const outer = pairOf(rootOf(text), key);
   if (outer === undefined) return insertKey(text, key, `[${plain(item)}]`, order);
+  if (isShared(outer.value)) return null;
   if (!isSeq(outer.value)) return replaceNode(text, outer, `[${plain(item)}]`);
   if (outer.value.items.some((old) => nameOf(old) === item)) return text;
   return outer.value.flow
@@ -83,6 +87,7 @@ export function removeFrom(text: string, key: string, what: string): NewText {
 /** Removes the first item that fits. */
 export function removeWhere(text: string, key: string, fits: (item: unknown) => boolean): NewText {
   const outer = pairOf(rootOf(text), key);
+  if (isShared(outer?.value)) return null;
   if (outer === undefined || !isCollection(outer.value)) return text;
   const index = outer.value.items.findIndex(fits);
   if (index === -1) return text;
@@ -92,6 +97,11 @@ export function removeWhere(text: string, key: string, fits: (item: unknown) => 
 /** Of several; the last one would leave nothing to say what it was. */
 export function removeItem(text: string, { items, flow }: YAMLMap | YAMLSeq, index: number): NewText {
   return flow ? removeFromFlow(text, items, index) : removeLines(text, items[index]);
+}
+
+/** An edit of an anchor, an alias or a merged map would change more, or less, than it names. */
+function isShared(node: unknown): boolean {
+  return isAlias(node) || (isNode(node) && node.anchor !== undefined) || (isMap(node) && node.has("<<"));
 }
 
 function nameOf(item: unknown): string | undefined {
@@ -133,7 +143,7 @@ export function replaceValue(text: string, pair: Pair, value: string, written: s
 
 export function replaceNode(text: string, pair: Pair, written: string): NewText {
   const range = rangeOf(pair.value);
-  if (range === undefined) return null;
+  if (range === undefined || isShared(pair.value)) return null;
   const [from, to] = range;
   const old = text.slice(from, to);
   // A value of several lines may hold comments, and its end takes the line break with it.

@@ -1,18 +1,20 @@
-import { folderOf } from "../../kit/paths.ts";
 import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
 import { namedPaths } from "./named-paths.ts";
-import { homesOf } from "./proposed-role.ts";
+import { ancestorsOf, homesOf } from "./proposed-role.ts";
 
 /**
  * All that the role's resources are made from. `read`: the texts of the machine's own units, of scripts that
  * these start, and of {@link ACCOUNT_FILES}.
  */
 export function machineQuestions(survey: MachineSurvey, read: Pick<NodeFacts, "texts">): NodeQuestions {
-  const files = [...new Set([...survey.conffiles, ...namedPaths(read), ...survey.unitFiles])];
-  const folders = [...new Set([...files.map(folderOf), ...homesOf(survey.unitFiles, read)])];
+  const ofPackages = (survey.localFiles ?? []).filter((path) =>
+    survey.packages.includes(/^\/etc\/([^/]+)\/[\w.@+/-]+$/.exec(path)?.[1] ?? ""),
+  );
+  const files = [...new Set([...survey.conffiles, ...ofPackages, ...namedPaths(read), ...survey.unitFiles])];
+  const folders = [...new Set([...files.flatMap(ancestorsOf), ...homesOf(survey.unitFiles, read)])];
   return {
     ...NO_QUESTIONS,
     paths: [...files, ...folders].map((path) => ({ path, hash: false, entries: false })),

@@ -5,12 +5,14 @@ import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 import type { FileWrite } from "../../ports.ts";
+import { literalText } from "../ansible/ansible-yaml.ts";
 import { plain } from "../edit/yaml-text.ts";
 import { roleFilesFolder, roleManifest } from "../layout.ts";
 import { readAtStart } from "./named-paths.ts";
+import { isSecretName, suspectedLine } from "./suspected-secrets.ts";
 
 /** Why something of a machine is not in its role: stable codes. */
-export type MissedReason = "secret" | "unreadable" | "failing" | "differs" | "no-dpkg";
+export type MissedReason = "secret" | "private" | "local" | "unreadable" | "failing" | "differs" | "no-dpkg";
 
 export interface Missed {
   readonly what: string;
@@ -49,6 +51,8 @@ export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedR
     missed.push(file);
     return [];
   });
+  for (const what of survey.localFiles ?? [])
+    if (!paths.includes(what)) missed.push({ what, reason: "local", detail: "" });
   const shipped = new Set(survey.conffiles);
   const folders = files.flatMap(({ id }) => {
     const path = id.slice("file:".length);
@@ -107,7 +111,23 @@ function fileResource(path: string, facts: NodeFacts): ProposedResource | Missed
   if (bytes === null) return { what: path, reason: "unreadable", detail: "" };
   const secret = secretInText(new TextDecoder().decode(bytes));
   if (secret !== null) return { what: path, reason: "secret", detail: `line ${secret.line}: ${secret.reason}` };
+  const line = suspectedLine(new TextDecoder().decode(bytes));
+  if (line !== null) return { what: path, reason: "secret", detail: `line ${line}` };
+  if (isSecretName(path.slice(path.lastIndexOf("/") + 1)))
+    return { what: path, reason: "secret", detail: "by its name" };
+  if (!isWorldReadable(path, facts)) return { what: path, reason: "private", detail: "" };
   return resource("file", "path", path, [["source", path.slice(1)], ...ownership(path, facts, "0644")], bytes);
+}
+
+function isWorldReadable(path: string, facts: NodeFacts): boolean {
+  const allows = (at: string, bit: number): boolean =>
+    (Number.parseInt(facts.paths.get(at)?.found?.mode ?? "7", 8) & bit) !== 0;
+  return allows(path, 4) && ancestorsOf(path).every((folder) => allows(folder, 1));
+}
+
+/** The directories above a path, without the root. */
+export function ancestorsOf(path: string): readonly string[] {
+  return [...path.matchAll(/(?<=.)\//g)].map(({ index }) => path.slice(0, index));
 }
 
 /** What is not the default. */
@@ -150,6 +170,7 @@ export function roleWrites(
     `description: ${JSON.stringify(`What ${hostname} was when it was taken in.`)}`,
     "# It is compared, never changed. When it says what you mean: enforce",
     "mode: observe",
+    "syntax: jinja",
     ...(lines.length === 0 ? ["resources: []"] : ["resources:", ...lines]),
     "",
   ].join("\n");
@@ -163,6 +184,6 @@ export function roleWrites(
 function keyLine(key: string, value: string | boolean | readonly string[], isFirst: boolean): string {
   const start = isFirst ? "  - " : "    ";
   if (typeof value === "boolean") return `${start}${key}: ${value}`;
-  if (typeof value === "string") return `${start}${key}: ${plain(value)}`;
-  return `${start}${key}: [${value.map(plain).join(", ")}]`;
+  if (typeof value === "string") return `${start}${key}: ${plain(literalText(value))}`;
+  return `${start}${key}: [${value.map(literalText).map(plain).join(", ")}]`;
 }

@@ -11,6 +11,7 @@ import { canaries } from "./canaries.ts";
 import { conflicts } from "./conflicts.ts";
 import { healthChecks } from "./health-checks.ts";
 import { jumps } from "./jumps.ts";
+import { readableHostKeys } from "./known-hosts.ts";
 import { knownNames, knownSelectors } from "./known-names.ts";
 import { machines } from "./machines.ts";
 import { emptyGroups, groupConflicts } from "./node-groups.ts";
@@ -32,6 +33,7 @@ const RULES: readonly Rule[] = [
   ownNames,
   knownNames,
   repeatedNames,
+  readableHostKeys,
   agents,
   aliases,
   canaries,

@@ -22,13 +22,13 @@ export const LEXICAL_ADVICE: Readonly<Record<LexicalFinding["kind"], Advice>> = 
   anchor: {
     code: "yaml-anchor",
     severity: "error",
-    message: (what) => `${what} is a YAML anchor here, not text; anchors are not used in these files`,
+    message: (what) => `${what} is a YAML anchor here, not text; no alias uses it`,
     hint: QUOTE,
   },
   alias: {
     code: "yaml-alias",
     severity: "error",
-    message: (what) => `${what} is a YAML alias here, not text; aliases are not used in these files`,
+    message: (what) => `${what} is a YAML alias here, not text; there is no such anchor above it`,
     hint: QUOTE,
   },
   directive: {
@@ -67,19 +67,22 @@ export const VALUE_ADVICE: Readonly<Record<ValueFinding["code"], Advice>> = {
   "unquoted-mode": {
     code: "unquoted-mode",
     severity: "error",
-    message: () => "a mode without quotes is a number, which YAML tools read differently",
+    message: () => "a mode without quotes or a leading zero is a number, which YAML tools read differently",
     hint: 'Modes are quoted octal: mode: "0644".',
   },
   "yaml-merge-key": {
     code: "yaml-merge-key",
     severity: "error",
-    message: () => "<< is a YAML merge key; merge keys are not used in these files",
-    hint: "Write the keys out.",
+    message: () => "<< is a YAML merge key; it needs a map or a list of maps",
+    hint: "Write <<: *NAME with the anchor of a map.",
   },
 };
 
 /** What to do about a syntax error, from the line it stands on: mostly it is shell text that YAML took for its own. */
 export function syntaxHint(code: string, line: string): string {
+  const space = /[\u00a0\u2000-\u200b\u202f\u3000\ufeff]/.exec(line)?.[0].charCodeAt(0);
+  if (space !== undefined)
+    return `This line has a no-break space or a similar character (U+${space.toString(16).toUpperCase().padStart(4, "0")}). Replace it with an ordinary space.`;
   if (code === "TAB_AS_INDENT") return "Indent with spaces.";
   if (code === "BAD_DQ_ESCAPE") return "Inside double quotes write \\\\ for a backslash, or use single quotes.";
   const value = /^\s*(?:- +)*[\w.-]+: +(\S.*)$/.exec(line)?.[1];

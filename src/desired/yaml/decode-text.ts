@@ -19,30 +19,20 @@ export function decodeText(
   const marked = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
   const text = utf8(marked ? bytes.subarray(3) : bytes);
   if (text === undefined) {
-    const hint = "Save it as UTF-8 without a byte-order mark.";
+    const hint = "Save it as UTF-8.";
     return {
       text: null,
       diagnostics: [{ ...whole, code: "invalid-utf8", message: "the file is not UTF-8 text", hint }],
     };
   }
-  const diagnostics: Diagnostic[] = [];
-  if (marked) {
-    const message = "the file starts with a byte-order mark, which other tools read as part of the first key";
-    diagnostics.push({
-      ...whole,
-      code: "byte-order-mark",
-      message,
-      hint: "Save it as UTF-8 without a byte-order mark.",
-    });
-  }
-  return { text, diagnostics: [...diagnostics, ...carriageReturn(file, text)] };
+  return { text, diagnostics: carriageReturn(file, text) };
 }
 
 /** A warning at the first carriage return of a text. */
 function carriageReturn(file: string, text: string): readonly Diagnostic[] {
   const at = text.indexOf("\r");
   if (at === -1) return [];
-  const message = "the file has CR line ends, which would be written to the node";
+  const message = "the file has CR line ends, and YAML reads each CRLF as LF, also in content";
   const hint = "Save it with LF line ends, and keep `* text=auto eol=lf` in .gitattributes.";
   const place = placeFinder(text)(at);
   return [{ code: "carriage-return", severity: "warning", file, ...place, key: "", message, hint }];

@@ -1,4 +1,5 @@
 import { isCollection, isMap, isPair, isScalar, type Node, parseDocument } from "yaml";
+import { expandAliases } from "./aliases.ts";
 import { COMPOSE_OPTIONS } from "./compose.ts";
 
 export type YamlPath = readonly (string | number)[];
@@ -38,7 +39,10 @@ function lineStarts(text: string): number[] {
 export function offsetFinder(text: string): (path: YamlPath, part: "key" | "value") => number {
   let root: Node | null | undefined;
   return (path, part) => {
-    root ??= parseDocument(text, COMPOSE_OPTIONS).contents;
+    if (root === undefined) {
+      root = parseDocument(text, COMPOSE_OPTIONS).contents;
+      expandAliases(root);
+    }
     let node: unknown = root;
     let offset = startOf(node) ?? 0;
     for (const [index, step] of path.entries()) {

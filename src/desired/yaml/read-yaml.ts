@@ -2,6 +2,7 @@ import { Composer, type Document } from "yaml";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { LEXICAL_ADVICE, syntaxHint, VALUE_ADVICE } from "./advice.ts";
+import { expandAliases } from "./aliases.ts";
 import { COMPOSE_OPTIONS } from "./compose.ts";
 import { decodeText } from "./decode-text.ts";
 import { offsetFinder, type Place, pathAt, placeFinder, type YamlPath } from "./place.ts";
@@ -44,7 +45,7 @@ const readings = new WeakMap<FileContent, { readonly file: string; readonly read
 
 /**
  * Reads one YAML file of the fleet repository by the rules of DESIGN §3: every scalar a string as written, no tags,
- * anchors, aliases, merge keys, directives or second documents, bounded in size and depth. All findings at once.
+ * directives or second documents, bounded in size and depth. All findings at once.
  */
 export function readYaml(file: string, content: FileContent): YamlReading {
   const known = readings.get(content);
@@ -126,7 +127,17 @@ function compose(
   const [document, second] = new Composer(COMPOSE_OPTIONS).compose(tokens.tokens, true, text.length);
   if (document === undefined) throw new Error("the composer gave no document although it was told to");
   const broken = reportSyntax(text, place, document, report);
-  reportLexical(document, tokens.findings, broken, report);
+  const { unresolved, intended, excessAt } = expandAliases(document.contents);
+  const lexical = tokens.findings.filter(({ kind, source, offset }) =>
+    kind === "alias" ? unresolved.has(offset) : kind !== "anchor" || !intended.has(source.slice(1)),
+  );
+  const excess = tokens.whole || broken.size > 0 ? excessAt : (tokens.findings.at(-1)?.offset ?? 0);
+  if (excess !== null && (tokens.whole || lexical.length === 0)) {
+    const message = "aliases make this file too large or too deep";
+    report({ code: "yaml-alias", message, hint: "Use variables and for_each instead." }, excess, ROOT);
+    return null;
+  }
+  reportLexical(document, lexical, broken, report);
   if (second !== undefined) {
     const hint = "Keep one document a file; put the other into a file of its own.";
     report(
@@ -136,7 +147,7 @@ function compose(
     );
   }
   if (broken.size > 0 || !tokens.whole) return null;
-  return rootValue(document, tokens.findings, report);
+  return rootValue(document, lexical, report);
 }
 
 function rootValue(document: Document, lexical: readonly LexicalFinding[], report: Report): YamlSource["value"] | null {
@@ -176,8 +187,7 @@ function reportSyntax(
   const lines = new Set<number>();
   for (const { code, message, pos } of document.errors) {
     // The same things are found, with their exact place, among the tokens.
-    if (["BAD_ALIAS", "ALIAS_PROPS", "TAG_RESOLVE_FAILED", "MULTIPLE_ANCHORS", "MULTIPLE_TAGS"].includes(code))
-      continue;
+    if (["BAD_ALIAS", "TAG_RESOLVE_FAILED", "MULTIPLE_TAGS"].includes(code)) continue;
     broken.add(pos[0]);
     if (lines.size >= MAX_SYNTAX_ERRORS) continue;
     const { line, column } = place(pos[0]);

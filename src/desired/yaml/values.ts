@@ -40,7 +40,8 @@ function convertScalar(scalar: Scalar, path: YamlPath, findings: ValueFinding[])
   const key = path.at(-1);
   const plain = scalar.type === Scalar.PLAIN;
   const offset = scalar.range?.[0] ?? 0;
-  if (plain && key === "mode" && /^0?o?[0-7]{3,4}$/.test(value)) findings.push({ code: "unquoted-mode", path, offset });
+  if (plain && key === "mode" && /^(0o[0-7]|[1-7])[0-7]{2,3}$/.test(value))
+    findings.push({ code: "unquoted-mode", path, offset });
   if (plain && scalar.comment && typeof key === "string" && SHELL_KEYS.has(key)) {
     findings.push({ code: "cut-by-comment", path, offset });
   }

@@ -7,6 +7,8 @@ export interface MachineSurvey {
   readonly packages: readonly string[];
   /** Of packages, and no longer as they shipped them. */
   readonly conffiles: readonly string[];
+  /** Other files and links under `/etc` that were made or edited on the machine. */
+  readonly localFiles?: readonly string[];
   /** Regular files of `/etc/systemd/system`, drop-ins too. */
   readonly unitFiles: readonly string[];
 }

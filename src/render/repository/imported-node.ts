@@ -22,6 +22,8 @@ interface ImportedNodeAnswer {
 
 const WHY: Readonly<Record<MissedReason, string>> = {
   secret: "looks like a secret; write it as env or template with a secret_ref",
+  private: "not world-readable, so it may hold a secret; copy it yourself if it does not",
+  local: "made or edited on the machine; declare it if it matters",
   unreadable: "larger than 256 KiB, or cannot be read",
   "no-dpkg": "only dpkg's are imported; dnf repoquery --userinstalled lists those of an rpm system",
   failing: "this service has failed on the machine",

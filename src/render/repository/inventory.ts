@@ -25,13 +25,14 @@ interface InventoryAnswer {
 
 const WHY: Readonly<Record<LeftOutReason, string>> = {
   secret: "a secret; never written. In a role: { secret_ref: env:NAME }",
-  list: "a list; a node's vars are text. Write it in the role's files",
-  map: "a map; a node's vars are text. Write it in the role's files",
+  list: "a list; rollcall import ansible imports these",
+  map: "a map; rollcall import ansible imports these",
   expression: "computed by Ansible. Write its result: rollcall node set NODE vars.NAME=VALUE",
   setting: "a setting of Ansible's that rollcall does not need",
   name: "a name that templates cannot use: letters, digits and _",
   jump: "this jump host is no node yet. Add it, then: rollcall node set NODE jump=NAME",
-  address: "not a host name or an IP address",
+  "jump-chain": "a chain of jump hosts. Set jump=NAME on the node and on each later hop",
+  address: "its address is computed or invalid. Add the node by hand, and set address= to a host name or an IP address",
   "not-over-ssh": "not reached over SSH",
   exists: "already a node; left as it is",
 };
@@ -41,6 +42,7 @@ const UNREAD: Readonly<Record<UnreadReason, string>> = {
   plugin: "names a plugin; import what it says: ansible-inventory -i FILE --list --yaml > hosts.yaml",
   encrypted: "encrypted with ansible-vault; secrets are never written",
   syntax: "cannot be read as an inventory or as variables",
+  "playbook-variables": "Ansible reads it for playbooks beside it; to do the same, pass --playbook-dir",
   "ignored-by-ansible": "Ansible passes it over in a folder",
 };
 
@@ -56,12 +58,13 @@ export function renderInventory(
       what ?? some(hosts),
       `${WHY[reason]} (${plural(hosts.length, "host")})`,
     ]),
-    ...unread.map(({ path, reason }) => [path, UNREAD[reason]]),
+    ...unread.map(({ path, line, reason }) => [line === undefined ? path : `${path}:${line}`, UNREAD[reason]]),
     ...(emptyGroups.length === 0 ? [] : [[some(emptyGroups), "groups without hosts"]]),
   ];
   return [
     `generation ${paint.bold(String(generation))}`,
     `  ${nodes.length === 0 ? "" : paint.green("wrote ")}${made}`,
+    ...(rows.length + nodes.length === 0 ? ["  the inventory lists no hosts"] : []),
     ...(rows.length === 0 ? [] : ["", "not taken over:", ...fittedColumns(rows, "  ").flat()]),
     ...(nodes.length === 0 ? [] : ["", ...nextSteps(NEXT, paint)]),
     "",

@@ -1,8 +1,9 @@
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import { textOf } from "../text.ts";
+import LOCAL_FILES from "./local-files.sh";
 
 /**
- * Looks for what people have made of a machine, read-only, in eight processes: `KEY VALUE` a line. dpkg keeps a checksum of
+ * Looks for what people have made of a machine, read-only: `KEY VALUE` a line. dpkg keeps a checksum of
  * each conffile as it was shipped; one that was deleted, or is obsolete, is left out.
  */
 export const SURVEY = `{ read -r rc_line </proc/sys/kernel/hostname; } 2>/dev/null && printf 'host %s\\n' "$rc_line"
@@ -18,7 +19,12 @@ rc_manual=$(apt-mark showmanual 2>/dev/null)
 dpkg-query -W -f='needs \${Pre-Depends}, \${Depends}\\n' 2>/dev/null
 dpkg-query -W -f='\${Conffiles}\\n' | sed -n 's/^ \\(.*\\) \\([0-9a-f]\\{32\\}\\)$/\\2  \\1/p' |
 md5sum -c --quiet 2>/dev/null | sed -n 's/^\\(.*\\): FAILED$/conffile \\1/p'
-fi`;
+fi
+${LOCAL_FILES}`;
+
+/** Caches, backups, links and identities that the system's own tools maintain. */
+const GENERATED =
+  /^\/etc\/((alternatives|rc.\.d|pki\/ca-trust\/extracted|selinux\/targeted)\/|ssl\/certs\/(\w{8}\.\d|ca-certificates\.crt)$|systemd\/.*\.(wants|requires)\/|ssh\/ssh_host_|(ld\.so\.cache|machine-id|mtab|\.pwd\.lock|\.updated|\w+-)$)/;
 
 /** Priorities of what an installation brings by itself. */
 const BASE = new Set(["required", "important", "standard"]);
@@ -44,11 +50,16 @@ export function parseSurvey(section: string): MachineSurvey {
     const [status, priority = "", name = ""] = line.split(" ");
     return status !== "installed" || BASE.has(priority) || OF_THE_MACHINE.test(name) || needed.has(name) ? [] : name;
   });
+  const packaged = new Set([...said("packaged"), ...said("unit")]);
   return {
     hostname: said("host")[0] ?? "",
     release: { id: os("ID"), version: os("VERSION_ID") },
     packages: [...new Set(packages)].sort(),
-    conffiles: said("conffile").sort(),
+    conffiles: [...new Set(said("conffile"))].sort(),
+    localFiles: [
+      ...said("etc").filter((path) => !packaged.has(path) && !GENERATED.test(path)),
+      ...said("edited"),
+    ].sort(),
     unitFiles: said("unit").sort(),
   };
 }

@@ -185,14 +185,14 @@ describe("standing", () => {
     expect(await gitRepository(linked).standing()).toMatchObject({ head, merged: true, dirty: ["roster/a"] });
   });
 
-  it("sees what git status is silent about: ignored files, and those it was told to assume unchanged", async () => {
+  it("skips ignored files, but sees those that git was told to assume unchanged", async () => {
     const fleet = gitFleet();
     fleet.commit({ "roster/a": "1", "roster/b": "2", ".gitignore": "*.conf\n" });
     fleet.git("update-index", "--assume-unchanged", "roster/a");
     fleet.git("update-index", "--skip-worktree", "roster/b");
     fleet.write({ "roster/a": "x", "roster/b": "y", "host-roles/web/files/s.conf": "z" });
     expect(fleet.git("status", "--porcelain")).toBe("");
-    const dirty = ["host-roles/web/files/s.conf", "roster/a", "roster/b"];
+    const dirty = ["roster/a", "roster/b"];
     expect((await gitRepository(fleet.root).standing()).dirty).toEqual(dirty);
   });
 

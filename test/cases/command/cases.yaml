@@ -48,7 +48,7 @@
   declared: { type: command, run: "  " }
   invalid: "run: must be a command"
 - name: idempotent is true or false
-  declared: { type: command, run: x, idempotent: "no" }
+  declared: { type: command, run: x, idempotent: "never" }
   invalid: "idempotent: must be true or false"
 # host-state/5.non-idempotent-reason
 - name: not idempotent without a reason

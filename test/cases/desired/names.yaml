@@ -93,6 +93,6 @@
     parcels/x/notes.yaml: "later: [issues, read, these"
   diagnostics:
     - { file: host-roles/edge/edge.yaml, code: stray-file, line: 1, column: 1, key: "", says: "host-roles/<role>.yaml" }
-    - { file: roster/fleet.yml, code: stray-file, line: 1, column: 1, key: "", says: Rename it to roster/fleet.yaml }
-    - { file: roster/nodes/web-01.yml, code: stray-file, line: 1, column: 1, key: "", says: Rename it }
+    - { file: roster/fleet.yml, code: stray-file, line: 1, column: 1, key: "", says: Keep one }
+    - { file: roster/nodes/web-01.yml, code: stray-file, line: 1, column: 1, key: "", says: Keep one }
     - { file: roster/web-02.yaml, code: stray-file, line: 1, column: 1, key: "", says: "roster/nodes/<name>.yaml" }

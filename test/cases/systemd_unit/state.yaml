@@ -632,8 +632,8 @@
   declared: { type: systemd_unit, name: "caddy*.service", state: started }
   invalid: "name: must be a full unit name"
 
-- name: yes is not true
-  declared: { type: systemd_unit, name: caddy.service, enabled: yes }
+- name: maybe is not true
+  declared: { type: systemd_unit, name: caddy.service, enabled: maybe }
   invalid: "enabled: must be true or false"
 
 - name: (12) a template cannot run

@@ -9,7 +9,7 @@
       - type: file
         path: /etc/motd
         content: hello
-        mode: 0644
+        mode: 644
   diagnostics:
     - { code: unquoted-mode, line: 8, column: 11, key: resources.0.mode, says: Modes are quoted octal }
 # host-state/2.file-mode

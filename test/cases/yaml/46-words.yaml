@@ -6,14 +6,14 @@
     address: web-01.example.org
     labels: { answer: NO, switch: on }
   values: { nodes.0.class: "no", nodes.0.labels: { answer: "NO", switch: "on" } }
-- name: yes is not true
+- name: yes is true for a boolean key
   file: &fleet roster/fleet.yaml
   text: |
     version: 2
     generation: 1
     drift:
       heal: yes
-  diagnostics: [{ code: invalid-value, line: 4, column: 9, key: drift.heal, says: '"yes" must be true or false' }]
+  values: { fleet.drift.heal: true }
 - name: a quoted true is the same word
   file: *fleet
   text: |

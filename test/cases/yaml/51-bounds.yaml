@@ -19,16 +19,16 @@
   diagnostics: [{ code: file-too-large, line: 1, column: 1, key: "", says: "1048592 bytes" }]
 - name: an alias bomb
   text: |
-    name: &a [x, x]
-    class: &b [*a, *a]
-    address: [*b, *b]
-  diagnostics:
-    - { code: yaml-anchor, line: 1, column: 7, key: name }
-    - { code: yaml-anchor, line: 2, column: 8, key: class }
-    - { code: yaml-alias, line: 2, column: 12, key: class.0 }
-    - { code: yaml-alias, line: 2, column: 16, key: class.1 }
-    - { code: yaml-alias, line: 3, column: 11, key: address.0 }
-    - { code: yaml-alias, line: 3, column: 15, key: address.1 }
+    a: &a [x, x, x, x, x, x, x, x, x, x]
+    b: &b [*a, *a, *a, *a, *a, *a, *a, *a, *a, *a]
+    c: &c [*b, *b, *b, *b, *b, *b, *b, *b, *b, *b]
+    d: &d [*c, *c, *c, *c, *c, *c, *c, *c, *c, *c]
+    e: &e [*d, *d, *d, *d, *d, *d, *d, *d, *d, *d]
+    f: [*e, *e]
+  diagnostics: [{ code: yaml-alias, line: 6, column: 5, key: "", says: too large }]
+- name: an alias inside its own anchor
+  text: "vars: &a { b: *a }\n"
+  diagnostics: [{ code: yaml-alias, line: 1, column: 15, key: vars.b }]
 - name: an alias to nothing
   text: |
     name: web-01
@@ -42,7 +42,7 @@
     labels:
       <<: { region: eu }
       rack: r1
-  diagnostics: [{ code: yaml-merge-key, line: 5, column: 3, key: labels.<< }]
+  values: { nodes.0.labels.region: eu, nodes.0.labels.rack: r1 }
 - name: two documents
   text: |
     name: web-01

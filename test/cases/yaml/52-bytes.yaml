@@ -1,7 +1,7 @@
 # pitfalls 38 and 52: what editors of other systems leave in a file.
 - name: a byte-order mark, and no invisible mark in the first key
   text: "\uFEFFname: web-01\nclass: server\naddress: web-01.example.org\n"
-  diagnostics: [{ code: byte-order-mark, line: 1, column: 1, key: "" }]
+  values: { nodes.0.name: web-01 }
 - name: UTF-16, as Notepad may save it
   base64: //5uAGEAbQBlADoAIAB3AGUAYgAtADAAMQAKAA==
   diagnostics: [{ code: invalid-utf8, line: 1, column: 1, key: "" }]

@@ -144,3 +144,30 @@ it("200 hosts become 200 valid nodes that say the same", () => {
   const first = state?.nodes.find(({ name }) => name === "web_001");
   expect(first).toMatchObject({ class: "web", address: "WEB_001", vars: { text: "it's: {a} # b", port: "80" } });
 });
+
+it.each([
+  "db_pw=x1",
+  "secret_key_base=x2",
+  "db_password_prod=x3",
+  "db_password=/x4",
+  "adminPass=1234",
+  "wifi_psk=abc",
+  "stripe_key=abc",
+  "vault_db=abc",
+  "options='-v --password abc'",
+])("leaves out and lists %s", (setting) => {
+  const { nodes, leftOut } = imported({ hosts: `h1 ${setting} password_file=/x keyboard=de\n` });
+  expect([...(nodes[0]?.vars.keys() ?? [])]).toEqual(["keyboard", "password_file"]);
+  expect(leftOut).toMatchObject([{ reason: "secret" }]);
+});
+
+it("logs in as Ansible does, and guesses neither an address nor a jump host", () => {
+  const hosts = `a ansible_ssh_user=ops ansible_connection=ansible.builtin.ssh\nb ansible_host="{{ net.ip }}"\nc ansible_ssh_common_args="-J a,b"\n[all:vars]\nansible_user=root\n`;
+  const { nodes, leftOut, unread } = imported({ hosts, broken: "x\ny z\n" });
+  expect(nodes).toMatchObject([
+    { name: "a", user: "ops" },
+    { name: "c", jump: null },
+  ]);
+  expect(leftOut.map(({ reason }) => reason)).toEqual(["setting", "address", "jump-chain"]);
+  expect(unread).toEqual([{ path: "broken", reason: "syntax", line: 2 }]);
+});

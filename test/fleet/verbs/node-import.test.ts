@@ -12,14 +12,19 @@ useradd --system --home-dir /srv/shop shop
 echo 'level = 9' >/etc/demo-conf.conf
 mkdir -p /etc/shop /etc/systemd/system/gyrum-prober.service.d
 echo 'port = 8080' >/etc/shop/shop.conf
-chmod 640 /etc/shop/shop.conf
+chmod 664 /etc/shop/shop.conf
+(umask 077; echo bareword >/etc/shop/unlock)
+mkdir /etc/demo-conf
+echo 'site = 1' >/etc/demo-conf/site
+ln -s site /etc/demo-conf/enabled
+echo '# edited' >>/etc/ssh/sshd_config
 echo 'DB_PASSWORD=s3cr3ts3cr3t' >/etc/shop/secret.env
 printf '[Service]\\nNice=5\\n' >/etc/systemd/system/gyrum-prober.service.d/nice.conf
 cat >/etc/systemd/system/shop.service <<'END'
 [Service]
 User=shop
 EnvironmentFile=/etc/shop/secret.env
-ExecStart=/bin/sh -c 'exec sleep infinity' --config /etc/shop/shop.conf
+ExecStart=/bin/sh -c 'exec sleep infinity' --config /etc/shop/shop.conf /etc/shop/unlock
 [Install]
 WantedBy=multi-user.target
 END
@@ -67,6 +72,7 @@ test("a machine is taken in as it is: no drift, no restart, also once the role i
       "file:/etc/demo-conf.conf",
       "file:/etc/shop/shop.conf",
       "file:/etc/tidy.conf",
+      "file:/etc/demo-conf/site",
       "file:/etc/systemd/system/gyrum-prober.service.d/nice.conf",
       "systemd_unit:gyrum-prober.service",
       "systemd_unit:shop.service",
@@ -74,7 +80,15 @@ test("a machine is taken in as it is: no drift, no restart, also once the role i
     ]),
   );
   expect(resources.filter((id: string) => /^package:lib[a-z]+[0-9]/.test(id))).toEqual([]);
-  expect(left_out).toMatchObject([{ what: "/etc/shop/secret.env", reason: "secret" }]);
+  const reasons = Object.fromEntries(left_out.map(({ what, reason }) => [what, reason]));
+  expect(reasons).toMatchObject({
+    "/etc/shop/secret.env": "secret",
+    "/etc/shop/unlock": "private",
+    "/etc/ssh/sshd_config": "local",
+    "/etc/demo-conf/enabled": "local",
+  });
+  expect(Object.values(reasons)).not.toContain("differs");
+  expect(reasons["/etc/debian_version"]).toBeUndefined();
   expect(repository.git("grep", "--untracked", "-l", "-e", "shop", "--", ".")).not.toContain("secret.env");
 
   expect(await repository.rollcall("check")).toMatchObject({ code: 0, stdout: expect.stringContaining("as declared") });

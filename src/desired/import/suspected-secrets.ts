@@ -1,0 +1,91 @@
+import { secretReason } from "../../model/secret/secret.ts";
+import { secretInText } from "../../model/secret/secret-in-text.ts";
+
+// Imports write files that nobody has read yet, so these rules suspect more than the `inline-secret` warning does.
+const SECRET_WORD =
+  /(pass(wd|word|phrase|code)|secret|token|credential|(api|priv|private|auth|access)key)s?\d*(_|$)|(^|_)(db|root|admin|bind|require|user|auth|smtp|store)?(pw|pwd|pass|psk|salt|pepper|creds)\d*(_|$)|^vault_|masterauth|snmp_?community|r[ow]community/;
+const POSSIBLE_WORD =
+  /(^|_)(keys?|auth|authorization|bearer|seed|cookie|hash|licen[sc]e|webhook|dsn|pin|hmac|otp)\d*(_|$)/;
+const PUBLIC_WORD = /(^|_)(pub|public|authorized|gpg|pgp|apt|repo)_|^key$/;
+const DESCRIPTION =
+  /_(file|filename|path|dir|directory|folder|location|name|user|username|owner|group|mode|type|method|size|length|bits|days|age|ttl|timeout|lifetime|version|port|host|server|enabled|authentication|encryption|algorithm|policy|command|packages?|fingerprint|header|maps)$|^(proxy|fastcgi|uwsgi|grpc|scgi)_pass|^server_tokens$|^update_password$/;
+const SWITCH = /^(|true|false|yes|no|on|off|none|null|[01!*])$/i;
+const PUBLIC_KEY = /(^|\s)(ssh|ecdsa|sk)-\S+ AAAA|^-----BEGIN (PGP PUBLIC|PUBLIC|CERTIFICATE)/;
+const SYSTEM_PATH = /^\/(etc|var|run|usr|opt|srv|home|root)\//;
+/** Stands for a Jinja expression, whose value is judged where it is defined. */
+const EXPRESSION = "$_";
+
+function normalized(name: string): string {
+  return name
+    .replace(/([a-z0-9])([A-Z])/g, "$1_$2")
+    .replace(/[\W_]+/g, "_")
+    .toLowerCase();
+}
+
+export function isSecretName(name: string): boolean {
+  return SECRET_WORD.test(normalized(name)) && !DESCRIPTION.test(normalized(name));
+}
+
+function mayNameSecret(name: string): boolean {
+  const words = normalized(name);
+  return POSSIBLE_WORD.test(words) && !PUBLIC_WORD.test(words) && !DESCRIPTION.test(words);
+}
+
+function looksRandom(value: string): boolean {
+  return (value.match(/[A-Za-z0-9+]{16,}/g) ?? []).some((run) => /\d/.test(run) && /[a-z]/i.test(run));
+}
+
+/** Replaces each expression by the text that it falls back to, if it has one. */
+function withoutJinja(text: string): string {
+  return text
+    .replace(/\{\{.*?\}\}/g, (tag) => /(?:\b(?:default|d)\(|^\{\{)\s*["']([^"']+)["']/.exec(tag)?.[1] ?? EXPRESSION)
+    .replace(/\{%(?![-+\s]*set\s+\w+\s*=\s*["']).*?%\}/g, EXPRESSION);
+}
+
+/** Whether the value of a variable must stay out of the repository. */
+export function isSuspectedSecret(name: string, written: string): boolean {
+  if (suspectedLine(written) !== null) return true;
+  const value = withoutJinja(written).replaceAll(EXPRESSION, "").trim();
+  if (SWITCH.test(value) || PUBLIC_KEY.test(value) || SYSTEM_PATH.test(value)) return false;
+  if (/^https?:\/\//.test(value)) return /hook|dsn/i.test(name + value) || (isSecretName(name) && looksRandom(value));
+  if (isSecretName(name)) return true;
+  if (name === "key") return looksRandom(value);
+  return (
+    mayNameSecret(name) && value === written.trim() && (looksRandom(value) || /(key|pin|cookie|auth|seed)$/i.test(name))
+  );
+}
+
+/** The number of the first line of a file, template or command that seems to contain a secret. */
+export function suspectedLine(text: string): number | null {
+  const index = text.split("\n").findIndex((line) => isSuspectedLine(withoutJinja(line.slice(0, 4096))));
+  return index === -1 ? null : index + 1;
+}
+
+const SETTINGS = [
+  /(?<![\w./-])([\w.-]+)["'\]]*\s*(?:=>|[:=])\s*(?=(["']?[^\s"',;]*))/g,
+  /^\s*([\w.-]+)\s+(["']?[^\s"';=]+)["']?;?\s*$/g,
+  /\s--([\w-]+) (["']?[^\s"'-][^\s"']*)/g,
+  /\(\s*["'](\w+)["']\s*,\s*(["'][^"']*)/g,
+  /<(\w+)>([^<]+)</g,
+  /\b(PASSWORD|Bearer) (["']?[^\s"']+)["']/g,
+];
+
+function isSuspectedLine(line: string): boolean {
+  if (
+    /PRIVATE KEY( BLOCK)?-----|AGE-SECRET-KEY-|OpenVPN Static key|\$apr1\$|\$argon2|hooks\.slack\.com\/services\/\w|IDENTIFIED BY '[^$]|\b(mysql\w*\s.*-p|sshpass -p ?)["']?\w{4}(?<!-p(ass|ort|rot).)/i.test(
+      line,
+    )
+  )
+    return true;
+  const words = line.split(/[\s"'=,;<>()[\]{}]+/).filter((word) => word.length > 12 && !/:\$\w*@/.test(word));
+  if (words.some((word) => (/\$\w{1,2}\$|^eyJ/.test(word) ? secretInText(word) : secretReason("", word)) !== null))
+    return true;
+  const isComment = /^\s*(#|;|\/\/|\*)/.test(line);
+  return SETTINGS.flatMap((pattern) => [...line.matchAll(pattern)]).some(([, name = "", quoted = ""]) => {
+    const value = quoted.replace(/^["']/, "");
+    const isCode = /^["']?(\$[\w{(]|[%<`]|[{[|>=\\]-?$)|^[\w.]*[([]/.test(quoted) || value.includes(EXPRESSION);
+    if (isCode || SWITCH.test(value) || SYSTEM_PATH.test(value) || name === "NOPASSWD") return false;
+    if (isSecretName(name)) return !isComment || (/\d/.test(value) && /[a-z]/i.test(value));
+    return (name === "key" || mayNameSecret(name)) && looksRandom(value);
+  });
+}

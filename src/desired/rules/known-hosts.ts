@@ -1,0 +1,31 @@
+import { knownHostsLines } from "../../kit/ssh/known-hosts-line.ts";
+import { KNOWN_HOSTS } from "../layout.ts";
+import { problemOf } from "../problem-at.ts";
+import type { Rule } from "./rule.ts";
+
+const MOST_SHOWN = 20;
+
+/** OpenSSH skips what it cannot read, so the other lines still work and these are warnings. */
+export const readableHostKeys: Rule = ({ files }) => {
+  const text = new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes());
+  const problem = { code: "unreadable-host-key", severity: "warning" } as const;
+  if (text.includes("\0"))
+    return [
+      problemOf(KNOWN_HOSTS, {
+        ...problem,
+        message: "the file contains UTF-16 text, whose keys cannot be read",
+        hint: "Save it as UTF-8. Windows PowerShell 5 writes UTF-16 with > and >>.",
+      }),
+    ];
+  const unreadable = problemOf(KNOWN_HOSTS, {
+    ...problem,
+    message: "this line is not a host key, and is ignored",
+    hint: "Write ADDRESS TYPE KEY on one line, as ssh-keyscan prints it.",
+  });
+  return text
+    .split(/\r?\n/)
+    .flatMap((line, index) =>
+      /^\s*(#|$)/.test(line) || knownHostsLines(line).length > 0 ? [] : { ...unreadable, line: index + 1 },
+    )
+    .slice(0, MOST_SHOWN);
+};
