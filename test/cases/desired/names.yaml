@@ -89,7 +89,7 @@
     roster/web-02.yaml: "name: web-02"
     host-roles/edge/edge.yaml: "role: edge"
     host-roles/README.md: notes are fine
-    roster/known_hosts: web-01 ssh-ed25519 AAAA
+    roster/known_hosts: "# no keys yet"
     parcels/x/notes.yaml: "later: [issues, read, these"
   diagnostics:
     - { file: host-roles/edge/edge.yaml, code: stray-file, line: 1, column: 1, key: "", says: "host-roles/<role>.yaml" }

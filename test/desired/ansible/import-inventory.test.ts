@@ -112,7 +112,7 @@ key: |
 
 it("names every variable, file and group that has no place here", () => {
   const texts = {
-    hosts: "[web]\nh1 list=[1,2] map={'a':1} a-b=1 ansible_python_interpreter=/x\n[empty]\n",
+    hosts: "[web]\nh1 list=[1,2] map={} a-b=1 ansible_python_interpreter=/x\n[empty]\n",
     "group_vars/web.yml": 'shout: "{{ list | upper }}"\nunknown: "{{ nowhere }}"\n',
     "aws.yml": "plugin: aws_ec2\n",
     dynamic: "#!/usr/bin/python3\n",

@@ -23,7 +23,7 @@ conffile /etc/caddy/Caddyfile
 `;
 
 function facts(texts: Readonly<Record<string, string>>, units: readonly Partial<UnitFact>[] = []): NodeFacts {
-  const found = { type: "file", mode: "0640", owner: "root", group: "caddy", size: 1, sha256: null } as const;
+  const found = { type: "file", mode: "0775", owner: "root", group: "caddy", size: 1, sha256: null } as const;
   const known = {
     texts: new Map(Object.entries(texts).map(([path, text]) => [path, new TextEncoder().encode(text)])),
     paths: new Map(Object.keys(texts).map((path) => [path, { found: { ...found, target: null, empty: null } }])),
@@ -62,7 +62,7 @@ it("a secret in a file is named and never copied, and a service restarts for its
   expect(role).toMatchObject({ mode: "observe" });
   expect(role?.resources.map(({ record }) => record)).toMatchObject([
     { id: "package:caddy" },
-    { id: "file:/etc/caddy/Caddyfile", mode: "0640", owner: "root", group: "caddy" },
+    { id: "file:/etc/caddy/Caddyfile", mode: "0775", owner: "root", group: "caddy" },
     { name: "caddy.service", state: "started", enabled: true, restart_on: ["file:/etc/caddy/Caddyfile"] },
   ]);
 });

@@ -72,7 +72,7 @@ function generate(seed: number): Record<string, string> {
     files[`inventory/${pick(["", "sub/"])}ini${id}`] = groups
       .map(
         (group, index) =>
-          `[${group}]\n${host()} ${setting()} ${setting()}\n${host()} # note\n[${group}:vars]\n${setting()}\n${pick(["", "ansible_group_priority=0", "ansible_group_priority=5"])}\n[${group}:children]\n${pick(["", ...groups.slice(0, index)])}\n`,
+          `[${group}]\n${host()} ${setting()} ${setting()} # note\n${host()}\n[${group}:vars]\n${setting()}\n${pick(["", "ansible_group_priority=0", "ansible_group_priority=5"])}\n[${group}:children]\n${pick(["", ...groups.slice(0, index)])}\n`,
       )
       .join("");
     files[`inventory/yaml${id}${pick(["", ".yml"])}`] =
