@@ -7,7 +7,6 @@ const OTHER_WORDS: Readonly<Record<string, string>> = {
   ls: "rollcall node list",
   show: "rollcall node show NODE",
   describe: "rollcall node show NODE",
-  import: "rollcall node import ADDRESS, or rollcall node import --ansible INVENTORY",
   hosts: "rollcall node list",
   inventory: "rollcall node list",
   history: "rollcall log",

@@ -6,6 +6,7 @@ import { addAgentVerbs } from "./agents.ts";
 import { addCiVerbs } from "./ci.ts";
 import { addCompletion } from "./completion.ts";
 import { addGitHubSetup, addWorkflows } from "./github.ts";
+import { addImportCommands } from "./import.ts";
 import { addMigrate, advisingMigration } from "./migrate.ts";
 import { addNodeVerbs } from "./nodes.ts";
 import { otherWord } from "./other-words.ts";
@@ -84,7 +85,7 @@ function verbIn(command: Command, words: readonly string[]): readonly string[] {
 
 /** As `--help` shows them: what people look for together. */
 const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] = [
-  ["To begin:", ["init", "node", "bootstrap", "workflows", "github", "key", "fleet"]],
+  ["To begin:", ["init", "import", "node", "bootstrap", "workflows", "github", "key", "fleet"]],
   ["To change machines:", ["validate", "plan", "reconcile", "apply", "rollout", "revert", "generation"]],
   ["To see how they are:", ["board", "check", "audit", "ask", "log", "metrics"]],
   ["Changes that happen once:", ["parcel", "register", "proof"]],
@@ -112,6 +113,7 @@ export function commandLine(version: string, run: Run): Command {
   addRosterVerbs(program, run);
   addSecretCommands(program, run);
   addBootstrap(program, run);
+  addImportCommands(program, run);
   addProof(program, run);
   addParcelVerbs(program, run);
   addGeneratedVerbs(program, run);

@@ -101,7 +101,10 @@ it.each([
   [/^template-type .*"no" is tested/, fleet("vars: { x: no }\nresources: [{ type: package, name: git, when: x }]")],
   [/^invalid-value \S+:5 .*\(for n1, n2\)/, fleet("resources: [{ type: directory, path: '{{ b }}' }]")],
   [/^unknown-key /, fleet("resources: [{ type: directory, path: '{{ b }}', mod: x, when: false }]")],
-  [/^duplicate-id /, fleet("resources: [{ type: directory, path: /node }, { type: directory, path: '/{{ d }}' }]")],
+  [
+    /^duplicate-id /,
+    fleet("resources: [{ type: directory, path: /node }, { type: directory, path: '/{{ d }}', owner: ana }]"),
+  ],
   [/^secret-misuse .*used in run/, fleet("resources: [{ type: command, run: 'echo {{ token }}', creates: /x }]")],
   [/^secret-not-listed /, templated("{{ x }}", "vars: { x: { secret_ref: 'env:OTHER' } }")],
   [/^health-unprovable /, fleet("health: ['echo {{ b }}']\nresources: []")],

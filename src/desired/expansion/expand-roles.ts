@@ -1,6 +1,7 @@
 import { cached, Identities } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
+import { stableJson } from "../../kit/stable-json.ts";
 import type { RoleRendering } from "../desired-state.ts";
 import type { Draft, Entry } from "../draft.ts";
 import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
@@ -106,6 +107,18 @@ function expandResources(
   const resources: PlacedResource[] = [];
   const diagnostics: Diagnostic[] = [];
   const aliases = new Map<string, readonly string[]>();
+  const firstById = new Map<string, PlacedResource>();
+  // Lists from different variables often overlap, so an exact repetition counts once.
+  const isNew = (resource: PlacedResource): boolean => {
+    const { record, content } = resource.declared;
+    const first = firstById.get(record.id)?.declared;
+    if (first === undefined) firstById.set(record.id, resource);
+    return (
+      first === undefined ||
+      first.content?.sha256 !== content?.sha256 ||
+      stableJson(first.record) !== stableJson(record)
+    );
+  };
   for (const template of templates) {
     const { only, alias } = template;
     const expanded = only === undefined || isSelected(only) ? attempt(() => template.expand(scope, aliases)) : [];
@@ -113,7 +126,7 @@ function expandResources(
       diagnostics.push(...expanded.diagnostics);
       continue;
     }
-    resources.push(...expanded);
+    resources.push(...expanded.filter(isNew));
     aliases.set(alias, [...(aliases.get(alias) ?? []), ...expanded.map(({ declared }) => declared.record.id)]);
   }
   return { resources, diagnostics };

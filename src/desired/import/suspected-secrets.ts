@@ -72,7 +72,7 @@ const SETTINGS = [
 
 function isSuspectedLine(line: string): boolean {
   if (
-    /PRIVATE KEY( BLOCK)?-----|AGE-SECRET-KEY-|OpenVPN Static key|\$apr1\$|\$argon2|hooks\.slack\.com\/services\/\w|IDENTIFIED BY '[^$]|\b(mysql\w*\s.*-p|sshpass -p ?)["']?\w{4}(?<!-p(ass|ort|rot).)/i.test(
+    /PRIVATE KEY( BLOCK)?-----|AGE-SECRET-KEY-|OpenVPN Static key|\$apr1\$|\$argon2|hooks\.slack\.com\/services\/\w|\w:[^\s$|]+\s*\|\s*chpasswd|\s-u ["']?\w+:[^\s$]+["']? .*https?:|IDENTIFIED BY '[^$]|\b(mysql\w*\s.*-p|sshpass -p ?)["']?\w{4}(?<!-p(ass|ort|rot).)/i.test(
       line,
     )
   )

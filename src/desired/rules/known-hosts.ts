@@ -7,7 +7,7 @@ const MOST_SHOWN = 20;
 
 /** OpenSSH skips what it cannot read, so the other lines still work and these are warnings. */
 export const readableHostKeys: Rule = ({ files }) => {
-  const text = new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes());
+  const text = new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes() ?? new Uint8Array());
   const problem = { code: "unreadable-host-key", severity: "warning" } as const;
   if (text.includes("\0"))
     return [

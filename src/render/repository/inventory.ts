@@ -1,6 +1,8 @@
 import type { LeftOutReason } from "../../desired/ansible/host-node.ts";
+import type { ImportedInventory } from "../../desired/ansible/import-inventory.ts";
 import type { UnreadFile, UnreadReason } from "../../desired/ansible/inventory.ts";
 import type { ImportedNode } from "../../desired/import/node-text.ts";
+import type { Note } from "../../desired/playbooks/findings.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural, some } from "../../kit/text.ts";
 import type { Paint } from "../text/colour.ts";
@@ -72,7 +74,25 @@ export function renderInventory(
 }
 
 /** The host keys that Ansible trusts on this machine are taken over as they stand there. */
-const NEXT = [
-  `for a in $(sed -n 's/^address: //p' roster/nodes/*.yaml | tr -d '"'); do ssh-keygen -F "$a" | grep -v '^#'; done >> roster/known_hosts`,
-  "rollcall check",
-];
+export const COPY_HOST_KEYS = `for a in $(sed -n 's/^address: //p' roster/nodes/*.yaml | tr -d '"'); do ssh-keygen -F "$a" | grep -v '^#'; done >> roster/known_hosts`;
+
+const NEXT = [COPY_HOST_KEYS, "rollcall check"];
+
+/** The files, hosts and connection settings that a playbook import leaves out. It reports other variables itself. */
+export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly Note[] {
+  const hosts = leftOut.filter(({ what, host }) => what === host || what.startsWith("ansible_"));
+  return [
+    ...unread.map(({ path, line = 1, reason }) => ({
+      file: path,
+      line,
+      reason: "this file was not read",
+      instead: UNREAD[reason],
+    })),
+    ...[...groupBy(hosts, ({ reason }) => WHY[reason])].map(([instead, all]) => ({
+      file: "inventory",
+      line: 1,
+      reason: `left out: ${[...new Set(all.map(({ what }) => what))].join(", ")}`,
+      instead,
+    })),
+  ];
+}

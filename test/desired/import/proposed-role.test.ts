@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
+import { readDraft } from "../../../src/desired/draft.ts";
 import { overlay } from "../../../src/desired/edit/overlay.ts";
+import { expandRoles } from "../../../src/desired/expansion/expand-roles.ts";
 import { machineQuestions } from "../../../src/desired/import/machine-questions.ts";
 import { namedPaths } from "../../../src/desired/import/named-paths.ts";
 import { proposedRole, roleWrites } from "../../../src/desired/import/proposed-role.ts";
@@ -56,11 +58,14 @@ it("a secret in a file is named and never copied, and a service restarts for its
   const writes = roleWrites("web-01", "web-01", resources);
   const files = overlay(textFiles({ "roster/fleet.yaml": FLEET }), writes);
   expect(files.paths.join()).not.toContain("key.pem");
-  const { state, diagnostics } = loadDesired(files);
+  const { diagnostics } = loadDesired(files);
   expect(diagnostics).toEqual([]);
-  const role = state?.roles.get("web-01");
+  const draft = readDraft(
+    overlay(files, [{ path: "roster/nodes/a.yaml", text: "{ name: a, class: b, address: c, roles: [web-01] }" }]),
+  );
+  const role = expandRoles(draft).variants.get("web-01")?.get("a")?.role.value;
   expect(role).toMatchObject({ mode: "observe" });
-  expect(role?.resources.map(({ record }) => record)).toMatchObject([
+  expect(role?.resources.map(({ declared }) => declared.record)).toMatchObject([
     { id: "package:caddy" },
     { id: "file:/etc/caddy/Caddyfile", mode: "0775", owner: "root", group: "caddy" },
     { name: "caddy.service", state: "started", enabled: true, restart_on: ["file:/etc/caddy/Caddyfile"] },

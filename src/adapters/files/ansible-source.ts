@@ -1,0 +1,43 @@
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, dirname, join, resolve, sep } from "node:path";
+import type { AnsibleSource } from "../../ports/ansible-source.ts";
+import { workTreeOf } from "../git/git-folder.ts";
+
+/** The Ansible project around a directory of playbooks or roles. */
+export function ansibleSource(folder: string, extraRolePaths: readonly string[]): AnsibleSource {
+  const candidates = [folder, dirname(folder), dirname(dirname(folder))];
+  const root =
+    candidates.find((one) => existsSync(join(one, "ansible.cfg"))) ??
+    (/^(playbooks|roles)$/.test(basename(folder)) ? dirname(folder) : folder);
+  const config = existsSync(join(root, "ansible.cfg")) ? readFileSync(join(root, "ansible.cfg"), "utf8") : "";
+  const settings = new Map(
+    [...config.matchAll(/^(\w+)[ \t]*[=:][ \t]*(.*?)\s*$/gm)].map(([, key = "", value = ""]) => [key, value]),
+  );
+  const configured = (
+    settings.get("roles_path") ?? "~/.ansible/roles:/usr/share/ansible/roles:/etc/ansible/roles"
+  ).split(":");
+  const rolePaths = [
+    ...extraRolePaths.map((path) => resolve(path)),
+    ...[...configured, "roles"].map((path) => resolve(root, path.replace(/^~/, homedir()))),
+  ];
+  // A task may copy any file of the operator's machine, such as a private key, which must not end up in git.
+  const allowed = [workTreeOf(root), ...rolePaths].filter(existsSync).map((path) => realpathSync(path) + sep);
+  const kind: AnsibleSource["kind"] = (path) => {
+    if (!existsSync(path)) return null;
+    const real = realpathSync.native(path) + sep;
+    if (!allowed.some((prefix) => real.startsWith(prefix))) return null;
+    const stats = statSync(path);
+    if (stats.isDirectory()) return "directory";
+    return stats.isFile() ? "file" : null;
+  };
+  const list = (path: string): string[] =>
+    (kind(path) === "directory" ? readdirSync(path, { withFileTypes: true }) : [])
+      .flatMap((entry) => {
+        if (entry.name === ".git") return [];
+        if (entry.isDirectory()) return list(join(path, entry.name)).map((name) => `${entry.name}/${name}`);
+        return kind(join(path, entry.name)) === "file" ? entry.name : [];
+      })
+      .sort();
+  return { root, rolePaths, settings, resolve, kind, list, read: (path) => readFileSync(path) };
+}

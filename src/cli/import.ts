@@ -1,0 +1,68 @@
+import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import type { Command } from "commander";
+import { type CommandResult, EXIT, refused } from "../commands/result.ts";
+import { collect, GENERATION } from "./options.ts";
+import type { Run } from "./output.ts";
+
+interface ImportFlags {
+  readonly inventory?: readonly string[];
+  readonly role?: readonly string[];
+  readonly rolesPath?: readonly string[];
+  readonly playbookDir?: readonly string[];
+  readonly extraVars?: readonly string[];
+  readonly class?: readonly string[];
+  readonly generation?: number | null;
+}
+
+export function addImportCommands(program: Command, run: Run): void {
+  program
+    .command("import")
+    .description("translate the configuration of another tool")
+    .command("ansible")
+    .description("translate playbooks, roles and an inventory; runs nothing and contacts no node")
+    .argument("[playbooks...]", "the playbooks, in the order in which they are run")
+    .option(
+      "-i, --inventory <path>",
+      "an inventory file or directory (repeatable; default: that of ansible.cfg)",
+      collect,
+    )
+    .option("--role <dir>", "a role to translate without a play (repeatable)", collect)
+    .option("--roles-path <dir>", "another directory with roles (repeatable)", collect)
+    .option("--playbook-dir <dir>", "another directory with group_vars and host_vars (repeatable)", collect)
+    .option("-e, --extra-vars <name=value>", "a variable that you pass to ansible-playbook (repeatable)", collect)
+    .option("--class <group>", "a group that is a class (repeatable)", collect)
+    .option(...GENERATION)
+    .action(
+      run(async (fleet, named: readonly string[], flags: ImportFlags) => {
+        const playbooks = named.map((path) => resolve(path));
+        const roles = (flags.role ?? []).map((path) => resolve(path));
+        const paths = [...playbooks, ...roles];
+        const missing = paths.find((path) => !existsSync(path));
+        const settings = (flags.extraVars ?? []).map((setting) => /^(\w+)=(.*)$/s.exec(setting)?.slice(1) ?? []);
+        if (paths[0] === undefined) return usage("name a playbook or a role");
+        if (missing !== undefined) return usage(`${missing} does not exist`);
+        if (settings.some((setting) => setting.length === 0)) return usage("-e takes NAME=VALUE");
+        const { ansibleSource } = await import("../adapters/files/ansible-source.ts");
+        const { inventoryFiles } = await import("../adapters/files/inventory-files.ts");
+        const { runImportPlaybooks } = await import("../commands/roster/import-playbooks.ts");
+        const source = ansibleSource(dirname(paths[0]), [...(flags.rolesPath ?? []), ...new Set(roles.map(dirname))]);
+        const configured = playbooks.length === 0 ? [] : (source.settings.get("inventory")?.split(",") ?? []);
+        const inventories = flags.inventory ?? configured.map((path) => resolve(source.root, path.trim()));
+        return runImportPlaybooks(fleet.editor, {
+          source,
+          playbooks,
+          roles,
+          inventory: inventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,
+          extraVariables: Object.fromEntries(settings),
+          classes: flags.class ?? [],
+          generation: flags.generation ?? null,
+        });
+      }),
+    );
+}
+
+function usage(message: string): CommandResult {
+  const hint = "rollcall import ansible PLAYBOOK -i INVENTORY, or rollcall import ansible --role DIR";
+  return refused({ code: "usage", message, hint }, EXIT.usage);
+}

@@ -1,0 +1,60 @@
+export interface SourcePlace {
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface Obstacle {
+  readonly reason: string;
+  /** What to write or do instead. */
+  readonly instead: string;
+}
+
+export type Note = SourcePlace & Obstacle;
+
+/** Ends the translation of one task, which then stays as a comment. */
+export class Untranslatable extends Error implements Obstacle {
+  readonly reason: string;
+  readonly instead: string;
+
+  constructor(reason: string, instead: string) {
+    super(reason);
+    this.reason = reason;
+    this.instead = instead;
+  }
+}
+
+export const USE_COMMAND = "Write a command with unless or creates.";
+
+export function untranslatable(reason: string, instead = USE_COMMAND): never {
+  throw new Untranslatable(reason, instead);
+}
+
+export function tryTo<Result>(translate: () => Result): Result | Untranslatable {
+  try {
+    return translate();
+  } catch (error) {
+    if (error instanceof Untranslatable) return error;
+    throw error;
+  }
+}
+
+/** From best to worst. A task that is used several times is reported with its worst result. */
+export const TASK_STATUSES = ["not-needed", "translated", "command", "partial", "untranslated"] as const;
+
+export interface TaskReport extends Note {
+  readonly name: string;
+  readonly module: string;
+  readonly kind: "task" | "handler";
+  readonly status: (typeof TASK_STATUSES)[number];
+}
+
+export interface TemplateReport {
+  readonly file: string;
+  readonly translated: boolean;
+}
+
+export interface SecretReport {
+  /** As `rollcall secret set` takes it. */
+  readonly name: string;
+  readonly source: string;
+}

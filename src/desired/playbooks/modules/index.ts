@@ -1,0 +1,34 @@
+import { untranslatable } from "../findings.ts";
+import { ACCOUNT_MODULES } from "./accounts.ts";
+import { FILE_MODULES } from "./files.ts";
+import type { Module } from "./module.ts";
+import { PACKAGE_MODULES } from "./packages.ts";
+import { SYSTEM_MODULES } from "./system.ts";
+
+const MODULES: ReadonlyMap<string, Module> = new Map(
+  Object.entries({ ...ACCOUNT_MODULES, ...FILE_MODULES, ...PACKAGE_MODULES, ...SYSTEM_MODULES }),
+);
+
+/** Modules that only print or read. A task that uses their result is reported itself. */
+export const READ_ONLY =
+  /^(debug|ping|setup|stat|slurp|find|getent|wait_for_connection|(gather|package|service)_facts)$/;
+
+const ADVICE: readonly (readonly [modules: RegExp, instead: string])[] = [
+  [/^(apt_key|rpm_key|yum_repository|deb822_repository)$/, "Write a package_repository with its key."],
+  [/^unarchive$/, "Write a download with sha256 and unpack: true."],
+  [/^(ini_file|pam_limits|known_hosts|locale_gen)$/, "Write a line with match, or manage the whole file."],
+  [/^synchronize$/, "Write a directory with source."],
+  [/^(wait_for|uri)$/, "Add a check under health, or write a command with unless."],
+  [/^(assert|fail)$/, "Use the mandatory filter for variables, or a check under health."],
+  [/^meta$/, "Add the opposite condition to the resources below."],
+  [/^reboot$/, "Set reboot: if-needed on the role."],
+  [/^mount$/, "Write a line in /etc/fstab, and a command with unless: mountpoint -q PATH."],
+  [/^script$/, "Ship the script as a file, and run it with a command that has unless or creates."],
+];
+
+export function moduleNamed(name: string): Module {
+  return (
+    MODULES.get(name) ??
+    untranslatable(`the module ${name} has no equivalent`, ADVICE.find(([modules]) => modules.test(name))?.[1])
+  );
+}

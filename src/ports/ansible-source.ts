@@ -1,0 +1,13 @@
+/** Read-only access to an Ansible project. Paths are absolute. Whatever lies outside the project and its role paths does not exist. */
+export interface AnsibleSource {
+  /** Reports name files relative to this directory. */
+  readonly root: string;
+  readonly rolePaths: readonly string[];
+  /** The settings of ansible.cfg. */
+  readonly settings: ReadonlyMap<string, string>;
+  resolve(folder: string, path: string): string;
+  kind(path: string): "file" | "directory" | null;
+  /** All files below a directory, relative to it and sorted. */
+  list(folder: string): readonly string[];
+  read(path: string): Uint8Array;
+}

@@ -1,0 +1,45 @@
+import { nodesIn } from "../../desired/layout.ts";
+import type { Note, TaskReport } from "../../desired/playbooks/findings.ts";
+import type { PlaybookReport } from "../../desired/playbooks/import-playbooks.ts";
+import { plural } from "../../kit/text.ts";
+import type { Paint } from "../text/colour.ts";
+import { nextSteps } from "../text/next-steps.ts";
+import { visible } from "../text/printable.ts";
+import { COPY_HOST_KEYS } from "./inventory.ts";
+
+export function renderPlaybookImport(
+  { roles, tasks, secrets, notes }: PlaybookReport,
+  changed: readonly string[],
+  paint: Paint,
+): string {
+  const having = (...statuses: TaskReport["status"][]): readonly TaskReport[] =>
+    tasks.filter(({ status }) => statuses.includes(status));
+  const section = (heading: string, lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [] : [paint.bold(heading), ...lines.map((line) => `  ${visible(line)}`), ""];
+  const explained = ({ file, line, reason, instead }: Note): string[] => [`${file}:${line}: ${reason}`, `  ${instead}`];
+  const nodes = nodesIn(changed).length;
+  const summary = [
+    `${paint.green("wrote")} ${plural(roles.length, "role")} in mode: observe, and ${plural(nodes, "node")}`,
+    `tasks and handlers: ${having("translated", "command").length} translated, ${having("partial").length} with a difference, ${having("untranslated").length} not translated, ${having("not-needed").length} not needed`,
+    "",
+    ...nextSteps(
+      nodes === 0 ? ["rollcall validate"] : [COPY_HOST_KEYS, "rollcall node facts --write", "rollcall check --diff"],
+      paint,
+    ),
+  ];
+  return [
+    ...section("Not translated, and kept as TODO comments:", having("untranslated").flatMap(explained)),
+    ...section("Translated with a difference:", having("partial").flatMap(explained)),
+    ...section(
+      "Not needed:",
+      having("not-needed").map(({ file, line, module }) => `${file}:${line}: ${module}`),
+    ),
+    ...section("Also check:", notes.flatMap(explained)),
+    ...section(
+      "Secrets to fill in with rollcall secret set NAME:",
+      secrets.map(({ name, source }) => `${name}: ${source}`),
+    ),
+    ...(changed.length === 0 ? ["nothing was imported"] : summary),
+    "",
+  ].join("\n");
+}
