@@ -4,7 +4,7 @@ import { VAULTED } from "../ansible/inventory.ts";
 import { isSecretName, isSuspectedSecret } from "../import/suspected-secrets.ts";
 import type { SecretReport } from "./findings.ts";
 import type { Task } from "./task.ts";
-import { availableName, baseName } from "./values.ts";
+import { availableName, baseName, isTrue } from "./values.ts";
 
 const SECRET_LOOKUP =
   /^\s*\{\{\s*lookup\(\s*["'][\w.]*(password|passwordstore|ssm|secret|vault|onepassword|bitwarden)["']/;

@@ -3,7 +3,7 @@ import { isList, type Value, type ValueMap } from "../../../templates/jinja/valu
 import { type Obstacle, untranslatable } from "../findings.ts";
 import type { ShippedFiles } from "../shipped-files.ts";
 import type { TaskScope } from "../task-scope.ts";
-import { expressionOf, filtered, isComputed, isTrue } from "../values.ts";
+import { asList, expressionOf, filtered, isComputed, isTrue } from "../values.ts";
 
 /** A resource as it is written. Undefined keys are left out. */
 export type Fields = Record<string, Value | undefined>;
