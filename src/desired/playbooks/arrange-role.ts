@@ -1,6 +1,6 @@
 import type { Value } from "../../templates/jinja/value.ts";
 import { STANDARD_DIRECTORY } from "./modules/files.ts";
-import { type Fields, sh } from "./modules/module.ts";
+import { type Fields, sh, shellWord } from "./modules/module.ts";
 import { readsItem } from "./task-scope.ts";
 import type { TranslatedRole } from "./translate-role.ts";
 import type { Translation } from "./translate-step.ts";
@@ -179,11 +179,11 @@ function missingParent(fields: Fields, items: readonly Item[], { variables }: Tr
   const options = Object.entries({ "-o": owner, "-g": group, "-m": mode }).flatMap(([flag, value]) =>
     value === undefined || /\bnone\b|\{%/.test(String(value)) ? [] : [flag, value],
   );
-  return {
-    type: "command",
-    for_each,
-    when,
-    run: sh`install -d ${[...options, parent]}`,
-    unless: sh`test -d ${parent}`,
-  };
+  const install = sh`install -d ${[...options, parent]}`;
+  if (!isComputed(parent)) return { type: "command", for_each, when, run: install, unless: sh`test -d ${parent}` };
+  // A computed parent may be one that every node has, which is no valid check.
+  const prepare = options.every((option) => /^(-m|0?755)$/.test(String(option)))
+    ? ""
+    : `test -d ${shellWord(parent)} || ${install}\n`;
+  return { type: "command", for_each, when, run: prepare + sh`mkdir -p ${path}`, unless: sh`test -d ${path}` };
 }

@@ -23,7 +23,7 @@ export class Untranslatable extends Error implements Obstacle {
   }
 }
 
-export const USE_COMMAND = "Write a command with unless or creates.";
+const USE_COMMAND = "Write a command with unless or creates.";
 
 export function untranslatable(reason: string, instead = USE_COMMAND): never {
   throw new Untranslatable(reason, instead);
