@@ -30,7 +30,7 @@ interface MergeOptions {
 export function addCiVerbs(program: Command, run: Run): void {
   const ci = program.command("ci").description("commands for the GitHub workflows");
   const verb = (name: string, description: string) =>
-    ci.command(name).description(description).option("--output <folder>", "directory for the full documents");
+    ci.command(name).description(description).option("--output <dir>", "directory for the full documents");
   verb("pull-request", "post the plan of a merge to its pull request; contacts no node")
     .option("--from-run", "post for a pull request run that could not write the comment", false)
     .option(...SCHEDULE)
@@ -52,7 +52,7 @@ export function addCiVerbs(program: Command, run: Run): void {
     .option("--shard <name>", "apply one job's part of a wave")
     .option("--wave <name>", "record the results of a wave's jobs, and start nothing")
     .option("--cancelled", "with --wave: a job was cancelled, so start no further run")
-    .option("--handed <folder>", "with --shard and --wave: the output of the earlier jobs", ".")
+    .option("--handed <dir>", "with --shard and --wave: the output of the earlier jobs", ".")
     .action(
       run(async (fleet, options: MergeOptions, command: Command) => {
         const ports = await inWorkflow(fleet, command);

@@ -57,7 +57,7 @@ export async function runProgram(argv: readonly string[], version: string, build
     const known = error.code === "commander.unknownCommand" ? otherWord(program.args) : undefined;
     // What looks alike is no help where the meaning is known.
     const message = error.message.replace(known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g, "");
-    const shown = error.code === "commander.help" ? "a verb is missing" : message;
+    const shown = error.code === "commander.help" ? "a command is missing" : message;
     const hint = known ?? `${["rollcall", ...verbIn(program, argv.slice(2))].join(" ")} --help shows how`;
     answer(refused({ code: "usage", message: shown, hint }, EXIT.usage), json);
   }
@@ -85,13 +85,16 @@ function verbIn(command: Command, words: readonly string[]): readonly string[] {
 
 /** As `--help` shows them: what people look for together. */
 const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] = [
-  ["To begin:", ["init", "import", "node", "bootstrap", "workflows", "github", "key", "fleet"]],
-  ["To change machines:", ["validate", "plan", "reconcile", "apply", "rollout", "revert", "generation"]],
-  ["To see how they are:", ["board", "check", "audit", "ask", "log", "metrics"]],
-  ["Changes that happen once:", ["parcel", "register", "proof"]],
-  ["Agents:", ["agent", "status", "doctor", "verify"]],
+  ["Setup:", ["init", "import", "node", "bootstrap", "workflows", "github", "key", "fleet"]],
+  [
+    "Changes:",
+    ["validate", "render", "vars", "secret", "plan", "reconcile", "apply", "rollout", "revert", "generation"],
+  ],
+  ["Inspection:", ["board", "check", "audit", "ask", "log", "metrics"]],
+  ["Parcels (one-time changes):", ["parcel", "register", "proof"]],
+  ["Terminal agents:", ["agent", "status", "doctor", "verify"]],
 ];
-const OTHERS = "About the repository and this program:";
+const OTHERS = "Other:";
 
 /** Every verb with its arguments and options; `run` makes one the action of its command. */
 export function commandLine(version: string, run: Run): Command {

@@ -97,6 +97,6 @@ function strayHint(path: string): string {
   if (twin !== path && fileKind(twin).kind !== "stray") return `${twin} is read in its place. Keep one of the two.`;
   if (!twin.endsWith(".yaml")) return `Rename it to ${path.replace(/\.[^.]*$/, ".yaml")}, or move it elsewhere.`;
   if (path.startsWith("host-roles/"))
-    return "Manifests are host-roles/<role>.yaml; shipped files lie in host-roles/<role>/files/.";
+    return "Manifests are host-roles/<role>.yaml; shipped files are in host-roles/<role>/files/.";
   return "rollcall reads roster/fleet.yaml, roster/nodes/<name>.yaml, roster/groups/<name>.yaml and roster/profiles/<name>.yaml.";
 }

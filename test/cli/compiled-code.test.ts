@@ -45,8 +45,8 @@ test("what was compiled of another program of the same length is not run, and no
       writeFileSync(join(folder, "program.cjs"), text, "latin1");
       return spawnSync(process.execPath, [join(folder, "main.mjs"), "node"], { encoding: "utf8" }).output.join("");
     };
-    expect(answerOf(program)).toContain("a verb is missing");
-    expect(answerOf(program.replace("a verb is missing", "a verb is lacking"))).toContain("a verb is lacking");
+    expect(answerOf(program)).toContain("a command is missing");
+    expect(answerOf(program.replace("a command is missing", "a command is lacking"))).toContain("a command is lacking");
     const kept = readdirSync(folder).filter((name) => name.endsWith(".cache"));
     expect(kept).toHaveLength(2);
     for (const name of kept) expect(statSync(join(folder, name)).mode & 0o022).toBe(0);

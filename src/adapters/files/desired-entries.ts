@@ -54,7 +54,7 @@ function follow(name: string, entries: ReadonlyMap<string, DesiredEntry>): { pat
   for (let links = 0; links <= MAX_LINKS; links++) {
     const entry = entries.get(at);
     if (entry === undefined)
-      return { reason: "is a link that points outside the desired state, to a missing file or to a folder" };
+      return { reason: "is a link that points outside the desired state, to a missing file or to a directory" };
     if (entry.kind === "file") return { path: at };
     if (entry.kind === "other") return { reason: `is ${entry.what}` };
     if (path.isAbsolute(entry.target)) return { reason: "is a link to an absolute path" };

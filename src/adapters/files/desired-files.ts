@@ -96,7 +96,7 @@ async function children(folder: string): Promise<Dirent[]> {
 
 async function entryOf(path: string, child: Dirent): Promise<DesiredEntry> {
   if (child.isSymbolicLink()) return { kind: "link", target: await readlink(path) };
-  return { kind: "other", what: "not a regular file or folder" };
+  return { kind: "other", what: "not a regular file or directory" };
 }
 
 /**

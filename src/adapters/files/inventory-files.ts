@@ -44,7 +44,7 @@ export function inventoryFiles(paths: readonly string[], playbookFolders: readon
       nearby: above.flatMap((folder) => Object.keys(VARIABLES).map((name) => join(folder, name))).filter(existsSync),
     };
   } catch (error) {
-    const hint = "give the inventory's file or folder, as ansible -i has it";
+    const hint = "give the inventory's file or directory, as ansible -i has it";
     throw new Trouble((error as Error).message, { code: "inventory-unread", hint, cause: error });
   }
 }

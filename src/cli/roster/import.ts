@@ -20,9 +20,9 @@ interface ImportFlags {
 export function addImport(node: Command, run: Run): void {
   node
     .command("import")
-    .description("take in a running machine, read-only, or the hosts of an Ansible inventory")
+    .description("import a running machine, read-only, or the hosts of an Ansible inventory")
     .argument("[address]", "host name or IP address of the machine")
-    .option("--ansible <inventory>", "the inventory's file or folder: a node for each host")
+    .option("--ansible <inventory>", "the inventory's file or directory: a node for each host")
     .option("--playbook-dir <dir>", "with --ansible: also read the group_vars and host_vars there", collect)
     .option("--name <name>", "name of the node (default: its host name)")
     .option("--class <class>", "its class; with --ansible: a group that is a class (repeatable)", collect)

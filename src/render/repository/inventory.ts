@@ -45,7 +45,7 @@ const UNREAD: Readonly<Record<UnreadReason, string>> = {
   encrypted: "encrypted with ansible-vault; secrets are never written",
   syntax: "cannot be read as an inventory or as variables",
   "playbook-variables": "Ansible reads it for playbooks beside it; to do the same, pass --playbook-dir",
-  "ignored-by-ansible": "Ansible passes it over in a folder",
+  "ignored-by-ansible": "Ansible passes it over in a directory",
 };
 
 /** What an inventory became, and then everything that did not arrive, each with what to do. */
