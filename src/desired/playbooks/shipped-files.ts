@@ -64,7 +64,7 @@ export class ShippedFiles {
     const isBareWord = isPrivate && /^\S+\s*$|\0/.test(this.#project.text(path));
     if ((isBareWord || this.#secretIn(path) !== null) && !(template && isComputed(this.#project.text(path))))
       return { content: secrets.reference(baseName(path), `the content of ${this.#project.shown(path)}`) };
-    return { source: this.#add(storedName(name), read(path)), template };
+    return { source: this.#add(storedName(name), read(path)), template: template ?? (name.endsWith(".j2") ? false : undefined) };
   }
 
   #secretIn(path: string): number | null {

@@ -21,6 +21,9 @@ export interface TemplateOptions {
 
 const ENGINE_FUNCTIONS = new Set(["range", "dict", "namespace"]);
 
+/** The names of the programs that the engine has accepted. A name is a digest, and one command loads several states. */
+const validPrograms = new Set<string>();
+
 export function hasJinja(text: string): boolean {
   return /\{[{%#]/.test(text);
 }
@@ -43,7 +46,9 @@ export class Template {
     this.reads = [...new Map(reads.map((path) => [path.join("\0"), path])).values()];
     this.files = [...this.#program.sources.values()].map(({ file }) => file);
     this.#finalBreaks = finalBreaks(source.text.replaceAll("\r", ""));
-    run(this.#program, null);
+    const [id = ""] = this.#program.sources.keys();
+    if (!validPrograms.has(id)) run(this.#program, null);
+    validPrograms.add(id);
   }
 
   render(values: Globals): Rendering {

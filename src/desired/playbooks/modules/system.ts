@@ -10,7 +10,7 @@ import {
   shellWord,
 } from "./module.ts";
 
-const UNIT_TYPES = "service|socket|timer|path|mount|target";
+const UNIT_TYPES = "service|socket|timer|path|mount|automount|swap|slice|target";
 export const DAEMON_RELOAD = "systemctl daemon-reload";
 
 function unitName(name: string, settled: string): string {
