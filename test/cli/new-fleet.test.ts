@@ -19,6 +19,13 @@ function rollcall(at: string, ...words: string[]) {
   return { status, text: stdout.toString(), notes: stderr.toString() };
 }
 
+it("an unknown command is a usage error, also with --help", () => {
+  const statuses = [["nope"], ["node", "nope"], ["node", "add"]].map(
+    (words) => rollcall(".", ...words, "--help").status,
+  );
+  expect(statuses).toEqual([64, 64, 0]);
+});
+
 it("init makes a repository that is valid, and found from every folder in it", () => {
   expect(rollcall(".", "init", "fleet")).toMatchObject({ status: 0, text: expect.stringContaining("cd fleet") });
   expect(rollcall("fleet", "validate")).toMatchObject({ status: 0, text: "valid\n" });
@@ -82,7 +89,7 @@ it("asks git once, however many files and commits there are: a run with nothing 
       .sort();
   };
   expect(rollcall("idle", "reconcile").status).toBe(0);
-  for (const verb of ["reconcile", "board"]) expect(asked(verb)).toEqual(["cat-file", "config"]);
+  for (const verb of ["reconcile", "board"]) expect(asked(verb)).toEqual(["cat-file", "config", "ls-files"]);
   // Files that were checked before are not read again: git tells which have changed since.
   const sinceThen = ["diff-index", "ls-files"];
   expect(asked("plan")).toEqual(["cat-file", "config", ...sinceThen]);
@@ -91,7 +98,7 @@ it("asks git once, however many files and commits there are: a run with nothing 
   git("push", "--quiet", "origin", "main", "observed", "observed-lock");
   git("fetch", "--quiet");
   for (const [verb, more] of [
-    ["reconcile", []],
+    ["reconcile", ["ls-files"]],
     ["board", sinceThen],
   ] as const) {
     rollcall("idle", verb);

@@ -63,6 +63,7 @@ export function importPlaybooks(
   const plays = request.playbooks.flatMap((path) => reader.read(path));
   const used = new Set(plays.flatMap(({ roles }) => roles.map(({ folder }) => folder)));
   plays.push(...request.roles.filter((folder) => !used.has(folder)).map((folder) => reader.forRole(folder)));
+  noteSettings(project);
   const fleet = new FleetVariables(project, inventory, plays);
   const { roles, byPlay } = translatePlays(project, fleet, plays, extraVariables);
   const isNew = (file: string): boolean => {
@@ -140,6 +141,19 @@ function carriedOver(play: Play, assignments: ReadonlyMap<Play, Environment["ass
       );
     }),
   );
+}
+
+const SETTINGS = [
+  ["hash_behaviour", /merge/, "A later layer replaces a map; merge maps with the combine filter."],
+  ["ansible_managed", /[{%]/, "Its placeholders are not filled in; set the variable to fixed text."],
+  ["remote_user", /./, "Set defaults.user in roster/fleet.yaml."],
+  ["remote_port", /./, "Set defaults.port in roster/fleet.yaml."],
+] as const;
+
+function noteSettings(project: Project): void {
+  for (const [name, matters, instead] of SETTINGS)
+    if (matters.test(project.source.settings.get(name) ?? ""))
+      project.note({ file: "ansible.cfg", line: 1 }, { reason: `${name} is not applied`, instead });
 }
 
 function noteLogin(project: Project, fleet: FleetVariables, play: Play): void {

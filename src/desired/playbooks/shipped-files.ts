@@ -1,8 +1,8 @@
 import { utf8 } from "../../kit/text.ts";
+import type { Value } from "../../templates/jinja/value.ts";
 import { isEncrypted } from "../ansible/inventory.ts";
 import { isSecretName, suspectedLine } from "../import/suspected-secrets.ts";
 import { untranslatable } from "./findings.ts";
-import type { Fields } from "./modules/module.ts";
 import type { FoundFile, Project } from "./project.ts";
 import { localNames } from "./rewrite-names.ts";
 import type { TaskScope } from "./task-scope.ts";
@@ -45,7 +45,7 @@ export class ShippedFiles {
   }
 
   /** The keys that give a resource this content. */
-  ship(name: string, kind: "files" | "templates", isPrivate = false): Fields {
+  ship(name: string, kind: "files" | "templates", isPrivate = false): Readonly<Record<string, Value | undefined>> {
     const found = this.find(name, kind);
     const { path } =
       found[0] ??
@@ -64,7 +64,10 @@ export class ShippedFiles {
     const isBareWord = isPrivate && /^\S+\s*$|\0/.test(this.#project.text(path));
     if ((isBareWord || this.#secretIn(path) !== null) && !(template && isComputed(this.#project.text(path))))
       return { content: secrets.reference(baseName(path), `the content of ${this.#project.shown(path)}`) };
-    return { source: this.#add(storedName(name), read(path)), template: template ?? (name.endsWith(".j2") ? false : undefined) };
+    return {
+      source: this.#add(storedName(name), read(path)),
+      template: template ?? (name.endsWith(".j2") ? false : undefined),
+    };
   }
 
   #secretIn(path: string): number | null {

@@ -203,7 +203,8 @@ export class TaskScope {
     if (host.expression === "node.name") return this.#reference(key, rest, isGuarded);
     const name = fleet.names.has("inventory_hostname") ? `${grouped(host.expression)} | lower` : host.expression;
     // A template can ask for only so many lists of nodes, so a loop must not ask for one per host.
-    const node = host.key === undefined ? `(nodes('all') | selectattr('name', 'eq', ${name}) | first)` : `nodes(${name})[0]`;
+    const node =
+      host.key === undefined ? `(nodes('all') | selectattr('name', 'eq', ${name}) | first)` : `nodes(${name})[0]`;
     if (fleet.names.has(key)) fleet.used.add(key);
     return (
       (fleet.names.has(key) ? undefined : builtinVariable(key, rest, node)) ??

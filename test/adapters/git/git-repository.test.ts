@@ -95,7 +95,7 @@ describe("desired files", () => {
       expect(await gitRepository(fleet.root).at(name)).toBeUndefined();
   });
 
-  it("of a commit cost one process, however many there are, and none for the working tree", async () => {
+  it("of a commit cost one process, however many there are, and one for the ignored files of the working tree", async () => {
     const fleet = gitFleet();
     const many = Object.fromEntries(
       Array.from({ length: 300 }, (_, index) => [`roster/nodes/n${index}.yaml`, `name: n${index}\n`]),
@@ -107,7 +107,7 @@ describe("desired files", () => {
       for (const path of files?.paths ?? []) files?.read(path)?.bytes();
     });
     expect(processes).toEqual(["cat-file"]);
-    expect(await countGit(async () => void (await repository.workingTree()))).toEqual([]);
+    expect(await countGit(async () => void (await repository.workingTree()))).toEqual(["ls-files"]);
   });
 
   it("above four mebibytes are read when somebody asks", async () => {

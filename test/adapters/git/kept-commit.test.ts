@@ -10,7 +10,6 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { fleetSchema } from "../../../src/desired/schema/fleet.ts";
 import { nodeSchema } from "../../../src/desired/schema/node.ts";
 import { roleSchema } from "../../../src/desired/schema/role.ts";
-import { followingDigests } from "../../../src/units/node-digest.ts";
 import { gitFleet } from "../../desired/git-fleet.ts";
 import { FLEET, node, role } from "../../desired/text-files.ts";
 
@@ -28,7 +27,7 @@ async function run(root: string, build: string | null = "1") {
   const kept = new KeptCommit(root, checkedFiles);
   const repository = gitRepository(root, kept);
   const main = (await repository.main())?.commit ?? "";
-  if (build !== null) kept.open(build, main, followingDigests);
+  if (build !== null) kept.open(build, main);
   const schemas = [nodeSchema, roleSchema, fleetSchema].map((schema) => vi.spyOn(schema, "safeParse"));
   onTestFinished(() => void vi.restoreAllMocks());
   const tree = await repository.workingTree();

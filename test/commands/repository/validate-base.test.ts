@@ -57,7 +57,7 @@ const CHANGES: Record<string, Record<string, string | null>> = {
   "a node added": { "roster/nodes/b.yaml": node("b") },
   "a node removed": { "roster/nodes/a.yaml": null },
   "a comment added": { "roster/nodes/a.yaml": `# hello\n${node("a", "roles: [edge]\n")}` },
-  "known_hosts added": { "roster/known_hosts": "a ssh-ed25519 AAAA\n" },
+  "known_hosts added": { "roster/known_hosts": "# no keys yet\n" },
   "a parcel's file changed": { "parcels/README.md": "Other.\n" },
   "a policy of the fleet changed": { "roster/fleet.yaml": `${files["roster/fleet.yaml"]}observed_branch: seen\n` },
 };
@@ -188,9 +188,9 @@ describe("the generation fence", () => {
     expect(await validate(fleet)).toMatchObject({ exitCode: 1, codes: ["stale-generation", "missing-key"] });
   });
 
-  it("costs one git process", async () => {
+  it("costs one git process for ignored files and one for commits", async () => {
     const fleet = branched();
-    expect(await countGit(async () => void (await validate(fleet)))).toEqual(["cat-file"]);
+    expect(await countGit(async () => void (await validate(fleet)))).toEqual(["ls-files", "cat-file"]);
   });
 });
 
