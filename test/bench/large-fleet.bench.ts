@@ -27,7 +27,7 @@ process.on("exit", () => {
 
 function repositoryOf(files) {
   const folder = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }), timeout);
   for (const [path, text] of files) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
@@ -71,7 +71,7 @@ test("nodes without templates", { timeout }, async () => {
   await recordAsApplied(folder);
   measure(`${NODES} applied nodes`, folder, "board");
   edit("host-roles/role-0007.yaml", "size = 0", "size = 100");
-  edit("roster/fleet.yaml", "generation: 1", "generation: 2");
+  edit("roster/fleet.yaml", "generation: 1", "generation: 100");
   measure(`${NODES} applied nodes, one role changed`, folder, "plan");
 });
 

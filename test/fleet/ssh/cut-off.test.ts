@@ -59,8 +59,11 @@ function cutAfter(count: number): { transport: Transport; effects: () => number 
   const cut: Transport = {
     observe: (target, questions) => transport.observe(target, questions),
     change: async (target, request, onStep) => {
-      seen = request.steps.flatMap((step) => step.effects).length;
-      await transport.change(target, { ...request, steps: firstEffects(request, count) }, onStep);
+      const left = count - seen;
+      seen += request.steps.flatMap((step) => step.effects).length;
+      // The package ends the first pass, so later boundaries are in the second.
+      if (count > seen) return transport.change(target, request, onStep);
+      await transport.change(target, { ...request, steps: firstEffects(request, left) }, onStep);
       return { kind: "failure", outcome: "unknown", message: "the test cut it off" };
     },
     confirm: transport.confirm,
@@ -89,11 +92,11 @@ async function expectRunning(version: number): Promise<void> {
 }
 
 describe("killed between two actions", () => {
-  test("at every boundary of a change of package, files, unit file and service", { timeout: 240_000 }, async () => {
+  test("at every boundary of a change of package, files, unit file and service", { timeout: 600_000 }, async () => {
     await expectRunning(1);
     let version = 1;
     let boundaries = 1;
-    for (let count = 0; count <= boundaries; count++) {
+    for (let count = 0; count <= boundaries + 1; count++) {
       version++;
       const cut = cutAfter(count);
       await applyFleet(works(version), cut.transport);

@@ -32,10 +32,12 @@ function sized(count: number): string {
       { type: "directory", path: `/srv/sized/${number}/gone`, state: "absent" },
       { type: "file", path: `/srv/sized/${number}/f`, content: "x" },
       { type: "env", path: `/srv/sized/${number}/env`, vars: { A: String(number) } },
-      { type: "command", creates: `/srv/sized/${number}/ran`, run: `echo >/srv/sized/${number}/ran` },
+      
       { type: "systemd_unit", name: `absent-${number}.service`, state: "stopped" },
     ]),
     { type: "systemd_unit", name: "ssh.service", state: "started" },
+    // A command that runs ahead of an unchanged resource costs a round trip, because it may change that resource.
+    ...numbers.map((number) => ({ type: "command", creates: `/srv/sized/${number}/ran`, run: `echo >/srv/sized/${number}/ran` })),
   ];
   const lines = resources.map((resource) => `  - ${JSON.stringify(resource)}\n`);
   return `role: sized\nversion: 1\ndescription: So many of each type.\nresources:\n${lines.join("")}`;
@@ -52,10 +54,7 @@ test("round trips and processes are as many for 400 resources as for ten, of all
       await work();
       return exec.mock.calls.length;
     };
-    // The second time, resources that are already in place follow new commands, so the node is read once more.
-    expect(await trips(() => applyFleet(works, transport)), "observe, then change and observe").toBe(
-      count === 1 ? 2 : 3,
-    );
+    expect(await trips(() => applyFleet(works, transport)), "observe, then change and observe").toBe(2);
     const looks: number[] = [];
     for (let time = 0; time < 5; time++) {
       const before = await lastProcess();
