@@ -49,9 +49,14 @@ function measure(name, folder, command) {
   writeFileSync(inGit("hook.cjs"), REPORT);
   const env = { ...process.env, NODE_OPTIONS: `--require ${inGit("hook.cjs")}`, BENCH_REPORT: inGit("report") };
   const start = performance.now();
-  const { status } = spawnSync(process.execPath, [MAIN, command], { cwd: folder, env, stdio: "ignore" });
+  const { status, stdout } = spawnSync(process.execPath, [MAIN, command], {
+    cwd: folder,
+    env,
+    encoding: "utf8",
+    maxBuffer: Infinity,
+  });
   const seconds = (performance.now() - start) / 1000;
-  expect(status).toBe(0);
+  expect(status, stdout.slice(0, 1000)).toBe(0);
   const [cpu, memory] = JSON.parse(readFileSync(inGit("report"), "utf8"));
   console.log(`| ${name} | ${command} | ${seconds.toFixed(1)} s | ${cpu.toFixed(1)} s | ${memory.toFixed(0)} MB |`);
 }
@@ -71,7 +76,8 @@ test("nodes without templates", { timeout }, async () => {
   await recordAsApplied(folder);
   measure(`${NODES} applied nodes`, folder, "board");
   edit("host-roles/role-0007.yaml", "size = 0", "size = 100");
-  edit("roster/fleet.yaml", "generation: 1", "generation: 100");
+  edit("host-roles/role-0007.yaml", "version: 1", "version: 2");
+  edit("roster/fleet.yaml", "generation: 1", "generation: 2");
   measure(`${NODES} applied nodes, one role changed`, folder, "plan");
 });
 

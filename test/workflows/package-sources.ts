@@ -4,6 +4,8 @@ import { join } from "node:path";
 const SOURCES = [
   "src",
   "schemas",
+  "host-roles",
+  "roster",
   "test/embedded",
   ".github/action",
   ".gitignore",

@@ -210,7 +210,10 @@ function missingSecretWarnings({ units }: FleetPlan, { reconciled }: ObservedRec
     const missing = unit.secrets.filter((secret) => reconciled?.missing_secrets?.includes(secret));
     if (missing.length === 0 || next.kind !== "start") return [];
     const message = `the secret ${missing.join(", ")} was not set in the last run, and ${unit.id} waits until it is`;
-    return [{ code: "waits-for-secret", message, hint: "Set it for the next run.", file: null, line: null }];
+    const hint = missing.some((secret) => secret.startsWith("age:"))
+      ? "Give the next run its key in ROLLCALL_AGE_KEY or ROLLCALL_AGE_KEY_FILE."
+      : "Set it for the next run.";
+    return [{ code: "waits-for-secret", message, hint, file: null, line: null }];
   });
 }
 

@@ -16,7 +16,7 @@ export function rollcallTool(fleet) {
     prepare(services) {
       const roles = Object.entries(services).map(([role, resources]) => [
         role,
-        JSON.stringify({ role, version: 1, description: "A service.", resources }),
+        JSON.stringify({ role, version: generation + 1, description: "A service.", resources }),
       ]);
       generation += 1;
       repository.writeFleet(Object.fromEntries(roles));

@@ -32,12 +32,16 @@ function sized(count: number): string {
       { type: "directory", path: `/srv/sized/${number}/gone`, state: "absent" },
       { type: "file", path: `/srv/sized/${number}/f`, content: "x" },
       { type: "env", path: `/srv/sized/${number}/env`, vars: { A: String(number) } },
-      
+
       { type: "systemd_unit", name: `absent-${number}.service`, state: "stopped" },
     ]),
     { type: "systemd_unit", name: "ssh.service", state: "started" },
     // A command that runs ahead of an unchanged resource costs a round trip, because it may change that resource.
-    ...numbers.map((number) => ({ type: "command", creates: `/srv/sized/${number}/ran`, run: `echo >/srv/sized/${number}/ran` })),
+    ...numbers.map((number) => ({
+      type: "command",
+      creates: `/srv/sized/${number}/ran`,
+      run: `echo >/srv/sized/${number}/ran`,
+    })),
   ];
   const lines = resources.map((resource) => `  - ${JSON.stringify(resource)}\n`);
   return `role: sized\nversion: 1\ndescription: So many of each type.\nresources:\n${lines.join("")}`;
