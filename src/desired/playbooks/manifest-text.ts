@@ -86,7 +86,7 @@ export function roleText(keys: Fields, items: readonly Item[]): string {
     .join("");
   const head = yamlText(keys).replace(
     /^mode: observe$/m,
-    "# Change this to enforce when no TODO is left and rollcall check finds no drift.\n$&",
+    "# Change this to enforce when no TODO is left and rollcall check lists nothing for this role, also under set aside.\n$&",
   );
   return `${head}resources:${items.some(({ fields }) => fields !== null) ? "" : " []"}\n${body.replace(/(?<=^|\n)(?=[^\n])/g, "  ")}`;
 }

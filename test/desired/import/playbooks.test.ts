@@ -144,3 +144,27 @@ it("leaves omitted groups unmanaged, and tells apart the commands of a loop", ()
   ]);
   expect(on("a").map((record) => record.groups ?? record.type)).toEqual(["user", ["adm"], "command", "command"]);
 });
+
+it.each([
+  ["{{ settings }}", '{"debug": true}', '{"debug": true}'],
+  ["{{ settings | combine(dict(n=1)) }}", '{"debug": true, "n": 1}', '{"debug": true, "n": 1}'],
+  ["{{ mixed }}", "plain", '["x"]'],
+  ["{{ settings | list | join }}", "debug", "debug"],
+])("copies the content %s as JSON where it is a list or map", (content, onA, onB) => {
+  const { on } = imported([`copy: { dest: /a, content: "${content}" }`], {
+    "roles/app/defaults/main.yml": "{ settings: { debug: true }, mixed: [x] }",
+    "host_vars/a.yml": "mixed: plain",
+  });
+  const literal = (text: string) => imported([`copy: { dest: /a, content: '${text}' }`]).on("a");
+  expect(on("a")).toHaveLength(1);
+  expect([on("a"), on("b")]).toEqual([literal(onA), literal(onB)]);
+});
+
+it("splits a variable that holds comma-separated names", () => {
+  const { on } = imported(["user: { name: ana, groups: '{{ teams }}' }", "apt: { name: '{{ tools }}' }"], {
+    "roles/app/defaults/main.yml": "{ teams: 'adm, users', tools: 'curl,git' }",
+    "host_vars/a.yml": "{ teams: [staff], tools: vim }",
+  });
+  expect(on("a")).toMatchObject([{ groups: ["staff"] }, { id: "package:vim" }]);
+  expect(on("b")).toMatchObject([{ groups: ["adm", "users"] }, { id: "package:curl" }, { id: "package:git" }]);
+});

@@ -1,6 +1,6 @@
-import { isMap, type Value } from "../../../templates/jinja/value.ts";
+import { isList, isMap, type Value } from "../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { baseName, filtered, isComputed, slug } from "../values.ts";
+import { baseName, expressionOf, filtered, isComputed, slug } from "../values.ts";
 import { checkedCommand, type Fields, type ModuleArguments, type Modules, sh } from "./module.ts";
 
 const PATH = ["path", "dest", "destfile", "name"];
@@ -19,7 +19,7 @@ function modeOf(args: ModuleArguments, key: string, isDirectory: boolean): Value
     );
     return octal;
   }
-  if (isComputed(mode) && args.mayBeNumber(key))
+  if (isComputed(mode) && args.possibleValues(key).some((value) => typeof value === "number"))
     untranslatable("the mode is a variable with a decimal number", "Quote it, with a leading zero.");
   if (typeof mode !== "string" || isComputed(mode)) return mode;
   if (/^(0o)?[0-7]+$/.test(mode)) return mode.replace("o", "");
@@ -62,6 +62,12 @@ function destination(args: ModuleArguments, sourceKey: string): string {
     return path;
   const source = args.text(sourceKey);
   return `${path}/${isComputed(baseName(source)) || baseName(source).includes("}}") ? filtered(source, "basename") : baseName(source)}`;
+}
+
+/** A list, a map, or a single expression that may build one. */
+function mayBeCollection(value: Value): boolean {
+  if (typeof value !== "string") return isList(value) || (isMap(value) && !("secret_ref" in value));
+  return /^\{\{(?!.*\{\{).*\|\s*(combine|items2dict|dict2items|from_json|list)(\([^|]*\))?\s*\}\}$/s.test(value);
 }
 
 function inlineContent(content: Value): Fields {
@@ -119,6 +125,11 @@ function replace(args: ModuleArguments): readonly Fields[] {
 
 function copy(args: ModuleArguments): readonly Fields[] {
   const content = args.value("content");
+  if (typeof content === "string" && args.possibleValues("content").some(mayBeCollection)) {
+    // Ansible's copy writes a list or map as JSON, where a template would print it in Python's notation.
+    const value = expressionOf(content);
+    return wholeFile(args, inlineContent(`{{ ${value} if ${value} is string else ${value} | to_json }}`));
+  }
   if (content !== undefined) return wholeFile(args, inlineContent(content));
   if (args.isOn("remote_src")) return remoteCopy(args);
   const source = String(args.raw("src"));

@@ -85,6 +85,8 @@ export class ModuleArguments {
     if (value === undefined || (isList(value) && !value.some((item) => /^\{\{[^}]*\}\}$/.test(String(item)))))
       return value;
     if (isComputed(value)) {
+      if (this.possibleValues(...names).some((one) => typeof one === "string" && !isComputed(one) && one.includes(",")))
+        return filtered([value], "flatten | join(',') | split(',') | map('trim') | select | list");
       const flat = this.#scope.flatList(asList(this.raw(...names)));
       if (flat !== undefined) return this.#scope.value(flat);
       const flattened = `${expressionOf(asList(value))} | flatten`;
@@ -104,8 +106,8 @@ export class ModuleArguments {
     return value === undefined || isComputed(value) ? value : isTrue(value);
   }
 
-  mayBeNumber(name: string): boolean {
-    return this.#scope.possibleValues(this.raw(name) ?? null).some((value) => typeof value === "number");
+  possibleValues(...names: readonly string[]): readonly Value[] {
+    return this.#scope.possibleValues(this.raw(...names) ?? null);
   }
 
   /** A switch that decides which resources are written. */
