@@ -79,7 +79,7 @@ function noWayBack(steps: readonly Step[]): string {
     .flatMap((index) => [
       `start ${index}`,
       `end ${index} failed 1 write-failed`,
-      "log the way back could not be written to the node",
+      "log the rollback could not be written to the node",
     ]);
   return failed.map((line) => `rc_record ${quote(line)}`).join("\n");
 }

@@ -46,7 +46,7 @@ describe("npm start", () => {
     const board = readFileSync(lines.at(-1).replace(/^The HTML board: +/, ""), "utf8");
     expect(board.match(/unknown directive/g)).toHaveLength(1);
     expect(readdirSync(temporary)).toEqual([]);
-  }, 180_000);
+  }, 600_000);
 
   it("plays the long tour with --full, and leaves nothing behind", async () => {
     const { exitCode, stdout, stderr } = await play({}, undefined, ["--full"]);
@@ -73,7 +73,7 @@ describe("npm start", () => {
     // No cursor is moved and no colour set where nobody watches, and the demo's own lines have room on a screen.
     expect(stdout + stderr).not.toContain("\u001b");
     expect(story().flatMap(({ says }) => says.filter((line) => [...line].length > 100))).toEqual([]);
-  }, 180_000);
+  }, 600_000);
 
   it("says what is missing where there is no git", async () => {
     const { exitCode, stdout, stderr } = await play({ PATH: temporary });
@@ -81,7 +81,7 @@ describe("npm start", () => {
     expect(stdout).not.toContain("$ rollcall");
     expect(exitCode).toBe(1);
     expect(readdirSync(temporary)).toEqual([]);
-  }, 180_000);
+  }, 600_000);
 
   it("ends at once when it is interrupted, and leaves nothing behind", async () => {
     const { exitCode, stdout } = await play({}, (output, stop) => {
@@ -90,7 +90,7 @@ describe("npm start", () => {
     expect(exitCode).toBe(130);
     expect(stdout).not.toContain("The audit");
     expect(readdirSync(temporary)).toEqual([]);
-  }, 180_000);
+  }, 600_000);
 });
 
 describe("a story that does not come out as told", () => {

@@ -24,7 +24,7 @@ describe("the example fleet", () => {
   }, 60_000);
   afterAll(() => trial.close());
 
-  it("converges in one apply, told of step by step; an upgrade finds its service in the next one", async () => {
+  it("converges in one apply, told of step by step; an upgrade finds its service in a later pass", async () => {
     const result = await trial.apply(...names);
     const others = names.filter((name) => !name.startsWith("web-"));
     expect(outcomes(result), JSON.stringify(result.outcomes)).toMatchObject(
@@ -34,7 +34,10 @@ describe("the example fleet", () => {
       event.kind === "acting" && event.node === "web-01" ? [event] : [],
     );
     const items = itemsOf(result, "web-01").filter((item) => !item.endsWith("upgrade:shop"));
-    expect(steps.map(({ step }) => step)).toEqual(items.map((_item, index) => index + 1));
+    expect(steps.map(({ step }) => step)).toEqual(steps.map((_step, index) => index + 1));
+    const ofUpgrade = steps.filter(({ phase }) => phase !== null);
+    expect(ofUpgrade.length).toBeGreaterThan(0);
+    expect(steps.length - ofUpgrade.length, steps.map(({ what }) => what).join("\n")).toBe(items.length);
     expect(outcomes(await trial.apply("web-01"))).toEqual({ "web-01": "converged" });
   });
 

@@ -293,10 +293,10 @@ fi
 else :
 rc_record 'start 0'
 rc_record 'end 0 failed 1 write-failed'
-rc_record 'log the way back could not be written to the node'
+rc_record 'log the rollback could not be written to the node'
 rc_record 'start 1'
 rc_record 'end 1 failed 1 write-failed'
-rc_record 'log the way back could not be written to the node'
+rc_record 'log the rollback could not be written to the node'
 fi
 rc_record ended
 printf '' >"$rc_log"

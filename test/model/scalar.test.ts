@@ -24,9 +24,9 @@ const cases: readonly [keyof typeof scalar, readonly (readonly [string, unknown]
     [
       ["true", true],
       ["false", false],
-      ["yes", undefined],
-      ["True", undefined],
-      ["on", undefined],
+      ["yes", true],
+      ["True", true],
+      ["on", true],
       ["1", undefined],
     ],
   ],

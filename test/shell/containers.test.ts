@@ -58,7 +58,7 @@ it("a daemon that does not answer is not a container that is not there", async (
 });
 
 it.each([
-  ["api", /^not-replaceable .*api\.service makes it anew at each start: write the new image there instead/],
+  ["api", /^not-replaceable .*api\.service recreates it at each start: write the new image there instead/],
   ["api-2", /^not-replaceable(?!.*anew)/],
 ])("a unit that runs docker run --name %s", async (name, expected) => {
   const unit = join(folder, "api.service");
@@ -77,7 +77,7 @@ it("a unit that names it by its own name is recognised", async () => {
   const systemctl = `cat <<'END'\n${shown("db", "db")}\n${shown("run@api", "api")}\nEND`;
   const keep = { do: "keep-container", ...API, from: null, configs: [] } as const;
   const said = await perform(SHELL, folder, keep, fakeTools(folder, { docker, systemctl }));
-  expect(said).toMatch(/^not-replaceable run@api\.service makes it anew at each start/);
+  expect(said).toMatch(/^not-replaceable run@api\.service recreates it at each start/);
 });
 
 /** By short id: name, and whether it runs. A unit of systemd starts `api` again whenever it has stopped. */

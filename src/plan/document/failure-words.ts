@@ -14,7 +14,7 @@ export function failureWords(unit: Told, next: UnitNext, groups: readonly Pick<P
   const guard =
     guarded.length === 0
       ? ""
-      : `; ${guarded[0]}${more} may lock out SSH: the node rolls back unless a new connection confirms it within ${wait}`;
+      : `; ${guarded[0]}${more} may lock out SSH: what can be undone is rolled back unless a new connection confirms it within ${wait}`;
   return `${plainWords(unit, next, items)}${guard}`;
 }
 

@@ -65,7 +65,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       const small = ["sh", "-c", 'ulimit -f 8; exec "$@"', "sh", ...shell];
       const results = stepsOf(await tryChange(small, `${folder}/state`, { ...FIRST, steps, waysBack }));
       expect(results.map(({ index, code, detail }) => [index, code, detail])).toEqual(
-        [0, 2].map((index) => [index, "write-failed", "the way back could not be written to the node"]),
+        [0, 2].map((index) => [index, "write-failed", "the rollback could not be written to the node"]),
       );
       expect(existsSync(`${folder}/out`)).toBe(false);
       expect(readdirSync(`${folder}/state/undo`, { recursive: true }).join()).not.toContain("/do");
