@@ -11,6 +11,7 @@ interface ImportFlags {
   readonly rolesPath?: readonly string[];
   readonly playbookDir?: readonly string[];
   readonly extraVars?: readonly string[];
+  readonly vaultPasswordFile?: readonly string[];
   readonly class?: readonly string[];
   readonly generation?: number | null;
 }
@@ -31,6 +32,11 @@ export function addImportCommands(program: Command, run: Run): void {
     .option("--roles-path <dir>", "another directory with roles (repeatable)", collect)
     .option("--playbook-dir <dir>", "another directory with group_vars and host_vars (repeatable)", collect)
     .option("-e, --extra-vars <name=value>", "a variable that you pass to ansible-playbook (repeatable)", collect)
+    .option(
+      "--vault-password-file <file>",
+      "a file with a vault password, to read the variable names of encrypted files (repeatable)",
+      collect,
+    )
     .option("--class <group>", "a group that is a class (repeatable)", collect)
     .option(...GENERATION)
     .action(
@@ -46,11 +52,13 @@ export function addImportCommands(program: Command, run: Run): void {
         const { ansibleSource } = await import("../adapters/files/ansible-source.ts");
         const { inventoryFiles } = await import("../adapters/files/inventory-files.ts");
         const { runImportPlaybooks } = await import("../commands/roster/import-playbooks.ts");
+        const { vaultReader } = await import("../adapters/files/ansible-vault.ts");
+        const { variableNames } = await import("../desired/ansible/vault-names.ts");
         const source = ansibleSource(dirname(paths[0]), [...(flags.rolesPath ?? []), ...new Set(roles.map(dirname))]);
         const configured = playbooks.length === 0 ? [] : (source.settings.get("inventory")?.split(",") ?? []);
         const inventories = flags.inventory ?? configured.map((path) => resolve(source.root, path.trim()));
         return runImportPlaybooks(fleet.editor, {
-          source,
+          source: { ...source, readVault: vaultReader(flags.vaultPasswordFile ?? [], variableNames) },
           playbooks,
           roles,
           inventory: inventoryFiles(inventories, [...(flags.playbookDir ?? []), ...playbooks.map(dirname)]).files,

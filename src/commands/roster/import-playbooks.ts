@@ -1,5 +1,6 @@
 import { importInventory } from "../../desired/ansible/import-inventory.ts";
 import type { InventoryFile } from "../../desired/ansible/inventory.ts";
+import { inventoryWithVaultNames } from "../../desired/ansible/vault-names.ts";
 import { readFleet } from "../../desired/draft.ts";
 import type { Wish } from "../../desired/edit/guarded-edit.ts";
 import {
@@ -22,11 +23,12 @@ interface ImportRequest extends PlaybookRequest {
 
 /** `import ansible`: exits 0 if it wrote files, even if some tasks stay as comments. */
 export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest): Promise<CommandResult> {
+  const inventoryFiles = inventoryWithVaultNames(request.inventory, request.source.readVault);
   let report: PlaybookReport | undefined;
   const wish = (files: DesiredFiles): Wish => {
     const fleet = readFleet(files);
     if (fleet.value === null) return { diagnostics: fleet.diagnostics };
-    const inventory = importInventory(request.inventory, fleet.value.value.defaults, request.classes);
+    const inventory = importInventory(inventoryFiles, fleet.value.value.defaults, request.classes);
     const result = importPlaybooks(request, inventory, files);
     report = { ...result.report, notes: [...inventoryNotes(inventory), ...result.report.notes] };
     return result.writes.length === 0 ? { diagnostics: [] } : result;

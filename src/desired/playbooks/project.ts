@@ -3,6 +3,7 @@ import type { AnsibleSource } from "../../ports/ansible-source.ts";
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";
 import { parseAnsibleYaml, typedValue } from "../ansible/ansible-yaml.ts";
 import { isEncrypted } from "../ansible/inventory.ts";
+import { withVaultNames } from "../ansible/vault-names.ts";
 import { type Note, type Obstacle, type SourcePlace, untranslatable } from "./findings.ts";
 import { SecretNames } from "./secrets.ts";
 import { asMap, escapePattern, isComputed, parentOf } from "./values.ts";
@@ -47,12 +48,16 @@ export class Project {
   document(path: string): Value {
     return cached(this.#documents, path, () => {
       const file = this.shown(path);
-      const text = this.text(path);
+      const text = withVaultNames(file, this.text(path), this.source.readVault);
       if (isEncrypted(text)) {
         this.hasVaultFiles = true;
         this.note(
           { file, line: 1 },
-          { reason: "this file is encrypted, and was not read", instead: "Add what it defines as secrets." },
+          {
+            reason: "this file is encrypted, and was not read",
+            instead:
+              "If it holds variables, import with --vault-password-file, or the defaults that it overrides still apply.",
+          },
         );
         return null;
       }

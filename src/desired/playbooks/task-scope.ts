@@ -1,6 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
-import type { Value, ValueMap } from "../../templates/jinja/value.ts";
+import { isMap, type Value, type ValueMap } from "../../templates/jinja/value.ts";
 import { literalText } from "../ansible/ansible-yaml.ts";
 import { isEncrypted } from "../ansible/inventory.ts";
 import { isSecretName, suspectedLine } from "../import/suspected-secrets.ts";
@@ -158,6 +158,9 @@ export class TaskScope {
     if (name === "hostvars") return this.#hostVariable(keys, isGuarded);
     if (name === "groups" && key !== undefined && this.#isSelectable(key))
       return `(nodes('${key === "all" ? key : `group:${key}`}') | map(attribute='name') | list)${rest}`;
+    // A secret is text, so a fallback for its missing key would silently replace the real value.
+    if (keys !== "" && this.possibleValues(`{{ ${name} }}`).some((one) => isMap(one) && "secret_ref" in one))
+      untranslatable(`it reads a part of the secret ${name}`, "Give that part a secret_ref of its own.");
     const resolved = this.#resolve(name);
     if (resolved !== undefined) return resolved + keys;
     if (name === "ansible_managed")

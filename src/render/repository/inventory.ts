@@ -43,7 +43,7 @@ const UNREAD: Readonly<Record<UnreadReason, string>> = {
   program: "a program; import what it says: ansible-inventory -i FILE --list --yaml > hosts.yaml",
   plugin: "names a plugin; import what it says: ansible-inventory -i FILE --list --yaml > hosts.yaml",
   encrypted:
-    "encrypted with ansible-vault; secrets are never written. Defaults that it overrides still apply: make each a secret_ref",
+    "encrypted with ansible-vault; secrets are never written. Defaults that it overrides still apply: use import ansible --vault-password-file, or make each a secret_ref",
   syntax: "cannot be read as an inventory or as variables",
   "playbook-variables": "Ansible reads it for playbooks beside it; to do the same, pass --playbook-dir",
   "ignored-by-ansible": "Ansible passes it over in a directory",

@@ -1,10 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { execSync, spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { parse } from "yaml";
 import { ansibleSource } from "../../../src/adapters/files/ansible-source.ts";
+import { vaultReader } from "../../../src/adapters/files/ansible-vault.ts";
 import { inventoryFiles } from "../../../src/adapters/files/inventory-files.ts";
 import { importInventory } from "../../../src/desired/ansible/import-inventory.ts";
+import { inventoryWithVaultNames, variableNames } from "../../../src/desired/ansible/vault-names.ts";
 import { readDraft } from "../../../src/desired/draft.ts";
 import { overlay } from "../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../src/desired/expansion/expand-roles.ts";
@@ -25,9 +29,18 @@ function imported(tasks: readonly string[], more: Readonly<Record<string, string
     ...more,
   });
   const before = textFiles({ "roster/fleet.yaml": FLEET });
-  const inventory = importInventory(inventoryFiles([join(folder, "hosts")], []).files, {}, []);
+  const passwordFiles = Object.keys(more).filter((name) => name.endsWith(".password"));
+  const readVault = vaultReader(
+    passwordFiles.map((name) => join(folder, name)),
+    variableNames,
+  );
+  const inventory = importInventory(
+    inventoryWithVaultNames(inventoryFiles([join(folder, "hosts")], []).files, readVault),
+    {},
+    [],
+  );
   const request = {
-    source: ansibleSource(folder, []),
+    source: { ...ansibleSource(folder, []), readVault },
     playbooks: [join(folder, "site.yml")],
     roles: [],
     extraVariables: {},
@@ -47,6 +60,9 @@ function imported(tasks: readonly string[], more: Readonly<Record<string, string
 
 it.each([
   ["frobnicate: { level: 1 }", /module frobnicate/],
+  ["unarchive: src=/a.zip dest=/opt remote_src=yes", /not a tar file/],
+  ["unarchive: src=/a.tgz dest=/opt", /not a tar file on the node/],
+  ["apt_key: id=ABCD1234 keyserver=example.org", /not come from a URL/],
   ["command: make", /nothing tells/],
   ["file: path=/a state=directory setype=x", /setype/],
   ["{ file: path=/a state=directory, delegate_to: b }", /another machine/],
@@ -168,3 +184,96 @@ it("splits a variable that holds comma-separated names", () => {
   expect(on("a")).toMatchObject([{ groups: ["staff"] }, { id: "package:vim" }]);
   expect(on("b")).toMatchObject([{ groups: ["adm", "users"] }, { id: "package:curl" }, { id: "package:git" }]);
 });
+
+/** `ansible-vault encrypt` made this file, with the password "correct horse". It defines smtp_password, relay, db and enabled. */
+const VAULT = readFileSync(new URL("variables.vault", import.meta.url), "utf8");
+const MAIL_TASKS = ["copy: { dest: /a, content: '{{ relay }} {{ smtp_password }}' }"];
+const MAIL_DEFAULTS = { "roles/app/defaults/main.yml": "{ smtp_password: '', relay: localhost }" };
+
+it.each([
+  ["group_vars/web/vault.yml", "web-"],
+  ["host_vars/a.yml", "a-"],
+  ["roles/app/vars/main.yml", ""],
+])("lets the encrypted %s override defaults, and takes only its names", (path, prefix) => {
+  const result = imported(MAIL_TASKS, {
+    ...MAIL_DEFAULTS,
+    [path]: VAULT,
+    "1.password": "other",
+    "2.password": "correct horse\r\n",
+  });
+  for (const name of ["smtp_password", "relay"]) {
+    expect(result.secrets.map((secret) => secret.name)).toContain(prefix + name);
+    expect(result.text).toMatch(new RegExp(`${name}:\\s+secret_ref: "?age:${prefix}${name}`));
+  }
+  expect(result.tasks).toMatchObject([{ status: "translated" }]);
+  expect(result.on("a")).not.toEqual(imported(MAIL_TASKS, MAIL_DEFAULTS).on("a"));
+  expect(JSON.stringify(result)).not.toMatch(/hunter2|hidden|inner_name|horse/);
+});
+
+it.each(["copy: { dest: /a, content: 'x {{ db.inner_name | default(1) }}' }", "{ apt: name=curl, when: enabled }"])(
+  "does not guess the encrypted value in %s",
+  (task) => {
+    const { tasks } = imported([task], { "group_vars/web.yml": VAULT, "1.password": "correct horse" });
+    expect(tasks).toMatchObject([{ status: "untranslated" }]);
+  },
+);
+
+it("says why an encrypted file was not read", () => {
+  const path = "roles/app/vars/main.yml";
+  const withPassword = (text: string, password: string) => () =>
+    imported(MAIL_TASKS, { [path]: text, "1.password": password });
+  expect(imported(MAIL_TASKS, { [path]: VAULT }).notes[0]?.instead).toContain("--vault-password-file");
+  expect(withPassword(VAULT, "wrong")).toThrow(`the vault password is wrong for ${path}`);
+  expect(withPassword(VAULT.slice(0, 200), "correct horse")).toThrow(`${path} is damaged`);
+  expect(() => vaultReader([tmpdir()], variableNames)).toThrow("cannot read the vault password");
+});
+
+it("names the source list after an address that differs between nodes", () => {
+  const { on } = imported([
+    "apt_repository: { repo: 'deb [arch=amd64] https://example.org/{{ inventory_hostname }}/ stable main' }",
+  ]);
+  for (const node of ["a", "b"])
+    expect(JSON.stringify(on(node))).toContain(`/etc/apt/sources.list.d/example_org_${node}.list`);
+});
+
+/** Runs the command that a task becomes in a new directory, DIR. Its check must fail before and pass afterwards. */
+function afterCommand(prepare: string, task: string, inspect: string): string {
+  const cwd = mkdtempSync(join(tmpdir(), "rollcall-command-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  execSync(prepare, { cwd });
+  const { text, tasks } = imported([task.replaceAll("DIR", cwd)]);
+  expect(tasks).toMatchObject([{ status: "command", reason: "" }]);
+  const [{ run, unless }] = parse(text.slice(text.indexOf("resources:"))).resources;
+  const env = { ...process.env, APT_CONFIG: join(cwd, "apt.conf") };
+  const passes = (line: string): boolean => spawnSync("sh", ["-c", line], { env }).status === 0;
+  expect(passes(unless)).toBe(false);
+  expect([run, unless].map(passes)).toEqual([true, true]);
+  return execSync(inspect, { cwd, encoding: "utf8", stdio: "pipe" });
+}
+
+it("replaces the whole of the last matching line for backrefs", () => {
+  const task = String.raw`lineinfile: { path: DIR/a, backrefs: yes, regexp: '^(\s*)#?Root\s', line: '\1Root "/$x@y"' }`;
+  expect(afterCommand(String.raw`printf 'Root 1\n  #Root 2\nend' >a`, task, "cat a")).toBe(
+    'Root 1\n  Root "/$x@y"\nend',
+  );
+});
+
+it.runIf(process.platform === "linux")("unpacks a tar file on the node", () => {
+  const prepare = "mkdir in out && touch in/a in/b && tar czf a.tgz in";
+  const task = "unarchive: { src: DIR/a.tgz, dest: DIR/out, remote_src: yes, extra_opts: [--strip=1, in/a] }";
+  expect(afterCommand(prepare, task, "ls out")).toBe("a\n");
+});
+
+const DEBIAN_KEY = "/usr/share/keyrings/debian-archive-bookworm-stable.gpg";
+const canAddKeys = process.getuid?.() === 0 && [DEBIAN_KEY, "/usr/bin/apt-key", "/usr/bin/gpg"].every(existsSync);
+
+it.runIf(canAddKeys).each(["", "id=F8D2585B8783D481"])(
+  "adds a key to its keyring %s",
+  (id) => {
+    const task = `apt_key: url=file://${DEBIAN_KEY} ${id}`;
+    expect(
+      afterCommand(`echo "Dir::Etc \\"$PWD\\";" >apt.conf`, task, "apt-key --keyring ./trusted.gpg list"),
+    ).toContain("12/bookworm");
+  },
+  60_000,
+);

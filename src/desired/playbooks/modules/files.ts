@@ -100,10 +100,14 @@ function remoteCopy(args: ModuleArguments): readonly Fields[] {
 }
 
 /** Perl's regular expressions are nearly Python's, and every Debian system has Perl. */
-function replace(args: ModuleArguments): readonly Fields[] {
+function perlEdit(
+  args: ModuleArguments,
+  text: string,
+  write: (regexp: string, replacement: string) => string,
+): readonly Fields[] {
   args.ignore("backup");
   const path = args.path(...PATH);
-  const [regexp, text] = [args.text("regexp"), String(args.value("replace") ?? "")];
+  const regexp = args.text("regexp");
   if (isComputed(regexp) || /\\[g0Z]/.test(regexp + text))
     untranslatable("the pattern is computed, or uses Python's own syntax", "Write a line with match.");
   const replacement = text.replace(/\{\{(.*?)\}\}|\\(\d)|\\.|[$@/]/g, (part, code, group) => {
@@ -112,7 +116,10 @@ function replace(args: ModuleArguments): readonly Fields[] {
     if (group !== undefined) return `\${${group}}`;
     return part.length === 1 ? `\\${part}` : part;
   });
-  const program = `s/${regexp.replace(/\\.|([@/])/g, (part, special) => (special ? `\\${part}` : part))}/${replacement}/mg`;
+  const program = write(
+    regexp.replace(/\\.|([@/])/g, (part, special) => (special ? `\\${part}` : part)),
+    replacement,
+  );
   return [
     checkedCommand(
       sh`perl -0777 -pi -e ${program} ${path}`,
@@ -121,6 +128,38 @@ function replace(args: ModuleArguments): readonly Fields[] {
     ),
     ...attributesOnly(args, path),
   ];
+}
+
+function replace(args: ModuleArguments): readonly Fields[] {
+  return perlEdit(args, String(args.value("replace") ?? ""), (regexp, text) => `s/${regexp}/${text}/mg`);
+}
+
+/** With `backrefs`, the last matching line is replaced, and a file without a match stays as it is. */
+function lineWithBackrefs(args: ModuleArguments): readonly Fields[] {
+  args.choice("state", ["present"]);
+  args.allow({ create: false });
+  return perlEdit(
+    args,
+    args.text("line").replace(/\n$/, ""),
+    (regexp, text) =>
+      `@lines = split /^/; for (reverse @lines) { /${regexp}/ or next; $_ = qq/${text}/; s/\\n?\\z/\\n/; last } $_ = join "", @lines`,
+  );
+}
+
+/** Like Ansible, this asks tar whether the unpacked files differ from the archive. */
+function unarchive(args: ModuleArguments): readonly Fields[] {
+  const instead = "Write a download with sha256 and unpack: true.";
+  const isOnNode = args.isOn("remote_src") || !args.isOn("copy", true);
+  if (!(isOnNode && /^\/.*\.(tgz|tar(\.(gz|bz2|xz))?)$/.test(args.settled("src") ?? "")))
+    untranslatable("the archive is not a tar file on the node", instead);
+  const options = args.value("extra_opts") ?? [];
+  if (!isList(options)) untranslatable("extra_opts is not a fixed list", instead);
+  const words = ["-C", args.path("dest"), "-f", args.path("src"), ...options];
+  const run = sh`tar --extract ${words}`;
+  if (args.raw("creates") !== undefined)
+    return [{ type: "command", run, creates: args.path("creates"), user: args.user }];
+  if (args.user !== undefined) untranslatable("only root unpacks files that compare equal to the archive", instead);
+  return [checkedCommand(run, sh`tar --diff ${words}`)];
 }
 
 function copy(args: ModuleArguments): readonly Fields[] {
@@ -213,7 +252,8 @@ function edit(args: ModuleArguments, type: string, fields: Fields): readonly Fie
 }
 
 function lineinfile(args: ModuleArguments): readonly Fields[] {
-  args.allow({ backrefs: false, firstmatch: false });
+  args.allow({ firstmatch: false });
+  if (args.isOn("backrefs")) return lineWithBackrefs(args);
   const search = args.value("search_string");
   const match = search === undefined ? pattern(args.value("regexp", "regex")) : filtered(search, "regex_escape");
   const line = args.value("line", "value");
@@ -288,4 +328,5 @@ export const FILE_MODULES: Modules = {
   lineinfile,
   replace,
   template: (args) => wholeFile(args, args.files.ship(String(args.raw("src")), "templates")),
+  unarchive,
 };

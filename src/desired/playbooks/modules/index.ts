@@ -14,8 +14,7 @@ export const READ_ONLY =
   /^(debug|ping|setup|stat|slurp|find|getent|wait_for_connection|(gather|package|service)_facts)$/;
 
 const ADVICE: readonly (readonly [modules: RegExp, instead: string])[] = [
-  [/^(apt_key|rpm_key|yum_repository|deb822_repository)$/, "Write a package_repository with its key."],
-  [/^unarchive$/, "Write a download with sha256 and unpack: true."],
+  [/^(rpm_key|yum_repository|deb822_repository)$/, "Write a package_repository with its key."],
   [/^(ini_file|pam_limits|known_hosts|locale_gen)$/, "Write a line with match, or manage the whole file."],
   [/^synchronize$/, "Write a directory with source."],
   [/^(wait_for|uri)$/, "Add a check under health, or write a command with unless."],

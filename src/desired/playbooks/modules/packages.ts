@@ -48,14 +48,35 @@ function packages(args: ModuleArguments): readonly Fields[] {
   });
 }
 
+/** Ansible names the file after the words of the repository's address. */
+function sourceListName(line: string, settled: string): string | undefined {
+  const address = /\w+:\/\/(?:[^@\s]*@)?(\S+)/.exec(settled)?.[1];
+  if (address !== undefined && !isComputed(address)) return address.match(/[a-zA-Z0-9]+/g)?.join("_");
+  if (!/^\s*deb(-src)?\s/.test(settled)) return undefined;
+  return filtered(line, "regex_findall('://(?:[^@ ]*@)?([^ ]+)') | first | regex_findall('[a-zA-Z0-9]+') | join('_')");
+}
+
+/** The key stays in the keyring that Ansible used. As in Ansible, the check fetches the key unless its id is given. */
+function aptKey(args: ModuleArguments): readonly Fields[] {
+  if (args.raw("url") === undefined)
+    untranslatable("the key does not come from a URL", "Write a package_repository with its key.");
+  args.choice("state", ["present"]);
+  args.allow({ validate_certs: true });
+  const download = sh`curl -fsSL ${args.text("url")}`;
+  const unless =
+    args.raw("id") === undefined
+      ? `id=$(${download} | gpg --no-options --no-keyring --trust-model always --with-colons --show-keys | grep -m1 ^fpr: | cut -d: -f10) && test -n "$id" && apt-key list "$id"`
+      : `apt-key list ${shellWord(args.text("id"))}`;
+  return [checkedCommand(`${download} | apt-key add -`, `${unless} | grep -q ^pub`)];
+}
+
 /** The line stays in the file that Ansible chose, because a second definition of the repository would conflict with it. */
 function aptRepository(args: ModuleArguments): readonly Fields[] {
   args.ignore("update_cache", "validate_certs");
   if (/^0?644$/.test(String(args.raw("mode") ?? "644")) === false)
     untranslatable("the source list has a special mode", "Write it as a file.");
   const line = args.text("repo").trim().replace(/\s+/g, " ");
-  const address = /\w+:\/\/(?:[^@\s]*@)?(\S+)/.exec(args.settled("repo") ?? "")?.[1];
-  const name = args.value("filename") ?? (isComputed(address) ? undefined : address?.match(/[a-zA-Z0-9]+/g)?.join("_"));
+  const name = args.value("filename") ?? sourceListName(line, args.settled("repo") ?? "");
   if (name === undefined || line.startsWith("ppa:"))
     untranslatable(
       "the name of the repository's file is not known",
@@ -103,6 +124,7 @@ function debconf(args: ModuleArguments): readonly Fields[] {
 
 export const PACKAGE_MODULES: Modules = {
   apt: packages,
+  apt_key: aptKey,
   apt_repository: aptRepository,
   debconf,
   dnf: packages,
