@@ -1,14 +1,15 @@
-import { execFile, execFileSync, spawnSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 
+/** Installs Ansible with its collections. Test files run in parallel, so a lock keeps one from using a half-finished installation. */
 export function installAnsible(): void {
-  if (spawnSync("/usr/bin/python3", ["-c", "import ansible, jinja2"]).status === 0) return;
-  execFileSync("sh", [
-    "-c",
-    "apt-get update -qq; apt-get install -y -qq -o DPkg::Lock::Timeout=300 --no-install-recommends ansible-core python3-jinja2",
-  ]);
+  const script = `dpkg -s ansible 2>/dev/null | grep -q 'ok installed' && exit
+apt-get update -qq
+DEBIAN_FRONTEND=noninteractive apt-get install -y -qq -o DPkg::Lock::Timeout=300 --install-recommends ansible-core ansible`;
+  execFileSync("flock", [join(tmpdir(), "rollcall-ansible.lock"), "sh", "-c", script]);
 }
 
 /** Runs one of Debian's Ansible programs in a directory, which is also its home. */
