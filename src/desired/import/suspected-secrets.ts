@@ -1,4 +1,4 @@
-import { secretReason } from "../../model/secret/secret.ts";
+import { isOrdinarySetting, secretReason } from "../../model/secret/secret.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 
 // Imports write files that nobody has read yet, so these rules suspect more than the `inline-secret` warning does.
@@ -48,6 +48,7 @@ export function isSuspectedSecret(name: string, written: string): boolean {
   const value = withoutJinja(written).replaceAll(EXPRESSION, "").trim();
   if (SWITCH.test(value) || PUBLIC_KEY.test(value) || SYSTEM_PATH.test(value)) return false;
   if (/^https?:\/\//.test(value)) return /hook|dsn/i.test(name + value) || (isSecretName(name) && looksRandom(value));
+  if (isOrdinarySetting(normalized(name), value)) return false;
   if (isSecretName(name)) return true;
   if (name === "key") return looksRandom(value);
   return (

@@ -7,8 +7,29 @@ export function secretReason(name: string, value: string): string | null {
   const form = FORMS.find(({ pattern }) => pattern.test(value));
   if (form !== undefined) return `the value is ${form.what}`;
   const word = SECRET_WORD.exec(name)?.[2];
-  return word !== undefined && !HARMLESS_VALUE.test(value) ? `its name contains ${word}` : null;
+  if (word === undefined || HARMLESS_VALUE.test(value) || isOrdinarySetting(name, value)) return null;
+  return `its name contains ${word}`;
 }
+
+/** Whether a name only sounds like a secret. The value counts too, because `PROXY_PASS` may also be the password of a proxy. */
+export function isOrdinarySetting(name: string, value: string): boolean {
+  return ORDINARY_SETTINGS.some((setting) => setting.name.test(name) && setting.value.test(value));
+}
+
+const ORDINARY_SETTINGS = [
+  { name: /(^|_)(FASTCGI|UWSGI|SCGI|GRPC)_PASS(_\d+)?$/i, value: /^[^@]*$/ },
+  {
+    name: /(^|_)(PROXY|MEMCACHED)_PASS(_\d+)?$/i,
+    value:
+      /^(([a-z]+:\/\/|unix:|\/)[^@]*|[\w.:[\]-]+:\d+(\/\S*)?|\$[a-z_]+|[a-z][a-z\d-]*(\.[a-z\d-]+)*\.[a-z]+|[a-z_-]*(backend|upstream)[a-z_-]*)$/,
+  },
+  // These words state a policy, as in `update_password: on_create` and `fetch_credentials: same-origin`.
+  {
+    name: /./,
+    value:
+      /^(always|never|on_create|on_new_username|auto|ask|prompt|required|optional|enabled|disabled|null|omit|include|same-origin)$/i,
+  },
+] as const;
 
 const SECRET_WORD =
   /(^|_)(PASSWORD|PASSWD|PASSPHRASE|PASS|PWD|SECRET|TOKEN|CREDENTIALS?|(?:API|ACCESS|PRIVATE|SECRET|SIGNING|ENCRYPTION)_?KEY)(_[0-9]+|_VALUE)?$/i;
