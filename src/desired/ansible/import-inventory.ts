@@ -12,6 +12,8 @@ export interface ImportedInventory extends Inventory {
   /** Node names by the names and addresses of their hosts. */
   readonly nodeNames: ReadonlyMap<string, string>;
   readonly nodes: readonly ImportedNode[];
+  /** What a node has where its file says nothing. */
+  readonly defaults: Fleet["defaults"];
   readonly leftOut: readonly LeftOut[];
   /** Files that were not read. */
   readonly unread: readonly UnreadFile[];
@@ -38,6 +40,7 @@ export function importInventory(
   const groups = new Set(sections.flatMap(({ group, children }) => [group, ...children]));
   return {
     ...inventory,
+    defaults,
     nodeNames: context.nodeNames,
     nodes: made.flatMap(({ node }) => node ?? []),
     leftOut: made.flatMap(({ leftOut }) => leftOut),

@@ -17,6 +17,7 @@ import {
   Untranslatable,
 } from "./findings.ts";
 import { FleetVariables } from "./fleet-variables.ts";
+import { nodesWithLogins } from "./logins.ts";
 import { redacted } from "./manifest-text.ts";
 import { type Play, PlaybookReader } from "./plays.ts";
 import { Project } from "./project.ts";
@@ -26,7 +27,7 @@ import type { Assignment, Environment } from "./task-scope.ts";
 import { type TranslatedRole, translateRole } from "./translate-role.ts";
 import type { Translation } from "./translate-step.ts";
 import { validatedRoles } from "./validated-roles.ts";
-import { availableName, isSame, isTrue } from "./values.ts";
+import { availableName, isSame } from "./values.ts";
 
 export interface PlaybookRequest {
   readonly source: AnsibleSource;
@@ -74,7 +75,12 @@ export function importPlaybooks(
     );
     return false;
   };
-  const roster = plays.length === 0 ? [] : rosterFiles(project, fleet, byPlay).filter(({ path }) => isNew(path));
+  const roster =
+    plays.length === 0
+      ? []
+      : rosterFiles(project, fleet, nodesWithLogins(project, fleet, extraVariables), byPlay).filter(({ path }) =>
+          isNew(path),
+        );
   const fresh = roles.filter(({ name }) => isNew(roleManifest(name)));
   const writes = [...roster, ...validatedRoles(project, overlay(files, roster), fresh, predecessors(byPlay))];
   const referenced = new Set(
@@ -101,7 +107,6 @@ function translatePlays(
   const byPlay = new Map<Play, readonly string[]>();
   const assignments = new Map<Play, Environment["assigned"]>();
   for (const play of plays) {
-    noteLogin(project, fleet, play);
     const variables = Object.fromEntries(
       Object.entries(play.variables).filter(([name]) => fleet.plays.get(play)?.[name] === undefined),
     );
@@ -146,29 +151,12 @@ function carriedOver(play: Play, assignments: ReadonlyMap<Play, Environment["ass
 const SETTINGS = [
   ["hash_behaviour", /merge/, "A later layer replaces a map; merge maps with the combine filter."],
   ["ansible_managed", /[{%]/, "Its placeholders are not filled in; set the variable to fixed text."],
-  ["remote_user", /./, "Set defaults.user in roster/fleet.yaml."],
-  ["remote_port", /./, "Set defaults.port in roster/fleet.yaml."],
 ] as const;
 
 function noteSettings(project: Project): void {
   for (const [name, matters, instead] of SETTINGS)
     if (matters.test(project.source.settings.get(name) ?? ""))
       project.note({ file: "ansible.cfg", line: 1 }, { reason: `${name} is not applied`, instead });
-}
-
-function noteLogin(project: Project, fleet: FleetVariables, play: Play): void {
-  const { settings } = project.source;
-  const login = play.written.remote_user ?? play.written.user ?? settings.get("remote_user");
-  const isRoot = (host: InventoryHost): boolean => {
-    const { ansible_become = play.written.become ?? settings.get("become"), ansible_user = login } =
-      fleet.hosts.get(host) ?? {};
-    return isTrue(ansible_become) || ansible_user === "root";
-  };
-  if (!play.hosts.every(isRoot))
-    project.note(play, {
-      reason: "this play does not become root, but its resources are applied as root",
-      instead: "Set owner or user wherever a task relied on the login account.",
-    });
 }
 
 /** Uses of a role that translate alike share one role. Any other gets a numbered name. */

@@ -1,6 +1,6 @@
 import type { FileWrite } from "../../ports.ts";
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";
-import { nameFrom, nodeText } from "../import/node-text.ts";
+import { type ImportedNode, nameFrom, nodeText } from "../import/node-text.ts";
 import { nodeFile } from "../layout.ts";
 import { tryTo, Untranslatable, untranslatable } from "./findings.ts";
 import type { FleetVariables } from "./fleet-variables.ts";
@@ -18,9 +18,10 @@ const PLAY_PRIORITY = 1000;
 export function rosterFiles(
   project: Project,
   fleet: FleetVariables,
+  nodes: readonly ImportedNode[],
   roles: ReadonlyMap<Play, readonly string[]>,
 ): readonly FileWrite[] {
-  const { nodes, nodeNames } = fleet.inventory;
+  const { nodeNames } = fleet.inventory;
   const groupNames = new Set<string>();
   const groupFile = (wanted: string, keys: Fields, variables: ValueMap): FileWrite => {
     const name = availableName(nameFrom(wanted), (one) => !groupNames.has(one));

@@ -1,6 +1,7 @@
 import { isList, isMap, mapValues, type Value, type ValueMap } from "../../templates/jinja/value.ts";
 import { type SourcePlace, tryTo, Untranslatable, untranslatable } from "./findings.ts";
 import { roleVariables } from "./fleet-variables.ts";
+import { remoteUser } from "./logins.ts";
 import { type Play, type RoleUse, roleUses } from "./plays.ts";
 import type { Project } from "./project.ts";
 import { conditionsOf, loopOf, readTask, type Task } from "./task.ts";
@@ -63,13 +64,13 @@ export class PlaySteps {
     const environment = {
       ...NO_VARIABLES,
       ...start,
-      defaults: roleVariables(project, play, "defaults"),
+      defaults: { ...loginVariable(remoteUser(project, play)), ...roleVariables(project, play, "defaults") },
       variables: { ...start.variables, ...roleVariables(project, play, "vars") },
     };
     const keywords = /^(localhost|127\.0\.0\.1)$/.test(play.pattern) ? { connection: "local" } : {};
     const top = this.#inherit(
       { environment, when: [], keywords, folders: [play.folder], files: [] },
-      { ...play.written, vars: null },
+      { ...play.written, vars: null, remote_user: null },
       play,
     );
     for (const prompt of asList(play.written.vars_prompt))
@@ -106,9 +107,12 @@ export class PlaySteps {
     const variables = written.vars
       ? { ...outer.environment.variables, ...this.#project.inlineVariables(written.vars, place) }
       : outer.environment.variables;
+    const defaults = written.remote_user
+      ? { ...outer.environment.defaults, ...loginVariable(written.remote_user) }
+      : outer.environment.defaults;
     return {
       ...outer,
-      environment: { ...outer.environment, variables, assigned: this.assigned },
+      environment: { ...outer.environment, defaults, variables, assigned: this.assigned },
       when: [...outer.when, ...conditionsOf(written.when)],
       keywords: { ...outer.keywords, ...own, ...lists },
     };
@@ -307,6 +311,11 @@ export class PlaySteps {
     );
     this.assigned = new Map(this.assigned).set(name, obstacle);
   }
+}
+
+/** Tasks see `remote_user` as `ansible_user`, unless a variable of that name overrides it. */
+function loginVariable(user: Value | undefined): ValueMap {
+  return user === undefined || /\bansible_user\b/.test(String(user)) ? {} : { ansible_user: user };
 }
 
 export const NESTED_LOOP = new Untranslatable(

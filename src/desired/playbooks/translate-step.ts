@@ -200,13 +200,9 @@ class StepTranslator {
   }
 
   #instance(written: ValueMap, loop: Value | undefined): Fields[] {
-    const { task, keywords, when } = this.#step;
+    const { task, when } = this.#step;
     const scope = this.#scope;
-    const user =
-      keywords.become === false || (keywords.become_user ?? "root") === "root"
-        ? undefined
-        : scope.value(keywords.become_user ?? null);
-    const args = new ModuleArguments(written, scope, this.#files, user);
+    const args = new ModuleArguments(written, scope, this.#files, this.#user());
     const resources = moduleNamed(task.module)(args);
     if (args.unread.length > 0)
       untranslatable(
@@ -221,6 +217,25 @@ class StepTranslator {
       ...fields,
       env: type === "command" ? this.#environment() : undefined,
     }));
+  }
+
+  /** Who runs the task, unless that is root. Ansible's variables beat its keywords. */
+  #user(): Value | undefined {
+    const { keywords } = this.#step;
+    const scope = this.#scope;
+    const variable = (name: string): string | undefined =>
+      scope.possibleValues(`{{ ${name} }}`).includes(`{{ ${name} }}`) ? undefined : `{{ ${name} }}`;
+    const become = scope.settled(variable("ansible_become") ?? String(keywords.become ?? true));
+    const user =
+      isTrue(become) || isComputed(become)
+        ? (variable("ansible_become_user") ?? keywords.become_user ?? "root")
+        : (variable("ansible_ssh_user") ?? variable("ansible_user"));
+    if (user === undefined)
+      this.caveats.push({
+        reason: "it ran as the login user, whom the project does not name, and now runs as root",
+        instead: "Set owner or user, or import again with -e ansible_user=NAME.",
+      });
+    return user === undefined || scope.settled(String(user)) === "root" ? undefined : scope.value(user);
   }
 
   #environment(): Value | undefined {

@@ -54,6 +54,7 @@ function imported(tasks: readonly string[], more: Readonly<Record<string, string
     text: writes.map(({ text }) => Buffer.from(text).toString()).join(""),
     on: (node: string) =>
       variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared.record),
+    node: (name: string) => parse(String(writes.find(({ path }) => path === `roster/nodes/${name}.yaml`)?.text)),
     again: () => importPlaybooks(request, inventory, files).writes,
   };
 }
@@ -135,6 +136,51 @@ it("keeps Ansible's precedence of variables and its order of hosts, and overwrit
   expect(on("a")).toMatchObject([{ path: "/host-role-role-play-ba" }, { path: "/host-host" }]);
   expect(on("b")).toMatchObject([{ path: "/default-role-role-play-ba" }]);
   expect(again()).toEqual([]);
+});
+
+it.each([
+  ["remote_user: ana", {}, ["ana", "ana"]],
+  ["remote_user: ana", { "host_vars/b.yml": "ansible_user: ben" }, ["ana", "ben"]],
+  ["vars: { ansible_user: ana }", { "host_vars/b.yml": "ansible_user: ben" }, ["ana", "ana"]],
+  ["vars_files: [login.yml]", { "login.yml": "{ ansible_user: '{{ admin }}', admin: ana }" }, ["ana", "ana"]],
+  ["remote_user: \"{{ admin | default('ana') }}\"", { "host_vars/b.yml": "admin: ben" }, ["ana", "ben"]],
+  ["remote_user: ben", { "roles/app/defaults/main.yml": "ansible_user: ana" }, ["ana", "ana"]],
+  ["name: plain", { "ansible.cfg": "[defaults]\nremote_user = ana\n" }, ["ana", "ana"]],
+])("takes the login user from %s and %j", (keys, files, users) => {
+  const { node, on, notes } = imported(["{ file: 'path=/srv/{{ ansible_user }} state=directory', become: no }"], {
+    "site.yml": `- { hosts: web, become: yes, roles: [app], ${keys} }`,
+    ...files,
+  });
+  expect([node("a").user, node("b").user]).toEqual(users);
+  expect([...on("a"), ...on("b")]).toMatchObject(users.map((owner) => ({ path: `/srv/${owner}`, owner })));
+  expect(notes).toEqual([]);
+});
+
+it("connects as the last play does, and reports the others", () => {
+  const { node, notes } = imported(["apt: name=curl"], {
+    "site.yml": "- { hosts: web, remote_user: root }\n- { hosts: a, remote_user: ana, port: 2222, become: yes }",
+  });
+  expect([node("a"), node("b")]).toMatchObject([
+    { user: "ana", port: 2222 },
+    { user: "root", become: "none" },
+  ]);
+  expect(node("a").become).toBeUndefined();
+  expect(notes).toMatchObject([{ line: 1, reason: expect.stringContaining("connects with user root") }]);
+});
+
+it.each(["{{ lookup('env', 'USER') }}", "{{ vault_login }}", "a b"])("does not guess the login user %s", (user) => {
+  const { node, notes } = imported([], {
+    "site.yml": `- { hosts: web, become: yes, remote_user: "${user}", vars: { vault_login: hunter2 } }`,
+  });
+  expect(node("a").user).toBeUndefined();
+  expect(notes).toMatchObject([{ reason: expect.stringContaining("the SSH user is") }]);
+});
+
+it("keeps settings that only sound like secrets", () => {
+  const { secrets } = imported(["copy: { dest: /a, content: '{{ site_proxy_pass }} {{ db_update_password }}' }"], {
+    "group_vars/all.yml": "{ site_proxy_pass: 'app:80', db_update_password: on_create }",
+  });
+  expect(secrets).toEqual([]);
 });
 
 it("turns registered changes into triggers, and counts a repeated package once", () => {
