@@ -33,7 +33,7 @@ const ENTRIES = defineProbe({
   ],
 });
 
-/** A key is OWNER:GROUP:DIRECTORY_MODE:FILE_MODE:PATH. */
+/** A key is OWNER:GROUP:DIRECTORY_MODE:FILE_MODE:PATH. Answers with relative paths, and with `/` if the listing failed. */
 const MISMATCHES = defineProbe({
   name: "mismatches",
   script: `rc_most=${MOST_ENTRIES}\n${script}`,
@@ -67,6 +67,7 @@ export function withContent(
     (context.everyResource ?? []).filter((one) => "mode" in one.record || "owner" in one.record),
   );
   const found = record.recurse ? answerTo({ probe: MISMATCHES, key: attributesKey(attributesOf(record)) }, facts) : [];
+  if (found.includes("/")) return unsatisfiable("unreadable");
   const differs = found.some((name) => !except.some((other) => isWithin(`${record.path}/${name}`, other)));
   const reasons = [...(purges.length > 0 ? ["undeclared-entries"] : []), ...(differs ? ["nested-attributes"] : [])];
   if (reasons.length === 0) return own ?? (found.length < MOST_ENTRIES ? null : unsatisfiable("unreadable"));

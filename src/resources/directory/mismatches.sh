@@ -1,14 +1,64 @@
 # Lists the files and directories below each directory whose attributes differ from the stated ones.
-for rc_key; do
-  IFS=: read -r rc_user rc_group rc_directory_mode rc_file_mode rc_path <<RC_KEY
-$rc_key
-RC_KEY
-  [ -d "$rc_path" ] || continue
+# A key is OWNER:GROUP:DIRECTORY_MODE:FILE_MODE:PATH. One find reads all trees, and one awk compares them.
+rc_list_trees() {
+  rc_users='' rc_groups=''
+  for rc_key; do
+    shift
+    rc_rest=${rc_key#*:}
+    rc_users="$rc_users ${rc_key%%:*}" rc_groups="$rc_groups ${rc_rest%%:*}"
+    [ ! -d "/${rc_key#*/}" ] || set -- "$@" "/${rc_key#*/}"
+  done
+  [ $# -gt 0 ] || return 0
+  # Without any name, getent would list the whole database.
+  getent passwd root $rc_users | sed 's/^/user:/'
+  getent group root $rc_groups | sed 's/^/group:/'
   {
-    # find fails for an owner that does not exist yet, which is a difference too.
-    find "$rc_path" -xdev -ignore_readdir_race -mindepth 1 '(' -type f -o -type d ')' \
-      '(' -false ${rc_user:+-o ! -user "$rc_user"} ${rc_group:+-o ! -group "$rc_group"} \
-      ${rc_directory_mode:+-o -type d ! -perm "$rc_directory_mode"} ${rc_file_mode:+-o -type f ! -perm "$rc_file_mode"} ')' \
-      -printf '%P\n' -prune || echo .
-  } | head -n "$rc_most" | while IFS= read -r rc_line; do rc_answer "$rc_key" "$rc_line"; done
-done
+    find "$@" -xdev -ignore_readdir_race \
+      '(' -type f -o -type d ')' -printf '%H\t%y\t%U\t%G\t%m\t%P\0' ||
+      for rc_path; do
+        # The exit status does not say which tree is at fault.
+        find "$rc_path" -xdev -ignore_readdir_race -printf %m >/dev/null || printf '%s\tfailed\0' "$rc_path"
+      done
+  } | tr '\n\0' '?\n'
+}
+
+rc_list_trees "$@" | awk -F '\t' -v probe="$rc_probe" -v most="$rc_most" '
+  function answer(key, line) { print probe " " keys[key] "\t" line }
+
+  # An account that does not exist yet has no id, which is a difference too.
+  function other_account(kind, stated, found) {
+    return stated != "" && (stated ~ /^[0-9]+$/ ? stated : ids[kind, stated]) "" != found ""
+  }
+
+  function differs(key,    mode) {
+    if ($6 == "" && NF == 6) return 0
+    mode = $2 == "d" ? directory_modes[key] : file_modes[key]
+    return (mode != "" && mode + 0 != $5 + 0) || other_account("user", owners[key], $3) || other_account("group", groups[key], $4)
+  }
+
+  BEGIN {
+    for (key = 1; key < ARGC; key++) {
+      keys[key] = ARGV[key]
+      split(keys[key], fields, ":")
+      owners[key] = fields[1]
+      groups[key] = fields[2]
+      directory_modes[key] = fields[3]
+      file_modes[key] = fields[4]
+      path = substr(keys[key], index(keys[key], "/"))
+      keys_of[path, ++key_count[path]] = key
+    }
+    ARGC = 1
+  }
+  /^(user|group):/ { split($0, fields, ":"); ids[fields[1], fields[2]] = fields[4]; next }
+  $2 == "failed" { for (place = 1; place <= key_count[$1]; place++) answer(keys_of[$1, place], "/"); next }
+  {
+    for (place = 1; place <= key_count[$1]; place++) {
+      key = keys_of[$1, place]
+      # A directory that differs stands for everything below it.
+      if (reported[key] >= most + 0 || (key in skipped && index($6, skipped[key]) == 1) || !differs(key)) continue
+      name = NF > 6 ? $6 "?" : $6
+      reported[key]++
+      skipped[key] = name "/"
+      answer(key, name)
+    }
+  }' "$@"

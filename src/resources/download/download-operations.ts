@@ -25,7 +25,7 @@ export interface Unpacked {
   readonly key: string;
 }
 
-/** Answers with the unpacked version, then `created` if rollcall made the directory, then each modified `./path`. */
+/** Answers with the unpacked version, then `created` if rollcall made the directory, then `unreadable` or each modified `./path`. */
 export const UNPACKED = defineProbe({
   name: "unpacked",
   script: probeScript,

@@ -17,6 +17,7 @@ import { error, pathProblems } from "../paths/path-problems.ts";
 import { compareRegularFile, observePath, pathQuestions, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
 import { onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
 import type { Unpacked } from "./download-operations.ts";
 import {
   downloadFile,
@@ -68,7 +69,7 @@ type DownloadRecord = z.output<typeof schema>;
 export const download: ResourceType<DownloadRecord> = {
   type: "download",
   summary: "A file or an unpacked archive from a URL, pinned by its checksum.",
-  query: "lstat and sha256sum of the files; for each archive, one sha256sum over the files that it brought",
+  query: "lstat and sha256sum of the downloaded files, and of the files that archives brought",
   docs: {
     example: `- type: download
   url: https://releases.example.org/shop-1.4.0.tar.gz
@@ -150,6 +151,7 @@ function compareArchive(record: DownloadRecord, facts: NodeFacts, context: Compa
   const found = facts.paths.get(path)?.found ?? null;
   if (obstacle !== null || version === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
   if (version !== versionOf(record)) return drifted("write", ["content"]);
+  if (lines.includes("unreadable")) return unsatisfiable("unreadable");
   const modified = undeclared(
     lines.flatMap((line) => (line.startsWith("./") ? path + line.slice(1) : [])),
     context,

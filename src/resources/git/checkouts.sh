@@ -1,10 +1,42 @@
 # Reports the commit and the changed files of checkouts. A key is "UNTRACKED PATH", where UNTRACKED is no or normal.
-for rc_key; do
-  cd -P "${rc_key#* }" && [ -e .git ] || continue
-  rc_ignored=no
-  [ "${rc_key%% *}" = no ] || rc_ignored=traditional
-  rc_my_as_owner git --git-dir=.git --work-tree=. --no-optional-locks -c core.fsmonitor= -c core.fileMode=false -c core.quotePath=false \
-    status --porcelain=v2 --branch --no-renames --untracked-files="${rc_key%% *}" --ignored="$rc_ignored" |
-    head -n 500 | while IFS= read -r rc_line; do rc_answer "$rc_key" "$rc_line"; done
-done
-cd / || return
+# git obeys a checkout's own configuration, so it must run as the owner. Each owner's checkouts are therefore one batch.
+
+# git reads one repository per process. The owner is checked again, because the directory may have been replaced.
+# shellcheck disable=SC2016
+rc_status_script='
+for key; do
+  printf "@%s\n" "$key"
+  cd -P "${key#* }" && [ -O . ] || continue
+  ignored=no
+  [ "${key%% *}" = no ] || ignored=traditional
+  git --git-dir=.git --work-tree=. --no-optional-locks -c core.fsmonitor= -c core.fileMode=false -c core.quotePath=false \
+    status --porcelain=v2 --branch --no-renames --untracked-files="${key%% *}" --ignored="$ignored"
+done'
+
+# UID:GID KEY...
+rc_read_checkouts_of() {
+  rc_ids=$1
+  shift
+  for rc_key; do
+    shift
+    case $rc_owners in *"
+$rc_ids ${rc_key#* }
+"*) [ ! -e "${rc_key#* }/.git" ] || set -- "$@" "$rc_key" ;; esac
+  done
+  [ $# -gt 0 ] || return 0
+  {
+    rc_timeout=$((30 * $#))
+    cd -P "${1#* }" && rc_my_as_owner sh -c "$rc_status_script" sh "$@"
+  } | awk -v probe="$rc_probe" '
+    BEGIN {
+      for (place = 1; place < ARGC; place++) lines_left[ARGV[place]] = 500
+      ARGC = 1
+    }
+    /^@/ { key = substr($0, 2); next }
+    lines_left[key]-- > 0 { print probe " " key "\t" $0 }' "$@"
+}
+
+rc_owners="
+$(for rc_key; do printf '%s\0' "${rc_key#* }"; done | xargs -0 stat -L -c '%u:%g %n')
+"
+for rc_ids in $(printf '%s' "$rc_owners" | cut -d ' ' -f 1 | sort -u); do rc_read_checkouts_of "$rc_ids" "$@"; done

@@ -118,7 +118,7 @@ const restoreCheckout = defineOperation<{ readonly path: string; readonly commit
 export const git: ResourceType<GitRecord> = {
   type: "git",
   summary: "A checkout of one commit of a git repository.",
-  query: "lstat of the directories; `git status` of each checkout, as its owner",
+  query: "lstat of the directories; one shell for each owner, which runs `git status` in that owner's checkouts",
   docs: {
     example:
       "- type: git\n  repo: https://git.example.org/shop.git\n  path: /srv/shop\n  commit: 4b1f0c2e9d7a35868c0de1f2a3b4c5d6e7f80912",

@@ -3,7 +3,8 @@
 rc_sshd_settings() {
   # -T needs the privilege separation directory. -G does not, but only exists since OpenSSH 9.3.
   set -- -C "user=$1,host=unknown.invalid,addr=192.0.2.1"
-  sshd -T "$@" || sshd -G "$@"
+  # Without the lists of algorithms the result fits into a pipe, so dash needs no process to read it for each account.
+  { sshd -T "$@" || sshd -G "$@"; } | grep -v '^[a-z]*algorithms '
 }
 
 rc_key_file() {
@@ -51,7 +52,7 @@ rc_account_state() {
       '!'*) rc_answer "$rc_key" 'password locked' ;;
       '$'*) rc_answer "$rc_key" 'password set' ;;
     esac
-    if [ "${rc_expiry:-0}" -gt 0 ] && [ "$rc_expiry" -le $(($(date +%s) / 86400)) ]; then
+    if [ "${rc_expiry:-0}" -gt 0 ] && [ "$rc_expiry" -le $((${rc_epoch_seconds:=$(date +%s)} / 86400)) ]; then
       rc_answer "$rc_key" 'expired yes'
     fi
   done </etc/shadow
