@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fileViolations } from "./architecture/files.ts";
 import { importViolations, PURE_FOLDERS, type SourceFile } from "./architecture/imports.ts";
+import { typeNameViolations } from "./architecture/type-names.ts";
 
 const code = /\.(ts|mts|mjs|sh)$/;
 const repository: SourceFile[] = ["src", "test"]
@@ -20,6 +21,20 @@ describe("the map of src/README.md", () => {
     expect(include.filter((entry) => !entry.endsWith(".d.ts")).sort()).toEqual(there.sort());
   });
   it("holds for every file", () => expect(fileViolations(repository)).toEqual([]));
+});
+
+describe("resource types", () => {
+  it("are not recognised by name outside the catalogue", () => expect(typeNameViolations(repository)).toEqual([]));
+
+  it.each([
+    'record.type === "file"',
+    'item.resource.type !== "link"',
+    'type === "systemd_unit"',
+    "switch (record.type) {",
+    'const ONCE: ReadonlySet<ResourceTypeName> = new Set(["patch"]);',
+  ])("are recognised by name in: %s", (text) => {
+    expect(typeNameViolations([{ path: "src/plan/a.ts", text }])).toHaveLength(1);
+  });
 });
 
 describe("the guard itself", () => {

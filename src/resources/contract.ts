@@ -156,6 +156,17 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   readonly guards?: true;
   /** Applying it may create or overwrite anything, so later resources are compared again afterwards. */
   readonly hasSideEffects?: true;
+  /** It is applied once instead of being kept, so a difference does not mean that someone changed the node. */
+  readonly appliesOnce?: true;
+  /** It needs neither systemd nor GNU tools. */
+  readonly runsOnMacos?: true;
+  /**
+   * The keys that digests contain even while they have their default, because release 0.1.0 hashed them that way.
+   * This is a stored format: never add to it, and never change one of these defaults.
+   */
+  readonly alwaysHashed?: readonly string[];
+  /** The id of one instance of a loop, if default ids would collide. `entryId` is the id that the loop itself states. */
+  loopId?(fields: Readonly<Record<string, unknown>>, entryId: string): string | null;
   /** What it puts on a node that other resources build on. */
   readonly provides?: "file" | "directory" | "package" | "account" | "group";
   /** What the plan shows beside the verb, such as a link's target. Empty: nothing. */

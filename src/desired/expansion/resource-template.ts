@@ -1,9 +1,9 @@
 import { cached, Identities } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { sha256Hex } from "../../kit/digest.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports.ts";
 import type { Declared } from "../../resources/contract.ts";
+import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
@@ -157,9 +157,8 @@ export class ResourceTemplate {
         ? this.#renderer.shared(value.flatMap((id) => aliases.get(String(id)) ?? id))
         : value,
     );
-    // A command's default id is the start of its text, which the instances of a loop often share.
-    if (fields.id === null && fields.type === "command" && fields.creates === undefined)
-      fields.id = `${this.alias.replace(/^command:.*/, "command")}-${sha256Hex(JSON.stringify([fields.run, fields.user, fields.cwd])).slice(0, 8)}`;
+    if (fields.id === null)
+      fields.id = RESOURCE_CATALOGUE.find(({ type }) => type === fields.type)?.loopId?.(fields, this.alias) ?? null;
     const content = this.#inlineContent(scope, item);
     const resources = cached(this.#checked, this.#identities.keyOf([...Object.values(fields), content]), () =>
       this.#check({ ...fields, content }),

@@ -43,6 +43,9 @@ const KEYS: ReadonlyMap<string, string> = new Map(
   }),
 );
 
+/** Keys that also take a list in Ansible, and our key for the list. */
+const LIST_KEYS: ReadonlyMap<string, string> = new Map([["package.name", "names"]]);
+
 export function ansibleTypeHint(module: string): string | undefined {
   const type = TYPES.get(module.replace(/^ansible\.\w+\./, ""));
   return type === undefined ? undefined : `For Ansible's ${module}, write type: ${type}.`;
@@ -51,8 +54,8 @@ export function ansibleTypeHint(module: string): string | undefined {
 /** Names the key to use where a resource of this type was written as in Ansible. */
 export function withAnsibleHint(diagnostic: Diagnostic, type: string): Diagnostic {
   const key = diagnostic.key.split(".").at(-1) ?? "";
-  if (diagnostic.code === "wrong-type" && type === "package" && key === "name")
-    return { ...diagnostic, hint: "For several packages, write names: [a, b]." };
+  const listKey = diagnostic.code === "wrong-type" ? LIST_KEYS.get(`${type}.${key}`) : undefined;
+  if (listKey !== undefined) return { ...diagnostic, hint: `For several ${type}s, write ${listKey}: [a, b].` };
   const ours = diagnostic.code === "unknown-key" ? (KEYS.get(`${type}.${key}`) ?? KEYS.get(key)) : undefined;
   return ours === undefined ? diagnostic : { ...diagnostic, hint: `For Ansible's ${key}, write ${ours}.` };
 }

@@ -3,32 +3,22 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { ResourceRecord } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 
-/**
- * The keys that digests contain even while they have their default, because release 0.1.0 hashed them that way.
- * This table is a stored format: never add to it, and never change one of these defaults.
- */
-const ALWAYS_HASHED: Readonly<Record<string, readonly string[]>> = {
-  role: ["requires", "mutually_exclusive", "mode", "risk", "on_release", "rollout"],
-  package: ["version", "state"],
-  file: ["mode", "owner", "group", "state", "template", "create_only"],
-  directory: ["mode", "owner", "group", "state"],
-  systemd_unit: ["restart_on", "reload_on"],
-  env: ["vars", "mode", "owner", "group", "state"],
-  command: ["idempotent"],
-  user: ["system", "state"],
-};
-
 /** A resource record as digests contain it. */
 export function digestedRecord(record: ResourceRecord): Readonly<Record<string, unknown>> {
-  return digestForm(record.type, resourceType(record.type).schema, record);
+  const { alwaysHashed = [], schema } = resourceType(record.type);
+  return digestForm(alwaysHashed, schema, record);
 }
 
 /**
  * Drops every later key that has its default. Otherwise a release that adds a key would change the digests of
  * unchanged files, roll out every role again, and void the operators' claims.
  */
-export function digestForm(name: string, schema: z.ZodType, value: object): Readonly<Record<string, unknown>> {
-  const defaults = laterDefaults(name, schema);
+export function digestForm(
+  alwaysHashed: readonly string[],
+  schema: z.ZodType,
+  value: object,
+): Readonly<Record<string, unknown>> {
+  const defaults = laterDefaults(alwaysHashed, schema);
   return Object.fromEntries(
     Object.entries(value).filter(([key, field]) => !defaults.has(key) || defaults.get(key) !== stableJson(field)),
   );
@@ -36,13 +26,13 @@ export function digestForm(name: string, schema: z.ZodType, value: object): Read
 
 const defaultsCache = new WeakMap<z.ZodType, ReadonlyMap<string, string>>();
 
-function laterDefaults(name: string, schema: z.ZodType): ReadonlyMap<string, string> {
+function laterDefaults(alwaysHashed: readonly string[], schema: z.ZodType): ReadonlyMap<string, string> {
   const cached = defaultsCache.get(schema);
   if (cached !== undefined) return cached;
   const defaults = new Map<string, string>();
   for (const [key, field] of Object.entries(shapeOf(schema))) {
     const { data } = z.safeParse(field, undefined);
-    if (data !== undefined && !ALWAYS_HASHED[name]?.includes(key)) defaults.set(key, stableJson(data));
+    if (data !== undefined && !alwaysHashed.includes(key)) defaults.set(key, stableJson(data));
   }
   defaultsCache.set(schema, defaults);
   return defaults;

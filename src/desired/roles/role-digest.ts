@@ -4,6 +4,9 @@ import { roleSchema } from "../schema/role.ts";
 import { digestedRecord, digestForm } from "./digest-form.ts";
 import type { RoleFile } from "./read-role.ts";
 
+/** Release 0.1.0 hashed these keys even with their defaults. Never add one, or change one of the defaults. */
+const ALWAYS_HASHED = ["requires", "mutually_exclusive", "mode", "risk", "on_release", "rollout"];
+
 /**
  * The unit digest of a role (DESIGN §3.2): lower-case hex SHA-256 over its manifest, defaults filled in, and the digests
  * of the files it ships. Comments and the order of keys do not count; everything that is read does.
@@ -23,7 +26,7 @@ function digested({ resources, complete: _complete, ...manifest }: RoleFile) {
   );
   files.sort((a, b) => (String(a.source) < String(b.source) ? -1 : 1));
   return {
-    ...digestForm("role", roleSchema, manifest),
+    ...digestForm(ALWAYS_HASHED, roleSchema, manifest),
     resources: resources.map(({ declared: { record, only } }) => ({ ...digestedRecord(record), only })),
     files,
   };

@@ -96,7 +96,7 @@ export function nodeWork(
 function runsOn({ unit, resources }: Assignment, { os, claims, declines }: Node): boolean {
   if (os !== "macos") return true;
   return (
-    resources.some(({ record }) => record.type === "procedure") &&
+    resources.some(({ record }) => resourceType(record.type).runsOnMacos) &&
     ![...claims, ...declines].some((one) => one.unit === unit)
   );
 }

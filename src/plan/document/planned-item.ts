@@ -136,15 +136,14 @@ function isOnlyRestart({ params, reasons }: Finding): boolean {
   return due && reasons.every((reason) => DUE_REASONS.has(reason));
 }
 
-/** What parcels do is no state to keep: where it is missing, nobody has changed anything. */
-const ONCE: ReadonlySet<ResourceTypeName> = new Set(["procedure", "patch", "upgrade", "upgrade_config"]);
-
 export function isOverwriting({ basis, kind, type }: Pick<PlannedItem, "basis" | "kind" | "type">): boolean {
-  return basis === "audit" && (kind === "change" || kind === "create") && !ONCE.has(type);
+  return basis === "audit" && (kind === "change" || kind === "create") && !resourceType(type).appliesOnce;
 }
 
 export function readAndDiffered(type: ResourceTypeName): string {
-  return ONCE.has(type) ? "as it was last read" : "changed on the node since the last run; will be overwritten";
+  return resourceType(type).appliesOnce
+    ? "as it was last read"
+    : "changed on the node since the last run; will be overwritten";
 }
 
 /** One line, the same for nodes that are alike. */
@@ -162,7 +161,7 @@ function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefo
     case "audit":
       return readAndDiffered(resource.record.type);
     case "unknown":
-      return declaredBefore && !ONCE.has(resource.record.type)
+      return declaredBefore && !resourceType(resource.record.type).appliesOnce
         ? "the last applied version is no longer in git; will be overwritten"
         : "not applied here; shown as if nothing exists yet";
     case "desired":

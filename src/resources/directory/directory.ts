@@ -68,6 +68,7 @@ type Found = NonNullable<PathFact["found"]>;
 
 export const directory: ResourceType<DirectoryRecord> = {
   type: "directory",
+  alwaysHashed: ["mode", "owner", "group", "state"],
   replay: replayPath,
   provides: "directory",
   summary:

@@ -41,6 +41,7 @@ const schema = z
 /** An environment file as systemd's EnvironmentFile= reads it (host-state §2, §3; DESIGN §3.2). */
 export const env: ResourceType<EnvRecord> = {
   type: "env",
+  alwaysHashed: ["vars", "mode", "owner", "group", "state"],
   replay: replayPath,
   provides: "file",
   summary: "An environment file for systemd's EnvironmentFile=, with secrets by reference.",

@@ -82,6 +82,7 @@ type Found = NonNullable<PathFact["found"]>;
 /** A regular file, bytes and all (host-state §2, §3; DESIGN §3.2). */
 export const file: ResourceType<FileRecord> = {
   type: "file",
+  alwaysHashed: ["mode", "owner", "group", "state", "template", "create_only"],
   replay: replayPath,
   provides: "file",
   summary: "A regular file: its content, mode, owner and group, or its absence.",

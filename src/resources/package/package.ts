@@ -73,6 +73,7 @@ const schema = z
 /** An apt package (host-state §2, §3; DESIGN §3.2). */
 export const packageType: ResourceType<PackageRecord> = {
   type: "package",
+  alwaysHashed: ["version", "state"],
   replay: replayPackage,
   provides: "package",
   summary: "An apt or dnf package: installed in any version or an exact one, or absent.",

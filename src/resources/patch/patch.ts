@@ -15,6 +15,7 @@ const EVIDENCE_LENGTH = 3500;
  */
 export const patch: ResourceType<PatchRecord> = {
   type: "patch",
+  appliesOnce: true,
   summary: "Installs the package updates that are available now, once.",
   query: "the receipt that the node wrote when no update was left",
   docs: {

@@ -10,6 +10,8 @@ import { type Reading, verificationOf } from "./verify.ts";
 
 export const procedure: ResourceType<ProcedureRecord> = {
   type: "procedure",
+  appliesOnce: true,
+  runsOnMacos: true,
   summary: "What a parcel does on one node: verify, apply where that fails, verify again.",
   query: "what verify reads, or its exit status",
   docs: PROCEDURE_DOCS,

@@ -73,6 +73,7 @@ const schema = z
 /** A unit of systemd, of the system or of a user (host-state §2, §3; DESIGN §3.2). */
 export const systemdUnit: ResourceType<UnitRecord> = {
   type: "systemd_unit",
+  alwaysHashed: ["restart_on", "reload_on"],
   summary: "A systemd unit: started or stopped, enabled at boot or not, restarted when its files change.",
   query: "systemctl show and is-enabled of all units of a manager; lstat of unit_file",
   docs: UNIT_DOCS,

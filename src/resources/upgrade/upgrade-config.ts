@@ -8,6 +8,7 @@ import type { UpgradeConfigRecord } from "./upgrade-record.ts";
 
 export const upgradeConfig: ResourceType<UpgradeConfigRecord> = {
   type: "upgrade_config",
+  appliesOnce: true,
   replay: replayPath,
   summary: "A config file that an upgrade changes.",
   query: "its checksum",

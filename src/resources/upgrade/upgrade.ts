@@ -13,6 +13,7 @@ import { ACTION_NAMES, GLANCE_MS, UNSEEN, type UpgradeRecord } from "./upgrade-r
 /** A new version of a running service, in place (DESIGN §3.5): eight actions, each with its time-out and its way back. */
 export const upgrade: ResourceType<UpgradeRecord> = {
   type: "upgrade",
+  appliesOnce: true,
   replay: replayService,
   summary: "A new version of a running service, or new configs for the version that runs.",
   query: "checksums of program and configs, the state of the service, and the version of the running process",

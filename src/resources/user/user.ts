@@ -72,6 +72,7 @@ const schema = z
 /** A local account. Accounts of a directory service are not managed. */
 export const user: ResourceType<UserRecord> = {
   type: "user",
+  alwaysHashed: ["system", "state"],
   provides: "account",
   summary: "A system or login account: its uid, home, shell, groups and the keys that may log in as it.",
   query: "/etc/passwd, /etc/group, sshd's effective settings, and every key file that sshd reads for the account",

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import * as z from "zod";
-
 import { digestForm } from "../../../src/desired/roles/digest-form.ts";
 import { boolean } from "../../../src/model/scalar.ts";
+import { resourceType } from "../../../src/resources/index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "rollcall-digests-"));
 const git = (...words) => execFileSync("git", ["-C", folder, ...words], { encoding: "utf8" });
@@ -39,7 +39,7 @@ it("hashes a later key only when it differs from its default", () => {
       tags: z.array(z.string()).default([]),
     })
     .transform((record) => record);
-  const digested = (written) => digestForm("file", schema, schema.parse(written));
+  const digested = (written) => digestForm(resourceType("file").alwaysHashed, schema, schema.parse(written));
   expect(digested({})).toEqual({ mode: "0644" });
   expect(digested({ backup: "false" })).toEqual({ mode: "0644" });
   expect(digested({ backup: "true", tags: ["a"] })).toEqual({ mode: "0644", backup: true, tags: ["a"] });
