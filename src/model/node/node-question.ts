@@ -35,6 +35,8 @@ export interface SecretTextQuestion {
   readonly prefixes: readonly string[];
   /** Lines, or runs of lines, that are recognized by their hashes. They are not sent to the node. */
   readonly expected: readonly string[];
+  /** The whole file as rollcall writes it. Only its hash is sent, and a file that has this hash is not read by line. */
+  readonly whole?: string | undefined;
 }
 
 export interface CheckQuestion {
@@ -98,6 +100,7 @@ export function mergeQuestions(parts: readonly NodeQuestions[]): NodeQuestions {
     path,
     prefixes: all.flatMap(({ prefixes }) => prefixes),
     expected: all.flatMap(({ expected }) => expected),
+    whole: all[0]?.whole,
   }));
   return {
     ...(secretTexts.length === 0 ? {} : { secretTexts }),

@@ -79,7 +79,12 @@ export const env: ResourceType<EnvRecord> = {
 };
 
 /** The usual spellings of each assignment count as equal, so that a file which somebody else wrote can be adopted. */
-function secretText({ record: { path, vars }, secrets, marked }: Declared<EnvRecord>): SecretTextQuestion | null {
+function secretText({
+  record: { path, vars },
+  secrets,
+  marked,
+  content,
+}: Declared<EnvRecord>): SecretTextQuestion | null {
   if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
   const expected = Object.entries(vars).flatMap(([name, written]) => {
     const value = typeof written === "string" ? written : (secrets?.valueOf(written.secret_ref) ?? "");
@@ -89,7 +94,8 @@ function secretText({ record: { path, vars }, secrets, marked }: Declared<EnvRec
       ...["", '"', "'"].map((mark) => `${name}=${mark}${value}${mark}`),
     ];
   });
-  return { path, prefixes: [], expected: expected.flatMap((line) => [line, `${line} `, `${line}\r`]) };
+  const whole = content === null ? undefined : new TextDecoder().decode(content.bytes());
+  return { path, prefixes: [], whole, expected: expected.flatMap((line) => [line, `${line} `, `${line}\r`]) };
 }
 
 /** The file as it must be, once every secret is known; without one of them there is no content, and nothing is written. */

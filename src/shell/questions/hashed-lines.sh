@@ -30,3 +30,22 @@ rc_cut_assignment() {
   esac
   case $rc_shown in *[!A-Za-z0-9_=\#]*) rc_shown='' ;; esac
 }
+
+# FILE...: hashes all of them with one process, for rc_is_whole.
+rc_hash_files() {
+  for rc_path; do
+    shift
+    [ ! -f "$rc_path" ] || [ -L "$rc_path" ] || set -- "$@" "$rc_path"
+  done
+  rc_file_sums=''
+  [ $# -eq 0 ] || rc_file_sums="
+$(sha256sum -- "$@" 2>/dev/null)
+"
+}
+
+# INDEX FILE SHA256: prints `INDEX whole` if the file has this hash, and fails otherwise.
+rc_is_whole() {
+  case $rc_file_sums in *"
+$3  $2
+"*) echo "$1 whole" ;; *) return 1 ;; esac
+}

@@ -6,10 +6,12 @@ import FUNCTIONS from "./hashed-lines.sh";
 
 /** Reads files without sending their secrets, which sudo's session log would record. */
 export function renderHashedLines(questions: readonly SecretTextQuestion[]): string {
-  const calls = questions.map(
-    ({ path, prefixes }, index) => `rc_hashed_lines ${index} ${[path, ...prefixes].map(quote).join(" ")}`,
-  );
-  return [FUNCTIONS, ...calls].join("\n");
+  const calls = questions.map(({ path, prefixes, whole }, index) => {
+    const byLine = `rc_hashed_lines ${index} ${[path, ...prefixes].map(quote).join(" ")}`;
+    return whole === undefined ? byLine : `rc_is_whole ${index} ${quote(path)} ${sha256Hex(whole)} || ${byLine}`;
+  });
+  const known = questions.filter(({ whole }) => whole !== undefined).map(({ path }) => quote(path));
+  return [FUNCTIONS, `rc_hash_files ${known.join(" ")}`, ...calls].join("\n");
 }
 
 interface Line {
@@ -28,11 +30,12 @@ export function parseHashedLines(
       .map((line) => line.split(" ")),
     ([index]) => index,
   );
-  return questions.map(({ path, expected }, index) => {
+  return questions.map(({ path, expected, whole }, index) => {
     const lines = (byFile.get(String(index)) ?? []).map(([, hash = "", ...words]) => ({
       hash,
       shown: words.join(" "),
     }));
+    if (whole !== undefined && lines[0]?.hash === "whole") return [path, new TextEncoder().encode(whole)];
     return [path, lines.pop()?.hash === "end" ? new TextEncoder().encode(restored(lines, expected)) : null];
   });
 }

@@ -1,6 +1,7 @@
 import ssh2 from "ssh2";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { Transport } from "../../../src/ports.ts";
+import { givenSecrets } from "../../engine/given-secrets.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { applyFleet, checkFleet, fleetWorks } from "../loop-run.ts";
@@ -32,6 +33,7 @@ function sized(count: number): string {
       { type: "directory", path: `/srv/sized/${number}/gone`, state: "absent" },
       { type: "file", path: `/srv/sized/${number}/f`, content: "x" },
       { type: "env", path: `/srv/sized/${number}/env`, vars: { A: String(number) } },
+      { type: "env", path: `/srv/sized/${number}/secret`, vars: { A: "1", T: { secret_ref: "env:T" } } },
 
       { type: "systemd_unit", name: `absent-${number}.service`, state: "stopped" },
     ]),
@@ -48,11 +50,11 @@ function sized(count: number): string {
 }
 
 // host-state/8.many-resources, rollout-model/5.verify-first
-test("round trips and processes are as many for 400 resources as for ten, of all types", async () => {
+test("round trips and processes are as many for 400 resources as for ten", async () => {
   const exec = vi.spyOn(ssh2.Client.prototype, "exec");
   const costs: number[] = [];
   for (const count of [1, 60]) {
-    const works = fleetWorks([node], { sized: sized(count) });
+    const works = fleetWorks([node], { sized: sized(count) }, givenSecrets({ "env:T": "a secret" }));
     const trips = async (work: () => Promise<unknown>): Promise<number> => {
       exec.mockClear();
       await work();
