@@ -14,6 +14,7 @@ import type {
   ResourceType,
   WrittenResource,
 } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { attributeFinding, missingFolder, withAttributeDefaults } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
@@ -26,9 +27,12 @@ import { unsatisfiable } from "../unsatisfiable.ts";
 import type { DirectoryContent } from "./directory-content.ts";
 import { contentEffects, contentQuestions, describeContent, withContent } from "./directory-content.ts";
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
+import { parentOperations } from "./parent-operations.ts";
 
 export interface DirectoryRecord extends PathDeclaration, DirectoryContent {
   readonly source?: string | undefined;
+  readonly parents?: boolean | undefined;
+  readonly force?: boolean | undefined;
   readonly type: "directory";
 }
 
@@ -39,6 +43,11 @@ const schema = z
     path: absolutePath.describe("Absolute path of the directory, without //, /./ or /../."),
     mode: mode.optional().meta({ default: "0755" }).describe('Octal, quoted: "0755".'),
     ...statedOwnerKeys,
+    parents: boolean
+      .optional()
+      .describe(
+        "true: also create missing parent directories, with the same mode, owner and group. Existing ones are left alone. Only a rollback removes them.",
+      ),
     source: sourcePath
       .optional()
       .describe(
@@ -48,6 +57,11 @@ const schema = z
       .optional()
       .describe(
         "true: remove everything in it that no role of the node declares. With `state: absent`, remove it with its content.",
+      ),
+    force: boolean
+      .optional()
+      .describe(
+        "true, with `state: absent` and `purge`: also remove a file or a link at this path. A link's target stays.",
       ),
     recurse: boolean
       .optional()
@@ -80,8 +94,7 @@ export const directory: ResourceType<DirectoryRecord> = {
   problems: ({ record }) => [...pathProblems(record.path), ...contentProblems(record)],
   ...pathOwner,
   expand,
-  describe: (record, finding) =>
-    finding.verb === "remove" && record.purge ? "with all that it contains" : describeContent(record, finding),
+  describe,
   readsEarlier: ({ purge }) => purge === true,
   questions: (record) => ({
     ...NO_QUESTIONS,
@@ -94,9 +107,25 @@ export const directory: ResourceType<DirectoryRecord> = {
   actions: (resource, finding, facts) => singleAction(finding.verb, effects(resource, finding, facts)),
 };
 
+function describe(record: DirectoryRecord, finding: Finding): string {
+  if (finding.verb === "remove") return record.purge ? "with all that it contains" : "";
+  const parents = finding.verb === "install" && record.parents ? "with any missing parents" : "";
+  return [parents, describeContent(record, finding)].filter((part) => part !== "").join("; ");
+}
+
 const SYSTEM_DIRECTORY = /^\/(s?bin|boot|etc|home|lib\w*|root|run|usr(\/(s?bin|lib\w*|share))?|var(\/lib)?)$/;
 
-function contentProblems({ path, purge, recurse, source, file_mode, state }: DirectoryRecord): readonly Problem[] {
+function contentProblems({
+  path,
+  purge,
+  recurse,
+  source,
+  file_mode,
+  state,
+  force,
+}: DirectoryRecord): readonly Problem[] {
+  if (force && !(purge && state === "absent"))
+    return [error("invalid-value", "force", "force only applies to a removal", "add state: absent and purge: true")];
   if ((purge || recurse) && SYSTEM_DIRECTORY.test(path))
     return [
       error(
@@ -128,7 +157,15 @@ function expand(
   const fileMode = file_mode ?? (recurse ? bits : undefined);
   return [
     ...[...new Set([path, ...parents])].map(
-      (one): WrittenResource => ({ type: "directory", path: one, mode: bits, owner, group, ...options }),
+      (one): WrittenResource => ({
+        type: "directory",
+        path: one,
+        mode: bits,
+        owner,
+        group,
+        ...options,
+        ...(one === path && record.parents ? { parents: "true" } : {}),
+      }),
     ),
     ...names.map(
       (name): WrittenResource => ({
@@ -171,16 +208,15 @@ function compare({ record }: Declared<DirectoryRecord>, facts: NodeFacts, contex
   if (fact === undefined) return unsatisfiable("not-observed");
   if (record.state === "absent") return compareAbsent(record, fact.found, context);
   const wanted = effective(record, facts);
-  const own =
-    fact.found === null
-      ? (missingFolder(record.path, facts, context) ?? install(wanted))
-      : comparePresent(wanted, fact.found);
+  const obstacle = record.parents ? null : missingFolder(record.path, facts, context);
+  const own = fact.found === null ? (obstacle ?? install(wanted)) : comparePresent(wanted, fact.found);
   return withContent(own, record, facts, context);
 }
 
 /** Only an empty directory is removed; one that something before this empties is judged again afterwards. */
 function compareAbsent(record: DirectoryRecord, found: PathFact["found"], context: CompareContext): Finding | null {
   if (found === null) return null;
+  if (record.force && found.type !== "other") return drifted("remove", ["exists"]);
   if (found.type === "link") return unsatisfiable("link-in-the-way");
   if (found.type !== "directory") return unsatisfiable("special-in-the-way");
   const inside = `path:${record.path}/`;
@@ -217,5 +253,6 @@ function effects({ record }: Declared<DirectoryRecord>, finding: Finding, facts:
   // An earlier step may create the directory together with its content.
   const due =
     record.recurse && finding.verb === "install" ? { ...finding, params: { except: [], ...finding.params } } : finding;
-  return [own, ...contentEffects(record, due)];
+  const parents = record.parents ? parentOperations(effective(record, facts), facts) : [];
+  return [...parents, own, ...contentEffects(record, due)];
 }

@@ -9,7 +9,7 @@ export function folderQuestions(path: string): readonly PathQuestion[] {
   return foldersAbove(path).map((folder) => ({ path: folder, hash: false, entries: false }));
 }
 
-function foldersAbove(path: string): readonly string[] {
+export function foldersAbove(path: string): readonly string[] {
   const folder = folderOf(path);
   return folder === "/" ? [] : [...foldersAbove(folder), folder];
 }

@@ -1,0 +1,42 @@
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
+import { defineOperation } from "../../shell/operations/contract.ts";
+import { renderEffect } from "../../shell/operations/index.ts";
+import { quote } from "../../shell/text.ts";
+import { makeDirectory, removeDirectory } from "../../simulation/files/file-effects.ts";
+import type { OwnedPath } from "../paths/path-comparison.ts";
+import { standsAt } from "../paths/path-comparison.ts";
+import { foldersAbove } from "../paths/unsafe-path.ts";
+
+interface Parent {
+  readonly path: string;
+  /** Equal rollback steps run only once. This keeps them apart, so that a shared parent goes after its last child. */
+  readonly child: string;
+}
+
+/** Creates the directories above a path that do not exist yet, outermost first. */
+export function parentOperations(child: OwnedPath, facts: NodeFacts): readonly NodeEffect[] {
+  return foldersAbove(child.path)
+    .filter((path) => !standsAt(path, facts))
+    .map((path) => makeParent({ ...child, path, child: child.path }));
+}
+
+/** An earlier step may have created the directory since the node was read, and then decides its attributes. */
+const makeParent = defineOperation<OwnedPath & Parent>("make-parent", {
+  shell: (parent) => `[ ! -d ${quote(parent.path)} ] || return 0\n${renderEffect({ do: "make-directory", ...parent })}`,
+  functions: [FILE_FUNCTIONS],
+  simulate: (node, parent) =>
+    node.files.follow(parent.path)?.type === "directory"
+      ? null
+      : makeDirectory(node, { do: "make-directory", ...parent }),
+  inverse: ({ path, child }) => [{ phase: "path", effect: removeEmptyParent({ path, child }) }],
+});
+
+const removeEmptyParent = defineOperation<Parent>("remove-empty-parent", {
+  shell: ({ path }) => `[ -n "$(find ${quote(path)} -maxdepth 0 -type d -empty 2>/dev/null)" ] || return 0
+${renderEffect({ do: "remove-directory", path })}`,
+  functions: [FILE_FUNCTIONS],
+  simulate: (node, { path }) => (node.files.isEmpty(path) ? removeDirectory(node, path) : null),
+  inverse: () => [],
+});
