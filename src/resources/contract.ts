@@ -212,6 +212,11 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   expand?(record: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
   /** It changes part of a file that it does not own. */
   readonly editsPath?: true;
+  /** The lines that it keeps in that file, and a test for other lines that it would replace or delete. */
+  editedLines?(resource: Declared<R>): {
+    readonly wanted: readonly string[];
+    readonly displaces: ((line: string) => boolean) | null;
+  };
   /** Its operations depend on what is found, so the node is read again after an earlier package or command. */
   readsEarlier?(record: R): boolean;
   /** A new connection must confirm its change. */

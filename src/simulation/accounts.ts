@@ -13,6 +13,8 @@ export function setAccount(node: MemoryNode, effect: EffectOf<"set-account">): E
   node.accounts.set(name, {
     shell: shell ?? known?.shell ?? (system ? "/usr/sbin/nologin" : "/bin/bash"),
     uid: effect.uid ?? known?.uid,
+    group: effect.group ?? known?.group,
+    comment: effect.comment ?? known?.comment,
     groups: [...new Set([...(groups ?? []), ...(groups === null || effect.appends ? (known?.groups ?? []) : [])])],
   });
   if (isNew && needsHome) putFolders(node, folder);
@@ -30,8 +32,9 @@ export function accountFile(node: MemoryNode, path: string): string | undefined 
   const numbers = new Map([...node.groups].map((group, index) => [group, node.gids.get(group) ?? index]));
   if (path === "/etc/passwd") {
     const rows = [...node.users].map(([name, home], index) => {
-      const shell = node.accounts.get(name)?.shell ?? "/bin/bash";
-      return `${name}:x:${node.accounts.get(name)?.uid ?? index}:${numbers.get(name) ?? 0}::${home}:${shell}\n`;
+      const { uid = index, group = name, comment = "", shell = "/bin/bash" } = node.accounts.get(name) ?? {};
+      const gid = /^\d+$/.test(group) ? group : (numbers.get(group) ?? 0);
+      return `${name}:x:${uid}:${gid}:${comment}:${home}:${shell}\n`;
     });
     return rows.join("");
   }

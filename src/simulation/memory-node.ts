@@ -27,7 +27,13 @@ export class MemoryNode {
   /** Login → what was said of its account; others have a shell and no further group. */
   readonly accounts = new Map<
     string,
-    { readonly uid?: number | undefined; readonly shell: string; readonly groups: readonly string[] }
+    {
+      readonly uid?: number | undefined;
+      readonly group?: string | undefined;
+      readonly comment?: string | undefined;
+      readonly shell: string;
+      readonly groups: readonly string[];
+    }
   >();
   /** Group → its number, where one was declared. */
   readonly gids = new Map<string, number>();

@@ -25,6 +25,7 @@ const TYPES: ReadonlyMap<string, string> = new Map(
 const KEYS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     dest: "path",
+    firstmatch: "occurrence",
     insertafter: "after",
     insertbefore: "before",
     loop: "for_each",
@@ -33,6 +34,11 @@ const KEYS: ReadonlyMap<string, string> = new Map(
     with_items: "for_each",
     "block.block": "content",
     "command.cmd": "run",
+    "command.chdir": "cwd",
+    "command.environment": "env",
+    "cron.hour": "schedule",
+    "cron.minute": "schedule",
+    "cron.special_time": "schedule",
     "cron.job": "run",
     "directory.src": "source",
     "download.checksum": "sha256",

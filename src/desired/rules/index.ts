@@ -20,7 +20,7 @@ import { repeatedNames } from "./repeated-names.ts";
 import { requirements, requiresCycles, rolloutOrder } from "./requirements.ts";
 import { resourceIds } from "./resource-ids.ts";
 import { listedSecrets, resourceProblems } from "./resource-problems.ts";
-import { auditChecks, editedFiles, notifiedUnits } from "./resource-references.ts";
+import { auditChecks, editedFiles, notifiedUnits, opposedEdits, pathsBelowLinks } from "./resource-references.ts";
 import type { Rule } from "./rule.ts";
 import { drainHosts, stageMembers } from "./stages.ts";
 import { templates } from "./templates.ts";
@@ -63,6 +63,8 @@ const RESOURCE_RULES: readonly Rule[] = [
   conflicts,
   notifiedUnits,
   editedFiles,
+  opposedEdits,
+  pathsBelowLinks,
   auditChecks,
   unloadedNetwork,
 ];

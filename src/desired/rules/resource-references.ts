@@ -1,8 +1,10 @@
+import { groupBy } from "../../kit/group-by.ts";
 import { some } from "../../kit/text.ts";
 import { judgeStep } from "../../proof/proof.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
-import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { linkTarget } from "../../simulation/files/file-tree.ts";
 import type { Draft } from "../draft.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
 
@@ -40,15 +42,62 @@ export const editedFiles: Rule = (draft) => {
       const path = declaredPath(declared);
       const owner = everyResource(draft)
         .filter((other) => declaredPath(other) === path && ownsContent(other))
-        .find((other) => {
-          const nodes = new Set(nodesOf(other));
-          return nodesOf(declared).some((node) => nodes.has(node));
-        });
+        .find((other) => shareNode(other, declared, nodesOf));
       if (owner === undefined) return [];
       return at(entry, ["resources", index, "path"], {
         code: "conflicting-resources",
         message: `the role ${owner.role} declares the whole content of ${path}`,
         hint: "Make the change there, or give that file create_only: true.",
+      });
+    }),
+  );
+};
+
+/** Two edits of one file that undo each other would never converge. */
+export const opposedEdits: Rule = (draft) => {
+  const nodesOf = nodeFinder(draft);
+  const edits = draft.roles.flatMap((entry) =>
+    entry.value.resources.flatMap(({ index, declared }) => {
+      const type = resourceType(declared.record.type);
+      const lines = type.editedLines?.(declared);
+      return lines === undefined ? [] : { entry, index, declared, claims: type.claims(declared.record), ...lines };
+    }),
+  );
+  return [...groupBy(edits, ({ declared }) => declaredPath(declared)).values()].flatMap((ofFile) =>
+    ofFile.flatMap(({ entry, index, declared, claims, displaces }) => {
+      if (displaces === null) return [];
+      const opposed = ofFile
+        // Resources with the same claim are already reported as a conflict.
+        .filter((other) => !other.claims.some((claim) => claims.includes(claim)) && other.wanted.some(displaces))
+        .find((other) => shareNode(other.declared, declared, nodesOf))?.declared;
+      if (opposed === undefined) return [];
+      return at(entry, ["resources", index], {
+        code: "conflicting-resources",
+        message: `this would replace or delete what ${opposed.record.id} of the role ${opposed.role} writes`,
+        hint: "Make match more specific, or keep only one of the two.",
+      });
+    }),
+  );
+};
+
+/** When the link changes, such a path names one file for the plan and the rollback, and another for the change itself. */
+export const pathsBelowLinks: Rule = (draft) => {
+  const nodesOf = nodeFinder(draft);
+  const links = everyResource(draft).flatMap((link) => {
+    const path = declaredPath(link);
+    if (path === null || !("target" in link.record) || !isDeclaredPresent(link)) return [];
+    return { link, prefix: `${path}/`, target: linkTarget(path, String(link.record.target)) };
+  });
+  if (links.length === 0) return [];
+  return draft.roles.flatMap((entry) =>
+    entry.value.resources.flatMap(({ index, declared }) => {
+      const path = declaredPath(declared) ?? "";
+      const above = links.find(({ link, prefix }) => path.startsWith(prefix) && shareNode(link, declared, nodesOf));
+      if (above === undefined) return [];
+      return at(entry, ["resources", index, "path"], {
+        code: "conflicting-resources",
+        message: `${path} leads through ${above.link.record.id} of the role ${above.link.role}`,
+        hint: `Write the real path: ${above.target}/${path.slice(above.prefix.length)}`,
       });
     }),
   );
@@ -81,6 +130,11 @@ function nodeFinder(draft: Draft): (resource: Declared) => readonly string[] {
     byRole ??= nodesByRole(draft);
     return meetOn([resource, resource], byRole.get(resource.role) ?? [], draft).map(({ stem }) => stem);
   };
+}
+
+function shareNode(one: Declared, other: Declared, nodesOf: ReturnType<typeof nodeFinder>): boolean {
+  const nodes = new Set(nodesOf(one));
+  return nodesOf(other).some((node) => nodes.has(node));
 }
 
 function startsUnit({ record }: Declared, name: string): boolean {

@@ -178,13 +178,24 @@ function stillDiffers(entry: DriftEntry, done: Done): string {
   const why = entry.finding.reasons.map((reason) =>
     done.steps.length === 0 ? reason : (AFTER_STEPS[reason] ?? reason),
   );
-  const differs = `${entry.item.resource.id} ${how}: ${why.join(", ")}`;
+  const differs = `${entry.item.resource.id} ${how}: ${why.join(", ")}${explanation(entry)}`;
   return logged === "" ? differs : `${differs}; its log ends with: ${logged}`;
+}
+
+/** The code of an obstacle does not say what to do about it, but its type's documentation does. */
+function explanation({ resource, finding }: DriftEntry): string {
+  const documented = resourceType(resource.record.type).docs.reasons.find(
+    ({ severity, codes }) => severity === "error" && codes.includes(finding.reasons[0] ?? ""),
+  );
+  return finding.severity === "error" && documented !== undefined ? ` (${documented.means})` : "";
 }
 
 /** What a reason means where all steps went well. */
 const AFTER_STEPS: Readonly<Record<string, string>> = {
   "verify-fails": "verify-fails; either apply does something else, or verify reads the wrong place",
+  "unless-fails":
+    "unless-fails; either run does not make the check pass, or the check reads a changed resource that run_on must list",
+  "live-value": "live-value; the kernel adjusted the value, or a later parameter reset it",
 };
 
 /** What a failed service said last itself; nothing of what systemd says about it (DESIGN §3.2). */

@@ -5,6 +5,8 @@ export const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"] as const;
 
 export interface Account {
   readonly uid: number;
+  readonly gid: number;
+  readonly comment: string;
   /** Its own group, by name where it has one. */
   readonly group: string;
   readonly home: string;
@@ -19,10 +21,14 @@ export function accountOf(name: string, { texts }: Pick<NodeFacts, "texts">): Ac
   if (users === undefined || groups === undefined || users === null || groups === null) return undefined;
   const row = users.find(([login]) => login === name);
   if (row === undefined) return null;
-  const [, , uid = "", gid = "", , home = "", shell = ""] = row;
+  const [, , uid = "", gid = "", comment = "", home = "", shell = ""] = row;
   const member = groups.filter(([, , , members = ""]) => members.split(",").includes(name));
   return {
-    ...{ uid: Number(uid), home, shell },
+    uid: Number(uid),
+    gid: Number(gid),
+    comment,
+    home,
+    shell,
     group: groups.find(([, , id]) => id === gid)?.[0] ?? gid,
     groups: member.map(([group = ""]) => group).sort(),
   };

@@ -61,6 +61,9 @@ export type NodeEffect =
       readonly groups: readonly string[] | null;
       readonly needsHome: boolean;
       readonly uid?: number;
+      /** The primary group, by name or number. */
+      readonly group?: string;
+      readonly comment?: string;
       /** Keeps memberships that `groups` does not list. */
       readonly appends?: true;
       /** Neither value matches any password, but sshd without PAM refuses even keys for `!`. */

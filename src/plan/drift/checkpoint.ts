@@ -1,3 +1,4 @@
+import { isWithin } from "../../kit/paths.ts";
 import { TEXT_LIMIT } from "../../model/node/node-question.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -17,10 +18,31 @@ export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly 
   const resources = roles
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
     .flatMap((role) => role.resources.filter(({ record }) => !isHealthCheck(record)));
+  const checkpoints = [afterSideEffects(resources, acted), afterPathChange(resources, acted)].filter((at) => at !== -1);
+  // Independent units come last, and may require what is deferred.
+  const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));
+  return checkpoints.length === 0 ? [] : [...resources.slice(Math.min(...checkpoints)), ...independents];
+}
+
+/** An edit keeps the content and attributes that it finds, so it must see what another type has done to its file. */
+function afterPathChange(resources: readonly Declared[], acted: ReadonlySet<Declared>): number {
+  const changed: string[] = [];
+
+  for (const [index, resource] of resources.entries()) {
+    const path = declaredPath(resource);
+    if (path === null) continue;
+    const { editsPath } = resourceType(resource.record.type);
+    if (editsPath && changed.some((earlier) => isWithin(path, earlier))) return index;
+    if (!editsPath && acted.has(resource)) changed.push(path);
+  }
+  return -1;
+}
+
+function afterSideEffects(resources: readonly Declared[], acted: ReadonlySet<Declared>): number {
   const first = resources.findIndex(
     (one) => acted.has(one) && (resourceType(one.record.type).hasSideEffects === true || movesKeyFiles(one)),
   );
-  if (first === -1) return [];
+  if (first === -1) return -1;
   // Neighbours of one type stay together, so that adjacent packages remain one transaction.
   const isInBatch = (index: number): boolean => {
     const end = resources.findIndex((one, at) => at > index && acted.has(one));
@@ -33,14 +55,11 @@ export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly 
         )
     );
   };
-  const checkpoint = resources.findIndex(
+  return resources.findIndex(
     (one, index) =>
       index > first &&
       (resourceType(one.record.type).readsEarlier?.(one.record) === true || (!acted.has(one) && !isInBatch(index))),
   );
-  // Independent units come last, and may require what is deferred.
-  const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));
-  return checkpoint === -1 ? [] : [...resources.slice(checkpoint), ...independents];
 }
 
 /** Later accounts get their keys where the new settings of sshd look for them. */

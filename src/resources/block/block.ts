@@ -48,8 +48,7 @@ export const block: ResourceType<BlockRecord> = {
       {
         codes: ["broken-markers"],
         severity: "error",
-        means:
-          "a marker is missing, repeated or out of order, so the block's extent is unknown; fix the lines that follow",
+        means: "a marker is missing, repeated or out of order, so the block's extent is unknown; fix the listed lines",
       },
     ],
   },
@@ -58,11 +57,12 @@ export const block: ResourceType<BlockRecord> = {
     ...editProblems(record),
     ...requiredWhenPresent(record, "content"),
     ...markers(record)
-      .filter((marker) => record.content?.split("\n").includes(marker))
+      .filter((marker) => record.content?.split(/\r?\n/).includes(marker))
       .map(() => error("invalid-value", "content", "the content contains the block's own marker", "remove that line")),
   ],
-  claims: (record) => [`block:${record.path} ${markers(record)[0]}`],
-  stands: ({ record }, facts) => fileLines(record.path, facts).includes(markers(record)[0]),
+  claims: (record) => [`block:${record.path} ${markers(record)[0].trim()}`],
+  stands: ({ record }, facts) =>
+    fileLines(record.path, facts).some((line) => line.trim() === markers(record)[0].trim()),
   removal: ({ path, name, marker, state }) =>
     state === "absent" ? null : { path, name, ...(marker === undefined ? {} : { marker }), state: "absent" },
   ...fileEditor(edit),
@@ -71,7 +71,7 @@ export const block: ResourceType<BlockRecord> = {
 };
 
 function markers({ name, marker = `# {mark} rollcall ${name}` }: BlockRecord): readonly [string, string] {
-  return [marker.replace("{mark}", "BEGIN"), marker.replace("{mark}", "END")];
+  return [marker.replaceAll("{mark}", "BEGIN"), marker.replaceAll("{mark}", "END")];
 }
 
 function edit({ record, content }: Declared<BlockRecord>, lines: readonly string[]): Edit {
@@ -79,10 +79,12 @@ function edit({ record, content }: Declared<BlockRecord>, lines: readonly string
   const text = new TextDecoder().decode(content?.bytes() ?? new Uint8Array());
   const body = text === "" ? [] : text.replace(/\r?\n$/, "").split(/\r?\n/);
   const wanted = record.state === "absent" ? [] : [begin, ...body, end];
-  const at = lines.flatMap((line, index) => (line === begin || line === end ? index : []));
+  // An editor or formatter may have indented the markers, which must not produce a second block.
+  const isMarker = (index: number, marker: string): boolean => lines[index]?.trim() === marker.trim();
+  const at = [...lines.keys()].filter((index) => isMarker(index, begin) || isMarker(index, end));
   const [start, last = -1] = at;
   if (start === undefined) return wanted.length === 0 ? [] : [insertion(record, lines, wanted)];
-  if (at.length !== 2 || lines[start] !== begin || lines[last] !== end) return { reason: "broken-markers", at };
+  if (at.length !== 2 || !isMarker(start, begin) || !isMarker(last, end)) return { reason: "broken-markers", at };
   const isSame = lines.slice(start, last + 1).join("\n") === wanted.join("\n");
   return isSame ? [] : [{ start, count: last + 1 - start, lines: wanted }];
 }

@@ -28,7 +28,9 @@ const schema = z
   .strictObject({
     type: z.literal("command"),
     ...commonKeys,
-    run: validateCommand.describe("Shell lines, run by sh with stdin closed."),
+    run: validateCommand.describe(
+      "Shell lines, run by sh with `LC_ALL=C` and stdin closed. The last exit status counts, so begin a script with `set -e`.",
+    ),
     creates: absolutePath.optional().describe("A path that the command creates. It runs only while that is missing."),
     unless: validateCommand
       .optional()
@@ -37,7 +39,7 @@ const schema = z
       ),
     run_on: z
       .array(text)
-      .min(1)
+
       .optional()
       .describe(
         "Ids of resources above. The command also runs when one of them changes, even if that run is interrupted.",
@@ -85,6 +87,7 @@ export const command: ResourceType<CommandRecord> = {
   schema,
   problems: ({ record }, siblings) => [
     ...conditionProblems(record),
+    ...(record.creates?.includes("*") ? [CREATES_PATTERN] : []),
     ...triggerProblems(record, siblings),
     ...inlineSecrets("env", record.env ?? {}),
   ],
@@ -252,6 +255,14 @@ const CREATES_MISSING = error(
   "rollcall cannot tell whether this command has run",
   "add creates: /path, unless: with a check, run_on: with what triggers it, or idempotent: false with a reason",
 );
+const CREATES_PATTERN: Problem = {
+  code: "invalid-value",
+  severity: "warning",
+  key: "creates",
+  message: "creates is a literal path, so * is not a wildcard",
+  hint: "for a pattern, write unless: ls -d PATTERN",
+};
+
 const REASON_MISSING = error(
   "reason-missing",
   "idempotent",

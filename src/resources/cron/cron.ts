@@ -4,10 +4,11 @@ import { account } from "../../model/scalar.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
-import { commonKeys, environmentName, presence, singleLine, withDefaultId } from "../common-keys.ts";
-import type { ResourceType } from "../contract.ts";
-import { requiredWhenPresent } from "../key-problems.ts";
+import { commonKeys, environmentName, presence, withDefaultId } from "../common-keys.ts";
+import type { Problem, ResourceType } from "../contract.ts";
+import { inlineSecrets, requiredWhenPresent } from "../key-problems.ts";
 import { standsAt } from "../paths/path-comparison.ts";
+import { error } from "../paths/path-problems.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
 import {
   compareRegularFile,
@@ -34,8 +35,13 @@ const schema = z
       .string()
       .refine(isCronSchedule, 'must be five fields such as "30 2 * * mon-fri", or a keyword such as "@daily"')
       .optional()
-      .describe("Five cron fields, or a keyword such as `@daily`."),
-    run: singleLine.max(900).optional().describe("One line of shell. A `%` needs no escaping."),
+      .describe("Five cron fields, or a keyword such as `@daily`. At the end of a range, write Sunday as 7."),
+    run: z
+      .string()
+      .regex(/^[^\0\r\n]+\n?$/, "must be one line; put a longer script in a file")
+      .overwrite((text) => text.replace(/\n$/, ""))
+      .optional()
+      .describe("One line of shell. A `%` needs no escaping, and `\\%` also means `%`, as in a crontab."),
     user: account.default("root").describe("The user who runs it."),
     env: z
       .record(environmentName, z.string().regex(/^[^\p{Cc}"]*$/u, "must be one line without double quotes"))
@@ -49,11 +55,38 @@ type CronRecord = z.output<typeof schema>;
 
 const DAEMONS = ["/usr/sbin/cron", "/usr/sbin/crond", "/lib/systemd/system/cron.target"] as const;
 
+/** cron truncates or ignores a longer command. */
+const COMMAND_BYTES = 990;
+
+/**
+ * Debian's cron turns two backslashes into one and cronie does not. Such a command is therefore written with octal
+ * escapes, which both leave alone.
+ */
+function cronCommand(run: string): string {
+  const shell = run.replace(/\\[\\%]/g, (pair) => (pair === "\\%" ? "%" : pair));
+  if (!shell.includes("\\\\")) return shell.replaceAll("%", "\\%");
+  const octal = shell.replace(/[\\%']/g, (sign) => `\\${sign.charCodeAt(0).toString(8).padStart(3, "0")}`);
+  return `eval "$(printf '${octal}')"`;
+}
+
+function problems(record: CronRecord): readonly Problem[] {
+  const size = new TextEncoder().encode(cronCommand(record.run ?? "")).length;
+  const message = `the escaped command has ${size} bytes, and cron's limit is ${COMMAND_BYTES}`;
+  return [
+    ...requiredWhenPresent(record, "schedule", "run"),
+    ...(size > COMMAND_BYTES ? [error("invalid-value", "run", message, "put it in a script, and run that")] : []),
+    ...inlineSecrets("env", record.env ?? {}).map((problem) => ({
+      ...problem,
+      hint: "every user can read a cron job: keep the secret in a file that the job reads, and rotate it",
+    })),
+  ];
+}
+
 function fileOf({ name, schedule, run = "", user, env = {}, state }: CronRecord): RegularFile {
   const variables = Object.entries(env)
     .map(([key, value]) => `${key}="${value}"\n`)
     .sort();
-  const text = `${variables.join("")}${schedule} ${user} ${run.replace(/\\?%/g, "\\%")}\n`;
+  const text = `${variables.join("")}${schedule} ${user} ${cronCommand(run)}\n`;
   return generatedFile(`/etc/cron.d/rollcall-${name}`, state === "absent" ? null : text);
 }
 
@@ -72,7 +105,11 @@ export const cron: ResourceType<CronRecord> = {
     example:
       '- type: cron\n  name: backup\n  schedule: "30 2 * * *"\n  user: postgres\n  run: pg_dumpall >/var/backups/db/$(date +%F).sql',
     verbs: [
-      { verb: "write", does: "writes the job's file", params: {} },
+      {
+        verb: "write",
+        does: "writes the job's file; to keep the daemon running, declare its `systemd_unit`",
+        params: {},
+      },
       { verb: "remove", does: "removes the job's file", params: {} },
     ],
     reasons: [
@@ -85,7 +122,7 @@ export const cron: ResourceType<CronRecord> = {
     ],
   },
   schema,
-  problems: ({ record }) => requiredWhenPresent(record, "schedule", "run"),
+  problems: ({ record }) => problems(record),
   claims: (record) => [`path:${fileOf(record).path}`],
   stands: ({ record }, facts) => standsAt(fileOf(record).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),

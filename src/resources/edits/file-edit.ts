@@ -12,7 +12,8 @@ import { presence } from "../common-keys.ts";
 import type { CompareContext, Declared, Finding, Problem, ResourceRecord, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { exclusiveKeys } from "../key-problems.ts";
-import { notRegular } from "../paths/path-comparison.ts";
+import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
+import { missingFolder, notRegular, standsAt } from "../paths/path-comparison.ts";
 import {
   DIRECTORY_IN_THE_WAY,
   EXISTS_REASON,
@@ -34,6 +35,7 @@ export interface EditRecord extends ResourceRecord {
   readonly path: string;
   readonly after?: string | undefined;
   readonly before?: string | undefined;
+  readonly occurrence?: "first" | "last" | undefined;
   readonly create: boolean;
   readonly validate?: string | undefined;
   readonly state: "present" | "absent";
@@ -66,7 +68,7 @@ export const linePattern = z
     }
   });
 
-function compile(pattern: string): RegExp {
+export function compile(pattern: string): RegExp {
   return pattern.startsWith("(?i)") ? new RegExp(pattern.slice(4), "i") : new RegExp(pattern);
 }
 
@@ -75,13 +77,22 @@ export function matchingLines(lines: readonly string[], pattern: string): number
   return lines.flatMap((line, index) => (expression.test(line) ? index : []));
 }
 
+/** Ansible's keywords would match no line here, so the text would silently be appended. */
+const anchor = linePattern
+  .refine((pattern) => pattern !== "BOF", 'must be a regular expression: for the top of the file, write before: "^"')
+  .refine((pattern) => pattern !== "EOF", "must be a regular expression: for the end of the file, leave the key out");
+
 export const editKeys = {
-  after: linePattern
+  after: anchor
     .optional()
     .describe("New text goes after the last line that matches this expression. Without a match it is appended."),
-  before: linePattern
+  before: anchor
     .optional()
     .describe("New text goes before the first line that matches this expression. Without a match it is appended."),
+  occurrence: z
+    .enum(["first", "last"], { error: "must be first or last" })
+    .optional()
+    .describe("Which line to use when an expression matches several. Ansible uses the last."),
   create: boolean
     .prefault("false")
     .describe("true: create a missing file, owned by root with mode 0644, or 0600 for a secret."),
@@ -89,37 +100,68 @@ export const editKeys = {
   state: presence,
 };
 
-export function insertion({ after, before }: EditRecord, file: readonly string[], lines: readonly string[]): Splice {
-  const above = after === undefined ? undefined : matchingLines(file, after).at(-1);
-  const below = before === undefined ? undefined : matchingLines(file, before)[0];
-  return { start: above === undefined ? (below ?? file.length) : above + 1, count: 0, lines };
+export function occurrenceOf(indexes: readonly number[], which: "first" | "last"): number | undefined {
+  return indexes.at(which === "first" ? 0 : -1);
+}
+
+export function insertion(record: EditRecord, file: readonly string[], lines: readonly string[]): Splice {
+  const { after, before, occurrence = after === undefined ? "first" : "last" } = record;
+  const pattern = after ?? before;
+  const at = pattern === undefined ? undefined : occurrenceOf(matchingLines(file, pattern), occurrence);
+  if (at === undefined) return { start: file.length, count: 0, lines };
+  const [first, last] = enclosingBlock(file, at) ?? [at, at];
+  return { start: after === undefined ? first : last + 1, count: 0, lines };
+}
+
+/** Text that is inserted into a managed block would be deleted by that block's next apply. */
+function enclosingBlock(file: readonly string[], at: number): readonly [number, number] | null {
+  const first = file.findLastIndex((line, index) => index <= at && /\bBEGIN (rollcall|ANSIBLE MANAGED)\b/.test(line));
+  const begin = file[first];
+  const last = begin === undefined ? -1 : file.indexOf(begin.replace("BEGIN", "END"), first);
+  return last < at ? null : [first, last];
 }
 
 export function editProblems({ path, after, before }: EditRecord): readonly Problem[] {
   return [...pathProblems(path), ...exclusiveKeys({ after, before })];
 }
 
-/** Each line with its ending, as Latin-1 so that no byte is lost. */
-function rawLines(path: string, facts: NodeFacts): string[] {
+interface TextFile {
+  /** A byte order mark stays at the start of the file, and is not part of the first line. */
+  readonly mark: string;
+  /** Each line with its ending, as Latin-1 so that no byte is lost. */
+  readonly raw: readonly string[];
+  readonly lines: readonly string[];
+}
+
+const BYTE_ORDER_MARK = "\xef\xbb\xbf";
+
+/** Roles often edit dozens of lines in one file. */
+const parsedFiles = new WeakMap<Uint8Array, TextFile>();
+
+function textFile(path: string, facts: NodeFacts): TextFile {
   const bytes = facts.texts.get(path) ?? new Uint8Array();
-  return (
-    Array.from(bytes, (byte) => String.fromCharCode(byte))
-      .join("")
-      .match(/[^\n]*\n|[^\n]+/g) ?? []
-  );
+  const cached = parsedFiles.get(bytes);
+  if (cached !== undefined) return cached;
+  const text = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
+  const mark = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK : "";
+  const raw = text.slice(mark.length).match(/[^\n]*\n|[^\n]+/g) ?? [];
+  const file = { mark, raw, lines: raw.map((line) => textOf(line).replace(/\r?\n$/, "")) };
+  parsedFiles.set(bytes, file);
+  return file;
 }
 
 export function fileLines(path: string, facts: NodeFacts): readonly string[] {
-  return rawLines(path, facts).map((line) => textOf(line).replace(/\r?\n$/, ""));
+  return textFile(path, facts).lines;
 }
 
 function spliced(path: string, splices: readonly Splice[], facts: NodeFacts): FileContent {
-  const raw = rawLines(path, facts);
+  const file = textFile(path, facts);
+  const raw = [...file.raw];
   const ending = raw[0]?.endsWith("\r\n") ? "\r\n" : "\n";
   for (const { start, count, lines } of splices.toReversed())
     raw.splice(start, count, ...lines.map((line) => latin1Of(line) + ending));
   const ended = raw.map((line, index) => (line.endsWith("\n") || index === raw.length - 1 ? line : line + ending));
-  return byteContent(latin1Bytes(ended.join("")));
+  return byteContent(latin1Bytes(file.mark + ended.join("")));
 }
 
 /** The new content was computed from the old, so it must not overwrite what someone has written since. */
@@ -152,17 +194,24 @@ type Hooks =
   | "shownPath"
   | "shownContent"
   | "editsPath"
+  | "guards"
+  | "editedLines"
   | "readsEarlier";
 
 /** The parts of a type that follow from how it edits a file's lines. */
 export function fileEditor<R extends EditRecord>(
   edit: (resource: Declared<R>, lines: readonly string[]) => Edit,
+  displaces: (record: R) => ((line: string) => boolean) | null = () => null,
 ): Required<Pick<ResourceType<R>, Hooks>> {
   const editOf = (resource: Declared<R>, facts: NodeFacts): Edit =>
-    edit(resource, fileLines(resource.record.path, facts));
+    facts.texts.get(resource.record.path)?.includes(0)
+      ? { reason: "not-text", at: [] }
+      : edit(resource, fileLines(resource.record.path, facts));
   return {
     query: "lstat and the content of each file, up to 256 KiB",
     editsPath: true,
+    guards: true,
+    editedLines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.record) }),
     secretText: (resource) => secretText(resource, edit(resource, [])),
     readsEarlier: () => true,
     runs: validationRuns,
@@ -184,9 +233,13 @@ export function fileEditor<R extends EditRecord>(
   };
 }
 
+function insertedLines(edit: Edit): readonly string[] {
+  return "reason" in edit ? [] : edit.flatMap(({ lines }) => lines);
+}
+
 /** Lines are cut where a secret begins. Nothing tells the further lines of a long secret from others, so then all are cut. */
 function secretText({ record: { path }, content, shown }: Declared<EditRecord>, inEmptyFile: Edit): SecretTextQuestion {
-  const expected = "reason" in inEmptyFile ? [] : inEmptyFile.flatMap(({ lines }) => lines);
+  const expected = insertedLines(inEmptyFile);
   if (!content || !shown?.content) return { path, expected, prefixes: [] };
   const [filled = [], masked = []] = [content, shown.content].map((text) =>
     new TextDecoder().decode(text.bytes()).split("\n"),
@@ -204,21 +257,35 @@ function compareEdit(
   const found = facts.paths.get(path)?.found;
   if (found === undefined) return unsatisfiable("not-observed");
   if (found === null && state === "present" && !create && !context.earlierDrift) return unsatisfiable("file-missing");
+  const isBlocked = "reason" in edit || (found !== null && !facts.texts.get(path));
+  if (isBlocked && followsRemoval(path, context))
+    return state === "absent" ? drifted("remove", ["exists"]) : drifted("write", ["content"]);
   if (found !== null && !facts.texts.get(path)) return notRegular(found) ?? unsatisfiable("too-large");
   if ("reason" in edit)
     return unsatisfiable(edit.reason, ...edit.at.slice(0, 5).map((index) => `${path}:${index + 1}`));
   if (edit.length === 0) return null;
+  const obstacle = found === null ? missingFolder(path, facts, context) : null;
+  if (obstacle !== null) return obstacle;
   return state === "absent"
     ? drifted("remove", ["exists"])
     : drifted("write", [edit[0]?.count === 0 ? "missing" : "content"]);
 }
 
+/** An earlier removal may take the obstacle away, so the edit is decided when its turn comes. */
+function followsRemoval(path: string, { siblings, changingIds }: CompareContext): boolean {
+  return siblings.some(
+    (one) => changingIds.has(one.record.id) && declaredPath(one) === path && !isDeclaredPresent(one),
+  );
+}
+
 function editEffects({ record, marked }: Declared<EditRecord>, edit: Edit, facts: NodeFacts): readonly NodeEffect[] {
   const { path, create, validate } = record;
   if ("reason" in edit)
-    return [refuseEdit({ detail: `${edit.reason} in ${path}, lines ${edit.at.map((at) => at + 1).join(", ")}` })];
+    return [refuseEdit({ detail: [`${edit.reason} in ${path}`, ...edit.at.map((at) => `line ${at + 1}`)].join(", ") })];
   if (edit.length === 0) return [];
   const old = facts.texts.get(path) ?? null;
+  if (old === null && standsAt(path, facts))
+    return [refuseEdit({ detail: `${path} is too large, or not a regular file` })];
   if (old === null && !create)
     return [refuseEdit({ detail: `${path} does not exist; declare what creates it above, or set create: true` })];
   const content = spliced(path, edit, facts);
@@ -246,7 +313,7 @@ function editEffects({ record, marked }: Declared<EditRecord>, edit: Edit, facts
 export const EDIT_VERBS: readonly VerbDoc[] = [
   {
     verb: "write",
-    does: "inserts or replaces it; the file is replaced atomically and keeps its owner and mode",
+    does: "inserts or replaces it; the file is replaced atomically and keeps its owner, mode, line endings and all other bytes; new text is UTF-8",
     params: {},
   },
   { verb: "remove", does: "deletes it from the file", params: {} },
@@ -258,7 +325,9 @@ export const EDIT_REASONS: readonly ReasonDoc[] = [
   EXISTS_REASON,
   FILE_MISSING,
   { codes: ["too-large"], severity: "error", means: "the file is larger than 256 KiB, or changed while it was read" },
+  { codes: ["not-text"], severity: "error", means: "the file is binary or UTF-16; manage all of it as a `file`" },
   DIRECTORY_IN_THE_WAY,
-  ...PATH_OBSTACLES,
+  { codes: ["link-in-the-way"], severity: "error", means: "the path is a link; name the file that it points to" },
+  ...PATH_OBSTACLES.filter(({ codes }) => !codes.includes("link-in-the-way")),
   NOT_OBSERVED,
 ];

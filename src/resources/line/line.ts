@@ -5,6 +5,7 @@ import { commonKeys, withDefaultId } from "../common-keys.ts";
 import type { Declared, ResourceType } from "../contract.ts";
 import type { Edit } from "../edits/file-edit.ts";
 import {
+  compile,
   EDIT_REASONS,
   EDIT_VERBS,
   editKeys,
@@ -14,6 +15,7 @@ import {
   insertion,
   linePattern,
   matchingLines,
+  occurrenceOf,
 } from "../edits/file-edit.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 
@@ -25,9 +27,10 @@ const schema = z
     line: z
       .string()
       .max(4000)
-      .regex(/^[^\0\r\n]+$/, "must be one line; use a block for several")
+      .regex(/^[^\0\r\n]+\n?$/, "must be one line; use a block for several")
+      .overwrite((text) => text.replace(/\n$/, ""))
       .optional()
-      .describe("The whole line, without its ending."),
+      .describe("The whole line. Give it a `match` if its text may change later, or the old line stays in the file."),
     match: linePattern
       .optional()
       .describe(
@@ -50,7 +53,7 @@ export const line: ResourceType<LineRecord> = {
       {
         codes: ["ambiguous-match"],
         severity: "error",
-        means: "`match` fits several lines, whose numbers follow; make it more specific",
+        means: "`match` fits the listed lines; make it more specific, or set `occurrence`",
       },
     ],
   },
@@ -66,7 +69,7 @@ export const line: ResourceType<LineRecord> = {
   stands: (resource, facts) => locate(resource, fileLines(resource.record.path, facts)).length > 0,
   removal: ({ path, line: text = "", match, state }) =>
     state === "absent" ? null : { path, line: text, ...(match === undefined ? {} : { match }), state: "absent" },
-  ...fileEditor(edit),
+  ...fileEditor(edit, displaces),
   seed: (node, { path, match, line: text }, isLeaving) =>
     assumeFile(node, path, isLeaving ? `${match === undefined ? text : standIn(match)}\n` : ""),
 };
@@ -76,16 +79,26 @@ function standIn(match: string): string {
   return `(every line that matches ${match})`;
 }
 
+/** With `occurrence`, the line that is replaced depends on the order in the file, which only the node knows. */
+function displaces({ line: text, match, occurrence, state }: LineRecord): ((line: string) => boolean) | null {
+  const expression = match === undefined ? null : compile(match);
+  if (state === "absent") return (other) => other === text || expression?.test(other) === true;
+  return expression === null || occurrence !== undefined ? null : (other) => other !== text && expression.test(other);
+}
+
 function wantedLine({ record, content }: Declared<LineRecord>): string | undefined {
   return content === null ? record.line : new TextDecoder().decode(content.bytes());
 }
 
 function locate(resource: Declared<LineRecord>, lines: readonly string[]): readonly number[] {
-  const { match, state } = resource.record;
+  const { match, occurrence, state } = resource.record;
   const matching = match === undefined ? [] : matchingLines(lines, match);
   const texts = [wantedLine(resource), ...(match === undefined ? [] : [standIn(match)])];
   const equal = lines.flatMap((one, index) => (texts.includes(one) ? index : []));
-  if (state === "absent") return [...new Set([...matching, ...equal])].sort((a, b) => a - b);
+  const all = [...new Set([...matching, ...equal])].sort((a, b) => a - b);
+  if (state === "absent") return all;
+  // The declared line is a candidate even if `match` does not fit it. Otherwise each apply would replace one more line.
+  if (occurrence !== undefined) return all.filter((index) => index === occurrenceOf(all, occurrence));
   return matching.length > 0 ? matching : equal;
 }
 

@@ -31,7 +31,9 @@ const schema = z
   .strictObject({
     type: z.literal("link"),
     ...commonKeys,
-    path: absolutePath.describe("Absolute path of the link."),
+    path: absolutePath.describe(
+      "Absolute path of the link. Other resources must use the real path of anything below it.",
+    ),
     target: singleLine
       .optional()
       .describe("Where it points: absolute, or relative to the link's directory. It need not exist."),

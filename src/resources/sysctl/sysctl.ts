@@ -21,6 +21,8 @@ import {
 } from "../paths/regular-file.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
+import { isSameValue, kernelValue } from "./kernel-value.ts";
+import liveValues from "./live-values.sh";
 
 const schema = z
   .strictObject({
@@ -34,8 +36,9 @@ const schema = z
     value: z
       .string()
       .regex(/^[^\0\r\n]*$/, "must be one line")
+      .overwrite(kernelValue)
       .optional()
-      .describe("The value as the kernel prints it. The amount of whitespace does not matter."),
+      .describe("As in sysctl.conf. `true`, `yes` and `on` mean 1, and their opposites 0."),
     state: presence,
   })
   .transform(withDefaultId);
@@ -44,7 +47,7 @@ type SysctlRecord = z.output<typeof schema>;
 
 const LIVE = defineProbe({
   name: "sysctl",
-  script: `grep -H '' "$@" | while IFS= read -r rc_line; do rc_answer "\${rc_line%%:*}" "\${rc_line#*:}"; done`,
+  script: liveValues,
   simulate: (node, path) => [node.values.get(path) ?? "unknown"],
 });
 
@@ -52,17 +55,35 @@ function liveValue(path: string, facts: NodeFacts): string | undefined {
   return answerTo({ probe: LIVE, key: path }, facts)[0];
 }
 
+/** The probe's answer for a parameter that triggers an action, such as net.ipv4.route.flush. */
+const WRITE_ONLY = "(write-only)";
+
+/** Setting one of these zeroes the other, and the kernel refuses a zero for most, so a rollback sets the other. */
+const EXCLUSIVE_PAIRS = [
+  ["dirty_bytes", "dirty_ratio"],
+  ["dirty_background_bytes", "dirty_background_ratio"],
+  ["overcommit_kbytes", "overcommit_ratio"],
+].map((pair) => pair.map((name) => `/proc/sys/vm/${name}`));
+
+function coupledPaths(path: string): readonly string[] {
+  return EXCLUSIVE_PAIRS.find((pair) => pair.includes(path)) ?? [path];
+}
+
 const setLive = defineOperation<{ readonly path: string; readonly value: string }>("set-sysctl", {
   shell: ({ path, value }) =>
-    `printf '%s\\n' ${quote(value)} >${quote(path)} || [ "$(cat ${quote(path)})" = ${quote(value)} ] ||
-rc_fail write-failed ${quote(`the kernel does not accept "${value}" for ${path}`)}`,
+    `[ -f ${quote(path)} ] || { rc_fail write-failed ${quote(`${path} does not exist; check the name, or load its module first`)}; return 1; }
+printf '%s\\n' ${quote(value)} >${quote(path)} || [ "$(cat ${quote(path)})" = ${quote(value)} ] ||
+if [ -w ${quote(path)} ]; then rc_fail write-failed ${quote(`the kernel does not accept "${value}" for ${path}`)}
+else rc_fail read-only ${quote(`${path} is read-only; in a container, set it on the host`)}
+fi`,
   simulate: (node, { path, value }) => {
     node.values.set(path, value);
     return null;
   },
-  inverse: ({ path }, facts): Inverse => {
+  inverse: ({ path: changed }, facts): Inverse => {
+    const path = coupledPaths(changed).find((one) => (liveValue(one, facts) ?? "0") !== "0") ?? changed;
     const value = liveValue(path, facts);
-    return value === undefined ? [] : [{ phase: "path", effect: setLive({ path, value }) }];
+    return value === undefined || value === WRITE_ONLY ? [] : [{ phase: "path", effect: setLive({ path, value }) }];
   },
 });
 
@@ -87,7 +108,12 @@ export const sysctl: ResourceType<SysctlRecord> = {
       { verb: "remove", does: "removes the file; the live value stays until the next boot", params: {} },
     ],
     reasons: [
-      { codes: ["live-value"], severity: "drift", means: "the running kernel has another value" },
+      {
+        codes: ["live-value"],
+        severity: "drift",
+        means:
+          "the running kernel has another value; a parameter that resets others, such as net.ipv4.ip_forward, must come first",
+      },
       {
         codes: ["unknown-parameter"],
         severity: "error",
@@ -104,7 +130,7 @@ export const sysctl: ResourceType<SysctlRecord> = {
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   questions: (record) => ({
     ...pathQuestions(fileOf(record).path, { hash: true }),
-    probes: [{ probe: LIVE, key: procPath(record) }],
+    probes: coupledPaths(procPath(record)).map((key) => ({ probe: LIVE, key })),
   }),
   observe: ({ record }, facts) => ({
     value: liveValue(procPath(record), facts) ?? null,
@@ -123,9 +149,8 @@ export const sysctl: ResourceType<SysctlRecord> = {
 function compare({ record }: Declared<SysctlRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
   const stored = compareRegularFile(fileOf(record), facts, context);
   if (record.state === "absent") return stored;
-  const [live, wanted] = [liveValue(procPath(record), facts), record.value].map((value) =>
-    value?.trim().replace(/\s+/g, " "),
-  );
+  const live = liveValue(procPath(record), facts);
   if (live === undefined && !context.earlierDrift) return unsatisfiable("unknown-parameter");
-  return stored ?? (live === wanted ? null : drifted("write", ["live-value"]));
+  const isLive = live === WRITE_ONLY || (live !== undefined && isSameValue(record.name, record.value ?? "", live));
+  return stored ?? (isLive ? null : drifted("write", ["live-value"]));
 }

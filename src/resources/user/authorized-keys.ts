@@ -11,6 +11,7 @@ import { defaultHome, defaultKeyFile, type KeyFile, type Login, violatesStrictMo
 
 interface KeyHolder {
   readonly name: string;
+  readonly group?: string | undefined;
   readonly home?: string | undefined;
   readonly authorized_keys?: readonly string[] | undefined;
 }
@@ -69,7 +70,7 @@ export function keyEffects(
   // useradd may copy keys from /etc/skel, so a new account always gets its file.
   const isWritten = account === null || differing.includes(first);
   return [
-    ...(isWritten ? writeKeyFile(record, account?.group ?? record.name, first.path, text, facts) : []),
+    ...(isWritten ? writeKeyFile(record, record.group ?? account?.group ?? record.name, first.path, text, facts) : []),
     ...others.map(({ path }): NodeEffect => ({ do: "remove-file", path })),
   ];
 }

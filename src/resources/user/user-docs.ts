@@ -3,6 +3,8 @@ import type { ResourceDocs } from "../resource-docs.ts";
 
 const PARAMS = {
   uid: "as declared",
+  group: "as declared",
+  comment: "as declared",
   home: "as declared",
   shell: "as declared",
   groups: "as declared",
@@ -26,7 +28,7 @@ export const USER_DOCS: ResourceDocs = {
   ],
   reasons: [
     { codes: ["missing"], severity: "drift", means: "there is no such account" },
-    { codes: ["uid", "home", "shell", "groups"], severity: "drift", means: "it differs" },
+    { codes: ["uid", "group", "comment", "home", "shell", "groups"], severity: "drift", means: "it differs" },
     { codes: ["authorized_keys"], severity: "drift", means: "other keys may log in than those declared" },
     {
       codes: ["key-files"],

@@ -23,6 +23,8 @@ export interface UserRecord {
   readonly name: string;
   readonly system: boolean;
   readonly uid?: number | undefined;
+  readonly group?: string | undefined;
+  readonly comment?: string | undefined;
   readonly append?: boolean | undefined;
   /** Left out, as the next three: not ours to say. */
   readonly home?: string | undefined;
@@ -44,7 +46,7 @@ const schema = z
   .strictObject({
     type: z.literal("user"),
     ...commonKeys,
-    name: account.describe("Login name. A new account gets a group of the same name."),
+    name: account.describe("Login name."),
     system: boolean
       .prefault("false")
       .describe("true: a new account gets a system uid, no login shell and no home directory."),
@@ -52,6 +54,17 @@ const schema = z
       .refine((uid) => uid < 2 ** 32 - 1, "must be below 4294967295")
       .optional()
       .describe("Numeric user id. By default a new account gets one that no removed account had."),
+    group: account
+      .optional()
+      .describe(
+        "Primary group, by name or number; it must exist. By default a new account gets a group of its own name.",
+      ),
+    comment: z
+      .string()
+      .max(500)
+      .regex(/^[^:\p{Cc}]*$/u, "must be one line without a colon")
+      .optional()
+      .describe("Full name or description. Not managed when left out."),
     home: absolutePath.optional().describe("Home directory. Not managed when left out; files are not moved."),
     shell: absolutePath.optional().describe("Login shell. Not managed when left out."),
     groups: z
@@ -69,6 +82,8 @@ const schema = z
   })
   .transform((written): UserRecord => ({ ...written, id: written.id ?? `user:${written.name}` }));
 
+const PRIMARY_GROUP = "primary group ";
+
 /** A local account. Accounts of a directory service are not managed. */
 export const user: ResourceType<UserRecord> = {
   type: "user",
@@ -83,10 +98,16 @@ export const user: ResourceType<UserRecord> = {
     `user:${record.name}`,
     ...(record.authorized_keys === undefined ? [] : [`path:${defaultKeyFile(record)}`]),
   ],
-  grants: ({ groups = [], authorized_keys = [] }) => [...groups.map((group) => `group ${group}`), ...authorized_keys],
-  revokes: ({ state, groups, append, authorized_keys }, grant) =>
-    state === "absent" ||
-    (grant.startsWith("group ") ? groups !== undefined && append !== true : authorized_keys !== undefined),
+  grants: ({ group: primary, groups = [], authorized_keys = [] }) => [
+    ...(primary === undefined ? [] : [`${PRIMARY_GROUP}${primary}`]),
+    ...groups.map((group) => `group ${group}`),
+    ...authorized_keys,
+  ],
+  revokes: ({ state, group, groups, append, authorized_keys }, grant) => {
+    if (state === "absent") return true;
+    if (grant.startsWith(PRIMARY_GROUP)) return group !== undefined;
+    return grant.startsWith("group ") ? groups !== undefined && append !== true : authorized_keys !== undefined;
+  },
   admitsLogin: (record, facts) => {
     const account = accountOf(record.name, facts) ?? null;
     if (account === null || record.name === "root") return false;
@@ -142,6 +163,8 @@ function observe({ record }: Declared<UserRecord>, facts: NodeFacts): Observed |
   return {
     exists: true,
     ...(record.uid === undefined ? {} : { uid }),
+    ...(record.group === undefined ? {} : { group: found.group }),
+    ...(record.comment === undefined ? {} : { comment: found.comment }),
     home,
     shell,
     groups,
@@ -165,9 +188,9 @@ function compare({ record }: Declared<UserRecord>, facts: NodeFacts, context: Co
   if (record.state === "absent") return compareAbsent(found, login);
   const obstacle = keyObstacle(record, login);
   if (obstacle !== null) return obstacle;
-  const { uid, home, shell, groups, authorized_keys } = record;
+  const { uid, group, comment, home, shell, groups, authorized_keys } = record;
   if (found === null) {
-    const params = stated({ uid, home, shell, groups, authorized_keys });
+    const params = stated({ uid, group, comment, home, shell, groups, authorized_keys });
     return { verb: "install", severity: "drift", reasons: ["missing"], params };
   }
   if (home === undefined && authorized_keys !== undefined && found.home !== defaultHome(record))
@@ -188,10 +211,12 @@ function compareAbsent(found: Account | null, login: Login): Finding | null {
 }
 
 function difference(record: UserRecord, found: Account, login: Login, facts: NodeFacts): Finding | null {
-  const { uid, home, shell, groups, append, authorized_keys } = record;
+  const { uid, group, comment, home, shell, groups, append, authorized_keys } = record;
   const wantedGroups = [...(groups ?? []), ...(append === true ? found.groups : [])];
   const differing = stated({
     uid: uid === found.uid ? undefined : uid,
+    group: group === found.group || group === String(found.gid) ? undefined : group,
+    comment: comment === found.comment ? undefined : comment,
     home: home === found.home ? undefined : home,
     shell: shell === found.shell ? undefined : shell,
     groups: isSameSet(wantedGroups, found.groups) ? undefined : groups,
@@ -225,10 +250,10 @@ function stated(params: Readonly<Record<string, unknown>>): Readonly<Record<stri
   return Object.fromEntries(Object.entries(params).filter(([, value]) => value !== undefined));
 }
 
-const ACCOUNT_REASONS = ["missing", "uid", "home", "shell", "groups", "account-locked"];
+const ACCOUNT_REASONS = ["missing", "uid", "group", "comment", "home", "shell", "groups", "account-locked"];
 
 function effects({ record }: Declared<UserRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
-  const { name, system, uid, home = null, shell = null, append, authorized_keys } = record;
+  const { name, system, uid, group, comment, home = null, shell = null, append, authorized_keys } = record;
   const groups = (finding.params.groups as readonly string[] | undefined) ?? null;
   const login = loginOf(record, facts);
   if (finding.verb === "remove") return [{ do: "remove-account", name }, ...keyRemovals(name, login, facts)];
@@ -241,6 +266,8 @@ function effects({ record }: Declared<UserRecord>, finding: Finding, facts: Node
     groups,
     needsHome: !system || authorized_keys !== undefined,
     ...(uid === undefined ? {} : { uid }),
+    ...(group === undefined ? {} : { group }),
+    ...(comment === undefined ? {} : { comment }),
     ...(append === true ? { appends: true } : {}),
     ...(finding.reasons.includes("account-locked") ? { password: "*" } : {}),
   };

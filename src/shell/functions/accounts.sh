@@ -50,12 +50,17 @@ rc_my_check_uid() {
     rc_fail command-failed "uid $1 owns the files of a removed account in $rc_my_kept; choose another uid or delete them"
 }
 
-# NAME UID HOME SYSTEM OPTION...
+# NAME UID HOME SYSTEM GROUP OPTION...
 rc_my_add_account() {
   rc_my_user=$1 rc_my_wanted=${2:-$(rc_my_choose_uid "$1" "$3" "$4")}
   rc_my_check_uid "$2" "$3" || return 1
-  shift 4
-  if getent group -- "$rc_my_user" >/dev/null; then set -- "$@" --gid "$rc_my_user"; else set -- "$@" --user-group; fi
+  rc_my_primary=$5
+  shift 5
+  if [ -n "$rc_my_primary" ] || getent group -- "$rc_my_user" >/dev/null; then
+    set -- "$@" --gid "${rc_my_primary:-$rc_my_user}"
+  else
+    set -- "$@" --user-group
+  fi
   # No password matches "*". The default, "!", also blocks key logins where sshd does not use PAM.
   rc_timed useradd --password '*' ${rc_my_wanted:+--uid "$rc_my_wanted"} "$@" -- "$rc_my_user"
 }

@@ -9,10 +9,11 @@ import type { Inverse, Operations } from "./contract.ts";
 
 /** Creates or changes an account. A null value keeps the current one, or the node's default. */
 const setAccount: EffectBlock<"set-account"> = (effect) => {
-  const { name, system, home, shell, groups, needsHome, uid, appends, password } = effect;
+  const { name, system, home, shell, groups, needsHome, uid, group, comment, appends, password } = effect;
   const number = uid === undefined ? "" : String(uid);
   const directory = home ?? `/home/${name}`;
   const common = [
+    ...(comment === undefined ? [] : ["--comment", comment]),
     ...(home === null ? [] : ["--home", home]),
     ...(shell === null ? [] : ["--shell", shell]),
     ...(groups === null ? [] : ["--groups", groups.join(",")]),
@@ -21,6 +22,7 @@ const setAccount: EffectBlock<"set-account"> = (effect) => {
     ...common,
     ...(appends === true && groups !== null ? ["--append"] : []),
     ...(uid === undefined ? [] : ["--uid", number]),
+    ...(group === undefined ? [] : ["--gid", group]),
     ...(password === undefined ? [] : ["--password", password]),
   ];
   const created = [
@@ -32,14 +34,17 @@ const setAccount: EffectBlock<"set-account"> = (effect) => {
   return `if rc_my_account ${quote(name)}; then
 ${changed.length === 0 ? ":" : `rc_my_check_uid ${words(number, directory)} && rc_timed usermod ${words(...changed, "--", name)}`}
 else
-rc_my_add_account ${words(name, number, directory, system ? "yes" : "", ...created)}
+rc_my_add_account ${words(name, number, directory, system ? "yes" : "", group ?? "", ...created)}
 fi && rc_my_reopen_home ${quote(name)}`;
 };
 
 /** The home directory is kept, because it may hold the only copy of something. */
 const removeAccount: EffectBlock<"remove-account"> = ({ name }) => `rc_my_remove_account ${quote(name)}`;
 
-function accountBefore({ name, uid, password }: Extract<NodeEffect, { do: "set-account" }>, facts: NodeFacts): Inverse {
+function accountBefore(
+  { name, uid, group, comment, password }: Extract<NodeEffect, { do: "set-account" }>,
+  facts: NodeFacts,
+): Inverse {
   const was = accountOf(name, facts);
   if (was === undefined) return "changes an account that could not be read";
   if (was === null) return [{ phase: "gone", effect: { do: "remove-account", name } }];
@@ -53,6 +58,8 @@ function accountBefore({ name, uid, password }: Extract<NodeEffect, { do: "set-a
     groups,
     needsHome: false,
     ...(uid === undefined ? {} : { uid: was.uid }),
+    ...(group === undefined ? {} : { group: was.group }),
+    ...(comment === undefined ? {} : { comment: was.comment }),
     ...(password === undefined ? {} : { password: "!" as const }),
   } as const;
   return [{ phase: "account", effect }];

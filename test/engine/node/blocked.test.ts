@@ -60,7 +60,7 @@ describe("a role whose requirement failed", () => {
     expect(result.outcomes[0]).toMatchObject({
       outcome: "not-converged",
       message: expect.stringMatching(
-        /^file:\/closed\/a still differs.*directory-in-the-way; blocked: role edge, because gyrum-prober/,
+        /^file:\/closed\/a still differs.*directory-in-the-way \(the path is a directory\); blocked: role edge, because gyrum-prober/,
       ),
     });
     expect(["/etc/b", "/etc/c", "/etc/e"].map((path) => web.files.get(path) !== undefined)).toEqual([
