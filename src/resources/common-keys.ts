@@ -65,7 +65,16 @@ export const environmentName = z.string().regex(/^[A-Za-z_]\w*$/, "must be a var
 
 export const sourcePath = z
   .string()
-  .regex(/^(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+$/u, "must be a path below the role's files directory");
+  .regex(
+    /^(?!(?:.*\/)?\.{0,2}(?:\/|$))[^\\\p{Cc}]+$/u,
+    "must be a path below the role's files directory, without ./, ../ or a final /",
+  );
+
+export const relativePaths = z
+  .array(
+    z.string().regex(/^(?!(?:.*\/)?\.{0,2}(?:\/|$))\P{Cc}+$/u, "must be a relative path without ./, ../ or a final /"),
+  )
+  .optional();
 
 export function hasNoPassword(url: string): boolean {
   return !/^\w+:\/\/[^/@]*:[^/@]*@/.test(url);

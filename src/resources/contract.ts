@@ -210,6 +210,8 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   agrees?(one: R, other: R): boolean;
   /** The resources that it stands for; null if it stands for itself. `list` names the files of a shipped directory. */
   expand?(record: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
+  /** It fills the directory at its path with files that the repository does not list. */
+  fillsPath?(record: R): boolean;
   /** It changes part of a file that it does not own. */
   readonly editsPath?: true;
   /** The lines that it keeps in that file, and a test for other lines that it would replace or delete. */

@@ -38,6 +38,8 @@ it.each([
   [{ type: "line", line: "x", after: "^a" }, `${managed}z\n`, `${managed}x\nz\n`],
   [{ type: "line", line: "x", before: "^a" }, `z\n${managed}`, `z\nx\n${managed}`],
   [{ type: "line", line: "x", before: "^z" }, `${managed}z\n`, `${managed}x\nz\n`],
+  [{ type: "line", line: "x", before: "^", occurrence: "last" }, "a\nb\n", "x\na\nb\n"],
+  [{ type: "line", line: "a1", match: "a", occurrence: "last", state: "absent" }, "a0\na1\n", "a0\n"],
 ])("%j turns %j into %j, once", (keys, before, after) => {
   expect([edited(keys, before), edited(keys, after)]).toEqual([after, after]);
 });

@@ -20,7 +20,14 @@ import { repeatedNames } from "./repeated-names.ts";
 import { requirements, requiresCycles, rolloutOrder } from "./requirements.ts";
 import { resourceIds } from "./resource-ids.ts";
 import { listedSecrets, resourceProblems } from "./resource-problems.ts";
-import { auditChecks, editedFiles, notifiedUnits, opposedEdits, pathsBelowLinks } from "./resource-references.ts";
+import {
+  auditChecks,
+  editedFiles,
+  notifiedUnits,
+  opposedEdits,
+  pathsBelowLinks,
+  purgedContent,
+} from "./resource-references.ts";
 import type { Rule } from "./rule.ts";
 import { drainHosts, stageMembers } from "./stages.ts";
 import { templates } from "./templates.ts";
@@ -65,6 +72,7 @@ const RESOURCE_RULES: readonly Rule[] = [
   editedFiles,
   opposedEdits,
   pathsBelowLinks,
+  purgedContent,
   auditChecks,
   unloadedNetwork,
 ];

@@ -103,6 +103,28 @@ export const pathsBelowLinks: Rule = (draft) => {
   );
 };
 
+/** No resource names the files of an archive or a checkout, so a purge of their directory would delete them all. */
+export const purgedContent: Rule = (draft) => {
+  const nodesOf = nodeFinder(draft);
+  const fillers = everyResource(draft).filter(
+    (one) => resourceType(one.record.type).fillsPath?.(one.record) === true && isDeclaredPresent(one),
+  );
+  return draft.roles.flatMap((entry) =>
+    entry.value.resources.flatMap(({ index, declared }) => {
+      if (!("purge" in declared.record) || declared.record.purge !== true) return [];
+      const filler = fillers.find(
+        (one) => declaredPath(one) === declaredPath(declared) && shareNode(one, declared, nodesOf),
+      );
+      if (filler === undefined) return [];
+      return at(entry, ["resources", index, "purge"], {
+        code: "conflicting-resources",
+        message: `purge would delete the files of ${filler.record.id} of the role ${filler.role}`,
+        hint: "Remove purge. The files of a previous archive or commit are deleted without it.",
+      });
+    }),
+  );
+};
+
 /** Like a health check, `unless` must be able to fail and must not change the node. */
 export const auditChecks: Rule = ({ roles }) =>
   roles.flatMap((entry) =>

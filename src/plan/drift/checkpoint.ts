@@ -24,16 +24,21 @@ export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly 
   return checkpoints.length === 0 ? [] : [...resources.slice(Math.min(...checkpoints)), ...independents];
 }
 
-/** An edit keeps the content and attributes that it finds, so it must see what another type has done to its file. */
+const ANY_PATH = "*";
+
+/** Edits, archives and checkouts keep the attributes that they find, so they must see what was done to their path. */
 function afterPathChange(resources: readonly Declared[], acted: ReadonlySet<Declared>): number {
   const changed: string[] = [];
 
   for (const [index, resource] of resources.entries()) {
     const path = declaredPath(resource);
-    if (path === null) continue;
-    const { editsPath } = resourceType(resource.record.type);
-    if (editsPath && changed.some((earlier) => isWithin(path, earlier))) return index;
-    if (!editsPath && acted.has(resource)) changed.push(path);
+    const { editsPath, fillsPath, provides } = resourceType(resource.record.type);
+    const dependsOnPath = editsPath === true || fillsPath?.(resource.record) === true;
+    if (dependsOnPath && changed.some((earlier) => earlier === ANY_PATH || isWithin(path ?? "", earlier))) return index;
+    if (editsPath || !acted.has(resource)) continue;
+    // An account brings its home directory, and entries in several files of /etc.
+    if (provides === "account") changed.push(ANY_PATH);
+    else if (path !== null) changed.push(path);
   }
   return -1;
 }

@@ -7,6 +7,7 @@ import { defineProbe } from "../../simulation/assumptions.ts";
 import type { CompareContext, Declared, Finding } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { declaredPath } from "../paths/declared-path.ts";
+import { ownsFile, resourcesBelow } from "../paths/filled-directory.ts";
 import type { StatedAttributes } from "../paths/path-comparison.ts";
 import type { Attributes } from "../paths/tree-operations.ts";
 import { attributesKey, removeTree, setAttributes } from "../paths/tree-operations.ts";
@@ -60,12 +61,11 @@ export function withContent(
 ): Finding | null {
   if (own?.severity === "error" || !(record.purge || record.recurse)) return own;
   const names = record.purge ? answerTo({ probe: ENTRIES, key: record.path }, facts) : [];
-  if (names.some((name) => /\/|^\.{0,2}$/.test(name))) return unsatisfiable("unreadable");
+  if (names.some((name) => /[/\ufffd]|^\.{0,2}$/.test(name))) return unsatisfiable("unreadable");
   const purges = undeclaredNames(record.path, names, context);
-  const except = pathsBelow(
-    record.path,
-    (context.everyResource ?? []).filter((one) => "mode" in one.record || "owner" in one.record),
-  );
+  const except = resourcesBelow(record.path, context)
+    .filter((one) => ownsFile(one) || contradicts(one, record))
+    .flatMap((one) => declaredPath(one) ?? []);
   const found = record.recurse ? answerTo({ probe: MISMATCHES, key: attributesKey(attributesOf(record)) }, facts) : [];
   if (found.includes("/")) return unsatisfiable("unreadable");
   const differs = found.some((name) => !except.some((other) => isWithin(`${record.path}/${name}`, other)));
@@ -78,8 +78,15 @@ export function withContent(
   });
 }
 
-function pathsBelow(path: string, resources: readonly Declared[]): readonly string[] {
-  return resources.flatMap((resource) => declaredPath(resource) ?? []).filter((other) => other.startsWith(`${path}/`));
+/** Whether a resource below the directory states an attribute that `recurse` would set to something else. */
+function contradicts({ record }: Declared, outer: DirectoryContent): boolean {
+  const inner = attributesOf(record as Declared["record"] & DirectoryContent);
+  const wanted = attributesOf(outer);
+  // chown would clear a declared set-id bit.
+  if (inner.owner === undefined && /^[2-7]/.test(inner.fileMode ?? "")) return true;
+  return (["owner", "group", "directoryMode", "fileMode"] as const).some(
+    (key) => inner[key] !== undefined && wanted[key] !== undefined && inner[key] !== wanted[key],
+  );
 }
 
 function undeclaredNames(path: string, names: readonly string[], context: CompareContext): readonly string[] {

@@ -41,7 +41,7 @@ export const DIRECTORY_DOCS: ResourceDocs = {
     {
       codes: ["unreadable"],
       severity: "error",
-      means: "its entries could not be listed, or a name contains a control character",
+      means: "its entries could not be listed, or a name contains a control character or is not UTF-8",
     },
     ...PATH_OBSTACLES,
     NOT_OBSERVED,

@@ -1,10 +1,11 @@
 import * as z from "zod";
+import { isWithin } from "../../kit/paths.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, boolean, mode } from "../../model/scalar.ts";
 import { replayPath } from "../../simulation/from-report.ts";
-import { commonKeys, sourcePath, withDefaultId } from "../common-keys.ts";
+import { commonKeys, relativePaths, sourcePath, withDefaultId } from "../common-keys.ts";
 import type {
   CompareContext,
   Declared,
@@ -31,6 +32,7 @@ import { parentOperations } from "./parent-operations.ts";
 
 export interface DirectoryRecord extends PathDeclaration, DirectoryContent {
   readonly source?: string | undefined;
+  readonly exclude?: readonly string[] | undefined;
   readonly parents?: boolean | undefined;
   readonly force?: boolean | undefined;
   readonly type: "directory";
@@ -53,6 +55,9 @@ const schema = z
       .describe(
         "A directory below `host-roles/<role>/files/`. Each of its files and directories becomes a resource with this owner and group.",
       ),
+    exclude: relativePaths.describe(
+      "Files or directories of `source` to leave out. Declare one separately to give it another mode, such as a script, or to render it. It does not protect from `purge`.",
+    ),
     purge: boolean
       .optional()
       .describe(
@@ -66,7 +71,7 @@ const schema = z
     recurse: boolean
       .optional()
       .describe(
-        "true: the stated owner, group and mode, and only those, also apply to everything below it that has no declaration of its own.",
+        "true: the stated owner, group and mode, and only those, also apply to everything below it, except a declared file or tree that states otherwise. Declare it after what fills it.",
       ),
     file_mode: mode
       .optional()
@@ -122,8 +127,13 @@ function contentProblems({
   source,
   file_mode,
   state,
+  exclude,
   force,
 }: DirectoryRecord): readonly Problem[] {
+  if (exclude !== undefined && source === undefined)
+    return [
+      error("invalid-value", "exclude", "exclude only applies to the files of source", "add source, or remove exclude"),
+    ];
   if (force && !(purge && state === "absent"))
     return [error("invalid-value", "force", "force only applies to a removal", "add state: absent and purge: true")];
   if ((purge || recurse) && SYSTEM_DIRECTORY.test(path))
@@ -149,8 +159,10 @@ function expand(
 ): readonly WrittenResource[] | null {
   const { path, source, mode: bits, owner, group, purge, recurse, file_mode } = record;
   if (source === undefined || record.state === "absent") return null;
-  const names = list(source);
-  const parents = names.flatMap((name) =>
+  const all = list(source);
+  const names = all.filter((name) => !record.exclude?.some((excluded) => isWithin(name, excluded)));
+  // The directory of an excluded file is still created, because that file is usually declared separately.
+  const parents = [...names, ...all.filter((name) => record.exclude?.includes(name))].flatMap((name) =>
     [...name.matchAll(/\//g)].map(({ index }) => `${path}/${name.slice(0, index)}`),
   );
   const options = { purge: purge?.toString(), ...(recurse ? { recurse: "true", file_mode } : {}) };

@@ -25,6 +25,11 @@ export interface Unpacked {
   readonly key: string;
 }
 
+interface Unpacking extends Unpacked {
+  /** Paths such as `./conf/app.ini` that belong to other resources. */
+  readonly kept: readonly string[];
+}
+
 /** Answers with the unpacked version, then `created` if rollcall made the directory, then `unreadable` or each modified `./path`. */
 export const UNPACKED = defineProbe({
   name: "unpacked",
@@ -48,22 +53,21 @@ rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${words(path, owne
   runsProgram: true,
 });
 
-export const stageArchive = defineOperation<Remote & { readonly strip: number; readonly version: string }>(
-  "stage-archive",
-  {
-    shell: ({ url, sha256, strip, version }) =>
-      `rc_my_fetch ${words(url, sha256)} && rc_my_stage_archive ${words(url, String(strip), version)}`,
-    functions,
-    simulate: () => null,
-    inverse: () => [],
-    runsProgram: true,
-  },
-);
+export const stageArchive = defineOperation<
+  Remote & { readonly strip: number; readonly exclude: readonly string[]; readonly version: string }
+>("stage-archive", {
+  shell: ({ url, sha256, strip, exclude, version }) =>
+    `rc_my_fetch ${words(url, sha256)} && rc_my_stage_archive ${words(url, String(strip), version, ...exclude)}`,
+  functions,
+  simulate: () => null,
+  inverse: () => [],
+  runsProgram: true,
+});
 
-export const unpackArchive = defineOperation<Unpacked & { readonly version: string; readonly created: boolean }>(
+export const unpackArchive = defineOperation<Unpacking & { readonly version: string; readonly created: boolean }>(
   "unpack-archive",
   {
-    shell: ({ path, key, created }) => `rc_my_unpack ${words(path, key, created ? "yes" : "")}`,
+    shell: ({ path, key, kept, created }) => `rc_my_unpack ${words(path, key, kept.join("\n"), created ? "yes" : "")}`,
     functions,
     simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
     inverse: (input, facts) => [restoration(input, facts)],
@@ -71,22 +75,22 @@ export const unpackArchive = defineOperation<Unpacked & { readonly version: stri
   },
 );
 
-export const removeUnpacked = defineOperation<Unpacked>("remove-unpacked", {
-  shell: ({ path, key }) => `rc_my_remove_unpacked ${words(path, key)}`,
+export const removeUnpacked = defineOperation<Unpacking>("remove-unpacked", {
+  shell: ({ path, key, kept }) => `rc_my_remove_unpacked ${words(path, key, kept.join("\n"))}`,
   functions,
   simulate: (node, input) => setValue(node, unpackedKey(input), undefined),
   inverse: (input, facts) => [restoreDirectory(input.path, facts), restoration(input, facts)],
   writes: ({ path }) => [`${path}/`],
 });
 
-const restoreUnpacked = defineOperation<Unpacked & { readonly version: string | undefined }>("restore-unpacked", {
-  shell: ({ path, key }) => `rc_my_restore_unpacked ${words(path, key)}`,
+const restoreUnpacked = defineOperation<Unpacking & { readonly version: string | undefined }>("restore-unpacked", {
+  shell: ({ path, key, kept }) => `rc_my_restore_unpacked ${words(path, key, kept.join("\n"))}`,
   functions,
   simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
   inverse: () => [],
 });
 
-function restoration({ path, key }: Unpacked, facts: NodeFacts): RollbackStep {
+function restoration({ path, key, kept }: Unpacking, facts: NodeFacts): RollbackStep {
   const [version] = answerTo({ probe: UNPACKED, key: unpackedKey({ path, key }) }, facts);
-  return { phase: "path", effect: restoreUnpacked({ path, key, version }) };
+  return { phase: "path", effect: restoreUnpacked({ path, key, kept, version }) };
 }

@@ -20,7 +20,11 @@ rc_my_fetch() {
 
 rc_my_unzip() {
   if command -v unzip >/dev/null; then
-    unzip -Z1 file >names && rc_my_check_names && rc_timed unzip -q file -d zip
+    unzip -Z1 file >names && rc_my_check_names || return 1
+    rc_timed unzip -q file -d zip >warnings 2>&1 && return 0
+    # PowerShell separates names with backslashes. unzip converts them, but exits 1 for its warning.
+    set -- $?
+    ! grep -v 'backslashes as path separators' warnings | grep . && [ "$1" = 1 ]
   elif busybox --list 2>/dev/null | grep -qx unzip; then
     busybox unzip -lqq file | sed -E 's/^ *([^ ]+ +){3}//' >names && rc_my_check_names && rc_timed busybox unzip -q file -d zip
   else
@@ -30,37 +34,59 @@ rc_my_unzip() {
 }
 
 rc_my_check_names() {
-  rc_my_bad=$(grep -E '^/|(^|/)\.\.(/|$)' names | head -n 1)
+  rc_my_bad=$(grep -E '^/|(^|[/\])\.\.([/\]|$)' names | head -n 1)
   [ -z "$rc_my_bad" ] || { echo "$rc_my_bad would land outside the directory"; return 1; }
 }
 
-# STRIP: extracts ./file into ./tree.
+# STRIP EXCLUDE...: extracts ./file into ./tree.
 rc_my_extract() {
+  rc_my_strip=$1
+  shift
   mkdir tree zip record || return 1
   if [ "$(head -c 2 file)" = PK ] && ! tar -tf file >/dev/null 2>&1; then
     rc_my_unzip && tar -cf file -C zip . || return 1
-    set -- $(($1 + 1))
+    rc_my_strip=$((rc_my_strip + 1))
   fi
   tar -tPf file >names && rc_my_check_names || return 1
-  rc_timed tar -xf file -C tree --no-same-owner --no-same-permissions --strip-components="$1" || return 1
+  [ -s names ] || { echo 'it is empty, or not a tar or zip archive'; return 1; }
+  rc_timed tar -xf file -C tree --no-same-owner --no-same-permissions --strip-components="$rc_my_strip" || return 1
+  for rc_my_pattern; do
+    find tree -path "tree/$rc_my_pattern" -prune -exec rm -rf -- '{}' + || return 1
+  done
   rc_my_bad=$(find tree '(' -name '*[[:cntrl:]]*' -o ! -type f ! -type d ! -type l ')' -printf '%P' -quit)
   [ -z "$rc_my_bad" ] || { echo "$rc_my_bad is a special file or has a control character in its name"; return 1; }
-  [ -n "$(ls -A tree)" ] || { echo 'it is empty after strip_components'; return 1; }
+  [ -n "$(ls -A tree)" ] || { echo 'it is empty after strip_components and exclude'; return 1; }
 }
 
-# URL STRIP VERSION: extracts and lists the archive. Nothing outside $rc_my_work has changed when this fails.
+# URL STRIP VERSION EXCLUDE...: extracts and lists the archive. Nothing outside $rc_my_work has changed when this fails.
 rc_my_stage_archive() {
   cd "$rc_my_work" || return 1
-  rc_my_extract "$2" >said 2>&1 || { rc_fail content-mismatch "$1 cannot be unpacked: $(grep . said | head -n 1)"; return 1; }
+  rc_my_url=$1 rc_my_strip=$2 rc_my_version=$3
+  shift 3
+  if ! rc_my_extract "$rc_my_strip" "$@" >said 2>&1; then
+    rc_my_said=$(grep . said | head -n 1 | sed 's/.*: \([^ ]*\): Cannot exec.*/the node has no \1; declare its package above/')
+    rc_fail content-mismatch "$rc_my_url cannot be unpacked: $rc_my_said"
+    return 1
+  fi
   cd tree && chmod -R u+r,ug-s . && find . -type d -exec chmod u+wx '{}' + &&
     find . ! -type d >../record/files && find . -mindepth 1 -type d >../record/directories &&
     find . -type f -exec sha256sum '{}' + >../record/sums && find . -type l -printf '%p\t%l\n' >../record/links &&
-    echo "$3" >../record/version
+    echo "$rc_my_version" >../record/version
+}
+
+# LIST...: prints their paths, except those at or below a line of $rc_my_kept.
+rc_my_listed() {
+  { printf '%s\n/\n' "$rc_my_kept"; cat -- "$@" 2>/dev/null; } | awk '
+    !listing { kept[$0] = 1; listing = $0 == "/"; next }
+    {
+      for (path = $0; path ~ /\//; sub(/\/[^\/]*$/, "", path)) if (path in kept) next
+      print
+    }'
 }
 
 # Prints the listed paths that exist and are not reached through a link.
 rc_my_existing() {
-  cat -- "$@" 2>/dev/null | sort -u | while IFS= read -r rc_my_entry; do
+  rc_my_listed "$@" | sort -u | while IFS= read -r rc_my_entry; do
     [ -e "$rc_my_entry" ] || [ -L "$rc_my_entry" ] || continue
     rc_my_above=${rc_my_entry%/*}
     while [ "$rc_my_above" != . ] && [ ! -L "$rc_my_above" ]; do rc_my_above=${rc_my_above%/*}; done
@@ -77,16 +103,38 @@ rc_my_clear() {
 
 # PATH: refuses what someone else has put where the new archive needs something of another kind.
 rc_my_check_targets() {
+  rc_my_listed "$rc_my_work/record/directories" >"$rc_my_work/directories" || return 1
+  rc_my_listed "$rc_my_work/record/files" >"$rc_my_work/files" || return 1
   while IFS= read -r rc_my_entry; do
     [ -L "$rc_my_entry" ] || [ -f "$rc_my_entry" ] || continue
     grep -qsxF -- "$rc_my_entry" "$rc_my_record/files" ||
       rc_fail special-in-the-way "$1${rc_my_entry#.} is a link or a file, and the archive has a directory there" || return 1
-  done <"$rc_my_work/record/directories"
+  done <"$rc_my_work/directories"
   while IFS= read -r rc_my_entry; do
     [ -d "$rc_my_entry" ] && [ ! -L "$rc_my_entry" ] || continue
     grep -qsxF -- "$rc_my_entry" "$rc_my_record/directories" ||
       rc_fail directory-in-the-way "$1${rc_my_entry#.} is a directory, and the archive has a file there" || return 1
-  done <"$rc_my_work/record/files"
+  done <"$rc_my_work/files"
+}
+
+# PATH LIST...: the directory's owner does the work, and must not get stuck halfway through it or its rollback.
+rc_my_check_access() {
+  [ ! -O . ] || return 0
+  rc_my_root=$1
+  shift
+  # shellcheck disable=SC2016
+  rc_my_bad=$(rc_my_listed "$@" | rc_my_as_owner sh -c '
+    while IFS= read -r file; do
+      if [ -d "${file%/*}" ] && [ ! -w "${file%/*}" ]; then
+        file=${file%/*}
+      elif [ -L "$file" ] || [ ! -e "$file" ] || [ -r "$file" ]; then
+        continue
+      fi
+      printf %s "$file"
+      break
+    done')
+  [ -z "$rc_my_bad" ] || rc_fail write-failed \
+    "$(stat -c %U .) owns $rc_my_root but cannot change $rc_my_root${rc_my_bad#.}; declare the directory above with that owner and recurse: true"
 }
 
 # KEY [NEW_RECORD]: saves everything that is about to be removed or overwritten.
@@ -101,33 +149,35 @@ rc_my_save_unpacked() {
     sync "$rc_my_saved/partial" && mv -- "$rc_my_saved/partial" "$rc_my_saved/files.tar"
 }
 
-# PATH KEY CREATED
+# PATH KEY KEPT CREATED
 rc_my_unpack() {
-  rc_my_record=$rc_state/downloads/$2
-  rc_my_enter "$1" && rc_my_check_targets "$1" && rc_my_save_unpacked "$2" "$rc_my_work/record" || return 1
-  [ -z "$3" ] || : >"$rc_my_work/record/created"
+  rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
+  rc_my_enter "$1" && rc_my_check_targets "$1" || return 1
+  rc_my_check_access "$1" "$rc_my_work/directories" "$rc_my_work/files" "$rc_my_record/files" || return 1
+  rc_my_save_unpacked "$2" "$rc_my_work/record" || return 1
+  [ -z "$4" ] || : >"$rc_my_work/record/created"
   rc_my_clear "$rc_my_record" || return 1
   # The record comes first, so that an interrupted run shows as drift and leaves no unlisted file.
   mkdir -p -- "${rc_my_record%/*}" && rm -rf -- "$rc_my_record" && mv -- "$rc_my_work/record" "$rc_my_record" || return 1
-  cat "$rc_my_record/directories" "$rc_my_record/files" | tr '\n' '\0' |
+  cat "$rc_my_work/directories" "$rc_my_work/files" | tr '\n' '\0' |
     tar -c -C "$rc_my_work/tree" --owner="+$(stat -c %u .)" --group="+$(stat -c %g .)" --numeric-owner --no-recursion --null -T - -f - |
     rc_my_as_owner tar -xm --no-overwrite-dir -f - && sync -f . && rm -rf -- "$rc_my_work"
 }
 
-# PATH KEY
+# PATH KEY KEPT
 rc_my_remove_unpacked() {
-  rc_my_record=$rc_state/downloads/$2
+  rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
   if [ -d "$1" ]; then
-    rc_my_enter "$1" && rc_my_save_unpacked "$2" '' && rc_my_clear "$rc_my_record" || return 1
+    rc_my_enter "$1" && rc_my_check_access "$1" "$rc_my_record/files" && rc_my_save_unpacked "$2" '' && rc_my_clear "$rc_my_record" || return 1
     [ ! -e "$rc_my_record/created" ] || rmdir -- "../${1##*/}" 2>/dev/null
     cd / || return 1
   fi
   rm -rf -- "$rc_my_record"
 }
 
-# PATH KEY
+# PATH KEY KEPT
 rc_my_restore_unpacked() {
-  rc_my_record=$rc_state/downloads/$2 rc_my_saved=$rc_attempt/download-$2
+  rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3 rc_my_saved=$rc_attempt/download-$2
   [ -e "$rc_my_saved/files.tar" ] && [ -d "$1" ] || return 0
   rc_my_enter "$1" && rc_my_clear "$rc_my_saved/new" && rc_my_as_owner tar -xp -f - <"$rc_my_saved/files.tar" || return 1
   cd / && rm -rf -- "$rc_my_record" || return 1

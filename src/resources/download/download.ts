@@ -6,11 +6,18 @@ import type { ProbeQuestion } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { absolutePath, account, boolean, mode, sha256 } from "../../model/scalar.ts";
 import { putUnread } from "../../simulation/from-report.ts";
-import { commonKeys, presence, publicUrl, withDefaultId } from "../common-keys.ts";
+import { commonKeys, presence, publicUrl, relativePaths, withDefaultId } from "../common-keys.ts";
 import type { CompareContext, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
-import { directoryObstacle, prepareDirectory, undeclared } from "../paths/filled-directory.ts";
+import {
+  directoryObstacle,
+  FILLING_PARAMS,
+  keptFiles,
+  modifiedFiles,
+  prepareDirectory,
+  withKeptFiles,
+} from "../paths/filled-directory.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { differingStated, standsAt } from "../paths/path-comparison.ts";
 import { error, pathProblems } from "../paths/path-problems.ts";
@@ -51,10 +58,13 @@ const schema = z
       .meta({ type: "integer", minimum: 0, pattern: undefined })
       .optional()
       .describe("How many leading directories to drop from each name in the archive."),
+    exclude: relativePaths.describe(
+      "Paths or `*` patterns below `path` that are not unpacked, such as a LICENSE that two archives in one directory both have.",
+    ),
     mode: mode
       .optional()
       .describe(
-        'Of `path`. Default: "0644" for a file, "0755" for a new directory. Unpacked files keep their modes, without set-id bits.',
+        'Of `path`. Default: "0644" for a file, "0755" for a new directory. Unpacked files keep their modes, without set-id bits or write access for group and others. Only their content is checked for drift.',
       ),
     owner: account
       .optional()
@@ -81,7 +91,7 @@ export const download: ResourceType<DownloadRecord> = {
       {
         verb: "write",
         does: "fetches, checks and extracts it in a private directory, then puts it in place",
-        params: { modified: "some of the files that changed" },
+        params: FILLING_PARAMS,
       },
       { verb: "remove", does: "removes the file, or the files that the archive brought", params: {} },
     ],
@@ -92,13 +102,14 @@ export const download: ResourceType<DownloadRecord> = {
   },
   schema,
   hasSideEffects: true,
+  fillsPath: ({ unpack }) => unpack,
 
   problems: ({ record }) => [
     ...pathProblems(record.path),
     ...requiredWhenPresent(record, "url", "sha256"),
-    ...(record.strip_components === undefined || record.unpack
-      ? []
-      : [error("invalid-value", "strip_components", "only an archive has components to strip", "add unpack: true")]),
+    ...(["strip_components", "exclude"] as const)
+      .filter((key) => record[key] !== undefined && !record.unpack)
+      .map((key) => error("invalid-value", key, `${key} only applies to an archive`, "add unpack: true")),
   ],
   claims: (record) => [record.unpack ? `unpacked:${record.path} ${record.id}` : `path:${record.path}`],
   stands: ({ record }, facts) => (record.unpack ? answers(record, facts).length > 0 : standsAt(record.path, facts)),
@@ -111,11 +122,11 @@ export const download: ResourceType<DownloadRecord> = {
   compare: ({ record }, facts, context) => {
     const content = record.state === "absent" ? null : { sha256: record.sha256 ?? "" };
     const finding = record.unpack
-      ? compareArchive(record, facts, context)
+      ? withKeptFiles(compareArchive(record, facts, context), record.path, facts, context)
       : compareRegularFile({ ...fileOf(record), content }, facts, context);
     return onSafePath(record.path, facts, context, finding);
   },
-  actions: ({ record }, finding, facts) => singleAction(finding.verb, effects(record, facts)),
+  actions: ({ record }, finding, facts) => singleAction(finding.verb, effects(record, keptFiles(finding), facts)),
   describe: ({ url, sha256: sum }, { verb }) => (verb === "write" ? `${url} sha256:${sum}` : ""),
   seed: (node, record, isLeaving) => {
     if (isLeaving && record.unpack) node.values.set(question(record).key, "unknown");
@@ -140,7 +151,8 @@ function answers(record: DownloadRecord, facts: NodeFacts): readonly string[] {
 }
 
 function versionOf(record: DownloadRecord): string {
-  return `${record.sha256} ${record.strip_components ?? 0}`;
+  const excluded = record.exclude?.length ? ` ${sha256Hex(record.exclude.join("\n"))}` : "";
+  return `${record.sha256} ${record.strip_components ?? 0}${excluded}`;
 }
 
 function compareArchive(record: DownloadRecord, facts: NodeFacts, context: CompareContext): Finding | null {
@@ -152,25 +164,26 @@ function compareArchive(record: DownloadRecord, facts: NodeFacts, context: Compa
   if (obstacle !== null || version === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
   if (version !== versionOf(record)) return drifted("write", ["content"]);
   if (lines.includes("unreadable")) return unsatisfiable("unreadable");
-  const modified = undeclared(
+  const modified = modifiedFiles(
+    path,
     lines.flatMap((line) => (line.startsWith("./") ? path + line.slice(1) : [])),
     context,
   );
-  if (modified.length > 0) return drifted("write", ["modified"], { modified: modified.slice(0, 10) });
+  if (modified !== null) return modified;
   const reasons = differingStated(record, found);
   return reasons.length === 0 ? null : drifted("write", reasons);
 }
 
-function effects(record: DownloadRecord, facts: NodeFacts): readonly NodeEffect[] {
+function effects(record: DownloadRecord, kept: readonly string[], facts: NodeFacts): readonly NodeEffect[] {
   const { path, unpack, state } = record;
-  if (state === "absent") return [unpack ? removeUnpacked(placeOf(record)) : { do: "remove-file", path }];
+  if (state === "absent") return [unpack ? removeUnpacked({ ...placeOf(record), kept }) : { do: "remove-file", path }];
   const remote = { url: record.url ?? "", sha256: record.sha256 ?? "" };
   if (!unpack) return [downloadFile({ ...remote, ...fileOf(record) })];
   const version = versionOf(record);
   const created = !standsAt(path, facts) || answers(record, facts).includes("created");
   return [
-    stageArchive({ ...remote, strip: record.strip_components ?? 0, version }),
+    stageArchive({ ...remote, strip: record.strip_components ?? 0, exclude: record.exclude ?? [], version }),
     ...prepareDirectory(record, created, facts),
-    unpackArchive({ ...placeOf(record), version, created }),
+    unpackArchive({ ...placeOf(record), kept, version, created }),
   ];
 }

@@ -88,7 +88,9 @@ export const editKeys = {
     .describe("New text goes after the last line that matches this expression. Without a match it is appended."),
   before: anchor
     .optional()
-    .describe("New text goes before the first line that matches this expression. Without a match it is appended."),
+    .describe(
+      "New text goes before the first line that matches this expression, and with `^` always at the top. Without a match it is appended.",
+    ),
   occurrence: z
     .enum(["first", "last"], { error: "must be first or last" })
     .optional()
@@ -106,6 +108,7 @@ export function occurrenceOf(indexes: readonly number[], which: "first" | "last"
 
 export function insertion(record: EditRecord, file: readonly string[], lines: readonly string[]): Splice {
   const { after, before, occurrence = after === undefined ? "first" : "last" } = record;
+  if (before === "^") return { start: 0, count: 0, lines };
   const pattern = after ?? before;
   const at = pattern === undefined ? undefined : occurrenceOf(matchingLines(file, pattern), occurrence);
   if (at === undefined) return { start: file.length, count: 0, lines };

@@ -3,6 +3,50 @@ rc_my_git() {
     -c advice.detachedHead=false -c user.name=rollcall -c user.email=rollcall@localhost "$@"
 }
 
+# git ends an error with a line such as "Aborting", so its first lines are reported.
+rc_my_git_or_fail() {
+  rc_my_said=$(rc_my_git "$@" 2>&1) || rc_fail command-failed "$(printf '%s' "$rc_my_said" | head -n 4 | tr -s '\n\t' '  ')"
+}
+
+# KEPT COMMIT COMMAND...: runs it while the tracked files that other resources own are moved aside. git would otherwise
+# copy their secrets into the stash, and restore them with other permissions.
+rc_my_sparing() {
+  rc_my_kept=$1 rc_my_commit=$2
+  shift 2
+  rc_my_each_kept rc_my_move_aside && "$@"
+  set -- $?
+  rc_my_each_kept rc_my_move_back && return "$1"
+}
+
+rc_my_each_kept() {
+  [ -n "$rc_my_kept" ] || return 0
+  printf '%s\n' "$rc_my_kept" | while IFS= read -r rc_my_file; do
+    "$1" "$rc_my_file" ".git/rollcall-kept/$rc_my_file" || exit 1
+  done
+}
+
+rc_my_is_file() {
+  [ -f "$1" ] || [ -L "$1" ]
+}
+
+rc_my_move() {
+  rc_my_as_owner mkdir -p -- "${2%/*}" && rc_my_as_owner mv -fT -- "$1" "$2"
+}
+
+# FILE ASIDE. A file that an interrupted run left aside is the one to keep.
+rc_my_move_aside() {
+  rc_my_is_file "$1" && ! rc_my_is_file "$2" || return 0
+  if [ "$(rc_my_git cat-file -t "HEAD:$1" 2>/dev/null)" = blob ]; then
+    rc_my_move "$1" "$2" && rc_my_git --literal-pathspecs checkout -q HEAD -- "$1"
+  elif [ "$(rc_my_git cat-file -t "$rc_my_commit:$1" 2>/dev/null)" = blob ]; then
+    rc_my_move "$1" "$2"
+  fi
+}
+
+rc_my_move_back() {
+  ! rc_my_is_file "$2" || rc_my_move "$2" "$1"
+}
+
 # REPO COMMIT. Not every server lets a client ask for one commit.
 rc_my_fetch_commit() {
   rc_my_git cat-file -e "$2^{commit}" 2>/dev/null && return 0
@@ -12,7 +56,7 @@ rc_my_fetch_commit() {
   rc_my_git cat-file -e "$2^{commit}" 2>/dev/null || rc_fail fetch-failed "$1 has no commit $2"
 }
 
-# PATH JOURNAL REPO COMMIT
+# PATH JOURNAL REPO COMMIT KEPT
 rc_my_check_out() {
   command -v git >/dev/null || rc_fail command-failed "the node has no git; declare that package above" || return 1
   rc_my_enter "$1" || return 1
@@ -22,6 +66,13 @@ rc_my_check_out() {
     rc_my_as_owner env GIT_DEFAULT_HASH="$([ ${#4} = 64 ] && echo sha256 || echo sha1)" git init -q . || return 1
   fi
   rc_my_fetch_commit "$3" "$4" || return 1
+  rc_my_commit=$(rc_my_git rev-parse "$4^{commit}")
+  [ "$rc_my_commit" = "$4" ] || rc_fail fetch-failed "$4 is a tag; declare its commit, $rc_my_commit" || return 1
+  rc_my_sparing "$5" "$4" rc_my_switch "$3" "$4"
+}
+
+# REPO COMMIT
+rc_my_switch() {
   if rc_my_head=$(rc_my_git rev-parse -q --verify HEAD); then
     # Local edits go to the stash, so they are never lost.
     rc_my_git update-index -q --refresh
@@ -30,18 +81,22 @@ rc_my_check_out() {
     printf '%s\n' "old ${rc_my_branch:-$rc_my_head} ${rc_my_stash:--} $(rc_my_git config remote.origin.url)" >"${rc_my_saved:-/dev/null}"
     [ -z "$rc_my_stash" ] || { rc_my_git stash store -m 'replaced by rollcall' "$rc_my_stash" && rc_my_git reset -q --hard; } || return 1
   fi
-  rc_my_git config remote.origin.url "$3" && rc_my_git checkout -q --no-overwrite-ignore --detach "$4"
+  rc_my_git config remote.origin.url "$1" && rc_my_git_or_fail checkout -q --no-overwrite-ignore --detach "$2"
 }
 
-# PATH JOURNAL
+rc_my_switch_back() {
+  rc_my_git checkout -qf "$rc_my_head" -- && { [ "$rc_my_stash" = - ] || rc_my_git stash apply -q "$rc_my_stash"; }
+}
+
+# PATH JOURNAL KEPT
 rc_my_restore_checkout() {
   [ -e "$rc_attempt/$2" ] && [ -e "$1/.git" ] || return 0
   read -r rc_my_was rc_my_head rc_my_stash rc_my_origin <"$rc_attempt/$2"
   rc_my_enter "$1" || return 1
   if [ "$rc_my_was" = new ]; then
-    rc_my_git rm -qrf --ignore-unmatch . && rm -rf .git
+    rc_my_sparing "$3" HEAD rc_my_git rm -qrf --ignore-unmatch . && rm -rf .git
   else
     [ -z "$rc_my_origin" ] || rc_my_git config remote.origin.url "$rc_my_origin"
-    rc_my_git checkout -qf "$rc_my_head" -- && { [ "$rc_my_stash" = - ] || rc_my_git stash apply -q "$rc_my_stash"; }
+    rc_my_sparing "$3" "$rc_my_head" rc_my_switch_back
   fi && cd / || return 1
 }

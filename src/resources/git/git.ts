@@ -14,7 +14,14 @@ import type { CompareContext, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import asOwner from "../paths/as-owner.sh";
-import { directoryObstacle, prepareDirectory, undeclared } from "../paths/filled-directory.ts";
+import {
+  directoryObstacle,
+  FILLING_PARAMS,
+  keptFiles,
+  modifiedFiles,
+  prepareDirectory,
+  withKeptFiles,
+} from "../paths/filled-directory.ts";
 import { differingStated } from "../paths/path-comparison.ts";
 import { EXISTS_REASON, MISSING_REASON, NOT_OBSERVED, PATH_OBSTACLES } from "../paths/path-docs.ts";
 import { pathOwner } from "../paths/path-owner.ts";
@@ -44,7 +51,7 @@ const schema = z
       .string()
       .regex(
         /^([0-9a-f]{40}|[0-9a-f]{64})$/,
-        "must be a full commit hash; git ls-remote REPO NAME prints the one of a branch or tag",
+        "must be a full commit hash; git ls-remote REPO NAME 'NAME^{}' prints that of a branch or tag on its last line",
       )
       .optional()
       .describe("A full hash, so that the plan says exactly what will be there."),
@@ -81,39 +88,48 @@ function checkoutOf(
     commit: lines.find((line) => line.startsWith(HEAD_LINE))?.slice(HEAD_LINE.length, 80),
     changed: lines
       .filter((line) => !line.startsWith("#"))
-      .map((line) => `${record.path}/${line.replace(/^(1( \S+){7}|[?!]) /, "")}`),
+      .map((line) => `${record.path}/${unquoted(line.replace(/^(1( \S+){7}|[?!]) /, ""))}`),
   };
+}
+
+/** git quotes a name that contains a quote or a backslash. */
+function unquoted(name: string): string {
+  return name.startsWith('"') ? name.slice(1, -1).replace(/\\(["\\])/g, "$1") : name;
 }
 
 const functions = [FILE_FUNCTIONS, asOwner, script];
 const journalOf = (path: string): string => `git-${sha256Hex(path).slice(0, 16)}`;
 
-const checkOut = defineOperation<{ readonly path: string; readonly repo: string; readonly commit: string }>(
-  "check-out",
-  {
-    shell: ({ path, repo, commit }) => `rc_my_check_out ${words(path, journalOf(path), repo, commit)}`,
-    functions,
-    simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
-    inverse: ({ path }, facts) => [
-      {
-        phase: "path",
-        effect: restoreCheckout({ path, commit: checkoutOf({ path, state: "present" }, facts).commit }),
-      },
-    ],
-    writes: ({ path }) => [`${path}/`],
-    runsProgram: true,
-  },
-);
+const checkOut = defineOperation<{
+  readonly path: string;
+  readonly repo: string;
+  readonly commit: string;
+  readonly kept: readonly string[];
+}>("check-out", {
+  shell: ({ path, repo, commit, kept }) =>
+    `rc_my_check_out ${words(path, journalOf(path), repo, commit, kept.join("\n"))}`,
+  functions,
+  simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
+  inverse: ({ path, kept }, facts) => [
+    {
+      phase: "path",
+      effect: restoreCheckout({ path, kept, commit: checkoutOf({ path, state: "present" }, facts).commit }),
+    },
+  ],
+  writes: ({ path }) => [`${path}/`],
+  runsProgram: true,
+});
 
-const restoreCheckout = defineOperation<{ readonly path: string; readonly commit: string | undefined }>(
-  "restore-checkout",
-  {
-    shell: ({ path }) => `rc_my_restore_checkout ${words(path, journalOf(path))}`,
-    functions,
-    simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
-    inverse: () => [],
-  },
-);
+const restoreCheckout = defineOperation<{
+  readonly path: string;
+  readonly commit: string | undefined;
+  readonly kept: readonly string[];
+}>("restore-checkout", {
+  shell: ({ path, kept }) => `rc_my_restore_checkout ${words(path, journalOf(path), kept.join("\n"))}`,
+  functions,
+  simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
+  inverse: () => [],
+});
 
 export const git: ResourceType<GitRecord> = {
   type: "git",
@@ -126,9 +142,9 @@ export const git: ResourceType<GitRecord> = {
       {
         verb: "write",
         does: "fetches the commit and checks it out; local edits go to `git stash`",
-        params: { modified: "some of the files that changed" },
+        params: FILLING_PARAMS,
       },
-      { verb: "remove", does: "removes the directory", params: {} },
+      { verb: "remove", does: "removes the directory, including local commits and stashes", params: {} },
     ],
     reasons: [
       MISSING_REASON,
@@ -146,6 +162,7 @@ export const git: ResourceType<GitRecord> = {
   },
   schema,
   hasSideEffects: true,
+  fillsPath: () => true,
 
   problems: ({ record }) => [...pathProblems(record.path), ...requiredWhenPresent(record, "repo", "commit")],
   claims: ({ path }) => [`checkout:${path}`],
@@ -156,12 +173,22 @@ export const git: ResourceType<GitRecord> = {
     const { commit } = checkoutOf(record, facts);
     return commit === undefined ? null : { ...observePath(record.path, facts), commit };
   },
-  compare: ({ record }, facts, context) => onSafePath(record.path, facts, context, compare(record, facts, context)),
-  actions: ({ record }, { verb }, facts) => {
+  compare: ({ record }, facts, context) =>
+    onSafePath(
+      record.path,
+      facts,
+      context,
+      withKeptFiles(compare(record, facts, context), record.path, facts, context),
+    ),
+  actions: ({ record }, finding, facts) => {
+    const { verb } = finding;
     const { path, repo = "", commit = "" } = record;
     if (verb === "remove") return singleAction(verb, [removeTree({ path })]);
     const isCheckout = checkoutOf(record, facts).commit !== undefined;
-    return singleAction(verb, [...prepareDirectory(record, isCheckout, facts), checkOut({ path, repo, commit })]);
+    return singleAction(verb, [
+      ...prepareDirectory(record, isCheckout, facts),
+      checkOut({ path, repo, commit, kept: keptFiles(finding) }),
+    ]);
   },
   describe: ({ repo, commit }, { verb }) => (verb === "write" ? `${repo} at ${commit}` : ""),
   seed: (node, { path }, isLeaving) => {
@@ -180,8 +207,8 @@ function compare(record: GitRecord, facts: NodeFacts, context: CompareContext): 
   if (record.state === "absent")
     return changed.length > 0 ? unsatisfiable("local-files", ...changed.slice(0, 3)) : drifted("remove", ["exists"]);
   if (commit !== record.commit) return drifted("write", ["commit"]);
-  const modified = undeclared(changed, context);
-  if (modified.length > 0) return drifted("write", ["modified"], { modified: modified.slice(0, 10) });
+  const modified = modifiedFiles(record.path, changed, context);
+  if (modified !== null) return modified;
   const reasons = differingStated(record, found);
   return reasons.length === 0 ? null : drifted("write", reasons);
 }

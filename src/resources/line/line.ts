@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { absolutePath } from "../../model/scalar.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
+import { containsSecret } from "../../templates/jinja/secret-marks.ts";
 import { commonKeys, withDefaultId } from "../common-keys.ts";
 import type { Declared, ResourceType } from "../contract.ts";
 import type { Edit } from "../edits/file-edit.ts";
@@ -34,7 +35,7 @@ const schema = z
     match: linePattern
       .optional()
       .describe(
-        "A JavaScript regular expression for the one line to replace; a leading `(?i)` ignores case. With `state: absent`, all matching lines are deleted.",
+        "A JavaScript regular expression for the one line to replace; a leading `(?i)` ignores case. With `state: absent`, all matching lines are deleted; if `line` and `occurrence` are given too, only that line is.",
       ),
     ...editKeys,
   })
@@ -67,8 +68,12 @@ export const line: ResourceType<LineRecord> = {
       part === undefined ? [] : `${index === 0 ? "match" : "line"}:${path} ${part}`,
     ),
   stands: (resource, facts) => locate(resource, fileLines(resource.record.path, facts)).length > 0,
-  removal: ({ path, line: text = "", match, state }) =>
-    state === "absent" ? null : { path, line: text, ...(match === undefined ? {} : { match }), state: "absent" },
+  removal: ({ path, line: text = "", match, occurrence, state }) => {
+    if (state === "absent") return null;
+    // A line with a secret is not stored, so only its pattern can find it again.
+    const exact = occurrence === undefined || containsSecret(text) ? {} : { occurrence };
+    return { path, line: text, ...(match === undefined ? {} : { match }), ...exact, state: "absent" };
+  },
   ...fileEditor(edit, displaces),
   seed: (node, { path, match, line: text }, isLeaving) =>
     assumeFile(node, path, isLeaving ? `${match === undefined ? text : standIn(match)}\n` : ""),
@@ -82,6 +87,7 @@ function standIn(match: string): string {
 /** With `occurrence`, the line that is replaced depends on the order in the file, which only the node knows. */
 function displaces({ line: text, match, occurrence, state }: LineRecord): ((line: string) => boolean) | null {
   const expression = match === undefined ? null : compile(match);
+  if (state === "absent" && occurrence !== undefined && text !== undefined) return (other) => other === text;
   if (state === "absent") return (other) => other === text || expression?.test(other) === true;
   return expression === null || occurrence !== undefined ? null : (other) => other !== text && expression.test(other);
 }
@@ -96,7 +102,7 @@ function locate(resource: Declared<LineRecord>, lines: readonly string[]): reado
   const texts = [wantedLine(resource), ...(match === undefined ? [] : [standIn(match)])];
   const equal = lines.flatMap((one, index) => (texts.includes(one) ? index : []));
   const all = [...new Set([...matching, ...equal])].sort((a, b) => a - b);
-  if (state === "absent") return all;
+  if (state === "absent") return occurrence !== undefined && resource.record.line !== undefined ? equal : all;
   // The declared line is a candidate even if `match` does not fit it. Otherwise each apply would replace one more line.
   if (occurrence !== undefined) return all.filter((index) => index === occurrenceOf(all, occurrence));
   return matching.length > 0 ? matching : equal;

@@ -1,10 +1,12 @@
+import { isWithin } from "../../kit/paths.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { CompareContext, Finding } from "../contract.ts";
+import type { CompareContext, Declared, Finding } from "../contract.ts";
+import { drifted } from "../drift-finding.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
-import { declaredPath, isDeclaredPresent } from "./declared-path.ts";
+import { declaredPath, isDeclaredPresent, wholeContent } from "./declared-path.ts";
 import type { StatedAttributes } from "./path-comparison.ts";
-import { differingStated, missingFolder } from "./path-comparison.ts";
+import { differingStated, missingFolder, standsAt } from "./path-comparison.ts";
 import { setAttributes } from "./tree-operations.ts";
 
 /** A directory that an archive or a checkout fills. Attributes that are not stated are not managed. */
@@ -35,14 +37,55 @@ export function prepareDirectory(
   return [...content, { do: "make-directory", path, mode, owner, group }];
 }
 
-/** Leaves out the paths that another resource overrides, edits or removes: those differences are intended. */
-export function undeclared(paths: readonly string[], { everyResource = [] }: CompareContext): readonly string[] {
-  const declared = new Set(
-    everyResource
-      .filter(
-        (one) => one.content !== null || !isDeclaredPresent(one) || "target" in one.record || "vars" in one.record,
-      )
-      .map(declaredPath),
-  );
-  return paths.filter((path) => !declared.has(path));
+/** Drift of the files that it brought. What another resource overrides, edits or removes is meant to differ. */
+export function modifiedFiles(directory: string, paths: readonly string[], context: CompareContext): Finding | null {
+  if (paths.length === 0) return null;
+  const intended = resourcesBelow(directory, context)
+    .filter((one) => ownsFile(one) || one.content !== null || !isDeclaredPresent(one) || isSet(one, "purge"))
+    .flatMap((one) => declaredPath(one) ?? []);
+  const modified = paths.filter((path) => !intended.some((other) => isWithin(path, other)));
+  if (modified.length === 0) return null;
+  return drifted("write", ["modified", ...modified.slice(0, 3)], { modified: modified.slice(0, 10) });
+}
+
+/** Adds the relative paths that other resources own. They may hold secrets, so they are neither replaced nor copied. */
+export function withKeptFiles(
+  finding: Finding | null,
+  directory: string,
+  facts: NodeFacts,
+  context: CompareContext,
+): Finding | null {
+  if (finding === null || finding.verb === "noop") return finding;
+  const kept = resourcesBelow(directory, context)
+    .filter((one) => isDeclaredPresent(one) && ownsFile(one))
+    .flatMap((one) => {
+      const path = declaredPath(one) ?? "";
+      // A command may need the original before it is first replaced. A link, though, could never replace a directory.
+      const isNew = facts.paths.has(path) && !standsAt(path, facts) && !("target" in one.record);
+      return isNew ? [] : `.${path.slice(directory.length)}`;
+    });
+  return kept.length === 0 ? finding : { ...finding, params: { ...finding.params, kept } };
+}
+
+export function keptFiles({ params }: Finding): readonly string[] {
+  return (params.kept as readonly string[] | undefined) ?? [];
+}
+
+export const FILLING_PARAMS = {
+  modified: "some of the files that changed",
+  kept: "the files that other resources declare, which are left alone",
+} as const;
+
+export function resourcesBelow(directory: string, { everyResource = [] }: CompareContext): readonly Declared[] {
+  return everyResource.filter((one) => declaredPath(one)?.startsWith(`${directory}/`));
+}
+
+export function ownsFile(resource: Declared): boolean {
+  const { record } = resource;
+  if ("url" in record) return !isSet(resource, "unpack");
+  return wholeContent(resource) !== null || "target" in record || "vars" in record;
+}
+
+function isSet({ record }: Declared, key: string): boolean {
+  return Reflect.get(record, key) === true;
 }

@@ -23,6 +23,7 @@ export interface UserRecord {
   readonly name: string;
   readonly system: boolean;
   readonly uid?: number | undefined;
+  readonly create_home?: boolean | undefined;
   readonly group?: string | undefined;
   readonly comment?: string | undefined;
   readonly append?: boolean | undefined;
@@ -66,6 +67,11 @@ const schema = z
       .optional()
       .describe("Full name or description. Not managed when left out."),
     home: absolutePath.optional().describe("Home directory. Not managed when left out; files are not moved."),
+    create_home: boolean
+      .optional()
+      .describe(
+        "Whether a new account gets its home directory. Default: yes, unless `system`. With `authorized_keys` it always does.",
+      ),
     shell: absolutePath.optional().describe("Login shell. Not managed when left out."),
     groups: z
       .array(account)
@@ -264,7 +270,7 @@ function effects({ record }: Declared<UserRecord>, finding: Finding, facts: Node
     home,
     shell,
     groups,
-    needsHome: !system || authorized_keys !== undefined,
+    needsHome: (record.create_home ?? !system) || authorized_keys !== undefined,
     ...(uid === undefined ? {} : { uid }),
     ...(group === undefined ? {} : { group }),
     ...(comment === undefined ? {} : { comment }),

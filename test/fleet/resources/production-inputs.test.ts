@@ -60,6 +60,13 @@ it.each([
       { type: "file", path: "/opt/app/conf", content: "" },
     ],
   ],
+  [
+    "purge would delete the files of git:/opt/app",
+    [
+      { type: "directory", path: "/opt/app", purge: "true" },
+      { type: "git", path: "/opt/app", repo: "/srv/app", commit: "a".repeat(40) },
+    ],
+  ],
   ["cron's limit", [{ type: "cron", name: "a", schedule: "@daily", run: `echo ${"é".repeat(500)}` }]],
   [
     "looks like a secret",
@@ -68,6 +75,14 @@ it.each([
 ])("validate says: %s", async (message, resources) => {
   host.merge(resources);
   expect(await host.rollcall("validate")).toMatchObject({ code: 1, text: expect.stringContaining(message) });
+});
+
+it("a file in a new account's home is edited in the same apply", async () => {
+  await host.applies([
+    { type: "user", name: "app", system: "true", create_home: "true" },
+    { type: "line", path: "/home/app/.profile", line: "umask 027" },
+  ]);
+  expect(await host.sh("stat -c %U /home/app/.profile; tail -n 1 /home/app/.profile")).toBe("app\numask 027");
 });
 
 it("cron runs a job as the shell would", async () => {
