@@ -1,5 +1,6 @@
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type { OperatorCommand } from "../commands/rollout/rollout-signal.ts";
+import type { MetricsFormat } from "../render/telemetry/metrics.ts";
 import { BUDGET, duration, wholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
 
@@ -42,10 +43,16 @@ function addLog(program: Command, run: Run): void {
   program
     .command("metrics")
     .description("print metrics in the OpenMetrics format")
+    .addOption(
+      new Option("--format <format>", "declare the type of counters, as this format requires").choices([
+        "openmetrics",
+        "prometheus",
+      ]),
+    )
     .action(
-      run(async (fleet) => {
+      run(async (fleet, { format }: { format?: MetricsFormat }) => {
         const { runMetrics } = await import("../commands/rollout/metrics.ts");
-        return runMetrics(fleet);
+        return runMetrics(fleet, format);
       }),
     );
 }

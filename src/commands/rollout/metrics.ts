@@ -1,14 +1,14 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { metricsText } from "../../render/telemetry/metrics.ts";
+import { type MetricsFormat, metricsText } from "../../render/telemetry/metrics.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
 /** `metrics`: what the record says, for a monitoring system to read. */
-export async function runMetrics(ports: BoardPorts): Promise<CommandResult> {
+export async function runMetrics(ports: BoardPorts, format?: MetricsFormat): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
-  const metrics = metricsText(read.board, read.record.rollouts, profileOf(read.state));
+  const metrics = metricsText(read.board, read.record.rollouts, profileOf(read.state), format);
   return { exitCode: EXIT.ok, document: { metrics }, text: () => metrics };
 }
 

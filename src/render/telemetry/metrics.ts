@@ -11,6 +11,8 @@ interface Sample {
   readonly value: number;
 }
 
+export type MetricsFormat = "openmetrics" | "prometheus";
+
 /** Seconds. */
 const ROLLOUT_BUCKETS = [10, 60, 300, 1800, 7200, 43_200, 259_200];
 const NODE_BUCKETS = [1, 5, 15, 60, 300, 1800];
@@ -20,13 +22,14 @@ const NODE_STATES: readonly RolloutNodeState[] = ["pending", "in_progress", "suc
  * The record as metrics (upgrade-rollout §22), folded from event logs, so that they survive every run. Equal meaning has
  * equal bytes. `profileOf`: of an upgrade its profile, of all else the unit itself.
  *
- * The text is valid as OpenMetrics and as what Prometheus reads from files. Both name the type of a counter differently, so that the two
- * counters state none.
+ * OpenMetrics declares a counter without its `_total`, and Prometheus's text format with it. Without a `format` the text must be valid
+ * as both, so the counters have no type.
  */
 export function metricsText(
   { units }: Pick<Board, "units">,
   logs: ReadonlyMap<string, readonly RolloutEvent[]>,
   profileOf: (unit: string) => string,
+  format?: MetricsFormat,
 ): string {
   const rollouts = [...logs]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -44,7 +47,7 @@ export function metricsText(
     ...new Set([...units.map(({ unit }) => profileOf(unit)), ...rollouts.map(({ profile }) => profile)]),
   ];
   return [
-    counter("rollcall_rollout_total", "Rollouts.", rollouts.map(labelsOf)),
+    counter("rollcall_rollout_total", "Rollouts.", rollouts.map(labelsOf), format),
     histogram(
       "rollcall_rollout_duration_seconds",
       "Time from the first wave of a rollout to its end.",
@@ -55,6 +58,7 @@ export function metricsText(
       "rollcall_rollout_node_upgrades_total",
       "Changes of single nodes.",
       visits.map(({ profile, status }) => ({ profile, status })),
+      format,
     ),
     histogram(
       "rollcall_rollout_node_upgrade_duration_seconds",
@@ -123,9 +127,11 @@ function secondsBetween(from: string | undefined, to: string): number {
   return from === undefined ? 0 : Math.max(0, Date.parse(to) - Date.parse(from)) / 1000;
 }
 
-function counter(name: string, help: string, of: readonly Labels[]): string {
+function counter(name: string, help: string, of: readonly Labels[], format: MetricsFormat | undefined): string {
   const alike = [...groupBy(of, lettersOf)].sort(([a], [b]) => (a < b ? -1 : 1));
-  return `# HELP ${name} ${help}\n${alike.map(([labels, those]) => `${name}${labels} ${those.length}\n`).join("")}`;
+  const family = format === "openmetrics" ? name.replace(/_total$/, "") : name;
+  const type = format === undefined ? "" : `# TYPE ${family} counter\n`;
+  return `# HELP ${family} ${help}\n${type}${alike.map(([labels, those]) => `${name}${labels} ${those.length}\n`).join("")}`;
 }
 
 function gauge(name: string, help: string, samples: readonly Sample[]): string {
