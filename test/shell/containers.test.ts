@@ -70,11 +70,11 @@ it.each([
   expect(await perform(SHELL, folder, keep, fakeTools(folder, { docker, grep }))).toMatch(expected);
 });
 
-it("a unit that names it by its own name is recognised", async () => {
+it.each(["cat", "tac"])("a unit that names it by its own name is recognised, in the order of %s", async (order) => {
   const docker = `case "$1 $2" in\n'ps -a') echo "old api" ;;\n'container inspect') echo 'old ' ;;\n*) exit 1 ;;\nesac`;
   const shown = (id: string, name: string) =>
     `ExecStart={ path=/usr/bin/docker ; argv[]=/usr/bin/docker run --name ${name} api:v1 ; pid=7 }\nId=${id}.service\n`;
-  const systemctl = `cat <<'END'\n${shown("db", "db")}\n${shown("run@api", "api")}\nEND`;
+  const systemctl = `${order} <<'END'\n${shown("db", "db")}\n${shown("run@api", "api")}\nEND`;
   const keep = { do: "keep-container", ...API, from: null, configs: [] } as const;
   const said = await perform(SHELL, folder, keep, fakeTools(folder, { docker, systemctl }));
   expect(said).toMatch(/^not-replaceable run@api\.service recreates it at each start/);

@@ -19,7 +19,8 @@ was started with --rm, so that docker removes it when it stops: make it again wi
     grep -e "container:${rc_ct_long%% *}" -e "[[ ]/$1:" | sed 's|^/||; s| .*||' | tr '\n' ' ')
   rc_ct_unit=$(grep -ls -e "--name[= ]$1 " -e "--name[= ]$1$" /etc/systemd/system/*.service /etc/systemd/system/*/*.conf /lib/systemd/system/*.service | head -n 1)
   # Where its name is written as %n or %i.
-  [ -n "$rc_ct_unit" ] || rc_ct_unit=$(systemctl show -p ExecStart -p Id '*.service' 2>/dev/null | sed -n "/^ExecStart=.*--name[= ]$1 /,/^Id=/s/^Id=//p" | head -n 1)
+  [ -n "$rc_ct_unit" ] || rc_ct_unit=$(systemctl show -p ExecStart -p Id '*.service' 2>/dev/null |
+    awk -v RS= -v wanted="--name[= ]$1 " '$0 ~ wanted' | sed -n 's/^Id=//p' | head -n 1)
   [ -z "$rc_ct_unit" ] || echo "$rc_ct_unit recreates it at each start: write the new image there instead"
   [ -z "$rc_ct_bound" ] || echo "bound to this very container, and would lose its network or processes: ${rc_ct_bound% }"
 }

@@ -5,6 +5,7 @@ import type { QuestionBlock } from "../block.ts";
 import { FIND_FAILED } from "../services/service-logs.ts";
 import { DEPENDENT_PROPERTIES, managers, onManagers } from "../services/service-managers.ts";
 import { textOf } from "../text.ts";
+import unitQuery from "./units.sh";
 
 /**
  * What the managers say of units: one `systemctl show` of all. It remembers the state of the links that it saw first, so that units whose links
@@ -67,78 +68,7 @@ const PROPERTIES = [
   ...DEPENDENT_PROPERTIES,
 ];
 
-/**
- * `rc_units MANAGER UNIT…` with `rc_manager` as the command before the verb. `is-enabled` stops at the first unit whose
- * file is gone, and asks the programs of /etc/init.d about what a generator made of them: both are left out. Each unit has
- * one NeedDaemonReload= line behind its file and its state, so that these lines are units, in the order in which they were asked. A unit's
- * InvocationID= stands behind its states, restarts and times.
- *
- * `rc_is_as_shown UNIT`: it is enabled by a link of its name, or not and there is none, and nothing else may decide that.
- */
-const SHOW = `rc_is_as_shown() {
-[ "$rc_manager $rc_outdated" = 'systemctl no' ] || return 1
-rc_links=disabled
-set +f
-for rc_link in /etc/systemd/system/*.wants/"$1" /etc/systemd/system/*.requires/"$1"; do
-[ ! -L "$rc_link" ] || rc_links=enabled
-done
-for rc_link in /etc/systemd/system/"$1" /run/systemd/system/"$1" /run/systemd/system/*/"$1"; do
-[ ! -L "$rc_link" ] || rc_links=''
-done
-set -f
-[ "$rc_links" = "$rc_file_state" ]
-}
-rc_units_and_dependents() {
-rc_related='' rc_dependents=''
-rc_units "$@"
-for rc_word in $rc_related; do
-case " $* $rc_dependents " in *" $rc_word "*) continue ;; esac
-case $rc_word in *.service) rc_dependents="$rc_dependents $rc_word" ;; esac
-done
-[ -z "$rc_dependents" ] || rc_units "$1+" $rc_dependents
-}
-rc_units() {
-rc_index=$1 rc_uptime=''
-shift
-rc_shown=$($rc_manager show --no-pager -p ${PROPERTIES.join(",")} -- "$@" 2>/dev/null)
-{ read -r rc_uptime rc_rest </proc/uptime; } 2>/dev/null
-printf 'manager %s %s\\n%s\\n' "$rc_index" "$rc_uptime" "$rc_shown"
-rc_number=0 rc_files='' rc_numbers='' rc_true='' rc_early=''
-IFS='
-'
-set -f
-for rc_line in $rc_shown; do
-case $rc_line in
-Id=*) rc_id=\${rc_line#*=} ;;
-ActiveState=*) rc_active=\${rc_line#*=} ;;
-SubState=*) rc_active=$rc_active/\${rc_line#*=} ;;
-'NRestarts='*) rc_restarts=\${rc_line#*=}
-# systemd promises no order of properties, so a service is judged again if this one came last.
-[ -z "$rc_early" ] || { rc_judge "\${rc_early#=}"; rc_early='' rc_restarts=''; } ;;
-ActiveEnterTimestampMonotonic=*) rc_up=\${rc_line#*=} ;;
-'InvocationID='*) rc_judge "\${rc_line#*=}"
-[ "$rc_restarts\${rc_id##*.}" != service ] || rc_early="=\${rc_line#*=}"
-rc_restarts='' ;;
-esac
-case $rc_line in
-${DEPENDENT_PROPERTIES.map((name) => `${name}=*`).join(" | ")}) rc_related="$rc_related \${rc_line#*=}" ;;
-FragmentPath=*) rc_file=\${rc_line#*=} ;;
-UnitFileState=*) rc_file_state=\${rc_line#*=} ;;
-esac
-case $rc_line in NeedDaemonReload=*) ;; *) continue ;; esac
-rc_number=$((rc_number + 1)) rc_outdated=\${rc_line#*=}
-case $rc_file in '' | /run/systemd/generator*) continue ;; esac
-[ -e "$rc_file" ] || continue
-if rc_is_as_shown "$rc_id"; then rc_true="$rc_true $rc_number"; continue; fi
-rc_files="$rc_files \\"\\\${$rc_number}\\"" rc_numbers="$rc_numbers $rc_number"
-done
-set +f
-unset IFS
-printf 'shown%s\\n' "$rc_true"
-[ -n "$rc_files" ] || return 0
-printf 'enabled%s\\n' "$rc_numbers"
-eval "$rc_manager is-enabled -- $rc_files" 2>/dev/null
-}`;
+const SHOW = `rc_properties=${PROPERTIES.join(",")} rc_relations=${DEPENDENT_PROPERTIES.join(",")}\n${unitQuery}`;
 
 interface Answer {
   readonly uptimeMs: number | null;

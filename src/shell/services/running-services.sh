@@ -21,14 +21,19 @@ rc_running() {
     done
     rc_shown=$($rc_manager show --no-pager -p Id,SubState,InvocationID -- "$@" $rc_dependents 2>/dev/null)
   fi
+  # Every unit has these three properties, in any order.
+  rc_count=0
   for rc_word in $rc_shown; do
     case $rc_word in
       Id=*) rc_id=${rc_word#*=} ;;
       # A service such as haproxy is still reloading when systemctl returns, and keeps its process.
       SubState=reload*) rc_sub=running ;;
       SubState=*) rc_sub=${rc_word#*=} ;;
-      InvocationID=*) [ "${rc_id##*.} $rc_sub" != 'service running' ] || rc_note_running "${rc_word#*=}" ;;
+      InvocationID=*) rc_invocation=${rc_word#*=} ;;
+      *) continue ;;
     esac
+    rc_count=$(((rc_count + 1) % 3))
+    [ "$rc_count" != 0 ] || [ "${rc_id##*.} $rc_sub" != 'service running' ] || rc_note_running "$rc_invocation"
   done
 }
 rc_note_running() {

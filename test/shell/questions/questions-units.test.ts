@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { UnitFact } from "../../../src/model/node/node-facts.ts";
 import { NO_QUESTIONS, type UnitName } from "../../../src/model/node/node-question.ts";
 import { parseQuestions, renderQuestions } from "../../../src/shell/questions/index.ts";
+import runningServices from "../../../src/shell/services/running-services.sh";
 import { fakeTools } from "../fake-tools.ts";
 import { answerOf, inFolder, SHELLS } from "../real-shells.ts";
 
@@ -135,6 +136,39 @@ describe.each(SHELLS)("units, asked by %s %s", (...shell) => {
           .replace(/^.* _SYSTEMD_USER_UNIT=/, ""),
       ),
     ).toEqual(["dead.service", "loops.service", "", ""]);
+  });
+
+  it("the order of properties changes no fact, log or watched service", async () => {
+    const properties = (id: string, state: string, digit: string, ...more: string[]): string[] => [
+      `Id=${id}`,
+      `ActiveState=${state === "failed" ? state : "active"}`,
+      `SubState=${state}`,
+      `InvocationID=${digit.repeat(32)}`,
+      `ActiveEnterTimestampMonotonic=\${now%.*}000000`,
+      "NeedDaemonReload=no",
+      "UnitFileState=disabled",
+      ...more,
+    ];
+    const shown = {
+      "loops.service": properties("loops.service", "running", "a", "NRestarts=3", "FragmentPath=/bin/sh"),
+      "plain.socket": properties("plain.socket", "running", "b", "FragmentPath=/no/such/file"),
+      "dead.service": properties("dead.service", "failed", "c", "NRestarts=0", "FragmentPath=/bin/sh"),
+      "young.service": properties("young.service", "running", "d", "NRestarts=0", "FragmentPath=/bin/sh"),
+    };
+    const orders = Object.values(shown).map((lines) => fc.shuffledSubarray(lines, { minLength: lines.length }));
+    for (const blocks of fc.sample(fc.tuple(...orders), { seed: 1, numRuns: 12 })) {
+      const systemctl = `read -r now rest </proc/uptime; echo "${blocks.map((lines) => lines.join("\n")).join("\n\n")}"`;
+      const { facts } = await ask(shell, system(...Object.keys(shown)), { systemctl, journalctl: "echo logged" });
+      expect([...facts.values()].map(({ id, said, unitFileState }) => [id, said, unitFileState])).toEqual([
+        ["loops.service", ["logged"], "disabled"],
+        ["plain.socket", [], ""],
+        ["dead.service", ["logged"], "disabled"],
+        ["young.service", [], "disabled"],
+      ]);
+      const watch = `${runningServices}\nshow() { ${systemctl}; }; rc_manager=show; rc_running 0; rc_section ran; echo $rc_ran`;
+      const { frame } = await inFolder((folder) => answerOf(shell, watch, folder));
+      expect(frame.sections.get("ran")).toBe(`${"a".repeat(32)} ${"d".repeat(32)}\n`);
+    }
   });
 
   it("(16) a manager that does not answer is not known, and neither is a user who is not there", async () => {

@@ -1,0 +1,77 @@
+# rc_units INDEX UNIT...: prints what the manager in $rc_manager knows of the units.
+rc_units() {
+  rc_index=$1 rc_uptime=''
+  shift
+  rc_shown=$($rc_manager show --no-pager -p "$rc_properties" -- "$@" 2>/dev/null)
+  { read -r rc_uptime rc_rest </proc/uptime; } 2>/dev/null
+  printf 'manager %s %s\n%s\n' "$rc_index" "$rc_uptime" "$rc_shown"
+  rc_number=0 rc_files='' rc_numbers='' rc_true=''
+  IFS='
+'
+  set -f
+  # systemd promises no order of properties, only an empty line between units.
+  rc_shown=$rc_shown$IFS$IFS
+  while [ -n "$rc_shown" ]; do
+    rc_read_unit ${rc_shown%%"$IFS$IFS"*}
+    rc_shown=${rc_shown#*"$IFS$IFS"} rc_number=$((rc_number + 1))
+    rc_judge "$rc_invocation"
+    # is-enabled stops at a unit whose file is gone, and runs init scripts for generated ones.
+    case $rc_file in '' | /run/systemd/generator*) continue ;; esac
+    [ -e "$rc_file" ] || continue
+    if rc_is_as_shown "$rc_id"; then
+      rc_true="$rc_true $rc_number"
+    else
+      rc_files="$rc_files \"\${$rc_number}\"" rc_numbers="$rc_numbers $rc_number"
+    fi
+  done
+  set +f
+  unset IFS
+  printf 'shown%s\n' "$rc_true"
+  [ -n "$rc_files" ] || return 0
+  printf 'enabled%s\n' "$rc_numbers"
+  eval "$rc_manager is-enabled -- $rc_files" 2>/dev/null
+}
+
+# PROPERTY=VALUE...
+rc_read_unit() {
+  rc_id='' rc_active=/ rc_restarts='' rc_up='' rc_invocation='' rc_file='' rc_file_state='' rc_outdated=''
+  for rc_line in "$@"; do
+    case $rc_line in
+      Id=*) rc_id=${rc_line#*=} ;;
+      ActiveState=*) rc_active=${rc_line#*=}$rc_active ;;
+      SubState=*) rc_active=$rc_active${rc_line#*=} ;;
+      NRestarts=*) rc_restarts=${rc_line#*=} ;;
+      ActiveEnterTimestampMonotonic=*) rc_up=${rc_line#*=} ;;
+      InvocationID=*) rc_invocation=${rc_line#*=} ;;
+      FragmentPath=*) rc_file=${rc_line#*=} ;;
+      UnitFileState=*) rc_file_state=${rc_line#*=} ;;
+      NeedDaemonReload=*) rc_outdated=${rc_line#*=} ;;
+      *.service*) case ,$rc_relations, in *",${rc_line%%=*},"*) rc_related="$rc_related ${rc_line#*=}" ;; esac ;;
+    esac
+  done
+}
+
+# Whether the links on disk confirm the UnitFileState that the manager has cached.
+rc_is_as_shown() {
+  [ "$rc_manager $rc_outdated" = 'systemctl no' ] || return 1
+  rc_links=disabled
+  set +f
+  for rc_link in /etc/systemd/system/*.wants/"$1" /etc/systemd/system/*.requires/"$1"; do
+    [ ! -L "$rc_link" ] || rc_links=enabled
+  done
+  for rc_link in /etc/systemd/system/"$1" /run/systemd/system/"$1" /run/systemd/system/*/"$1"; do
+    [ ! -L "$rc_link" ] || rc_links=''
+  done
+  set -f
+  [ "$rc_links" = "$rc_file_state" ]
+}
+
+rc_units_and_dependents() {
+  rc_related='' rc_dependents=''
+  rc_units "$@"
+  for rc_word in $rc_related; do
+    case " $* $rc_dependents " in *" $rc_word "*) continue ;; esac
+    case $rc_word in *.service) rc_dependents="$rc_dependents $rc_word" ;; esac
+  done
+  [ -z "$rc_dependents" ] || rc_units "$1+" $rc_dependents
+}
