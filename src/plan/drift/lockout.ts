@@ -72,7 +72,7 @@ export function withConfigLoads(steps: readonly Step[]): readonly Step[] {
       const service = unloadedBy(effect);
       if (service !== undefined) due.set(service, index);
       // Restarting sshd's service is not enough, because its socket may have to move.
-      if ("unit" in effect && LOADING.has(effect.do) && effect.unit.name !== "sshd.service")
+      if ("unit" in effect && LOADING.has(effect.do) && effect.unit.name !== "sshd.service" && !loadsFirewalld(effect))
         due.delete(effect.unit.name.replace(/\.service$/, ""));
     }
   }
@@ -80,8 +80,20 @@ export function withConfigLoads(steps: readonly Step[]): readonly Step[] {
     const loads = [...due]
       .filter(([, last]) => last === index)
       .map(([service]): NodeEffect => ({ do: "load-config", service, reverts: false }));
+    if (step.effects.some(loadsFirewalld) && due.get("firewalld") !== index)
+      loads.push({ do: "load-config", service: "firewalld", reverts: false });
     return { ...step, effects: [...step.effects.map(withoutSshReload), ...loads] };
   });
+}
+
+/**
+ * firewalld dies of a malformed file, and systemctl returns before its rules are in force. So its files are checked and loaded before
+ * such an operation, and another load after it waits for the rules.
+ */
+function loadsFirewalld(effect: NodeEffect): boolean {
+  return (
+    "unit" in effect && effect.unit.name === "firewalld.service" && LOADING.has(effect.do) && effect.do !== "stop-unit"
+  );
 }
 
 /** A reload kills a socket-activated sshd. A restart keeps open sessions too. */

@@ -33,11 +33,20 @@ rc_my_load_firewall() {
   rc_my_started=${rc_attempt:-/run}/started-$1
   if [ "$2" = back ] && [ -e "$rc_my_started" ]; then
     rc_timed systemctl stop "$1.service"
+  elif [ "$1" = firewalld ] && systemctl -q is-active firewalld.service; then
+    rc_my_load_firewalld "$2"
+    return
   elif systemctl -q is-active "$1.service"; then
     # With ENABLED=no restored, ufw's own stop does nothing and would leave the rules loaded.
     [ "$1 $2" != 'ufw back' ] || grep -q '^ENABLED=yes' /etc/ufw/ufw.conf || /lib/ufw/ufw-init force-stop
     rc_timed systemctl reload-or-restart "$1.service"
   elif [ "$2" != back ] && systemctl -q is-enabled "$1.service" 2>/dev/null; then
-    : >"$rc_my_started" && rc_timed systemctl start "$1.service"
+    : >"$rc_my_started" && rc_timed systemctl start "$1.service" && { [ "$1" != firewalld ] || rc_my_load_firewalld "$2"; }
   fi || rc_fail unit-failed
+}
+
+# DIRECTION. systemctl only signals firewalld, and returns before the rules are in force or have been refused.
+rc_my_load_firewalld() {
+  [ "$1" = back ] || rc_timed firewall-cmd --check-config || rc_fail config-refused || return 1
+  rc_timed firewall-cmd --reload || rc_fail unit-failed
 }
