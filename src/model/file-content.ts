@@ -2,6 +2,8 @@
 export interface FileContent {
   /** Lower-case hex. */
   readonly sha256: string;
+  /** Of a file that rollcall generates: the hashes of what earlier releases wrote. Such a copy is not drift. */
+  readonly earlierForms?: readonly string[];
   /** Bytes. */
   readonly size: number;
   readonly bytes: () => Uint8Array;

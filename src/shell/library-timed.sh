@@ -9,8 +9,7 @@ rc_timed() {
   rc_since=$rc_now
   timeout -k "$rc_kill_after_seconds" "$rc_timeout" "$@"
   rc_left=$?
-  # Older uutils report a timeout as 125.
-  case $rc_left in 124 | 125 | 137) ;; *) return "$rc_left" ;; esac
+  case $rc_left in 124 | 137) ;; *) return "$rc_left" ;; esac
   rc_clock
   if [ -n "$rc_now" ]; then
     if [ $((rc_now - rc_since)) -lt "$rc_timeout" ]; then return "$rc_left"; fi

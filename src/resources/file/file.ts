@@ -161,7 +161,8 @@ function comparePresent(record: OwnedPath, content: FileContent, found: Found): 
   const obstacle = notRegular(found);
   if (obstacle !== null) return obstacle;
   if (found.sha256 === null) return unsatisfiable("unreadable");
-  if (found.sha256 === content.sha256) return attributeFinding(record, found);
+  if (found.sha256 === content.sha256 || content.earlierForms?.includes(found.sha256))
+    return attributeFinding(record, found);
   return write(record, content, ["content", ...differingAttributes(record, found)]);
 }
 

@@ -1,6 +1,7 @@
 import type { Agent, Fleet } from "../../desired/desired-state.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
+import type { FileContent } from "../../model/file-content.ts";
 import type { ResourceTypeName } from "../../model/node/drift-item.ts";
 import { agentService, HOLDER, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
 import { textContent } from "../../model/text-content.ts";
@@ -9,7 +10,7 @@ import type { Declared } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { driftCode } from "./drift-code.ts";
 import { accountTemplate, agentUnit, TERMINALS_UNIT } from "./service-files.ts";
-import { SESSION_PROGRAM, SESSION_SCRIPT } from "./session-script.ts";
+import { RELEASED_SESSION_SCRIPT, SESSION_PROGRAM, SESSION_SCRIPT } from "./session-script.ts";
 
 const UNITS = "/etc/systemd/system";
 
@@ -23,7 +24,7 @@ export function holderResources(fleet: Fleet): readonly Written[] {
     { type: "directory", path: "/etc/rollcall" },
     { type: "directory", path: "/etc/rollcall/agents", mode: "0700" },
     { type: "directory", path: SESSION_PROGRAM.slice(0, SESSION_PROGRAM.lastIndexOf("/")) },
-    { type: "file", path: SESSION_PROGRAM, mode: "0755", content: SESSION_SCRIPT },
+    { type: "file", path: SESSION_PROGRAM, mode: "0755", content: RELEASED_SESSION_SCRIPT },
     { type: "file", path: `${UNITS}/rollcall-account@.service`, content: accountTemplate(fleet.agents) },
     { type: "file", path: `${UNITS}/${TERMINALS_SERVICE}`, content: TERMINALS_UNIT },
     { type: "systemd_unit", name: TERMINALS_SERVICE, state: "started", enabled: "true" },
@@ -95,7 +96,17 @@ export function declaredFor(agent: Agent | null, resources: readonly Written[]):
   return resources.map((written) => ({
     role,
     record: resourceType(written.type).schema.parse(written),
-    content: typeof written.content === "string" ? textContent(written.content) : null,
+    content: typeof written.content === "string" ? contentOf(written.content) : null,
     codeOf: driftCode(written.type),
   }));
 }
+
+/** The released script keeps the unit's digest and may stay on a node, so that an upgrade changes nothing. New copies get the fixed one. */
+function contentOf(text: string): FileContent {
+  return text === RELEASED_SESSION_SCRIPT ? SESSION_CONTENT : textContent(text);
+}
+
+const SESSION_CONTENT: FileContent = {
+  ...textContent(SESSION_SCRIPT),
+  earlierForms: [sha256Hex(RELEASED_SESSION_SCRIPT)],
+};

@@ -4,8 +4,10 @@ export const SESSION_PROGRAM = "/usr/local/lib/rollcall/agent-session";
 /**
  * What systemd runs, as root, for an agent: it makes the session, takes over the terminal of its pane, and becomes the agent with the
  * agent's login. tmux only draws, so that systemd itself sees exits, restarts and kills; no secret passes tmux.
+ *
+ * This text is part of a stored digest and must not change. Fixes belong in {@link SESSION_SCRIPT}.
  */
-export const SESSION_SCRIPT = String.raw`#!/bin/sh
+export const RELEASED_SESSION_SCRIPT = String.raw`#!/bin/sh
 # Run by systemd as root: agent-session account LOGIN HOME | start AGENT | end AGENT
 set -eu
 if [ "$1" = account ]; then # a login that agents run as, made where there is none
@@ -48,3 +50,6 @@ unset ROLLCALL_FLEET ROLLCALL_PROJECTION ROLLCALL_COMMAND NOTIFY_SOCKET
 exec setsid --ctty --wait setpriv --reuid="$USER" --regid="$(id -g "$USER")" --init-groups --inh-caps=-all \
   /bin/sh -c "$command" <>"$tty" >&0 2>&1
 `;
+
+/** What is written to nodes. The `env` of older uutils takes any argument that begins with -S for its own, so these flags are combined. */
+export const SESSION_SCRIPT: string = RELEASED_SESSION_SCRIPT.replace(" -N -S ", " -NS ").replace(" -p -S ", " -pS ");

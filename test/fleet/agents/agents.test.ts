@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import { runAgentAttach } from "../../../src/commands/agents/agent-terminal.ts";
 import type { AgentStatus } from "../../../src/units/agents/agent-status.ts";
+import { RELEASED_SESSION_SCRIPT, SESSION_PROGRAM } from "../../../src/units/agents/session-script.ts";
 import { FleetRepository, type Ran } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -90,6 +91,17 @@ describe("agents on a real node", () => {
     await run("touch -d 2020-01-01 /run/rollcall-agent/witness/heartbeat");
     // fleet-state/1.heartbeat-apart, fleet-state/3.heartbeat-stale
     expect((await repository.rollcall("verify")).code).toBe(0);
+  });
+
+  it("keep the session script of an earlier release, and get the fixed one once it is deleted", async () => {
+    const witness = await processOf("witness");
+    await node.exec(`cat >${SESSION_PROGRAM}`, { stdin: RELEASED_SESSION_SCRIPT });
+    expect(await codes()).toEqual({});
+    expect(await apply()).toMatchObject({ code: 0 });
+    expect(await run(`cat ${SESSION_PROGRAM}; rm ${SESSION_PROGRAM}`)).toBe(RELEASED_SESSION_SCRIPT);
+    expect(await apply()).toMatchObject({ code: 0 });
+    expect(await run(`cat ${SESSION_PROGRAM}`)).toContain(" -NS ");
+    expect(await processOf("witness")).toBe(witness);
   });
 
   it("show their terminal to whoever attaches, until he detaches", async () => {

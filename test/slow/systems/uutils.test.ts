@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import portableTools from "../../../src/shell/portable-tools.sh";
 import { catalogueContract } from "../../fleet/resources/catalogue-contract.ts";
 import type { RoleFleet } from "../../fleet/role-fleet.ts";
 import { sshd, startSystem } from "./system.ts";
@@ -12,6 +13,41 @@ describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
   afterAll(() => host?.fleet.stop());
 
   catalogueContract(() => host);
+
+  it("a step that runs too long is a timeout, and its own status 125 is not", async () => {
+    const { repository } = host.fleet;
+    const settings = repository.read("roster/fleet.yaml");
+    repository.write({ "roster/fleet.yaml": settings.replace("user: ops,", "user: ops, step_timeout: 3s,") });
+    const command = { type: "command", id: "slow", creates: "/srv/never", undo: "true" };
+    await host.fails([{ ...command, run: "sleep 30" }], "step-timeout");
+    await host.fails([{ ...command, run: "sleep 30", user: "ops" }], "step-timeout");
+    await host.fails([{ ...command, run: "exit 125" }], "exit status 125");
+    await host.applies([]);
+    const apply = "test -e /run/quick || sleep 30; touch /srv/slow";
+    host.fleet.merge("slow", { apply, verify: "test -e /srv/slow", rollback: "rm -f /srv/slow" });
+    expect((await host.rollcall("reconcile")).text).toContain("step-timeout");
+    await host.sh("touch /run/quick");
+    await host.rollcall("rollout", "retry", "parcel:slow");
+    repository.write({ "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace(" step_timeout: 3s,", "") });
+    await host.applies([]);
+  });
+
+  it("sync flushes only the named file", async () => {
+    const script = `${portableTools}\nPATH=/run/noted; sync /etc/hostname`;
+    expect(await host.sh(`mkdir /run/noted; ln -s /usr/bin/echo /run/noted/sync\n${script}`)).toBe("-d /etc/hostname");
+  });
+
+  it("an agent starts, and its last output reaches the journal", async () => {
+    const settings = host.fleet.repository.read("roster/nodes/n1.yaml");
+    const launch = { command: 'read -r word; echo "heard $word"; exit 1', restart: "never" };
+    host.fleet.change({ "roster/nodes/n1.yaml": `${settings}agents: ${JSON.stringify([{ name: "echo", launch }])}\n` });
+    await host.applies([]);
+    await host.sh("tmux -S /run/rollcall-agents/tmux.sock send-keys -t =echo: hello Enter");
+    const logs = async (): Promise<string> => (await host.rollcall("agent", "logs", "n1/echo")).text;
+    await expect.poll(logs, { timeout: 20_000, interval: 500 }).toContain("heard hello");
+    host.fleet.change({ "roster/nodes/n1.yaml": settings });
+    await host.applies([]);
+  });
 
   it("sshd survives a reload, and lockouts are rolled back", async () => {
     await host.applies([
