@@ -16,6 +16,10 @@ export class Authority {
   readonly asked: string[] = [];
   /** As ssh-keygen -V takes it. */
   validity = "-5m:+1h";
+  /** How many of the next requests to step-ca fail with status 503, after they have used up their token. */
+  outages = 0;
+  #tokens = 0;
+  readonly #usedTokens = new Set<unknown>();
   #serial = 0;
   #url = "";
   readonly #server = createServer(async (request, response) => {
@@ -23,7 +27,8 @@ export class Authority {
     this.asked.push(address.pathname);
     const body = request.method === "POST" ? ((await json(request)) as Record<string, unknown>) : {};
     const answer = this.#answer(address, body, request.headers as Record<string, string>);
-    response.writeHead(answer === null ? 403 : 200, { "content-type": "application/json" });
+    const isDown = address.pathname === "/1.0/ssh/sign" && this.outages-- > 0;
+    response.writeHead(isDown ? 503 : answer === null ? 403 : 200, { "content-type": "application/json" });
     response.end(JSON.stringify(answer ?? { errors: ["permission denied"] }));
   });
 
@@ -69,18 +74,19 @@ export class Authority {
   }
 
   #answer(address: URL, body: Record<string, unknown>, headers: Record<string, string>): object | null {
-    const identity = `${JOB} for ${this.#url}`;
+    const isOurs = (token: unknown): boolean => String(token).startsWith(`${JOB} for ${this.#url} #`);
     switch (address.pathname) {
       case "/token":
         if (headers.authorization !== "bearer the job's own") return null;
-        return { value: `${JOB} for ${address.searchParams.get("audience")}` };
+        return { value: `${JOB} for ${address.searchParams.get("audience")} #${++this.#tokens}` };
       case "/1.0/ssh/sign": {
-        if (body.ott !== identity || body.certType !== "user") return null;
+        if (!isOurs(body.ott) || this.#usedTokens.has(body.ott) || body.certType !== "user") return null;
+        this.#usedTokens.add(body.ott);
         const line = this.#issue(`ssh-ed25519 ${body.publicKey}`, (body.principals as string[]).join());
         return { crt: line.split(" ")[1] };
       }
       case "/v1/auth/jwt/login":
-        return body.jwt === identity && body.role === "fleet" ? { auth: { client_token: "a vault token" } } : null;
+        return isOurs(body.jwt) && body.role === "fleet" ? { auth: { client_token: "a vault token" } } : null;
       case "/v1/ssh/sign/fleet":
         if (headers["x-vault-token"] !== "a vault token" || body.cert_type !== "user") return null;
         return { data: { signed_key: `${this.#issue(String(body.public_key), String(body.valid_principals))}\n` } };

@@ -59,3 +59,9 @@ it("a job without an identity is told which permission it lacks", async () => {
   const signed = certificates("/1.0/ssh/sign", { ACTIONS_ID_TOKEN_REQUEST_URL: "" });
   expect(await signed.for("deploy")).toEqual({ message: expect.stringContaining("id-token: write") });
 });
+
+it("a retry at step-ca uses a new token", async () => {
+  authority.outages = 1;
+  expect(await certificates("/1.0/ssh/sign").for("deploy")).toMatchObject({ value: { principals: ["deploy"] } });
+  expect(authority.asked).toEqual(["/token", "/1.0/ssh/sign", "/token", "/1.0/ssh/sign"]);
+});

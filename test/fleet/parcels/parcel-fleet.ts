@@ -16,12 +16,14 @@ export interface Given {
 export class ParcelFleet {
   readonly nodes: readonly FleetNode[];
   readonly repository: FleetRepository;
+  /** Further variables for rollcall, such as secrets. */
+  readonly environment: Record<string, string> = {};
   readonly #fleet: Fleet;
 
   private constructor(fleet: Fleet) {
     this.#fleet = fleet;
     this.nodes = fleet.nodes;
-    this.repository = new FleetRepository(fleet);
+    this.repository = new FleetRepository(fleet, this.environment);
     this.repository.writeFleet({});
     this.repository.write({ [FLEET_FILE]: "version: 2\ngeneration: 1\nsignatures: off\ndefaults: { user: ops }\n" });
     this.repository.commit();

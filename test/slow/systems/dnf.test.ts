@@ -26,6 +26,53 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
     await host.applies([]);
   });
 
+  it("sudo's I/O logs get secrets from an apply, and from a check only those that a command needs", async () => {
+    const { repository } = host.fleet;
+    Object.assign(host.fleet.environment, { STORED: "zq-stored", NEEDED: "zq-needed" });
+    repository.write({
+      "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}secrets: { env: [STORED, NEEDED] }\n`,
+    });
+    const [stored, needed] = ["stored", "needed"].map((name) => ({ secret_ref: `env:${name.toUpperCase()}` }));
+    const logged = (): Promise<string> =>
+      host.sh(
+        "find /var/log/sudo-io -type f -exec zcat -f {} + | grep -aoE 'zq-[a-z]+' | sort -u | xargs; rm -rf /var/log/sudo-io",
+      );
+    await host.applies(
+      [
+        { type: "env", path: "/srv/secret.env", vars: { T: stored } },
+        { type: "file", path: "/srv/secret", template: true, content: "{{ stored }}" },
+        { type: "line", path: "/etc/issue", match: "^word", line: "word {{ stored }}" },
+        { type: "block", path: "/etc/motd", name: "word", template: true, content: "word {{ stored }}" },
+        { type: "command", id: "login", run: "true", unless: 'test -n "$T"', env: { T: needed } },
+      ],
+      { syntax: "jinja", vars: { stored } },
+    );
+    expect(await logged()).toBe("zq-needed zq-stored");
+    for (const words of [["check", "--diff"], ["audit"]]) {
+      expect(await host.rollcall(...words)).toMatchObject({ code: 0 });
+      expect(await logged()).toBe("zq-needed");
+    }
+    await host.sh("echo 'Defaults:ops !log_input, !log_output' >/etc/sudoers.d/ops-exempt; rm /srv/secret.env");
+    expect(await host.rollcall("apply")).toMatchObject({ code: 0 });
+    expect(await logged()).toBe("");
+    await host.sh("rm /etc/sudoers.d/ops-exempt");
+    await host.applies([]);
+  });
+
+  it("a post-quantum-only sshd gets the advice to use OpenSSH, which works", async () => {
+    const settings = host.fleet.repository.read("roster/nodes/n1.yaml");
+    await host.sh(
+      "echo 'KexAlgorithms sntrup761x25519-sha512@openssh.com' >/etc/ssh/sshd_config.d/kex.conf; systemctl restart sshd",
+    );
+    const refused = await host.rollcall("check");
+    host.fleet.repository.write({ "roster/nodes/n1.yaml": `${settings}transport: openssh\n` });
+    const accepted = await host.rollcall("check");
+    host.fleet.repository.write({ "roster/nodes/n1.yaml": settings });
+    await host.sh("rm /etc/ssh/sshd_config.d/kex.conf; systemctl reset-failed; systemctl restart sshd");
+    expect(refused.text).toContain("transport: openssh");
+    expect(accepted).toMatchObject({ code: 0 });
+  });
+
   it("requiretty, an expired password and noexec get advice that helps", async () => {
     await host.sh("echo 'Defaults requiretty' >/etc/sudoers.d/tty");
     expect((await host.rollcall("check")).text).toContain("!requiretty");
@@ -49,12 +96,16 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
     await host.sh(`set -e; dnf -qy install glibc-1.0-1; touch /run/old-boot
 sed -i 's/^IPV6=.*/IPV6=no/; s/^IPT_SYSCTL=/#&/' /etc/default/ufw; ufw logging off; ufw limit 22/tcp; ufw --force enable
 mkdir /etc/systemd/system/sshd.service.d; printf '[Service]\\nExecStartPre=/bin/sleep 5\\n' >/etc/systemd/system/sshd.service.d/late.conf`);
+    // By default a timer may fire a minute late, so the node records the accuracy of the one that reboots it.
+    await host.sh(`printf '%s\\n' '#!/bin/sh' 'echo "$*" >>/srv/timers' 'exec /usr/bin/systemd-run "$@"' >/usr/local/bin/systemd-run
+chmod +x /usr/local/bin/systemd-run`);
     host.fleet.merge("patch", { kind: "patch", updates: "all", exclude: ["dem*"], reboot: "if-needed" });
     const { code, text } = await host.rollcall("reconcile");
     expect(code, text).toBe(0);
     expect(await host.sh("test ! -e /run/old-boot && rpm -q glibc demo | xargs")).toBe(
       "glibc-2.0-1.noarch demo-1.0-1.noarch",
     );
+    expect(await host.sh("grep reboot /srv/timers")).toMatch(/AccuracySec=\d+ms/);
     expect(await host.sh("ufw status")).toContain("LIMIT");
   });
 });
