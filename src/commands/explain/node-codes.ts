@@ -62,7 +62,7 @@ export const FAILURE_MEANINGS: Readonly<Record<EffectFailure, string>> = {
     "The file arrived damaged and was not put in place. Run again; if it repeats, check the node's disk and memory.",
   "directory-in-the-way": "A file is declared, but the path is a directory. Move it away by hand.",
   "disk-full": "The file system has no room or no inodes left. Free some, then run again.",
-  "dpkg-busy": "Another apt or dpkg holds its lock and did not end in time. Run again later.",
+  "dpkg-busy": "Another apt, dpkg, dnf or rpm holds its lock and did not end in time. Run again later.",
   "fetch-failed": "An upgrade's download failed, and the service was not touched. The message has the status.",
   "fetch-later":
     "An upgrade's download server was overloaded or unreachable. Nothing was touched; the next run tries again.",

@@ -42,7 +42,8 @@ const EVERYWHERE = new Set([
 
 /** What a machine is, as resources in the order in which another would need them. Nothing of a secret is in it. */
 export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedRole {
-  const missed: Missed[] = facts.identity.has.has("dpkg") ? [] : [{ what: "packages", reason: "no-dpkg", detail: "" }];
+  const hasPackageList = facts.identity.has.has("dpkg") || survey.packages.length > 0;
+  const missed: Missed[] = hasPackageList ? [] : [{ what: "packages", reason: "no-dpkg", detail: "" }];
   const packages = survey.packages.map((name) => resource("package", "name", name, []));
   const paths = [...facts.texts.keys()].filter((path) => facts.paths.get(path)?.found?.type === "file");
   const files = paths.flatMap((path) => {

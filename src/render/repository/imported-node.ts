@@ -25,7 +25,7 @@ const WHY: Readonly<Record<MissedReason, string>> = {
   private: "not world-readable, so it may hold a secret; copy it yourself if it does not",
   local: "made or edited on the machine; declare it if it matters",
   unreadable: "larger than 256 KiB, or cannot be read",
-  "no-dpkg": "only dpkg's are imported; dnf repoquery --userinstalled lists those of an rpm system",
+  "no-dpkg": "neither dpkg nor dnf lists any that were installed on request; declare them yourself",
   failing: "this service has failed on the machine",
   differs: "changes by itself, or cannot be declared as it is",
 };

@@ -139,7 +139,11 @@ export const packageRepository: ResourceType<RepositoryRecord> = {
         does: "writes the key and the definition, then refreshes the lists; it fails if they cannot be read",
         params: {},
       },
-      { verb: "remove", does: "removes both files; installed packages and keys that rpm imported stay", params: {} },
+      {
+        verb: "remove",
+        does: "removes both files, and the key from rpm if rollcall imported it; installed packages stay",
+        params: {},
+      },
     ],
     reasons: [
       {

@@ -229,6 +229,8 @@ function representative(record: PackageRecord, fact: PackageFact): PackageInstan
     (instance) => record.state === "absent" || split(record.name).architecture !== null || instance.native,
   );
   return (
+    // rpm installs several versions of a kernel side by side.
+    candidates.find(({ status, version }) => status === "installed" && version === record.version) ??
     candidates.find((instance) => instance.status === "installed") ??
     candidates.find(isPresent) ??
     candidates.find((instance) => instance.status === "config-files")

@@ -27,13 +27,15 @@ rc_my_apt() {
 
 # No shell tool can take these fcntl locks, so the kernel's list is read. Sets rc_my_lock.
 rc_my_locked() {
-  for rc_my_lock in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock; do
+  for rc_my_lock in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock \
+    /var/lib/rpm/.rpm.lock; do
+    [ -e "$rc_my_lock" ] || continue
     rc_my_inode=$(stat -c %i "$rc_my_lock" 2>/dev/null) || continue
     while read -r rc_my_line; do
       case "$rc_my_line " in *POSIX*":$rc_my_inode "* | *OFDLCK*":$rc_my_inode "*) return 0 ;; esac
     done 2>/dev/null </proc/locks
   done
-  return 1
+  rc_my_dnf_locked
 }
 
 rc_my_await_locks() {

@@ -1,18 +1,61 @@
 rc_my_uses_dnf() { ! command -v dpkg-query >/dev/null && command -v dnf >/dev/null; }
 
-# dnf waits for its own locks. A failing scriptlet does not change its exit status, so its report is read.
-rc_my_dnf() {
-  rc_my_spend
-  rc_timed dnf -y --setopt=clean_requirements_on_remove=false ${rc_my_recommends:+--setopt=install_weak_deps="$rc_my_recommends"} "$@" \
-    >"$rc_state/dnf-output" 2>&1
-  set -- $?
-  cat "$rc_state/dnf-output"
-  rc_my_said=$(grep -iE '^Error|scriptlet failed|No match' "$rc_state/dnf-output" | head -n 2 | tr '\n' ' ')
-  case "$1 $rc_my_said" in *'scriptlet failed'*) ;; '0 '*) return 0 ;; esac
-  rc_fail package-failed "$rc_my_said"
+# dnf would wait for these itself, but then the other process's changes would count as ours and be rolled back. Sets rc_my_lock.
+rc_my_dnf_locked() {
+  for rc_my_lock in /var/lib/dnf/rpmdb_lock.pid /var/cache/dnf/download_lock.pid /var/cache/dnf/metadata_lock.pid; do
+    if [ -s "$rc_my_lock" ] && kill -0 "$(cat "$rc_my_lock")" 2>/dev/null; then return 0; fi
+  done
+  return 1
 }
 
-rc_my_rpm_inventory() { rpm -qa --qf '%{NAME}:%{ARCH}=%{EVR}\n' | grep -v '^gpg-pubkey:'; }
+rc_my_run_dnf() {
+  rc_timed dnf -y --setopt=clean_requirements_on_remove=false ${rc_my_recommends:+--setopt=install_weak_deps="$rc_my_recommends"} "$@" \
+    >"$rc_state/dnf-output" 2>&1
+}
+
+# A failing scriptlet does not change dnf's exit status, so its report is read.
+rc_my_dnf() {
+  : >"$rc_state/dnf-output"
+  rc_my_unlocked rc_my_run_dnf "$@"
+  set -- $?
+  cat "$rc_state/dnf-output"
+  rc_my_journal_configs
+  [ -z "$rc_code" ] || return 1
+  grep -qi 'scriptlet failed' "$rc_state/dnf-output" || [ "$1" != 0 ] || return 0
+  rc_fail package-failed "$(grep -iE '^Error.{3}|scriptlet failed|No match|^ Problem|nothing provides|^Public key|^The GPG keys|is not signed' "$rc_state/dnf-output" |
+    head -n 2 | tr '\n' ' ')"
+}
+
+# rpm moves edited configuration files aside, and the reverse transaction does not move them back.
+rc_my_journal_configs() {
+  [ -n "$rc_my_configs" ] || return 0
+  sed -nE 's/^warning: .* (saved|created) as (\/.*\.rpm(save|orig|new))$/\2/p' "$rc_state/dnf-output" | while IFS= read -r rc_my_aside; do
+    # What the rollback itself moves aside was written by the failed change.
+    if [ -z "$rc_my_reverts" ]; then
+      mkdir -p "$rc_my_configs${rc_my_aside%/*}" && cp -a "${rc_my_aside%.rpmnew}" "$rc_my_configs${rc_my_aside%.*}" || continue
+    fi
+    printf '%s\n' "$rc_my_aside" >>"$rc_my_configs.list"
+  done
+}
+
+# Undoes what the reverse transaction leaves: configuration files that were moved aside, and kernels that were added beside the old ones.
+rc_my_dnf_finish_revert() {
+  [ -s "$rc_my_journal.before" ] || return 0
+  rc_my_due=$(rc_my_rpm_inventory | grep -xFf "$rc_my_journal.after" |
+    awk -F= 'NR == FNR { old[$0]; next } $0 in old { stays[$1]; next } { added[$0] = $1 }
+      END { for (one in added) if (added[one] in stays) print one }' "$rc_my_journal.before" -)
+  rc_my_going=$(rc_my_rpm_specs $rc_my_due)
+  rc_my_dnf_remove || return 1
+  [ -e "$rc_my_configs.list" ] || return 0
+  while IFS= read -r rc_my_aside; do
+    if [ -e "$rc_my_configs${rc_my_aside%.*}" ] || [ -L "$rc_my_configs${rc_my_aside%.*}" ]; then
+      cp -aT --remove-destination "$rc_my_configs${rc_my_aside%.*}" "${rc_my_aside%.*}" || rc_fail write-failed || return 1
+    fi
+    rm -f "$rc_my_aside"
+  done <"$rc_my_configs.list"
+}
+
+rc_my_rpm_inventory() { rpm -qa --qf '%{NAME}:%{ARCH}=%{EVR}\n' | grep -v '^gpg-pubkey:' | sort -V; }
 
 # Sets rc_my_spec to a CHANGE in rpm's notation, NAME-VERSION.ARCH.
 rc_my_rpm_spec() {
@@ -21,39 +64,121 @@ rc_my_rpm_spec() {
   [ "$rc_my_package" = "${rc_my_package#*:}" ] || rc_my_spec=$rc_my_spec.${rc_my_package#*:}
 }
 
+rc_my_rpm_specs() {
+  for rc_my_one in "$@"; do
+    rc_my_rpm_spec "$rc_my_one"
+    printf ' %s' "$rc_my_spec"
+  done
+}
+
+# Sets rc_my_versions to the offered versions that match. Returns 2 if the repositories cannot be read.
 rc_my_rpm_offered() {
   rc_my_rpm_spec "$1"
-  [ -n "$(timeout "$rc_timeout" dnf -q repoquery "$rc_my_spec" 2>/dev/null)" ]
+  rc_my_versions=$(timeout "$rc_timeout" dnf -q repoquery --qf '%{evr}\n' "$rc_my_spec" 2>/dev/null) || return 2
+  rc_my_has_pinned_version
 }
 
 rc_my_rpm_satisfied() {
   rc_my_rpm_spec "$1"
-  if rpm -q --quiet "$rc_my_spec"; then [ -z "$rc_my_removes" ]; else [ -n "$rc_my_removes" ]; fi
+  if rc_my_versions=$(rpm -q --qf '%{EVR}\n' "$rc_my_spec") && rc_my_has_pinned_version; then
+    [ -z "$rc_my_removes" ]
+  else
+    [ -n "$rc_my_removes" ]
+  fi
+}
+
+# rpm and dnf also accept a version without its epoch or release, which the next check would report as drift.
+rc_my_has_pinned_version() {
+  for rc_my_version in $rc_my_versions; do
+    case $rc_my_pin in '' | "$rc_my_version") return 0 ;; esac
+  done
+  return 1
 }
 
 # dnf would also remove whatever depends on the packages, so rpm is asked first.
 rc_my_dnf_remove() {
   [ -n "$rc_my_going" ] || return 0
-  rc_my_said=$(rpm -e --test $rc_my_going 2>&1) ||
+  rc_my_said=$(rpm -e --test --allmatches $rc_my_going 2>&1) ||
     rc_fail would-remove-others "removing$rc_my_going would also change: $(echo "$rc_my_said" | sed -n 's/.*(installed) //p' | xargs)" || return 1
   rc_my_dnf remove $rc_my_going && rc_my_going=''
 }
 
-# Removals and installs are one transaction each. Removals go first if they can, to make room for a replacement.
-rc_my_dnf_transaction() {
-  rc_my_coming='' rc_my_going=''
-  for rc_my_one in $rc_my_due; do
-    rc_my_rpm_spec "$rc_my_one"
-    if [ -n "$rc_my_removes" ]; then rc_my_going="$rc_my_going $rc_my_spec"; else rc_my_coming="$rc_my_coming $rc_my_spec"; fi
+# Whether no repository offers CHANGE, judging by the simulation that has just run.
+rc_my_dnf_lacks() {
+  rc_my_rpm_spec "$1"
+  rc_my_versions=''
+  if grep -qxF "No match for argument: $rc_my_spec" "$rc_state/dnf-output"; then return 0; fi
+  [ -n "$rc_my_pin" ] || return 1
+  rc_my_rpm_offered "$1"
+  [ $? = 1 ]
+}
+
+# CHANGE...: simulates the installation, and runs it unless it would replace a package that is not declared absent.
+rc_my_dnf_install() {
+  rc_my_spend
+  rc_my_coming=$(rc_my_rpm_specs "$@") rc_my_first=''
+  rc_my_run_dnf --refresh --assumeno install $rc_my_coming || [ -z "$rc_code" ] || return 1
+  while [ $# -gt 0 ] && ! rc_my_dnf_lacks "$1"; do
+    rc_my_first="$rc_my_first $1"
+    shift
   done
-  if [ -n "$rc_my_coming" ]; then
-    if [ -n "$rc_my_going" ] && rpm -e --test $rc_my_going 2>/dev/null; then rc_my_dnf_remove || return 1; fi
-    rc_my_dnf "$@" install $rc_my_coming || return 1
+  if [ $# -gt 0 ]; then
+    [ -n "$rc_my_first" ] || rc_fail package-unknown \
+      "no source of the node offers $rc_my_package${rc_my_pin:+ in version $rc_my_pin}${rc_my_versions:+; write the full version: $(echo $rc_my_versions)}" ||
+      return 1
+    # An earlier package, such as epel-release, may bring the repository of the unknown one.
+    rc_my_dnf_install $rc_my_first && rc_my_dnf_install "$@"
+    return
+  fi
+  rc_my_more=$(awk -v going="$rc_my_going " '$1 == "replacing" && NF == 3 { name = $2; sub(/\.[^.]*$/, "", name)
+    if (!index(going, " " name " ") && !index(going, " " $2 " ")) printf " %s", name }' "$rc_state/dnf-output")
+  [ -z "$rc_my_more" ] || rc_fail would-remove-others "installing$rc_my_coming would remove:$rc_my_more" || return 1
+  rc_my_dnf install $rc_my_coming
+}
+
+# CHANGE...: installs earlier versions, even where a newer package obsoletes them.
+rc_my_dnf_reinstate() {
+  rc_my_coming=$(rc_my_rpm_specs "$@")
+  rc_my_dnf --setopt=obsoletes=false install $rc_my_coming
+}
+
+# INSTALLER. Removals and installs are one transaction each. Removals go first if they can, to make room for a replacement.
+rc_my_dnf_transaction() {
+  rc_my_going=$(rc_my_rpm_specs $rc_my_going)
+  for rc_my_one in $rc_my_due; do
+    rc_my_parse_change "$rc_my_one"
+    [ -n "$rc_my_removes" ] || set -- "$@" "$rc_my_one"
+  done
+  if [ $# -gt 1 ]; then
+    if [ -n "$rc_my_going" ] && rpm -e --test --allmatches $rc_my_going 2>/dev/null; then rc_my_dnf_remove || return 1; fi
+    "$@" || return 1
+    # The new packages may have replaced some.
+    rc_my_going=$(for rc_my_one in $rc_my_going; do if rpm -q --quiet "$rc_my_one"; then printf ' %s' "$rc_my_one"; fi; done)
   fi
   rc_my_dnf_remove
 }
 
-# NAME
+# rpm trusts an imported key for every repository, and never updates or forgets it. So the keys that rollcall imported are listed in
+# rpm-keys, and are replaced by the declared ones. Keys that the node had before stay.
+rc_my_sync_rpm_keys() {
+  rc_my_await_locks || return 1
+  for rc_my_key in $(rpm -qa gpg-pubkey | grep -sxFf "$rc_state/rpm-keys"); do
+    rc_my_unlocked rpm -e --allmatches "$rc_my_key" || rc_fail package-failed "rpm cannot remove $rc_my_key" || return 1
+  done
+  rc_my_foreign=$(rpm -qa gpg-pubkey)
+  for rc_my_key in /etc/pki/rpm-gpg/rollcall-*.asc; do
+    [ ! -e "$rc_my_key" ] || rc_my_unlocked rpm --import "$rc_my_key" || [ "${rc_my_key##*/}" != "rollcall-$1.asc" ] ||
+      rc_fail package-failed "rpm cannot import the key of $1; it needs a valid ASCII-armored public key"
+  done
+  rc_store rpm-keys "$(rpm -qa gpg-pubkey | grep -vxF "$rc_my_foreign")" || rc_fail write-failed
+  [ -z "$rc_code" ]
+}
+
+# NAME, which is empty for all repositories.
 rc_my_refresh_repository() {
-  if rc_my_uses_dnf; then rc_my_dnf makecache --refresh --repo="$1"; else rc_my_refresh; fi
+  if rc_my_uses_dnf; then
+    rc_my_sync_rpm_keys "$1" && rc_my_dnf makecache --refresh ${1:+--repo="$1"}
+  else
+    rc_my_refresh
+  fi
 }

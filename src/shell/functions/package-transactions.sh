@@ -71,7 +71,7 @@ rc_my_refuse_side_effects() {
 }
 
 rc_my_try_transaction() {
-  if rc_my_uses_dnf; then rc_my_dnf_transaction; return; fi
+  if rc_my_uses_dnf; then rc_my_dnf_transaction rc_my_dnf_reinstate; return; fi
   set -- --no-remove
   if [ -n "$rc_my_going" ]; then
     rc_my_refuse_side_effects || return 1
@@ -147,11 +147,12 @@ rc_my_inventory() {
 rc_my_locate_journal() {
   rc_my_parse_change "$1"
   rc_my_journal=${rc_attempt:+$rc_attempt/packages-$rc_my_package}
+  rc_my_configs=${rc_my_journal:+$rc_my_journal.configs}
 }
 
 # REPAIR RECOMMENDS CHANGE...
 rc_my_change_packages() {
-  rc_my_repair=$1 rc_my_recommends=$2 rc_my_split=''
+  rc_my_repair=$1 rc_my_recommends=$2 rc_my_split='' rc_my_reverts=''
   shift 2
   rc_my_select "$@"
   [ -n "$rc_my_due" ] || return 0
@@ -160,7 +161,7 @@ rc_my_change_packages() {
     rc_my_await_locks || return 1
     rc_my_inventory >"$rc_my_journal.new" && sync "$rc_my_journal.new" && mv -f "$rc_my_journal.new" "$rc_my_journal.before"
   fi
-  if rc_my_uses_dnf; then rc_my_dnf_transaction --refresh; else rc_my_apt_transaction "$@"; fi
+  if rc_my_uses_dnf; then rc_my_dnf_transaction rc_my_dnf_install; else rc_my_apt_transaction "$@"; fi
   set -- $?
   [ -z "$rc_my_journal" ] || rc_my_inventory >"$rc_my_journal.after"
   return "$1"
@@ -175,7 +176,7 @@ rc_my_reverse_journal() {
   awk -F= 'NR == FNR { known[$1] = 1; next } !($1 in known) { print $1 "-" }' "$rc_my_journal.before" "$rc_my_journal.after"
 }
 
-rc_my_can_revert() {
+rc_my_all_offered() {
   for rc_my_one in "$@"; do
     rc_my_satisfied "$rc_my_one" || [ -n "$rc_my_removes" ] || rc_my_offered "$rc_my_one" || {
       echo "$rc_my_package $rc_my_pin cannot be installed any more"
@@ -184,9 +185,41 @@ rc_my_can_revert() {
   done
 }
 
-# The lists are not refreshed here, because that could drop the old versions.
+# A change that moved to another repository finds its old versions only in the old one, so that is restored first.
+rc_my_can_revert() {
+  rc_my_lacking=$(rc_my_all_offered "$@") && return 0
+  rc_my_sources=$(cd "$rc_attempt/before" 2>/dev/null &&
+    find etc/apt usr/share/keyrings etc/yum.repos.d etc/pki/rpm-gpg -type f ! -path '*[!A-Za-z0-9_./+-]*' 2>/dev/null)
+  if [ -n "$rc_my_sources" ] && rc_my_copy_sources '' "$rc_attempt/sources"; then
+    rc_my_use_sources "$rc_attempt/before"
+    rc_my_all_offered "$@" >/dev/null && return 0
+    rc_my_use_sources "$rc_attempt/sources"
+  fi
+  echo "$rc_my_lacking"
+  return 1
+}
+
+# FROM_ROOT TO_ROOT
+rc_my_copy_sources() {
+  for rc_my_source in $rc_my_sources; do
+    if [ -e "$1/$rc_my_source" ]; then
+      mkdir -p "$2/${rc_my_source%/*}" && cp -a "$1/$rc_my_source" "$2/$rc_my_source~" && mv -f "$2/$rc_my_source~" "$2/$rc_my_source"
+    else
+      rm -f "$2/$rc_my_source"
+    fi || return 1
+  done
+}
+
+rc_my_use_sources() { (rc_my_copy_sources "$1" '' && rc_my_refresh_repository '') >&2; }
+
 rc_my_revert_packages() {
-  rc_my_repair='' rc_my_recommends=false
+  rc_my_revert_transaction "$@" || return 1
+  if rc_my_uses_dnf; then rc_my_dnf_finish_revert; fi
+}
+
+# The lists are not refreshed here, because that could drop the old versions.
+rc_my_revert_transaction() {
+  rc_my_repair='' rc_my_recommends=false rc_my_reverts=yes
   rc_my_locate_journal "$1"
   if [ -s "$rc_my_journal.before" ] && [ ! -s "$rc_my_journal.after" ]; then rc_my_inventory >"$rc_my_journal.after"; fi
   if rc_my_interrupted; then rc_my_finish || return 1; fi

@@ -20,15 +20,14 @@ rc_pa_patch() {
   rc_pa_status=$?
   "${rc_pa_with}_inventory" >"$rc_pa_home/after" && rc_pa_compare >"$rc_pa_home/changes" || { rc_fail write-failed; return 1; }
   [ "$rc_pa_status" = 0 ] || return 1
-  # Debian writes this file only if unattended-upgrades is installed.
-  if rc_pa_has_newer_kernel; then : >>/run/reboot-required; fi
+  # Debian writes this file only if unattended-upgrades is installed. With rpm, the check compares installation times instead.
+  if ! rc_my_uses_dnf && rc_pa_has_newer_kernel; then : >>/run/reboot-required; fi
   rc_store "$rc_pa_name/done" "$(rc_pa_summary)" || rc_fail write-failed
 }
 
 rc_pa_compare() {
-  awk -F= 'NR == FNR { old[$1] = $2; next }
-    !($1 in old) { print $1 " none -> " $2; next }
-    (old[$1] "x") != ($2 "x") { print $1 " " old[$1] " -> " $2 }' "$rc_pa_home/before" "$rc_pa_home/after"
+  awk -F= 'NR == FNR { old[$1] = $2; had[$0]; next }
+    !($0 in had) { print $1 " " ($1 in old ? old[$1] : "none") " -> " $2 }' "$rc_pa_home/before" "$rc_pa_home/after"
 }
 
 rc_pa_summary() {

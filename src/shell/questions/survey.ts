@@ -1,6 +1,7 @@
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import { textOf } from "../text.ts";
 import LOCAL_FILES from "./local-files.sh";
+import RPM_SURVEY from "./rpm-survey.sh";
 
 /**
  * Looks for what people have made of a machine, read-only: `KEY VALUE` a line. dpkg keeps a checksum of
@@ -19,7 +20,8 @@ rc_manual=$(apt-mark showmanual 2>/dev/null)
 dpkg-query -W -f='needs \${Pre-Depends}, \${Depends}\\n' 2>/dev/null
 dpkg-query -W -f='\${Conffiles}\\n' | sed -n 's/^ \\(.*\\) \\([0-9a-f]\\{32\\}\\)$/\\2  \\1/p' |
 md5sum -c --quiet 2>/dev/null | sed -n 's/^\\(.*\\): FAILED$/conffile \\1/p'
-fi
+elif command -v dnf >/dev/null 2>&1; then
+${RPM_SURVEY}fi
 ${LOCAL_FILES}`;
 
 /** Caches, backups, links and identities that the system's own tools maintain. */
@@ -31,6 +33,8 @@ const BASE = new Set(["required", "important", "standard"]);
 /** The installer marks them as asked for: they belong to the machine, not to what it is for. */
 const OF_THE_MACHINE =
   /^(linux-(image|headers)-|grub-|shim-|efibootmgr|firmware-|task-|tasksel|installation-report|laptop-detect|os-prober|discover)/;
+const OF_AN_RPM_MACHINE =
+  /^(kernel(-core|-modules.*|-uek.*)?|(grub2|shim|dracut|langpacks)-.*|efibootmgr|.*-firmware)$/;
 
 export function parseSurvey(section: string): MachineSurvey {
   const lines = textOf(section).split("\n");
@@ -50,6 +54,7 @@ export function parseSurvey(section: string): MachineSurvey {
     const [status, priority = "", name = ""] = line.split(" ");
     return status !== "installed" || BASE.has(priority) || OF_THE_MACHINE.test(name) || needed.has(name) ? [] : name;
   });
+  packages.push(...said("rpm").filter((name) => !OF_AN_RPM_MACHINE.test(name)));
   const packaged = new Set([...said("packaged"), ...said("unit")]);
   return {
     hostname: said("host")[0] ?? "",

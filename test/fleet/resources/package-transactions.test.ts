@@ -48,6 +48,22 @@ it("a rollback includes the dependencies that came along", async () => {
   expect(await host.sh("apt-mark showauto pair-common")).toBe("pair-common");
 });
 
+it("a rollback takes the old version from the source that the change replaced", async () => {
+  await host.sh(
+    "cp -r /srv/vendor /srv/next; awk -v RS= -v 'ORS=\\n\\n' '!/pair.*Version: 1/' /srv/vendor/Packages >/srv/next/Packages",
+  );
+  const move = [source("file:/srv/next"), of("pair", "2"), FAILING];
+  await host.fails(move, "n1 rolled-back");
+  expect(await installed()).toBe("demo-conf 3.0 pair 1 pair-common 1");
+
+  // If that source has lost the version too, nothing is rolled back.
+  await host.sh("mv /srv/vendor /srv/complete; cp -r /srv/next /srv/vendor");
+  await host.fails(move, "pair 1 cannot be installed any more");
+  expect(await host.sh("cat /etc/apt/sources.list.d/vendor*")).toBe("deb [trusted=yes] file:/srv/next ./");
+  await host.sh("rm -r /srv/vendor; mv /srv/complete /srv/vendor");
+  await host.applies([source("file:/srv/vendor")]);
+});
+
 it("adjacent packages move together, and replace each other", async () => {
   await host.applies([of("pair", "2")]);
   await host.applies([of("pair-common", "1"), of("pair", "1")]);

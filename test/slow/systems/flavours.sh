@@ -23,10 +23,10 @@ hardened() {
   systemctl restart sshd
 }
 
-# NAME VERSION HEADER BODY
+# NAME VERSION HEADER BODY FILES. The package goes to $repository, by default /srv/rpm.
 build_rpm() {
-  printf 'Name: %s\nVersion: %s\nRelease: 1\nSummary: s\nLicense: MIT\nBuildArch: noarch\nAutoReqProv: no\n%b\n%%description\nd\n%b\n%%files\n' "$@" >/root/t.spec
-  rpmbuild --quiet -bb --define '_rpmdir /srv/rpm' --define '__os_install_post %{nil}' /root/t.spec
+  printf 'Name: %s\nVersion: %s\nRelease: 1\nSummary: s\nLicense: MIT\nBuildArch: noarch\nAutoReqProv: no\n%b\n%%description\nd\n%b\n%%files\n%b\n' "$@" >/root/t.spec
+  rpmbuild --quiet -bb --define "_rpmdir ${repository:-/srv/rpm}" --define '__os_install_post %{nil}' /root/t.spec
 }
 
 # Like the RHEL family: real dnf and rpm with a local repository, no dpkg-query, bash as sh, and sshd.service.

@@ -1,0 +1,6 @@
+# Lists the packages that somebody asked dnf for, without groups and dependencies. Its logs and cache go to a temporary directory.
+if rc_scratch=$(mktemp -d); then
+  timeout 60 dnf -q --noplugins --disablerepo='*' --setopt=logdir="$rc_scratch" --setopt=cachedir="$rc_scratch" \
+    repoquery --installed --qf '%{reason} %{name}\n' 2>/dev/null | sed -n 's/^[Uu]ser /rpm /p'
+  rm -rf "$rc_scratch"
+fi
