@@ -101,10 +101,20 @@ command -v setsid >/dev/null 2>&1 || setsid() { trap '' HUP; exec "$@"; }
 command -v base64 >/dev/null 2>&1 || base64() { tr -d '\n' | openssl base64 -d -A; }
 command -v sha256sum >/dev/null 2>&1 || sha256sum() { shasum -a 256 "$@" 2>/dev/null || openssl dgst -sha256 -r "$@"; }
 
-# The sync of uutils, which is one binary for all tools, flushes every file system unless it is given -d.
+# uutils is one binary for all tools.
 for rc_po_bin in /usr/local/bin /usr/bin; do
   if [ -z "$rc_portable" ] && [ -e "$rc_po_bin/sync" ] && [ "$rc_po_bin/sync" -ef "$rc_po_bin/stat" ]; then
+    # Its sync flushes every file system unless it is given -d.
     sync() { { [ "$1" != -f ] && command sync -d "$@" 2>/dev/null; } || command sync "$@"; }
+    # With -k, older versions report a timeout as 125. The clock tells that from a program's own 125.
+    timeout() {
+      read -r rc_po_began rc_po_rest </proc/uptime
+      command timeout "$@"
+      rc_po_status=$?
+      read -r rc_po_ended rc_po_rest </proc/uptime
+      [ "$rc_po_status $1" = '125 -k' ] && [ $((${rc_po_ended%.*} - ${rc_po_began%.*})) -ge "$3" ] || return "$rc_po_status"
+      return 124
+    }
   fi
 done
 
@@ -166,8 +176,7 @@ rc_timed() {
   rc_since=$rc_now
   timeout -k "$rc_kill_after_seconds" "$rc_timeout" "$@"
   rc_left=$?
-  # Older uutils report a timeout as 125.
-  case $rc_left in 124 | 125 | 137) ;; *) return "$rc_left" ;; esac
+  case $rc_left in 124 | 137) ;; *) return "$rc_left" ;; esac
   rc_clock
   if [ -n "$rc_now" ]; then
     if [ $((rc_now - rc_since)) -lt "$rc_timeout" ]; then return "$rc_left"; fi

@@ -43,7 +43,7 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
         { type: "file", path: "/srv/secret", template: true, content: "{{ stored }}" },
         { type: "line", path: "/etc/issue", match: "^word", line: "word {{ stored }}" },
         { type: "block", path: "/etc/motd", name: "word", template: true, content: "word {{ stored }}" },
-        { type: "command", id: "login", run: "true", unless: 'test -n "$T"', env: { T: needed } },
+        { type: "command", id: "login", run: 'echo "$T" >/srv/t', unless: 'grep -qx "$T" /srv/t', env: { T: needed } },
       ],
       { syntax: "jinja", vars: { stored } },
     );
