@@ -4,6 +4,7 @@ import { SWEEP } from "./functions/folders.ts";
 import { KILL_AFTER_SECONDS, WORDS_KEPT } from "./library.ts";
 import { renderEffect } from "./operations/index.ts";
 import { ownedFunctions } from "./owned-record.ts";
+import runDirectoryScript from "./run-directory.sh";
 import stepScript from "./runner-step.sh";
 import { quote } from "./text.ts";
 import { renderSteps } from "./together.ts";
@@ -32,8 +33,7 @@ export function renderRunner(request: ChangeRequest): string {
   return `${RECORD}
 ${words(request.confidential === true)}
 ${STEP}
-${PRUNE}
-${FORGET}
+${runDirectoryScript}
 ${SWEEP}
 ${ownedFunctions(request.owned, request.fence.authority?.fleet)}
 ${undoFunctions(request)}
@@ -41,18 +41,8 @@ ${request.steps.map((step, index) => stepFunctions(step, index)).join("\n")}
 ${functions}
 rc_perform() {
 trap : HUP PIPE
-rc_home=$rc_state/runs/$rc_run rc_failed='' rc_lost='' rc_done=' ' rc_folders='' rc_disks='' rc_known_disks='' rc_begun=/dev/null
-[ -d "$rc_home" ] || mkdir -p -- "$rc_home"
-rc_outcome=$rc_home/outcome rc_log=$rc_home/log
-umask 077
-printf '' >"$rc_outcome"
-printf '' >"$rc_log"
-umask 022
-printf '%s\\n' "$rc_run" >"$rc_state/at-work"
-rc_record "run $rc_epoch $rc_run"
-rc_forget
-[ "$rc_old" = "$rc_run" ] || { printf '%s\\n' "$rc_run" >"$rc_state/last.new" && mv -f -- "$rc_state/last.new" "$rc_state/last"; }
-rc_prune
+rc_begin_run
+rc_prune ${RUNS_AT_MOST} ${RUNS_KEPT}
 rc_sweep
 if rc_prepare_undo; then
 rc_own_before
@@ -113,26 +103,6 @@ function words(confidential: boolean): string {
 const STEP = `rc_no_health_data=${NO_HEALTH_DATA}
 rc_words_kept=${WORDS_KEPT}
 ${stepScript}`;
-
-/** A run that was killed could not empty its log, and a step may have printed a secret there. */
-const FORGET = `rc_forget() {
-rc_old=''
-{ read -r rc_old <"$rc_state/last"; } 2>/dev/null || return 0
-[ ! -s "$rc_state/runs/$rc_old/log" ] || printf '' >"$rc_state/runs/$rc_old/log"
-}`;
-
-/** Leaves the newest run folders; nothing is started as long as there are few. */
-const PRUNE = `rc_prune() {
-set -- "$rc_state"/runs/*
-[ $# -gt ${RUNS_AT_MOST} ] || return 0
-set -- $(ls -1t "$rc_state/runs")
-shift ${RUNS_KEPT}
-for rc_old; do
-shift
-[ "$rc_old" = "$rc_run" ] || set -- "$@" "$rc_state/runs/$rc_old"
-done
-rm -rf -- "$@"
-}`;
 
 function stepFunctions(step: Step, index: number): string {
   const bodies = step.effects.map((effect, part) => {

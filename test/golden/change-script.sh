@@ -118,24 +118,27 @@ for rc_po_bin in /usr/local/bin /usr/bin; do
   fi
 done
 
+rc_payloads=/var/lib/rollcall-payload
 rc_my_step() {
-PARCEL=$4 NODE=$5 STATE=$rc_state/undo/parcel:$4 PAYLOAD=''
-[ "$6" = none ] || PAYLOAD=/var/lib/rollcall-payload/$6
-export PARCEL NODE STATE PAYLOAD
-if [ "$3" = root ]; then
-timeout -k 5 "$1" "$2" -c "$rc_my_reader"
-elif ! command -v runuser >/dev/null 2>&1 || ! command -v getent >/dev/null 2>&1; then
-# su -m keeps the environment and the descriptors on macOS, the BSDs and BusyBox alike.
-id -u "$3" >/dev/null && eval "rc_my_home=~$3" || return 1
-timeout -k 5 "$1" env SHELL=/bin/sh HOME="$rc_my_home" USER="$3" LOGNAME="$3" RC_READER="$rc_my_reader" \
-su -m "$3" -c "exec $2 -c \"\$RC_READER\""
-else
-rc_my_uid=$(id -u -- "$3") && rc_my_home=$(getent passwd "$3" | cut -d: -f6) || return 1
-timeout -k 5 "$1" runuser -u "$3" -- env HOME="$rc_my_home" USER="$3" LOGNAME="$3" XDG_RUNTIME_DIR="/run/user/$rc_my_uid" \
-"$2" -c "$rc_my_reader"
-fi
+  PARCEL=$4 NODE=$5 STATE=$rc_state/undo/parcel:$4 PAYLOAD=''
+  [ "$6" = none ] || PAYLOAD=$rc_payloads/$6
+  export PARCEL NODE STATE PAYLOAD
+  if [ "$3" = root ]; then
+    timeout -k 5 "$1" "$2" -c "$rc_my_reader"
+  elif ! command -v runuser >/dev/null 2>&1 || ! command -v getent >/dev/null 2>&1; then
+    # su -m keeps the environment and the descriptors on macOS, the BSDs and BusyBox alike.
+    id -u "$3" >/dev/null && eval "rc_my_home=~$3" || return 1
+    timeout -k 5 "$1" env SHELL=/bin/sh HOME="$rc_my_home" USER="$3" LOGNAME="$3" RC_READER="$rc_my_reader" \
+      su -m "$3" -c "exec $2 -c \"\$RC_READER\""
+  else
+    rc_my_uid=$(id -u -- "$3") && rc_my_home=$(getent passwd "$3" | cut -d: -f6) || return 1
+    timeout -k 5 "$1" runuser -u "$3" -- env HOME="$rc_my_home" USER="$3" LOGNAME="$3" XDG_RUNTIME_DIR="/run/user/$rc_my_uid" \
+      "$2" -c "$rc_my_reader"
+  fi
 }
+
 rc_my_reader='step=$(cat <&5); exec 5<&-; cd -- "${PAYLOAD:-/}" && eval "$step"'
+
 rc_read_fence() {
 rc_fence='' rc_fence_epoch='' rc_fence_run='' rc_authority=''
 { read -r rc_fence_epoch rc_fence_run rc_authority <"$rc_state/fence"; } 2>/dev/null
@@ -234,22 +237,43 @@ rc_step() {
   if [ -n "$rc_detail" ]; then printf '%s\n' "$rc_detail"; else tail -c "$rc_words_kept" "$rc_log"; fi | rc_words
 }
 
-rc_prune() {
-set -- "$rc_state"/runs/*
-[ $# -gt 12 ] || return 0
-set -- $(ls -1t "$rc_state/runs")
-shift 4
-for rc_old; do
-shift
-[ "$rc_old" = "$rc_run" ] || set -- "$@" "$rc_state/runs/$rc_old"
-done
-rm -rf -- "$@"
-}
+# A run that was killed could not empty its log, and a step may have printed a secret there.
 rc_forget() {
-rc_old=''
-{ read -r rc_old <"$rc_state/last"; } 2>/dev/null || return 0
-[ ! -s "$rc_state/runs/$rc_old/log" ] || printf '' >"$rc_state/runs/$rc_old/log"
+  rc_old=''
+  { read -r rc_old <"$rc_state/last"; } 2>/dev/null || return 0
+  [ ! -s "$rc_state/runs/$rc_old/log" ] || printf '' >"$rc_state/runs/$rc_old/log"
 }
+
+# MOST KEPT: keeps the newest run directories. It starts no process while there are few.
+rc_prune() {
+  rc_most_runs=$1 rc_kept_runs=$2
+  set -- "$rc_state"/runs/*
+  [ $# -gt "$rc_most_runs" ] || return 0
+  # shellcheck disable=SC2046 # Run ids contain no spaces.
+  set -- $(ls -1t "$rc_state/runs")
+  shift "$rc_kept_runs"
+  for rc_old; do
+    shift
+    [ "$rc_old" = "$rc_run" ] || set -- "$@" "$rc_state/runs/$rc_old"
+  done
+  rm -rf -- "$@"
+}
+
+# Creates this run's directory and marks the node as busy.
+rc_begin_run() {
+  rc_home=$rc_state/runs/$rc_run rc_failed='' rc_lost='' rc_done=' ' rc_folders='' rc_disks='' rc_known_disks='' rc_begun=/dev/null
+  [ -d "$rc_home" ] || mkdir -p -- "$rc_home"
+  rc_outcome=$rc_home/outcome rc_log=$rc_home/log
+  umask 077
+  printf '' >"$rc_outcome"
+  printf '' >"$rc_log"
+  umask 022
+  printf '%s\n' "$rc_run" >"$rc_state/at-work"
+  rc_record "run $rc_epoch $rc_run"
+  rc_forget
+  [ "$rc_old" = "$rc_run" ] || { printf '%s\n' "$rc_run" >"$rc_state/last.new" && mv -f -- "$rc_state/last.new" "$rc_state/last"; }
+}
+
 rc_sweep() {
 [ -s "$rc_state/staged" ] || return 0
 while IFS= read -r rc_old; do
@@ -278,18 +302,8 @@ rc_step_1() { rc_effect_1_0; }
 
 rc_perform() {
 trap : HUP PIPE
-rc_home=$rc_state/runs/$rc_run rc_failed='' rc_lost='' rc_done=' ' rc_folders='' rc_disks='' rc_known_disks='' rc_begun=/dev/null
-[ -d "$rc_home" ] || mkdir -p -- "$rc_home"
-rc_outcome=$rc_home/outcome rc_log=$rc_home/log
-umask 077
-printf '' >"$rc_outcome"
-printf '' >"$rc_log"
-umask 022
-printf '%s\n' "$rc_run" >"$rc_state/at-work"
-rc_record "run $rc_epoch $rc_run"
-rc_forget
-[ "$rc_old" = "$rc_run" ] || { printf '%s\n' "$rc_run" >"$rc_state/last.new" && mv -f -- "$rc_state/last.new" "$rc_state/last"; }
-rc_prune
+rc_begin_run
+rc_prune 12 4
 rc_sweep
 if rc_prepare_undo; then
 rc_own_before
@@ -322,31 +336,59 @@ case $rc_fence_run in '' | [!A-Za-z0-9]* | *[!A-Za-z0-9._-]*) return ;; esac
 rc_fence="$rc_fence_epoch $rc_fence_run"
 }
 rc_section identity
-rc_kernel=''
-{ read -r rc_kernel </proc/sys/kernel/ostype; } 2>/dev/null
-printf 'kernel %s\n' "${rc_kernel:-$(uname -s)}"
-{ read -r rc_line </proc/sys/kernel/random/boot_id; } 2>/dev/null && printf 'boot %s\n' "$rc_line"
-[ ! -e /run/reboot-required ] || echo reboot-required
-if [ -r /etc/machine-id ]; then
-while IFS= read -r rc_line; do printf 'machine-id %s\n' "$rc_line"; done </etc/machine-id
-printf 'machine-id-rest %s\n' "$rc_line"
-fi
-if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then
-echo 'has rpm'
+# Prints which machine this is, which tools it has, and which run has claimed it.
+rc_print_identity() {
+  rc_kernel=''
+  { read -r rc_kernel </proc/sys/kernel/ostype; } 2>/dev/null
+  printf 'kernel %s\n' "${rc_kernel:-$(uname -s)}"
+  { read -r rc_line </proc/sys/kernel/random/boot_id; } 2>/dev/null && printf 'boot %s\n' "$rc_line"
+  [ ! -e /run/reboot-required ] || echo reboot-required
+  if [ -r /etc/machine-id ]; then
+    while IFS= read -r rc_line; do printf 'machine-id %s\n' "$rc_line"; done </etc/machine-id
+    printf 'machine-id-rest %s\n' "$rc_line"
+  fi
+  if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then
+    echo 'has rpm'
+    rc_print_rpm_reboot
+  fi
+  if [ -d /run/systemd/system ] && command -v systemctl >/dev/null 2>&1; then echo 'has systemd'; fi
+  command -v curl >/dev/null 2>&1 || command -v wget >/dev/null 2>&1 || printf 'fetches-nothing %s\n' "$(uname -m)"
+  rc_read_fence
+  [ -z "$rc_fence" ] || printf 'fence %s\n' "$rc_fence"
+  [ -z "$rc_authority" ] || printf 'authority %s\n' "$rc_authority"
+  if [ -s "$rc_state/at-work" ] && command -v flock >/dev/null 2>&1; then
+    flock -s -n 9 9<"$rc_state/lock" || [ $? -ne 1 ] || echo busy
+  fi
+}
+
+# Prints the restarts and reloads that are still due.
+rc_print_pending() {
+  for rc_file in "$rc_state"/pending/*; do
+    case $rc_file in *.new) continue ;; esac
+    { IFS= read -r rc_line <"$rc_file"; } 2>/dev/null && printf '%s\n' "$rc_line"
+  done
+}
+
+# Prints the owned resources and the last run's outcome, with one process.
+rc_print_stored() {
+  set --
+  [ ! -r "$rc_state/owned" ] || set -- "$rc_state/owned"
+  rc_last=''
+  { read -r rc_last <"$rc_state/last"; } 2>/dev/null
+  case $rc_last in '' | [!A-Za-z0-9]* | *[!A-Za-z0-9._-]*) ;; *)
+    [ ! -r "$rc_state/runs/$rc_last/outcome" ] || set -- "$@" "$rc_state/runs/$rc_last/outcome"
+    ;;
+  esac
+  [ $# -eq 0 ] || cat "$@"
+}
+rc_print_rpm_reboot() {
 # rpm systems have no /run/reboot-required. They need a reboot when a core package is newer than the start of PID 1.
 rpm -q --qf '%{INSTALLTIME}\n' kernel kernel-core kernel-rt kernel-uek linux-firmware microcode_ctl glibc systemd dbus dbus-broker 2>/dev/null |
   awk 'FILENAME == "/proc/stat" { if ($1 == "btime") booted = $2; next }
     FILENAME == "/proc/1/stat" { booted += $22 / 100 + 1; next }
     $1 + 0 > booted { print "reboot-required"; exit }' /proc/stat /proc/1/stat -
-fi
-if [ -d /run/systemd/system ] && command -v systemctl >/dev/null 2>&1; then echo 'has systemd'; fi
-command -v curl >/dev/null 2>&1 || command -v wget >/dev/null 2>&1 || printf 'fetches-nothing %s\n' "$(uname -m)"
-rc_read_fence
-[ -z "$rc_fence" ] || printf 'fence %s\n' "$rc_fence"
-[ -z "$rc_authority" ] || printf 'authority %s\n' "$rc_authority"
-if [ -s "$rc_state/at-work" ] && command -v flock >/dev/null 2>&1; then
-flock -s -n 9 9<"$rc_state/lock" || [ $? -ne 1 ] || echo busy
-fi
+}
+rc_print_identity
 rc_line=''
 { read -r rc_line <"$rc_state/format"; } 2>/dev/null
 [ -z "$rc_line" ] || printf 'format %s\n' "$rc_line"
@@ -356,19 +398,9 @@ rc_file=${rc_file%/state}
 printf 'undo %s %s\n' "${rc_file##*/}" "$rc_line"
 done
 rc_section pending
-for rc_file in "$rc_state"/pending/*; do
-case $rc_file in *.new) continue ;; esac
-{ IFS= read -r rc_line <"$rc_file"; } 2>/dev/null && printf '%s\n' "$rc_line"
-done
+rc_print_pending
 rc_section left-behind
-set --
-[ ! -r "$rc_state/owned" ] || set -- "$rc_state/owned"
-rc_last=''
-{ read -r rc_last <"$rc_state/last"; } 2>/dev/null
-case $rc_last in '' | [!A-Za-z0-9]* | *[!A-Za-z0-9._-]*) ;; *)
-[ ! -r "$rc_state/runs/$rc_last/outcome" ] || set -- "$@" "$rc_state/runs/$rc_last/outcome"
-esac
-[ $# -eq 0 ] || cat "$@"
+rc_print_stored
 }
 rc_leave() { rc_section verdict; printf '%s\n' "$*"; rc_end 0; }
 # Succeeds if the file system of the directory $1 has less than $2 KiB free, or no free inode.

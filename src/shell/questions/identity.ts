@@ -7,6 +7,7 @@ import { newerOwned, parseOwned } from "../owned-record.ts";
 import { newerPending, parsePending } from "../pending-record.ts";
 import { latin1Bytes } from "../text.ts";
 import { PRINT_UNDO_RECORDS, parseUndoRecords } from "../undo/undo-folder.ts";
+import script from "./identity.sh";
 import rpmReboot from "./rpm-reboot.sh";
 
 /** The part of {@link NodeFacts} that is asked of every node. */
@@ -28,42 +29,15 @@ const LEFT_BEHIND = "left-behind";
 export function renderIdentity(): string {
   return `${READ_FENCE}
 rc_section ${IDENTITY}
-rc_kernel=''
-{ read -r rc_kernel </proc/sys/kernel/ostype; } 2>/dev/null
-printf 'kernel %s\\n' "\${rc_kernel:-$(uname -s)}"
-{ read -r rc_line </proc/sys/kernel/random/boot_id; } 2>/dev/null && printf 'boot %s\\n' "$rc_line"
-[ ! -e /run/reboot-required ] || echo reboot-required
-if [ -r /etc/machine-id ]; then
-while IFS= read -r rc_line; do printf 'machine-id %s\\n' "$rc_line"; done </etc/machine-id
-printf 'machine-id-rest %s\\n' "$rc_line"
-fi
-if command -v dpkg-query >/dev/null 2>&1; then echo 'has dpkg'; elif command -v dnf >/dev/null 2>&1; then
-echo 'has rpm'
-${rpmReboot}fi
-if [ -d /run/systemd/system ] && command -v systemctl >/dev/null 2>&1; then echo 'has systemd'; fi
-command -v curl >/dev/null 2>&1 || command -v wget >/dev/null 2>&1 || printf 'fetches-nothing %s\\n' "$(uname -m)"
-rc_read_fence
-[ -z "$rc_fence" ] || printf 'fence %s\\n' "$rc_fence"
-[ -z "$rc_authority" ] || printf 'authority %s\\n' "$rc_authority"
-if [ -s "$rc_state/at-work" ] && command -v flock >/dev/null 2>&1; then
-flock -s -n 9 9<"$rc_state/lock" || [ $? -ne 1 ] || echo busy
-fi
+${script}rc_print_rpm_reboot() {
+${rpmReboot}}
+rc_print_identity
 ${PRINT_FORMAT}
 ${PRINT_UNDO_RECORDS}
 rc_section ${PENDING}
-for rc_file in "$rc_state"/pending/*; do
-case $rc_file in *.new) continue ;; esac
-{ IFS= read -r rc_line <"$rc_file"; } 2>/dev/null && printf '%s\\n' "$rc_line"
-done
+rc_print_pending
 rc_section ${LEFT_BEHIND}
-set --
-[ ! -r "$rc_state/owned" ] || set -- "$rc_state/owned"
-rc_last=''
-{ read -r rc_last <"$rc_state/last"; } 2>/dev/null
-case $rc_last in '' | [!A-Za-z0-9]* | *[!A-Za-z0-9._-]*) ;; *)
-[ ! -r "$rc_state/runs/$rc_last/outcome" ] || set -- "$@" "$rc_state/runs/$rc_last/outcome"
-esac
-[ $# -eq 0 ] || cat "$@"`;
+rc_print_stored`;
 }
 
 export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFacts {

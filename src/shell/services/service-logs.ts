@@ -1,5 +1,6 @@
 import { STABLE_AFTER_MS } from "../../model/node/node-facts.ts";
 import { textOf } from "../text.ts";
+import failedServices from "./failed-services.sh";
 
 /** Lines of a failed unit that are read, and bytes of each. */
 const LINES = 7;
@@ -10,22 +11,8 @@ const BYTES = 4000;
  * `<invocation>/<unit>` to `$rc_failed` when the unit failed, was restarted and is not stable yet, or was started again since
  * the health wait began (`$rc_ran`, health-wait.ts).
  */
-export const FIND_FAILED = `rc_failed=''
-rc_judge() {
-[ -n "$1" ] || return 0
-case $rc_failed in *" $1/"*) return 0 ;; esac
-case $rc_active in
-failed/* | activating/auto-restart*) ;;
-active/running) case "\${rc_ran- $1 }" in *" $1 "*) rc_is_unstable || return 0 ;; esac ;;
-*) return 0 ;;
-esac
-rc_failed="$rc_failed $1/$rc_id"
-}
-rc_is_unstable() {
-[ "\${rc_restarts:-0}" != 0 ] && [ -n "$rc_uptime" ] || return 1
-rc_up=\${rc_up%??????}
-[ $((\${rc_uptime%.*} - \${rc_up:-0})) -le ${STABLE_AFTER_MS / 1000} ]
-}`;
+export const FIND_FAILED = `rc_stable_seconds=${STABLE_AFTER_MS / 1000}
+${failedServices}`;
 
 /**
  * What failed units logged last themselves, not what systemd says about them; nothing is started where none failed. After a

@@ -5,12 +5,10 @@ import { READ_FENCE } from "../fence.ts";
 import { effectLibrary } from "../library.ts";
 import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
+import guardLoop from "./guard.sh";
+import startGuard from "./start-guard.sh";
 import { guardName, undoStack } from "./undo-folder.ts";
 import { DROP_WAYS_BACK, TAKE_BACK } from "./undo-script.ts";
-
-/** The controller confirms only after the boot has finished, so that time does not count. */
-const PAUSE_WHILE_BOOTING = `if [ "$rc_booting" -gt 0 ] && ${IS_BOOTING}; then rc_booting=$((rc_booting - 1)); continue; fi
-rc_booting=0`;
 
 /** Sets `rc_word` and `rc_whose` to what `$rc_stack/state` says. */
 const READ_STATE = `rc_read_state() { rc_word='' rc_whose=''; { read -r rc_word rc_whose rc_rest <"$rc_stack/state"; } 2>/dev/null; }`;
@@ -25,38 +23,14 @@ function guardScript(name: string, seconds: number, until: Guard["until"]): stri
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 export PATH LC_ALL
 rc_state=$1 rc_stack=$2 rc_lock_on_8=lock
-${portableTools} rc_booting=${BOOT_SECONDS}
+${portableTools}
+rc_guard=${name} rc_seconds=${seconds} rc_booting=${until === "confirm" ? BOOT_SECONDS : 0}
 cd /
 ${effectLibrary(10)}
 ${TAKE_BACK}
 ${READ_STATE}
-rc_say() { rc_store "undo/\${rc_stack##*/}/state" "$1"; }
-exec 8>>"$rc_state/lock" 7>>"$rc_stack/lock"
-rc_left=${seconds}
-while rc_read_state; [ "$rc_word" = armed ]; do
-if ! flock -n 8; then flock 8; rc_left=${seconds}; fi
-flock -u 8
-if [ "$rc_left" -le 0 ]; then
-flock 7
-rc_read_state
-[ "$rc_word" != armed ] || rc_say "undoing $rc_whose"
-flock -u 7
-continue
-fi
-sleep 1 7>&- 8>&-
-${until === "confirm" ? PAUSE_WHILE_BOOTING : ""}
-rc_left=$((rc_left - 1))
-done
-flock 8
-rc_read_state
-if [ "$rc_word" = undoing ]; then
-rc_take_back
-rc_say "$rc_undone $rc_whose $rc_why"
-fi
-[ "$rc_word" != armed ] || exit 0
-rm -f /etc/systemd/system/${name}.service /etc/systemd/system/multi-user.target.wants/${name}.service
-[ "$rc_word" != confirmed ] || rm -f -- "$rc_stack/guard" "$rc_stack/lock" "$rc_stack/state"
-rmdir -- "$rc_stack" 2>/dev/null || :
+rc_is_booting() { ${IS_BOOTING}; }
+${guardLoop}
 }
 main "$@"; }`;
 }
@@ -70,26 +44,8 @@ export function armGuard(unit: string, { waitMs, until }: Guard): string {
   return `cat >"$rc_stack/guard.new" <<'RC_GUARD' && mv -f -- "$rc_stack/guard.new" "$rc_stack/guard" || return 1
 ${guardScript(name, Math.ceil(waitMs / 1000), until)}
 RC_GUARD
-rc_store "undo/\${rc_stack##*/}/state" "armed $rc_run" || return 1
-if [ -d /run/systemd/system ]; then
-mkdir -p /etc/systemd/system/multi-user.target.wants
-cat >/etc/systemd/system/${name}.service <<RC_UNIT || return 1
-[Unit]
-Description=Takes back what rollcall changed unless it is confirmed
-RequiresMountsFor=$rc_state
-After=docker.service
-[Service]
-Type=exec
-Restart=on-failure
-ExecStart=/bin/sh $rc_stack/guard $rc_state $rc_stack
-RC_UNIT
-ln -sf ../${name}.service /etc/systemd/system/multi-user.target.wants/${name}.service
-sync -f /etc/systemd/system
-systemd-run -q --no-block --collect -p Restart=on-failure -p RestartSec=1 --unit="${name}-$rc_run" \\
-/bin/sh "$rc_stack/guard" "$rc_state" "$rc_stack" 3>&- 9>&- || systemctl -q is-active "${name}-$rc_run" || return 1
-else
-setsid /bin/sh "$rc_stack/guard" "$rc_state" "$rc_stack" </dev/null >/dev/null 2>&1 3>&- 9>&- &
-fi`;
+rc_guard=${name}
+${startGuard}`;
 }
 
 /** What a run did stays: prints `confirmed`, or `late` where the node had gone back. No other run's way back is touched. */

@@ -1,0 +1,21 @@
+# Starts $rc_stack/guard now, and as the service $rc_guard after a boot. This is part of a function.
+rc_store "undo/${rc_stack##*/}/state" "armed $rc_run" || return 1
+if [ -d /run/systemd/system ]; then
+  mkdir -p /etc/systemd/system/multi-user.target.wants
+  cat >/etc/systemd/system/"$rc_guard".service <<RC_UNIT || return 1
+[Unit]
+Description=Takes back what rollcall changed unless it is confirmed
+RequiresMountsFor=$rc_state
+After=docker.service
+[Service]
+Type=exec
+Restart=on-failure
+ExecStart=/bin/sh $rc_stack/guard $rc_state $rc_stack
+RC_UNIT
+  ln -sf ../"$rc_guard".service /etc/systemd/system/multi-user.target.wants/"$rc_guard".service
+  sync -f /etc/systemd/system
+  systemd-run -q --no-block --collect -p Restart=on-failure -p RestartSec=1 --unit="$rc_guard-$rc_run" \
+    /bin/sh "$rc_stack/guard" "$rc_state" "$rc_stack" 3>&- 9>&- || systemctl -q is-active "$rc_guard-$rc_run" || return 1
+else
+  setsid /bin/sh "$rc_stack/guard" "$rc_state" "$rc_stack" </dev/null >/dev/null 2>&1 3>&- 9>&- &
+fi
