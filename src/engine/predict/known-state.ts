@@ -62,6 +62,20 @@ export function roleGrounds(node: string, sources: readonly Source[], record: Ob
   return [...grounds.values()].sort((a, b) => (a.role < b.role ? -1 : 1));
 }
 
+/** The roles as the node is known to have them. */
+export function groundAssignments(
+  node: string,
+  grounds: readonly RoleGround[],
+  sources: readonly Source[],
+): readonly Assignment[] {
+  return grounds.flatMap(({ role, source: index }) => {
+    const source = sources[index];
+    const declared = source?.nodes.get(node);
+    if (source === undefined || declared === undefined) return [];
+    return assignmentsOf(declared, source.state).find(({ name }) => name === role) ?? [];
+  });
+}
+
 /** Units whose last change did not end as it should. */
 function leftHalfway(node: string, { states }: ObservedRecord): ReadonlySet<string> {
   const markers = states.get(node)?.markers ?? [];

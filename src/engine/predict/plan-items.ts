@@ -7,13 +7,13 @@ import { plannedItem } from "../../plan/document/planned-item.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { reviewedNodes } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
-import type { SecretValues } from "../../resources/contract.ts";
+import type { Declared, SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { withoutSecrets } from "../node/masked.ts";
 import { nodeWork } from "../node/node-work.ts";
 import { type ObservedNode, observedNode, observeNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { roleGrounds, type Source } from "./known-state.ts";
+import { groundAssignments, roleGrounds, type Source } from "./known-state.ts";
 import { contentKey, readContents } from "./planned-contents.ts";
 import { predict } from "./predict.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
@@ -90,7 +90,7 @@ interface Reading {
 
 async function readAll(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
-  { head }: PredictionInput,
+  { head, sources, record }: PredictionInput,
   { run, secrets }: LiveReading,
 ): Promise<Map<string, Reading>> {
   run.progress.event({ kind: "begin", task: "check", nodes: [...visits.keys()] });
@@ -106,7 +106,10 @@ async function readAll(
     const { observed } = observation;
     const { facts, startedAt, finishedAt } = observed;
     const alone = (role: string) => observedNode(workFor(new Set([role])), facts, startedAt, finishedAt).entries;
-    const found = byUnit(observed, alone, expected, await readContents(observation, run));
+    const applied = groundAssignments(name, roleGrounds(name, sources, record), sources).flatMap(
+      (role) => role.resources,
+    );
+    const found = byUnit(observed, alone, expected, applied, await readContents(observation, run));
     const masked = ({ params, why, ...item }: PlannedItem): PlannedItem => ({
       ...item,
       ...withoutSecrets({ params, why }, run.secrets.redact),
@@ -128,6 +131,7 @@ function byUnit(
   { entries, facts, work }: ObservedNode,
   alone: (role: string) => readonly DriftEntry[],
   expected: readonly ExpectedVisit[],
+  applied: readonly Declared[],
   contents: Awaited<ReturnType<typeof readContents>>,
 ): NodePrediction {
   const found = new Map<string, readonly PlannedItem[]>();
@@ -144,7 +148,7 @@ function byUnit(
       .map((entry) =>
         plannedItem(entry, { basis: "live", declaredBefore: true, facts, entries }, contents.get(keyOf(entry)) ?? null),
       );
-    const checks = work.roles.filter(({ name }) => name === role).flatMap((own) => checkItems(own, [], items));
+    const checks = work.roles.filter(({ name }) => name === role).flatMap((own) => checkItems(own, applied, items));
     found.set(unit, [...items, ...checks]);
   }
   return found;

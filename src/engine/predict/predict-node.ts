@@ -26,6 +26,7 @@ import { type NodeObservation, type ObservedNode, observedNode, observeNode } fr
 import type { RunContext } from "../node/run-context.ts";
 import { convergeNode } from "../visit/converge-node.ts";
 import type { RoleGround } from "./known-state.ts";
+import { groundAssignments } from "./known-state.ts";
 import { contentKey, imaginedContents } from "./planned-contents.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 import { imaginedRun, imaginedWork } from "./simulated-run.ts";
@@ -66,12 +67,7 @@ export async function madeUp(
 ): Promise<MadeUp | undefined> {
   const node = input.head.nodes.get(imagined.node);
   if (node === undefined) return undefined;
-  const before = imagined.grounds.flatMap(({ role, source: index }) => {
-    const source = input.sources[index];
-    const then = source?.nodes.get(imagined.node);
-    if (source === undefined || then === undefined) return [];
-    return assignmentsOf(then, source.state).find(({ name }) => name === role) ?? [];
-  });
+  const before = groundAssignments(imagined.node, imagined.grounds, input.sources);
   const owned = imagined.left.flatMap(leftBehind);
   const gone = releasedItems(owned, []).released.flatMap((entry) => entry.gone ?? []);
   const after = [...assignmentsOf(node, input.head.state), { resources: gone }];
@@ -147,13 +143,20 @@ async function makeAsProved(
     const only = new Set(grounds.filter((ground) => ground.source === index).map(({ role }) => role));
     if (source === undefined || declared === undefined || only.size === 0) continue;
     const work = enforced(imaginedWork(source.state, declared, only));
-    const first = await observeNode(work, run);
-    if (first.kind === "observed") await convergeNode(first.observed, run);
-    const observation = await observeNode(work, run);
+    const applied = await applyAndObserve(await observeNode(work, run), run);
+    // The roles were applied together, so a later one may have made a restart due in an earlier one.
+    const isRestartDue = applied.kind === "observed" && applied.observed.facts.pending.size > 0;
+    const observation = isRestartDue ? await applyAndObserve(applied, run) : applied;
     if (observation.kind === "left") continue;
     for (const entry of observation.observed.entries) beyond.set(itemKey(entry.item), entry);
   }
   return beyond;
+}
+
+async function applyAndObserve(before: NodeObservation, run: RunContext): Promise<NodeObservation> {
+  if (before.kind === "left") return before;
+  await convergeNode(before.observed, run);
+  return observeNode(before.observed.work, run);
 }
 
 /** What was proved before somebody asked a unit to do anything is made all the same. */

@@ -42,6 +42,12 @@ export function imagination(
       on_release === null ? [{ role: ownerOf(unit), type, id }] : [],
     ),
   );
+  // What a failed change did not create cannot be removed later.
+  for (const { role, resource, action_to_apply: action } of grounds.flatMap(({ halfway, drift }) =>
+    halfway ? drift : [],
+  ))
+    if (Array.isArray(action.params?.reasons) && action.params.reasons.includes("missing"))
+      adopted.push({ role, ...resource });
   const declared = head.nodes.get(node);
   const wanted =
     declared === undefined

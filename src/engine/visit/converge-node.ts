@@ -7,6 +7,7 @@ import type { Undone } from "../../model/node/undone.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedChange } from "../../plan/drift/owned-change.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
+import { actedOn } from "../../plan/drift/steps.ts";
 import { authorityToLeave } from "../../plan/status/authority.ts";
 import type { ChangeResult, NodeFailure } from "../../ports.ts";
 import { besideKeys } from "../node/dependent-restarts.ts";
@@ -69,7 +70,7 @@ export async function convergeNode(
 
 function canGoOn({ outcome, after }: Convergence): boolean {
   if (outcome.outcome !== "not-converged" || after === null) return false;
-  return after.entries.some(({ release }) => release?.ready === true);
+  return actedOn(after.entries, after.work.roles).some(({ release }) => release !== undefined);
 }
 
 /** `isDue`: what of the drift these steps are about. */

@@ -6,7 +6,7 @@ import { unitKey } from "../../model/node/node-question.ts";
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
-import { type BlockedRole, blockedRoles, isGuarding } from "../../plan/drift/requirements.ts";
+import { type BlockedRole, blockedRoles, impossibleEdits, isGuarding } from "../../plan/drift/requirements.ts";
 import { actedOn } from "../../plan/drift/steps.ts";
 import { authorityStanding, fleetName } from "../../plan/status/authority.ts";
 import { rotatedSecrets, secretChange } from "../../record/recorded-items.ts";
@@ -53,6 +53,7 @@ export function verdict(given: Done): NodeOutcome {
   if (!isConverged(enforced.map((entry) => entry.item))) {
     const first =
       enforced.find(isGuarding) ??
+      impossibleEdits(enforced)[0] ??
       enforced.find((entry) => entry.finding.severity !== "warn" && !blocked.roles.has(entry.role.name));
     return outcome(after, "not-converged", first === undefined ? "" : stillDiffers(first, done), blocked);
   }

@@ -74,7 +74,7 @@ export function irreversibility(
   facts: NodeFacts,
 ): Pick<PlannedItem, "irreversible"> {
   if (finding.verb === "noop") return {};
-  if (release !== undefined) return { irreversible: "is removed" };
+  if (release?.isFinal) return { irreversible: "is removed" };
   const irreversible = whyIrreversible(resourceType(resource.record.type).actions(resource, finding, facts), facts);
   return irreversible === null ? {} : { irreversible };
 }

@@ -17,7 +17,12 @@ export interface DriftEntry {
   readonly finding: Finding;
   readonly item: DriftItem;
   /** Of a resource that left desired state: its entry in the node's record, and whether it can be taken away yet. */
-  readonly release?: { readonly owned: OwnedResource; readonly ready: boolean };
+  readonly release?: {
+    readonly owned: OwnedResource;
+    readonly ready: boolean;
+    /** Its removal is not rolled back. */
+    readonly isFinal: boolean;
+  };
 }
 
 /** What every comparison of one node needs. */

@@ -3,6 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { OnRelease, OwnedResource } from "../../model/node/owned-resource.ts";
 import type { CompareContext, Declared, Finding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 import { driftItem } from "./drift-item.ts";
@@ -95,7 +96,14 @@ function entryOf(
   const observed = gone === null ? null : resourceType(owned.type).observe(gone, facts);
   const ready = finding.verb !== "noop" && gone !== null && isReady(gone, scope, facts);
   const item = driftItem({ host: scope.host, role: role.name, resource, finding, observed, at: at.toISOString() });
-  return { role, resource, finding, item, release: { owned, ready } };
+  return { role, resource, finding, item, release: { owned, ready, isFinal: !isReworded(resource, scope) } };
+}
+
+/** Rewording a line releases the old one, but that is an ordinary change of a file that the role still edits. */
+function isReworded(gone: Declared, { roles }: ReleaseScope): boolean {
+  const editsFile = (one: Declared): boolean =>
+    resourceType(one.record.type).editsPath === true && declaredPath(one) === declaredPath(gone);
+  return editsFile(gone) && roles.some(({ name, resources }) => name === gone.role && resources.some(editsFile));
 }
 
 /** Two roles may have had the same thing, and only one of them lets go of it. */

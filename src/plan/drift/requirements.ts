@@ -1,5 +1,6 @@
 import { STALE_SECRET } from "../../model/secret/managed-secret.ts";
 import { resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 
@@ -32,6 +33,23 @@ export function isGuarding({ resource, finding, release }: DriftEntry): boolean 
     finding.severity === "error" &&
     (resourceType(resource.record.type).guards === true || finding.reasons.includes(STALE_SECRET))
   );
+}
+
+/**
+ * Edits that cannot be made, such as one with an ambiguous `match`. Their roles are not begun, because later steps
+ * would run against the unedited file. An earlier step that may change that file gets its chance first.
+ */
+export function impossibleEdits(entries: readonly DriftEntry[]): readonly DriftEntry[] {
+  return entries.filter(({ resource, finding, release }, index) => {
+    if (release !== undefined || finding.severity !== "error" || !resourceType(resource.record.type).editsPath)
+      return false;
+    return !entries.slice(0, index).some((earlier) => mayChange(earlier, declaredPath(resource)));
+  });
+}
+
+function mayChange({ resource, finding }: DriftEntry, path: string | null): boolean {
+  if (finding.verb === "noop") return false;
+  return resourceType(resource.record.type).hasSideEffects === true || declaredPath(resource) === path;
 }
 
 /**

@@ -10,7 +10,7 @@ import { withDaemonReloads } from "./daemon-reload.ts";
 import type { DriftEntry } from "./drift.ts";
 import { checksOf, mayLockOut, withConfigLoads } from "./lockout.ts";
 import { withPackageTransactions } from "./package-transactions.ts";
-import { blockedRoles, isGuarding, requirementsOf } from "./requirements.ts";
+import { blockedRoles, impossibleEdits, isGuarding, requirementsOf } from "./requirements.ts";
 import { historyEffects } from "./secret-history.ts";
 
 /** Before the name of a role, in steps that let go of what it left. */
@@ -92,8 +92,8 @@ function stepsOf(
 ): readonly Step[] {
   const actions = resourceType(resource.record.type).actions(resource, finding, facts);
   const leaving = `${LEAVING}${role.name}`;
-  const name = release === undefined ? role.name : leaving;
-  const needs = release === undefined ? requirementsOf(role, roles) : [leaving];
+  const name = release?.isFinal ? leaving : role.name;
+  const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
   return actions.map((action, index) => ({
     ...{ role: name, resource: resource.record.id, needs },
     effects: [
@@ -115,12 +115,13 @@ function stepsOf(
 
 /** Acted on: what has a verb that does something, in a role that is enforced and not blocked. An error never has one. */
 export function actedOn(entries: readonly DriftEntry[], roles: readonly Conduct[]): DriftEntry[] {
+  const refused = new Set(impossibleEdits(entries).map(({ role }) => role.name));
   const left = new Set([
     ...blockedRoles(roles, entries).map(({ role }) => role),
     ...entries.filter(isGuarding).map(({ role }) => role.name),
   ]);
   return entries.filter(({ role, finding, release }) => {
-    if (finding.verb === "noop" || role.mode !== "enforce") return false;
+    if (finding.verb === "noop" || role.mode !== "enforce" || refused.has(role.name)) return false;
     return release === undefined ? !left.has(role.name) : release.ready;
   });
 }

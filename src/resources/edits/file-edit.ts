@@ -197,7 +197,6 @@ type Hooks =
   | "shownPath"
   | "shownContent"
   | "editsPath"
-  | "guards"
   | "editedLines"
   | "readsEarlier";
 
@@ -213,7 +212,6 @@ export function fileEditor<R extends EditRecord>(
   return {
     query: "lstat and the content of each file, up to 256 KiB",
     editsPath: true,
-    guards: true,
     editedLines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.record) }),
     secretText: (resource) => secretText(resource, edit(resource, [])),
     readsEarlier: () => true,
