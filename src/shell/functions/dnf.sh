@@ -167,7 +167,7 @@ rc_my_sync_rpm_keys() {
   done
   rc_my_foreign=$(rpm -qa gpg-pubkey)
   for rc_my_key in /etc/pki/rpm-gpg/rollcall-*.asc; do
-    [ ! -e "$rc_my_key" ] || rc_my_unlocked rpm --import "$rc_my_key" || [ "${rc_my_key##*/}" != "rollcall-$1.asc" ] ||
+    [ ! -e "$rc_my_key" ] || rc_my_unlocked rpm --import -- "$rc_my_key" || [ "${rc_my_key##*/}" != "rollcall-$1.asc" ] ||
       rc_fail package-failed "rpm cannot import the key of $1; it needs a valid ASCII-armored public key"
   done
   rc_store rpm-keys "$(rpm -qa gpg-pubkey | grep -vxF "$rc_my_foreign")" || rc_fail write-failed
