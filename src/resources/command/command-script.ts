@@ -17,7 +17,7 @@ export interface CommandSetting extends ResourceRecord {
 /** The variables are part of the text, which travels on a descriptor, so that no secret appears in a process list. */
 export function scriptText(
   text: string,
-  { cwd, env = {} }: CommandSetting,
+  { cwd, env = {} }: Pick<CommandSetting, "cwd" | "env">,
   secretOf: (reference: string) => string | null,
 ): string {
   const exports = Object.entries(env).map(

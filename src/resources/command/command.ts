@@ -94,7 +94,8 @@ export const command: ResourceType<CommandRecord> = {
   bind: (resource, { secrets }) => (resource.record.env === undefined ? resource : { ...resource, secrets }),
   secretRefs,
   runs,
-  auditChecks: ({ unless }) => (unless === undefined ? {} : { unless }),
+  auditChecks: ({ unless, env }) =>
+    unless === undefined ? {} : { unless: scriptText(unless, { env }, () => "hidden") },
   claims: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
   stands: (resource, facts) => hasRun(resource, facts) === true,
   removal: () => "stays",

@@ -16,6 +16,7 @@ import type {
   WrittenResource,
 } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
+import { agreeExceptFor } from "../key-problems.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { attributeFinding, missingFolder, withAttributeDefaults } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
@@ -98,6 +99,7 @@ export const directory: ResourceType<DirectoryRecord> = {
   schema,
   problems: ({ record }) => [...pathProblems(record.path), ...contentProblems(record)],
   ...pathOwner,
+  agrees: (one, other) => one.recurse === other.recurse && agreeExceptFor(one, other, "parents"),
   expand,
   describe,
   readsEarlier: ({ purge }) => purge === true,

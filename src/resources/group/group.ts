@@ -8,6 +8,7 @@ import { quote, words } from "../../shell/text.ts";
 import { commonKeys, presence, withDefaultId } from "../common-keys.ts";
 import type { ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
+import { agreeExceptFor } from "../key-problems.ts";
 import { EXISTS_REASON, MISSING_REASON, NOT_OBSERVED } from "../paths/path-docs.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -98,6 +99,8 @@ export const group: ResourceType<GroupRecord> = {
   problems: () => [],
   claims: ({ name }) => [`group:${name}`],
   mayLockOut: ({ state }) => state === "absent",
+  // A gid must be the same in both, because files that the first role creates would keep the old one.
+  agrees: (one, other) => one.gid === other.gid && agreeExceptFor(one, other, "system"),
   stands: ({ record }, facts) => Boolean(find(record.name, facts)),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   questions: () => ({ ...NO_QUESTIONS, texts: ["/etc/group"] }),

@@ -18,7 +18,8 @@ import {
   matchingLines,
   occurrenceOf,
 } from "../edits/file-edit.ts";
-import { requiredWhenPresent } from "../key-problems.ts";
+import { agreeExceptFor, requiredWhenPresent } from "../key-problems.ts";
+import { error } from "../paths/path-problems.ts";
 
 const schema = z
   .strictObject({
@@ -43,6 +44,13 @@ const schema = z
 
 type LineRecord = z.output<typeof schema>;
 
+const SECRET_NEEDS_MATCH = error(
+  "missing-key",
+  "line",
+  "a line with a secret needs match, or the old value would stay in the file after a rotation",
+  "add match: with the part before the secret, or use a block",
+);
+
 export const line: ResourceType<LineRecord> = {
   type: "line",
   summary: "One line in a file that a package or someone else owns.",
@@ -61,12 +69,16 @@ export const line: ResourceType<LineRecord> = {
   schema,
   problems: ({ record }) => [
     ...editProblems(record),
+    ...(record.state === "present" && record.match === undefined && containsSecret(record.line ?? "")
+      ? [SECRET_NEEDS_MATCH]
+      : []),
     ...requiredWhenPresent(record.match === undefined ? { ...record, state: "present" } : record, "line"),
   ],
   claims: ({ path, match, line: text }) =>
     [match, text].flatMap((part, index) =>
       part === undefined ? [] : `${index === 0 ? "match" : "line"}:${path} ${part}`,
     ),
+  agrees: (one, other) => one.line === other.line && agreeExceptFor(one, other, "create", "after", "before"),
   stands: (resource, facts) => locate(resource, fileLines(resource.record.path, facts)).length > 0,
   removal: ({ path, line: text = "", match, occurrence, state }) => {
     if (state === "absent") return null;

@@ -10,7 +10,7 @@ import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, presence, singleLine, withDefaultId } from "../common-keys.ts";
 import type { CompareContext, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
-import { requiredWhenPresent } from "../key-problems.ts";
+import { agreeExceptFor, requiredWhenPresent } from "../key-problems.ts";
 import { missingFolder, notRegular } from "../paths/path-comparison.ts";
 import {
   DIRECTORY_IN_THE_WAY,
@@ -78,6 +78,7 @@ export const link: ResourceType<LinkRecord> = {
   schema,
   problems: ({ record }) => [...pathProblems(record.path), ...requiredWhenPresent(record, "target")],
   ...pathOwner,
+  agrees: (one, other) => agreeExceptFor(one, other, "force"),
   questions: ({ path }) => pathQuestions(path),
   observe: ({ record }, facts) => observePath(record.path, facts),
   compare: ({ record }, facts, context) => onSafePath(record.path, facts, context, compare(record, facts, context)),

@@ -9,10 +9,11 @@ import type { Inverse } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { commonKeys, presence, publicUrl, sourcePath, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, ResourceType } from "../contract.ts";
+import type { CompareContext, Declared, Finding, Problem, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { exclusiveKeys, requiredWhenPresent } from "../key-problems.ts";
 import { standsAt } from "../paths/path-comparison.ts";
+import { error } from "../paths/path-problems.ts";
 import type { RegularFile } from "../paths/regular-file.ts";
 import {
   compareRegularFile,
@@ -81,15 +82,40 @@ function filesOf({ record, content }: Declared<RepositoryRecord>): readonly Regu
   const paths = pathsOf(record);
   const wanted = new Map<string, FileContent | null>();
   if (record.state === "present") {
-    const key = record.key === undefined ? content : textContent(`${record.key.trim()}\n`);
-    // apt tells the formats apart by the extension. A binary OpenPGP packet starts with its high bit set.
-    const aptKey = (key?.bytes()[0] ?? 0) >= 0x80 ? paths.binary : paths.armored;
+    const key = cleanKey(record.key === undefined ? content : textContent(record.key));
+    // apt tells the formats apart by the extension.
+    const aptKey = key !== null && !isArmored(key) ? paths.binary : paths.armored;
     const [keyPath, define] = record.suites === undefined ? [paths.rpm, dnfDefinition] : [aptKey, aptDefinition];
     wanted.set(definitionPath(record), textContent(`${define(record, key === null ? null : keyPath).join("\n")}\n`));
     wanted.set(keyPath, key);
   }
   const all = new Set([...wanted.keys(), ...Object.values(paths)]);
   return [...all].map((path) => ({ ...generatedFile(path, null), content: wanted.get(path) ?? null }));
+}
+
+function isArmored(key: FileContent): boolean {
+  return /^\s*-----BEGIN PGP PUBLIC KEY BLOCK-----/m.test(new TextDecoder().decode(key.bytes()));
+}
+
+/** apt silently ignores an armored key with a byte order mark or CRLF endings. */
+function cleanKey(key: FileContent | null): FileContent | null {
+  if (key === null || !isArmored(key)) return key;
+  return textContent(`${new TextDecoder().decode(key.bytes()).replaceAll("\r", "").trim()}\n`);
+}
+
+/** The first byte of a binary public key packet, in the old and the new packet format. */
+const PUBLIC_KEY_TAGS = [0x98, 0x99, 0x9a, 0xc6];
+
+function keyProblems(key: FileContent | null): readonly Problem[] {
+  if (key === null || isArmored(key) || PUBLIC_KEY_TAGS.includes(key.bytes()[0] ?? 0)) return [];
+  return [
+    error(
+      "invalid-value",
+      "source",
+      "this file is not an OpenPGP public key",
+      "download it again, or use gpg --armor --export",
+    ),
+  ];
 }
 
 function aptDefinition(record: RepositoryRecord, keyPath: string | null): readonly string[] {
@@ -155,7 +181,8 @@ export const packageRepository: ResourceType<RepositoryRecord> = {
     ],
   },
   schema,
-  problems: ({ record }) => [
+  problems: ({ record, content }) => [
+    ...keyProblems(content),
     ...requiredWhenPresent(record, "url"),
     ...((record.components ?? record.architectures) === undefined ? [] : requiredWhenPresent(record, "suites")),
     ...exclusiveKeys({ key: record.key, source: record.source, trusted: record.trusted || undefined }),

@@ -16,7 +16,8 @@ export const PACKAGE_DOCS: ResourceDocs = {
       does: "installs it with apt, non-interactive; waits for the apt lock and keeps edited configuration files",
       params: {
         ...NAME,
-        version: "the declared version, if any",
+        version: "the version that a role of the node declares, if any",
+        recommends: "as a role of the node declares it",
         repair: "true: an interrupted installation is finished first",
       },
     },
@@ -50,7 +51,7 @@ export const PACKAGE_DOCS: ResourceDocs = {
     {
       codes: ["package-held"],
       severity: "error",
-      means: "it is on hold on the node, and rollcall keeps the hold; the reason after it says what would change",
+      means: "it is on hold on the node; state `hold` to let rollcall change or remove it",
     },
     {
       codes: ["virtual-version"],

@@ -5,9 +5,9 @@ import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { boolean } from "../../model/scalar.ts";
 import { replayPackage } from "../../simulation/from-report.ts";
 import { commonKeys, presence } from "../common-keys.ts";
-import type { Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
+import type { CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
-import { exclusiveKeys } from "../key-problems.ts";
+import { agreeExceptFor, exclusiveKeys } from "../key-problems.ts";
 import { error } from "../paths/path-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -83,6 +83,10 @@ export const packageType: ResourceType<PackageRecord> = {
   schema,
   problems,
   claims: (record) => [`package:${record.name}`],
+  agrees: (one, other) =>
+    [one.version, other.version].includes("present")
+      ? agreeExceptFor(one, other, "version")
+      : agreeExceptFor(one, other),
   /** Half installed counts, configuration files of one that was removed do not. */
   stands: ({ record }, facts) => {
     const fact = facts.packages.get(record.name);
@@ -141,7 +145,22 @@ function observe(record: PackageRecord, facts: NodeFacts): Observed | null {
   };
 }
 
-function compare({ record }: Declared<PackageRecord>, facts: NodeFacts): Finding | null {
+/** Whichever role installs a shared package uses the options of all, so that a pinned one is never downgraded. */
+function withSharedOptions(
+  finding: Finding | null,
+  record: PackageRecord,
+  { everyResource = [] }: CompareContext,
+): Finding | null {
+  if (finding?.verb !== "install") return finding;
+  const same = everyResource
+    .map((other) => other.record as PackageRecord)
+    .filter(({ type, name }) => type === record.type && name === record.name);
+  const version = [record, ...same].find((one) => one.version !== "present")?.version;
+  const recommends = [record, ...same].find((one) => one.recommends !== undefined)?.recommends;
+  return drifted("install", finding.reasons, { ...finding.params, version, recommends });
+}
+
+function compare({ record }: Declared<PackageRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
   const { has } = facts.identity;
   if (!has.has("dpkg") && !has.has("rpm")) return unsatisfiable("no-dpkg");
   if (!has.has("dpkg") && record.hold === true) return unsatisfiable("hold-unsupported");
@@ -149,7 +168,7 @@ function compare({ record }: Declared<PackageRecord>, facts: NodeFacts): Finding
   if (fact === undefined) return unsatisfiable("not-observed");
   return record.state === "absent"
     ? compareAbsent(record, fact)
-    : (comparePresent(record, fact) ?? compareHold(record, fact));
+    : (withSharedOptions(comparePresent(record, fact), record, context) ?? compareHold(record, fact));
 }
 
 function compareHold(record: PackageRecord, fact: PackageFact): Finding | null {
@@ -202,14 +221,15 @@ function install(record: PackageRecord, reasons: readonly string[], more: Readon
 
 function effects({ record }: Declared<PackageRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
   if (finding.verb !== "remove") {
-    const version = record.version === "present" ? null : record.version;
+    const shared = finding.params as Partial<Pick<PackageRecord, "version" | "recommends">>;
+    const { version = record.version === "present" ? null : record.version, recommends = record.recommends } = shared;
     return [
       {
         do: "install-package",
         name: record.name,
         version,
         repair: finding.params.repair === true,
-        ...(record.recommends === undefined ? {} : { recommends: record.recommends }),
+        ...(recommends === undefined ? {} : { recommends }),
       },
     ];
   }

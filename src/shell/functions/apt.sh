@@ -106,7 +106,10 @@ rc_my_update() {
     return 0
   fi
   printf '%s\n' "$rc_my_said"
+  # apt also says "is not signed" when the key is wrong, and names the right one only in a warning.
+  rc_my_missing_key=$(printf '%s\n' "$rc_my_said" | grep -oE '(NO_PUBKEY|EXPKEYSIG|Missing key) [0-9A-F]+' | tail -n 1)
   rc_my_said=$(printf '%s\n' "$rc_my_said" | grep '^E: ' | head -n 1)
+  case $rc_my_said in *'is not signed.') rc_my_said="$rc_my_said${rc_my_missing_key:+ ($rc_my_missing_key)}" ;; esac
   rc_my_update_error="apt-get update failed: ${rc_my_said:-it timed out}"
   return 1
 }

@@ -6,10 +6,14 @@ rc_hashed_lines() {
   rc_index=$1 rc_path=$2
   shift 2
   [ -f "$rc_path" ] && [ ! -L "$rc_path" ] && [ -r "$rc_path" ] || return 0
-  rc_count=0
+  rc_count=0 rc_carriage='' rc_byte_order=''
+  # An edited file keeps its CRLF endings and byte order mark, which are no part of a declared line.
+  [ $# -eq 0 ] || rc_carriage=$(printf '\r') rc_byte_order=$(printf '\357\273\277')
   while IFS= read -r rc_line || [ -n "$rc_line" ]; do
     rc_count=$((rc_count + 1))
     [ "$rc_count" -le 5000 ] || return 0
+    rc_line=${rc_line%"$rc_carriage"}
+    [ "$rc_count" -gt 1 ] || rc_line=${rc_line#"$rc_byte_order"}
     rc_shown=$rc_line
     for rc_prefix in "$@"; do
       case $rc_shown in "$rc_prefix"*) rc_shown=$rc_prefix ;; esac

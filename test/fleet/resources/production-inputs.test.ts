@@ -123,3 +123,22 @@ it("validate warns of a pattern in creates", async () => {
   host.merge([{ type: "command", run: "touch /srv/app-1", creates: "/srv/app-*" }]);
   expect((await host.rollcall("validate")).text).toContain("is not a wildcard");
 });
+
+it("a package that two roles declare is installed once, in the pinned version", async () => {
+  const { repository } = host.fleet;
+  const resources = [{ type: "package", name: "demo-conf", version: "1.0", hold: "true" }];
+  repository.write({
+    "host-roles/pin.yaml": JSON.stringify({
+      role: "pin",
+      version: "1",
+      description: "Pins.",
+      requires: ["host"],
+      resources,
+    }),
+    "roster/nodes/n1.yaml": repository.read("roster/nodes/n1.yaml").replace("roles: []", "roles: [pin]"),
+  });
+  await host.applies([{ type: "package", name: "demo-conf" }]);
+  expect(await host.sh("apt-mark showhold; awk '/ installed demo-conf/ { print $NF }' /var/log/dpkg.log")).toBe(
+    "demo-conf\n1.0",
+  );
+});
