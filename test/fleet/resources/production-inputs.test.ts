@@ -33,8 +33,15 @@ describe("several resources on one file", () => {
 
   it("an ambiguous match stops the role before its first step, and says what to do", async () => {
     const command = { type: "command", run: "touch /srv/ran", creates: "/srv/ran" };
-    await host.fails([command, { type: "line", path: "/etc/passwd", match: "nologin", line: "x" }], "set `occurrence`");
-    await host.sh("test ! -e /srv/ran");
+    await host.fails(
+      [
+        { type: "file", path: "/srv/written", content: "" },
+        { type: "line", path: "/etc/passwd", match: "nologin", line: "x" },
+        command,
+      ],
+      "set `occurrence`",
+    );
+    await host.sh("test ! -e /srv/written && test ! -e /srv/ran");
   });
 });
 
