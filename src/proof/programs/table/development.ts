@@ -8,7 +8,7 @@ git:
   values -C -c --git-dir --work-tree
   git-diff diff
   lists status log show branch#1 remote#1 tag#1 ls-files blame version shortlog stash/list config#2 reflog whatchanged worktree/list
-  lists -l --list -v -a branch/--show-current
+  lists -l --list -v -a branch/--show-current submodule/status
   fact remote/get-url --get rev-parse ls-remote merge-base show-ref cat-file fsck grep describe diff-index diff-files verify-commit
   fact verify-tag symbolic-ref rev-list check-ignore name-rev var config/get
   hangs add/-p rebase/-i
