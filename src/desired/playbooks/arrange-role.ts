@@ -1,21 +1,9 @@
 import type { Value } from "../../templates/jinja/value.ts";
-import { STANDARD_DIRECTORY } from "./modules/files.ts";
-import { type Fields, sh, shellWord } from "./modules/module.ts";
+import type { Fields } from "./modules/module.ts";
 import { readsItem } from "./task-scope.ts";
 import type { TranslatedRole } from "./translate-role.ts";
 import type { Translation } from "./translate-step.ts";
-import {
-  allOf,
-  asList,
-  availableName,
-  expressionOf,
-  filtered,
-  grouped,
-  isComputed,
-  isSame,
-  parentOf,
-  slug,
-} from "./values.ts";
+import { allOf, asList, availableName, expressionOf, grouped, isComputed, isSame, slug } from "./values.ts";
 
 /** One resource of the manifest with the tasks that it comes from, or without fields a task that stays a comment. */
 export interface Item {
@@ -40,8 +28,6 @@ export function arrangeRole(role: TranslatedRole): readonly Item[] {
       continue;
     }
     for (const fields of translation.resources) {
-      const parent = missingParent(fields, items, role);
-      if (parent !== null) add(items, parent, translation);
       add(items, triggers.length === 0 ? { ...fields } : connect(fields, triggers, items), translation);
     }
   }
@@ -94,7 +80,7 @@ function add(items: Item[], fields: Fields, translation: Translation): void {
   for (const [name, value] of stated)
     earlier.fields[name] = isAdded(name, earlier.fields) ? joined(earlier.fields[name] ?? [], value ?? []) : value;
   // The groups that an account joins may have been created since its first task.
-  if (fields.groups !== undefined) {
+  if (fields.type === "user" && (fields.groups ?? fields.group) !== undefined) {
     const groups = resourcesIn(items.slice(items.indexOf(earlier))).filter((item) => item.fields.type === "group");
     for (const group of groups) items.splice(items.indexOf(earlier), 0, ...items.splice(items.indexOf(group), 1));
   }
@@ -146,7 +132,9 @@ function idOf({ fields, from }: Resource, items: readonly Item[]): string {
     return `${String(fields.type)}:${String(name)}`;
   if (fields.names !== undefined && fields.for_each === undefined)
     Object.assign(fields, { for_each: fields.names, names: undefined, name: "{{ item }}" });
-  fields.id ??= availableName(slug(from[0]?.task.name ?? ""), (id) => items.every((item) => item.fields?.id !== id));
+  fields.id ??= availableName(slug(from[0]?.task.name || (from[0]?.task.module ?? "")), (id) =>
+    items.every((item) => item.fields?.id !== id),
+  );
   return String(fields.id);
 }
 
@@ -154,36 +142,4 @@ function idOf({ fields, from }: Resource, items: readonly Item[]): string {
 function nameCommands(items: readonly Item[]): void {
   const commands = resourcesIn(items).filter(({ fields }) => fields.type === "command" && fields.creates === undefined);
   for (const command of commands) idOf(command, items);
-}
-
-/** Ansible creates the missing parents of a directory and leaves existing ones alone, which a `directory` cannot say. */
-function missingParent(fields: Fields, items: readonly Item[], { variables }: TranslatedRole): Fields | null {
-  const { type, path, state, owner, group, mode, when, for_each } = fields;
-  if (type !== "directory" || state === "absent" || typeof path !== "string" || path.includes("{%")) return null;
-  const pathsOf = (one: Fields): string[] =>
-    (Array.isArray(one.for_each) ? one.for_each : [undefined]).map((item) =>
-      [1, 2, 3].reduce(
-        (text) =>
-          text.replace(/\{\{\s*(\w+)\s*\}\}/g, (tag, name: string) => {
-            const value = name === "item" ? item : variables.get(name);
-            return typeof value === "string" ? value : tag;
-          }),
-        String(one.path),
-      ),
-    );
-  const declared = [fields, ...resourcesIn(items).map((item) => item.fields)].flatMap(pathsOf);
-  const exists = (one: string): boolean =>
-    one.includes("/") && (STANDARD_DIRECTORY.test(parentOf(one)) || declared.includes(parentOf(one)));
-  if (pathsOf(fields).every(exists)) return null;
-  const parent = /\}\}[^/]*$/.test(path) ? filtered(path, "dirname") : parentOf(path);
-  const options = Object.entries({ "-o": owner, "-g": group, "-m": mode }).flatMap(([flag, value]) =>
-    value === undefined || /\bnone\b|\{%/.test(String(value)) ? [] : [flag, value],
-  );
-  const install = sh`install -d ${[...options, parent]}`;
-  if (!isComputed(parent)) return { type: "command", for_each, when, run: install, unless: sh`test -d ${parent}` };
-  // A computed parent may be one that every node has, which is no valid check.
-  const prepare = options.every((option) => /^(-m|0?755)$/.test(String(option)))
-    ? ""
-    : `test -d ${shellWord(parent)} || ${install}\n`;
-  return { type: "command", for_each, when, run: prepare + sh`mkdir -p ${path}`, unless: sh`test -d ${path}` };
 }

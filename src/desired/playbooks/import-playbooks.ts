@@ -8,6 +8,7 @@ import { overlay } from "../edit/overlay.ts";
 import { nameFrom } from "../import/node-text.ts";
 import { roleManifest } from "../layout.ts";
 import { BASE_ROLE } from "../roles/roles-of.ts";
+import { EarlierTasks } from "./earlier-tasks.ts";
 import {
   type Note,
   type SecretReport,
@@ -112,8 +113,9 @@ function translatePlays(
     );
     const steps = new PlaySteps(project, play, { variables, parameters, assigned: carriedOver(play, assignments) });
     assignments.set(play, steps.assigned);
+    const earlier = new EarlierTasks();
     const translated = steps.sections.map((section) =>
-      register(roles, translateRole(section, steps.handlers, { project, fleet, play })),
+      register(roles, translateRole(section, steps.handlers, { project, fleet, play, earlier })),
     );
     byPlay.set(play, [...new Set(translated.map(({ name }) => name))]);
     for (const { name, missing } of play.hosts.length === 0 ? translated : [])
@@ -201,7 +203,12 @@ function statusOf({ task, obstacle, resources, caveats }: Translation): TaskRepo
   if (obstacle !== null) return "untranslated";
   if (resources.length === 0) return "not-needed";
   if (caveats.length > 0) return "partial";
-  return resources[0]?.type === "command" && !/^(command|shell)$/.test(task.module) ? "command" : "translated";
+  const isCommand =
+    resources.some(({ type }) => type === "command") &&
+    resources.every(
+      ({ type, content, source }) => type === "command" || (type === "file" && (content ?? source) === undefined),
+    );
+  return isCommand && !/^(command|shell)$/.test(task.module) ? "command" : "translated";
 }
 
 function taskReports(translations: readonly Translation[]): readonly TaskReport[] {

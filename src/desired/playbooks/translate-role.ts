@@ -23,8 +23,9 @@ const REACTS = /^(command|shell|service|systemd|systemd_service)$/;
 export function translateRole(
   { name, origin, steps }: Section,
   handlers: readonly Step[],
-  shared: Pick<RoleContext, "project" | "fleet" | "play">,
+  shared: Pick<RoleContext, "project" | "fleet" | "play" | "earlier">,
 ): TranslatedRole {
+  shared.earlier.startRole();
   const context: RoleContext = { ...shared, roleVariables: new Map(), shipped: new Map(), missing: new Set() };
   const registered = new Map<Value | undefined, Translation>();
   const notified = new Map<Step, Translation[]>();

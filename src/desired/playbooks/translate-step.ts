@@ -1,5 +1,6 @@
 import { isList, isMap, type Value, type ValueMap } from "../../templates/jinja/value.ts";
 import { VAULTED } from "../ansible/inventory.ts";
+import type { EarlierTasks } from "./earlier-tasks.ts";
 import { type Obstacle, tryTo, Untranslatable, untranslatable } from "./findings.ts";
 import { moduleNamed, READ_ONLY } from "./modules/index.ts";
 import { type Fields, ModuleArguments } from "./modules/module.ts";
@@ -40,6 +41,7 @@ export interface Translation {
 }
 
 export interface RoleContext extends Omit<ScopeContext, "folders" | "reads"> {
+  readonly earlier: EarlierTasks;
   readonly shipped: Map<string, Shipped>;
 }
 
@@ -202,7 +204,17 @@ class StepTranslator {
   #instance(written: ValueMap, loop: Value | undefined): Fields[] {
     const { task, when } = this.#step;
     const scope = this.#scope;
-    const args = new ModuleArguments(written, scope, this.#files, this.#user());
+    const items = scope
+      .possibleValues(loop ?? null)
+      .filter(isList)
+      .flat();
+    const args = new ModuleArguments(written, {
+      scope,
+      files: this.#files,
+      earlier: this.#context.earlier,
+      user: this.#user(),
+      iterations: items.map((item) => ({ [loopVariableOf(task)]: item })),
+    });
     const resources = moduleNamed(task.module)(args);
     if (args.unread.length > 0)
       untranslatable(
@@ -235,7 +247,7 @@ class StepTranslator {
         reason: "it ran as the login user, whom the project does not name, and now runs as root",
         instead: "Set owner or user, or import again with -e ansible_user=NAME.",
       });
-    return user === undefined || scope.settled(String(user)) === "root" ? undefined : scope.value(user);
+    return user === undefined || scope.settled(String(user)) === "root" ? undefined : user;
   }
 
   #environment(): Value | undefined {

@@ -64,6 +64,13 @@ it.each([
   ["unarchive: src=/a.zip dest=/opt remote_src=yes", /not a tar file/],
   ["unarchive: src=/a.tgz dest=/opt", /not a tar file on the node/],
   ["apt_key: id=ABCD1234 keyserver=example.org", /not come from a URL/],
+  ["unarchive: src=https://example.org/a.tgz dest=/opt remote_src=yes", /no creates/],
+  ["get_url: url=https://example.org/a dest=/a checksum=sha256:https://example.org/sums", /fetched from a URL/],
+  ["git: repo=https://example.org/a dest=/a version=abcdef12 update=no", /only once/],
+  ["pip: name=flask>=2", /exact versions/],
+  ["pip: name=flask extra_args=--upgrade", /extra_args/],
+  ["{ apt_repository: 'repo={{ item }} filename=a', loop: ['ppa:a/b'] }", /file is not known/],
+  ['cron: { name: a, job: "a\\nb" }', /several lines/],
   ["command: make", /nothing tells/],
   ["file: path=/a state=directory setype=x", /setype/],
   ["{ file: path=/a state=directory, delegate_to: b }", /another machine/],
@@ -181,6 +188,41 @@ it("keeps settings that only sound like secrets", () => {
     "group_vars/all.yml": "{ site_proxy_pass: 'app:80', db_update_password: on_create }",
   });
   expect(secrets).toEqual([]);
+});
+
+it("lets tasks and roles share the directories that they create", () => {
+  const common = ["file: path=/opt/a/b state=directory", "lineinfile: path=/opt/c/d line=d create=yes"];
+  const { tasks } = imported(
+    [
+      "file: path=/opt/a state=directory",
+      ...common,
+      "{ lineinfile: path=/opt/c/e line=e create=yes, become_user: ana }",
+      "{ lineinfile: 'path=/opt/c/{{ item }} line=f create=yes', loop: [f, g] }",
+      "{ lineinfile: 'path={{ item }} line=f create=yes', loop: [/etc/k, /usr/bin/k, /opt/k/k] }",
+      "{ copy: 'src={{ item }} dest=/opt/c/ owner=ana', loop: [h] }",
+      "{ file: 'path=/opt/a/{{ item }} state=directory', loop: [b, i/j] }",
+    ],
+    {
+      "site.yml": "- { hosts: web, become: yes, roles: [app, other] }",
+      "roles/app/files/h": "h",
+      "roles/other/tasks/main.yml": [...common, "file: path=/opt/c state=directory"]
+        .map((task) => `- ${task}\n`)
+        .join(""),
+    },
+  );
+  expect(tasks.filter(({ status }) => status !== "translated")).toEqual([]);
+});
+
+it("lets later tasks and roles add to an account", () => {
+  const { tasks, on } = imported(
+    ["user: name=app system=yes comment=App", "group: name=team", "user: name=app group=team"],
+    {
+      "site.yml": "- { hosts: web, become: yes, roles: [app, other] }",
+      "roles/other/tasks/main.yml": "- user: name=app groups=adm append=yes",
+    },
+  );
+  expect(tasks.filter(({ status }) => status !== "translated")).toEqual([]);
+  expect(on("a").map(({ type }) => type)).toEqual(["command", "group", "user", "user"]);
 });
 
 it("turns registered changes into triggers, and counts a repeated package once", () => {

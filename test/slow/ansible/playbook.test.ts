@@ -1,11 +1,11 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { FleetRepository, fleetFile } from "../../fleet/command-line.ts";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Fleet, startFleet } from "../../fleet/fleet.ts";
 import type { FleetNode } from "../../fleet/fleet-node.ts";
-import { ansible, installAnsible, writeFiles } from "./ansible.ts";
+import { installAnsible } from "./ansible.ts";
+import { importEnforced, NODE_PACKAGES, type Rollcall, runPlaybook } from "./playbook-runs.ts";
 
 const project = mkdtempSync(join(tmpdir(), "rollcall-playbook-"));
 let fleet: Fleet;
@@ -24,52 +24,24 @@ systemctl show -p ActiveState,UnitFileState shop cron`;
 beforeAll(async () => {
   installAnsible();
   cpSync(new URL("project", import.meta.url), project, { recursive: true });
-  fleet = await startFleet({ id: "ansible", nodes: 2, extraPackages: ["python3-apt", "cron"] });
+  fleet = await startFleet({ id: "ansible", nodes: 2, extraPackages: NODE_PACKAGES });
 }, 900_000);
 afterAll(async () => {
   rmSync(project, { recursive: true });
   await fleet?.stop();
 });
 
-function aimAt({ address, port }: FleetNode): void {
-  writeFiles(project, { hosts: `[web]\nweb1 ansible_host=${address} ansible_port=${port} ansible_user=ops\n` });
-}
-
-/** Imports the playbook into a new repository and switches its roles to enforce. */
-async function imported(keyName: string): Promise<(...words: string[]) => Promise<string>> {
-  const repository = new FleetRepository(fleet, { ROLLCALL_AGE_KEY_FILE: join(project, keyName) });
-  onTestFinished(() => repository.remove());
-  const rollcall = async (...words: string[]): Promise<string> => {
-    const { code, stdout, stderr } = await repository.rollcall(...words);
-    expect(code, `${words[0]}: ${stdout}${stderr}`).toBe(0);
-    return stdout;
-  };
-  repository.write({ "roster/fleet.yaml": fleetFile(), "roster/known_hosts": readFileSync(fleet.knownHostsFile) });
-  const { tasks, roles, secrets } = JSON.parse(
-    await rollcall("import", "ansible", join(project, "site.yml"), "-i", join(project, "hosts"), "--json"),
-  );
-  expect(tasks.filter(({ reason }) => reason !== "")).toEqual([]);
-  expect(secrets).toMatchObject([{ name: "db_password" }]);
-  for (const path of roles.map((role) => `host-roles/${role}.yaml`)) {
-    expect(repository.read(path)).toContain("mode: observe");
-    repository.write({ [path]: repository.read(path).replace("mode: observe", "mode: enforce") });
-  }
-  await rollcall("secret", "keygen", "--output", join(project, keyName));
-  repository.pipe("open-sesame", "secret", "set", "db_password");
-  await rollcall("node", "facts", "--write");
-  repository.commit();
-  return rollcall;
+function imported(node: FleetNode): Promise<Rollcall> {
+  return importEnforced(fleet, project, node, { db_password: "open-sesame" });
 }
 
 it("an imported playbook has no drift where Ansible ran it, and builds the same machine from a fresh one", async () => {
   const [configured, fresh] = fleet.nodes;
-  aimAt(configured);
-  const ssh = `--ssh-common-args=-o UserKnownHostsFile=${fleet.knownHostsFile}`;
-  await ansible(project, "playbook", "site.yml", "-i", "hosts", "--private-key", fleet.keyFile, ssh);
+  await runPlaybook(fleet, project, configured);
   const expected = (await configured.exec(STATE)).stdout;
   expect(expected).toContain("workers = 8");
 
-  const onConfigured = await imported("first.key");
+  const onConfigured = await imported(configured);
   const started = () => configured.exec("systemctl show -p InvocationID shop");
   const before = await started();
   await onConfigured("check", "--diff");
@@ -77,8 +49,7 @@ it("an imported playbook has no drift where Ansible ran it, and builds the same 
   expect((await configured.exec(STATE)).stdout).toBe(expected);
   expect(await started()).toEqual(before);
 
-  aimAt(fresh);
-  const onFresh = await imported("second.key");
+  const onFresh = await imported(fresh);
   await onFresh("reconcile");
   expect((await fresh.exec(STATE)).stdout).toBe(expected);
 }, 600_000);

@@ -1,12 +1,21 @@
 import { untranslatable } from "../findings.ts";
 import { ACCOUNT_MODULES } from "./accounts.ts";
+import { DOWNLOAD_MODULES } from "./downloads.ts";
+import { EDIT_MODULES } from "./edits.ts";
 import { FILE_MODULES } from "./files.ts";
 import type { Module } from "./module.ts";
 import { PACKAGE_MODULES } from "./packages.ts";
 import { SYSTEM_MODULES } from "./system.ts";
 
 const MODULES: ReadonlyMap<string, Module> = new Map(
-  Object.entries({ ...ACCOUNT_MODULES, ...FILE_MODULES, ...PACKAGE_MODULES, ...SYSTEM_MODULES }),
+  Object.entries({
+    ...ACCOUNT_MODULES,
+    ...DOWNLOAD_MODULES,
+    ...EDIT_MODULES,
+    ...FILE_MODULES,
+    ...PACKAGE_MODULES,
+    ...SYSTEM_MODULES,
+  }),
 );
 
 /** Modules that only print or read. A task that uses their result is reported itself. */

@@ -1,6 +1,8 @@
 import { quote } from "../../../shell/text.ts";
 import { isList, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
+import type { EarlierTasks } from "../earlier-tasks.ts";
 import { type Obstacle, untranslatable } from "../findings.ts";
+import { fillIn } from "../plays.ts";
 import type { ShippedFiles } from "../shipped-files.ts";
 import type { TaskScope } from "../task-scope.ts";
 import { asList, expressionOf, filtered, isComputed, isTrue } from "../values.ts";
@@ -13,22 +15,41 @@ export type Module = (args: ModuleArguments) => readonly Fields[];
 
 export type Modules = Readonly<Record<string, Module>>;
 
+interface TaskContext {
+  readonly scope: TaskScope;
+  readonly files: ShippedFiles;
+  readonly earlier: EarlierTasks;
+  /** Not yet translated. */
+  readonly user: Value | undefined;
+  /** The loop variable with each value that it is known to take. */
+  readonly iterations: readonly ValueMap[];
+}
+
 /** The arguments of a task, translated when they are read. An argument that the module does not read stops the translation. */
 export class ModuleArguments {
   readonly files: ShippedFiles;
   /** Who runs the task, unless that is root. */
   readonly user: Value | undefined;
+  /** The primary group of that user. */
+  readonly group: Value | undefined;
+  readonly earlier: EarlierTasks;
   /** Where the result differs from the task. */
   readonly caveats: Obstacle[] = [];
   readonly #written: ValueMap;
   readonly #scope: TaskScope;
+  readonly #iterations: readonly ValueMap[];
   readonly #unread: Set<string>;
 
-  constructor(written: ValueMap, scope: TaskScope, files: ShippedFiles, user: Value | undefined) {
+  constructor(written: ValueMap, { scope, files, earlier, user, iterations }: TaskContext) {
     this.#written = written;
     this.#scope = scope;
     this.files = files;
-    this.user = user;
+    this.earlier = earlier;
+    this.#iterations = iterations;
+    this.user = user && scope.value(user);
+    const name = scope.settled(String(user ?? ""));
+    const group = earlier.groups.get(name) ?? name;
+    this.group = group === name ? this.user : group;
     this.#unread = new Set(Object.keys(written).filter((name) => written[name] !== null));
   }
 
@@ -62,6 +83,27 @@ export class ModuleArguments {
   settled(...names: readonly string[]): string | undefined {
     const value = this.raw(...names);
     return value === undefined ? undefined : this.#scope.settled(String(value));
+  }
+
+  /** The settled text of an argument in each known iteration of the loop. */
+  everyText(...names: readonly string[]): readonly string[] {
+    const text = this.settled(...names) ?? "";
+    return this.#iterations.length === 0
+      ? [text]
+      : this.#iterations.map((one) => this.#scope.settled(fillIn(text, one)));
+  }
+
+  everyPath(...names: readonly string[]): readonly string[] {
+    return this.everyText(...names).map((path) => path.replace(/\/+(?=\/|$)/g, ""));
+  }
+
+  /** The value of an argument, or its default where it is missing or a variable omits it. */
+  valueOr(fallback: Value, ...names: readonly string[]): Value {
+    const value = this.value(...names) ?? fallback;
+    if (!mayBeOmitted(value)) return value;
+    const plain = /^\{\{\s*([\w.]+)\s*\|\s*(?:default|d)\(none\)\s*\}\}$/.exec(String(value))?.[1];
+    if (plain !== undefined) return `{{ ${plain} | default(${expressionOf(fallback)}) }}`;
+    return `{{ ${expressionOf(fallback)} if ${expressionOf(value)} is none else ${expressionOf(value)} }}`;
   }
 
   text(...names: readonly string[]): string {
@@ -139,6 +181,22 @@ export class ModuleArguments {
   caveat(reason: string, instead: string): void {
     this.caveats.push({ reason, instead });
   }
+}
+
+/** Ansible's `omit` is translated to `none`. */
+export function mayBeOmitted(value: Value | undefined): boolean {
+  return isComputed(value) && /\bnone\b/.test(String(value));
+}
+
+/** The options that have a value, each with a leading space. A switch has the value true. */
+export function shellOptions(options: Fields): string {
+  const words = Object.entries(options).map(([flag, value]) => {
+    if (value === undefined || value === false) return "";
+    if (value === true) return ` ${flag}`;
+    if (!mayBeOmitted(value)) return ` ${flag} ${shellWord(value)}`;
+    return `{{ '' if ${expressionOf(value)} is none else ' ${flag} ' ~ (${expressionOf(value)} | quote) }}`;
+  });
+  return words.join("");
 }
 
 export function shellWord(value: Value): string {

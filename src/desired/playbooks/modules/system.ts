@@ -1,5 +1,6 @@
 import { untranslatable } from "../findings.ts";
 import { asList, escapePattern, expressionOf, filtered, isComputed, splitWords } from "../values.ts";
+import { cron } from "./cron.ts";
 import {
   checkedCommand,
   type Fields,
@@ -62,10 +63,20 @@ function command(args: ModuleArguments, run: string): readonly Fields[] {
 }
 
 /** The `command` module uses no shell, so operators and wildcards are plain text. */
-function withoutShell(line: string): string {
+function withoutShell(args: ModuleArguments): string {
+  const line = args.text("cmd", "_raw");
+  const operators = (text: string): number => text.replace(/\{\{.*?\}\}/gs, "").match(/[|&;<>()*?`#[\n]/g)?.length ?? 0;
+  // The operators in a variable cannot be escaped here. xargs splits words and reads quotes without being a shell.
+  if (args.everyText("cmd", "_raw").some((text) => operators(text) > operators(line)))
+    return sh`printf %s ${line} | xargs -x env`;
+  const escapeSpecial = (part: string, special: string | undefined): string => (special ? `\\${part}` : part);
   const escapeWord = (word: string): string =>
-    word.replace(/\{\{.*?\}\}|\{%.*?%\}|"(?:\\.|[^"\\])*"|'[^']*'|\\.|([|&;<>()*?`#[])/gs, (part, special) =>
-      special ? `\\${part}` : part,
+    word.replace(
+      /\{\{.*?\}\}|\{%.*?%\}|"(?:\\.|[^"\\])*"|'[^']*'|\\.|([|&;<>()*?`#[]|\$(?![a-z_{]))/gis,
+      (part, special) =>
+        part.startsWith('"')
+          ? part.replace(/\{\{.*?\}\}|\{%.*?%\}|\\["\\]|([`\\]|\$(?![a-z_{]))/gis, escapeSpecial)
+          : escapeSpecial(part, special),
     );
   return splitWords(line).map(escapeWord).join(" ");
 }
@@ -76,57 +87,34 @@ function shell(args: ModuleArguments): readonly Fields[] {
   return command(args, program === "/bin/sh" ? script : sh`${program} -c ${script}`);
 }
 
-/** The job stays where Ansible put it. A `cron` resource has a file of its own, so the job would run twice. */
-function cron(args: ModuleArguments): readonly Fields[] {
-  const isAbsent = args.choice("state", ["present", "absent"]) === "absent";
-  args.allow({ disabled: false, env: false });
-  const marker = `#Ansible: ${args.text("name")}`;
-  const user = args.value("user") ?? args.user ?? "root";
-  const special = args.value("special_time");
-  const fields = [["minute"], ["hour"], ["day", "dom"], ["month"], ["weekday", "dow"]].map(
-    (names) => args.value(...names) ?? "*",
-  );
-  const schedule = special === undefined ? fields.join(" ") : `@${String(special)}`;
-  const list = sh`crontab -u ${user} -l`;
-  const others = list + sh` | awk -v name=${marker} '$0 == name { getline; next } 1'`;
-  const install = sh`crontab -u ${user} -`;
-  args.ignore("job");
-  if (isAbsent) return [checkedCommand(`${others} | ${install}`, `! ${list} | grep -qxF ${shellWord(marker)}`)];
-  const job = args.text("job", "value").trim();
-  if (args.raw("cron_file") !== undefined) {
-    const path = args.text("cron_file").replace(/^(?!\/)/, "/etc/cron.d/");
-    const jobLine = {
-      type: "line",
-      path,
-      line: `${schedule} ${String(user)} ${job}`,
-      match: isComputed(job) ? `${filtered(job, "regex_escape")}$` : `${escapePattern(job)}$`,
-    };
-    return [{ type: "line", path, line: marker, create: true }, jobLine];
-  }
-  const line = `${schedule} ${job}`;
-  return [
-    checkedCommand(
-      `{ ${others}; printf '%s\\n' ${shellWord([marker, line])}; } | ${install}`,
-      `${list} | grep -qxF ${shellWord(line)}`,
-    ),
-  ];
+/** Ansible writes every spelling of a boolean as 1 or 0. */
+function sysctlValue(text: string): string {
+  if (isComputed(text))
+    return filtered(
+      text,
+      "string | trim | regex_replace('(?i)^(true|yes|on)$', '1') | regex_replace('(?i)^(false|no|off)$', '0')",
+    );
+  return text
+    .trim()
+    .replace(/^(true|yes|on)$/i, "1")
+    .replace(/^(false|no|off)$/i, "0");
 }
 
 /** The setting stays in Ansible's file, so that a configured machine has no drift. */
 function sysctl(args: ModuleArguments): readonly Fields[] {
   const name = args.text("name", "key");
-  const path = args.value("sysctl_file") ?? "/etc/sysctl.conf";
-  const match = `^${isComputed(name) ? filtered(name, "regex_escape") : escapePattern(name)}\\s*=`;
+  const path = args.valueOr("/etc/sysctl.conf", "sysctl_file");
+  const match = `^\\s*${isComputed(name) ? filtered(name, "regex_escape") : escapePattern(name)}\\s*=`;
   const isLive = [args.isOn("reload", true), args.isOn("sysctl_set")].includes(true);
   args.ignore("value");
   if (args.choice("state", ["present", "absent"]) === "absent") return [{ type: "line", path, match, state: "absent" }];
-  const value = args
-    .text("value", "val")
-    .replace(/^true$/, "1")
-    .replace(/^false$/, "0");
+  const value = sysctlValue(args.text("value", "val"));
   const line = `${name}=${value}`;
-  const live = checkedCommand(sh`sysctl -w ${line}`, sh`sysctl -n ${name} | tr '\\t' ' ' | grep -qxF -- ${value}`);
-  return [{ type: "line", path, match, line, create: true }, ...(isLive ? [live] : [])];
+  const live = checkedCommand(
+    sh`sysctl -w ${line}`,
+    sh`test "$(sysctl -n ${name} | xargs)" = "$(echo ${value} | xargs)"`,
+  );
+  return [{ type: "line", path, match, line, occurrence: "last", create: true }, ...(isLive ? [live] : [])];
 }
 
 /** A module that makes one named thing present, as a command and its check. */
@@ -137,19 +125,36 @@ function named(write: (name: string, args: ModuleArguments) => readonly [run: st
   };
 }
 
+function alternatives(args: ModuleArguments): readonly Fields[] {
+  args.choice("state", ["selected"]);
+  const [name, path] = [args.text("name"), args.path("path")];
+  const link =
+    args.raw("link") === undefined
+      ? sh`"$(update-alternatives --query ${name} | sed -n 's/^Link: //p')"`
+      : shellWord(args.path("link"));
+  const install = `update-alternatives --install ${link} ${shellWord([name, path, args.valueOr(50, "priority")])}`;
+  const run = `${sh`update-alternatives --list ${name} | grep -qxF ${path}`} || ${install}\n${sh`update-alternatives --set ${name} ${path}`}`;
+  return [checkedCommand(run, sh`readlink ${`/etc/alternatives/${name}`} | grep -qxF ${path}`)];
+}
+
+function apacheModule(args: ModuleArguments): readonly Fields[] {
+  const name = args.text("name");
+  const link = `/etc/apache2/mods-enabled/${name}.load`;
+  if (args.choice("state", ["present", "absent"]) === "present")
+    return [checkedCommand(sh`a2enmod ${name}`, sh`test -e ${link}`)];
+  return [checkedCommand(sh`a2dismod ${args.isOn("force") ? ["-f", name] : name}`, sh`test ! -e ${link}`)];
+}
+
 export const SYSTEM_MODULES: Modules = {
-  alternatives: named((name, args) => [
-    sh`update-alternatives --set ${name} ${args.text("path")}`,
-    sh`readlink ${`/etc/alternatives/${name}`} | grep -qxF ${args.text("path")}`,
-  ]),
-  apache2_module: named((name) => [sh`a2enmod ${name}`, sh`test -e ${`/etc/apache2/mods-enabled/${name}.load`}`]),
+  alternatives,
+  apache2_module: apacheModule,
   command: (args) =>
-    command(
-      args,
-      Array.isArray(args.raw("argv")) ? shellWord(asList(args.value("argv"))) : withoutShell(args.text("cmd", "_raw")),
-    ),
+    command(args, Array.isArray(args.raw("argv")) ? shellWord(asList(args.value("argv"))) : withoutShell(args)),
   cron,
-  hostname: named((name) => [sh`hostnamectl set-hostname ${name}`, sh`grep -qxF ${name} /etc/hostname`]),
+  hostname: named((name) => [
+    sh`hostnamectl set-hostname ${name} && hostnamectl --pretty set-hostname ${name}`,
+    sh`grep -qxF ${name} /etc/hostname`,
+  ]),
   modprobe: named((name) => [
     sh`modprobe ${name}`,
     sh`test -d ${`/sys/module/${isComputed(name) ? filtered(name, "replace('-', '_')") : name.replaceAll("-", "_")}`}`,

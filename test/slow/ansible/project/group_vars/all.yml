@@ -5,3 +5,4 @@ ratio: 1.50
 people:
   - { name: ana, groups: [staff] }
   - { name: ben }
+ansible_user: ops
