@@ -51,5 +51,10 @@ exec setsid --ctty --wait setpriv --reuid="$USER" --regid="$(id -g "$USER")" --i
   /bin/sh -c "$command" <>"$tty" >&0 2>&1
 `;
 
-/** What is written to nodes. The `env` of older uutils takes any argument that begins with -S for its own, so these flags are combined. */
-export const SESSION_SCRIPT: string = RELEASED_SESSION_SCRIPT.replace(" -N -S ", " -NS ").replace(" -p -S ", " -pS ");
+/**
+ * What is written to nodes. The `env` of older uutils takes any argument that begins with -S for its own, so these flags are combined.
+ * The pane outlives `tail`, which may notice the agent's exit before its last screen has been copied to the journal.
+ */
+export const SESSION_SCRIPT: string = RELEASED_SESSION_SCRIPT.replace(" -N -S ", " -NS ")
+  .replace(" -p -S ", " -pS ")
+  .replace(/"exec (tail [^"]*)"/, '"$1; exec sleep 10"');

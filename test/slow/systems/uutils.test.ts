@@ -42,9 +42,13 @@ describe("Debian 13 with uutils, sudo-rs and ssh.socket", () => {
     const launch = { command: 'read -r word; echo "heard $word"; exit 1', restart: "never" };
     host.fleet.change({ "roster/nodes/n1.yaml": `${settings}agents: ${JSON.stringify([{ name: "echo", launch }])}\n` });
     await host.applies([]);
+    // A busy node copies the screen late.
+    await host.sh(`printf '#!/bin/sh\\n[ -z "$SERVICE_RESULT" ] || sleep 2\\nexec /usr/bin/systemctl "$@"\\n' >/usr/local/bin/systemctl
+chmod +x /usr/local/bin/systemctl`);
     await host.sh("tmux -S /run/rollcall-agents/tmux.sock send-keys -t =echo: hello Enter");
     const logs = async (): Promise<string> => (await host.rollcall("agent", "logs", "n1/echo")).text;
     await expect.poll(logs, { timeout: 20_000, interval: 500 }).toContain("heard hello");
+    await host.sh("rm /usr/local/bin/systemctl");
     host.fleet.change({ "roster/nodes/n1.yaml": settings });
     await host.applies([]);
   });
