@@ -1,3 +1,4 @@
+import { some } from "../../kit/text.ts";
 import type { Basis, ItemKind, PlannedContent, PlannedItem } from "../../model/document/plan-document.ts";
 import type { ResourceTypeName, Verb } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -9,6 +10,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import { provides, resourceType } from "../../resources/index.ts";
 import { reportable } from "../../resources/marked-secrets.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { ownsFile } from "../../resources/paths/filled-directory.ts";
 import type { DriftEntry } from "../drift/drift.ts";
 import { mayLockOut, serviceLoading } from "../drift/lockout.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
@@ -47,7 +49,7 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
     severity: finding.severity,
     reasons: [...finding.reasons],
     basis,
-    why: `${guess ?? whyOf(entry, ground)}${loadingWords(entry)}`,
+    why: `${guess ?? whyOf(entry, ground)}${loadingWords(entry)}${reappliedWords(entry, ground.entries)}`,
     guarded: finding.verb !== "noop" && mayLockOut(resource),
     ...irreversibility(entry, ground.facts),
     ...rechecks(entry, ground.entries),
@@ -82,6 +84,18 @@ export function irreversibility(
 export function detailOf({ record }: Declared, finding: Finding): Pick<PlannedItem, "detail"> {
   const detail = finding.verb === "noop" ? "" : (resourceType(record.type).describe?.(record, finding) ?? "");
   return detail === "" ? {} : { detail };
+}
+
+/** An archive or a checkout replaces files that later resources edit or remove. Only the node knows which it contains. */
+function reappliedWords({ role, resource, finding }: DriftEntry, entries: readonly DriftEntry[]): string {
+  if (finding.verb !== "write" || !resourceType(resource.record.type).fillsPath?.(resource.record)) return "";
+  const names = role.resources
+    .slice(role.resources.indexOf(resource) + 1)
+    .filter((one) => declaredPath(one)?.startsWith(`${declaredPath(resource)}/`) && !ownsFile(one))
+    .filter((one) => !entries.some((entry) => entry.resource === one))
+    .map((one) => (one.shown ?? one).record)
+    .map((record) => resourceName(record, record));
+  return names.length === 0 ? "" : `; then reapplies what this overwrites of ${some(names)}`;
 }
 
 function loadingWords({ resource, finding }: DriftEntry): string {

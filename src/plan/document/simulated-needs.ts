@@ -1,8 +1,12 @@
+import { addTo } from "../../kit/group-by.ts";
 import { folderOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-question.ts";
 import type { SimulatedPackage, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
+import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { foldersAbove } from "../../resources/paths/unsafe-path.ts";
+import { putFolders } from "../../simulation/files/file-effects.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 
 /** A role, as far as it says what is on a machine. */
@@ -68,6 +72,23 @@ export function seedSimulation(
   // What a role ships itself is not there before.
   for (const one of after.flatMap((role) => role.resources))
     if (provides(one.record, "file") && one.content !== null) node.assumed.delete(pathOf(one));
+  const wanted = after.flatMap((role) => role.resources);
+  const creator = wanted.findIndex(
+    ({ record }) => resourceType(record.type).hasSideEffects || provides(record, "account"),
+  );
+  assumeParents(node, known, known);
+  if (creator !== -1) assumeParents(node, wanted.slice(creator + 1), wanted);
+}
+
+/** An archive, a package or a command may create directories inside a declared one, which no simulation can know. */
+function assumeParents(node: MemoryNode, resources: readonly Declared[], among: readonly Declared[]): void {
+  const declared = new Set(among.filter(({ record }) => provides(record, "directory")).map(pathOf));
+  for (const path of resources.filter((one) => !isToGo(one)).flatMap((one) => declaredPath(one) ?? [])) {
+    const nearest = foldersAbove(path).findLast((above) => declared.has(above));
+    if (nearest === undefined || nearest === folderOf(path)) continue;
+    if (node.files.get(nearest) === undefined) addTo(node.assumedDirectories, nearest, folderOf(path));
+    else putFolders(node, folderOf(path));
+  }
 }
 
 function claimsOf({ record }: Declared): readonly string[] {

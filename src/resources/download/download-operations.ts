@@ -6,9 +6,10 @@ import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { defineOperation, restoreDirectory, restoreFile } from "../../shell/operations/contract.ts";
 import { words } from "../../shell/text.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
-import { writeFile } from "../../simulation/files/file-effects.ts";
+import { removeDirectory, writeFile } from "../../simulation/files/file-effects.ts";
 import asOwner from "../paths/as-owner.sh";
 import type { OwnedPath } from "../paths/path-comparison.ts";
+import { foldersAbove } from "../paths/unsafe-path.ts";
 import script from "./download.sh";
 import probeScript from "./unpacked.sh";
 
@@ -30,7 +31,10 @@ interface Unpacking extends Unpacked {
   readonly kept: readonly string[];
 }
 
-/** Answers with the unpacked version, then `created` if rollcall made the directory, then `unreadable` or each modified `./path`. */
+/**
+ * Answers with the unpacked version, then `created` if rollcall made the directory. Then follow `unreadable`, or each
+ * modified `./path` and a `mode ./path` for each file that is no longer executable.
+ */
 export const UNPACKED = defineProbe({
   name: "unpacked",
   script: probeScript,
@@ -78,7 +82,12 @@ export const unpackArchive = defineOperation<Unpacking & { readonly version: str
 export const removeUnpacked = defineOperation<Unpacking>("remove-unpacked", {
   shell: ({ path, key, kept }) => `rc_my_remove_unpacked ${words(path, key, kept.join("\n"))}`,
   functions,
-  simulate: (node, input) => setValue(node, unpackedKey(input), undefined),
+  simulate: (node, input) => {
+    // Directories that were assumed to come with the archive go with it, innermost first.
+    const assumed = [...node.assumedDirectories.values()].flat().flatMap((path) => [...foldersAbove(path), path]);
+    for (const path of assumed.sort().reverse()) if (path.startsWith(`${input.path}/`)) removeDirectory(node, path);
+    return setValue(node, unpackedKey(input), undefined);
+  },
   inverse: (input, facts) => [restoreDirectory(input.path, facts), restoration(input, facts)],
   writes: ({ path }) => [`${path}/`],
 });

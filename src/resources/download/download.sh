@@ -1,5 +1,5 @@
 # $rc_state/downloads/KEY describes an unpacked archive: `version`, the lists `files` (with links) and `directories`,
-# and `sums` and `links` for drift detection. Files that are not listed belong to someone else and are never touched.
+# and `sums`, `links` and `executables` for drift detection. Files that are not listed belong to someone else and are never touched.
 
 # URL SHA256: fetches into $rc_my_work/file, where only root can reach it.
 rc_my_fetch() {
@@ -71,7 +71,7 @@ rc_my_stage_archive() {
   cd tree && chmod -R u+r,ug-s . && find . -type d -exec chmod u+wx '{}' + &&
     find . ! -type d >../record/files && find . -mindepth 1 -type d >../record/directories &&
     find . -type f -exec sha256sum '{}' + >../record/sums && find . -type l -printf '%p\t%l\n' >../record/links &&
-    echo "$rc_my_version" >../record/version
+    find . -type f -perm -u=x >../record/executables && echo "$rc_my_version" >../record/version
 }
 
 # LIST...: prints their paths, except those at or below a line of $rc_my_kept.

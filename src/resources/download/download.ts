@@ -64,7 +64,7 @@ const schema = z
     mode: mode
       .optional()
       .describe(
-        'Of `path`. Default: "0644" for a file, "0755" for a new directory. Unpacked files keep their modes, without set-id bits or write access for group and others. Only their content is checked for drift.',
+        'Of `path`. Default: "0644" for a file, "0755" for a new directory. Unpacked files keep their modes, without set-id bits or write access for group and others. Changed content or a lost execute bit is drift.',
       ),
     owner: account
       .optional()
@@ -96,7 +96,11 @@ export const download: ResourceType<DownloadRecord> = {
       { verb: "remove", does: "removes the file, or the files that the archive brought", params: {} },
     ],
     reasons: [
-      { codes: ["modified"], severity: "drift", means: "files that it brought were changed or deleted on the node" },
+      {
+        codes: ["modified"],
+        severity: "drift",
+        means: "files that it brought were changed, deleted or made non-executable on the node",
+      },
       ...REGULAR_FILE_REASONS,
     ],
   },
@@ -164,11 +168,9 @@ function compareArchive(record: DownloadRecord, facts: NodeFacts, context: Compa
   if (obstacle !== null || version === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
   if (version !== versionOf(record)) return drifted("write", ["content"]);
   if (lines.includes("unreadable")) return unsatisfiable("unreadable");
-  const modified = modifiedFiles(
-    path,
-    lines.flatMap((line) => (line.startsWith("./") ? path + line.slice(1) : [])),
-    context,
-  );
+  const listed = (label: string): readonly string[] =>
+    lines.flatMap((line) => (line.startsWith(`${label}./`) ? path + line.slice(label.length + 1) : []));
+  const modified = modifiedFiles(path, { changed: listed(""), notExecutable: listed("mode ") }, context);
   if (modified !== null) return modified;
   const reasons = differingStated(record, found);
   return reasons.length === 0 ? null : drifted("write", reasons);

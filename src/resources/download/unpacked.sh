@@ -39,7 +39,7 @@ rc_list_unpacked() {
 # Only regular files are opened, because a pipe in the place of one would never end.
 rc_read_unpacked() {
   timeout $((50 * $#)) xargs -d '\n' -r sh -c '
-    find "$@" -maxdepth 0 -type l -printf "%p\t%l\n"
+    find "$@" -maxdepth 0 -type l -printf "%p\t%l\n" -o -type f -perm -u=x -print
     find "$@" -maxdepth 0 -type f -exec sha256sum {} +
     exit 0' sh && echo complete
 }
@@ -57,13 +57,13 @@ rc_list_unpacked "$@" | rc_read_unpacked "$@" | rc_awk_over_archives '
   }
 
   # `start` is the column at which the name begins in each line of the list.
-  function report_changes(key, list, start,    line, rest) {
+  function report_changes(key, list, start, label,    line, rest) {
     while ((getline line <list) > 0 && reported[key] < 500) {
       line = unescaped(line)
       rest = substr(line, start)
       if (rest !~ /^\.\// || (substr(line, 1, start - 1) roots[key] rest) in found) continue
       sub(/\t.*/, "", rest)
-      print probe " " keys[key] "\t" rest
+      print probe " " keys[key] "\t" label rest
       reported[key]++
     }
     close(list)
@@ -76,7 +76,8 @@ rc_list_unpacked "$@" | rc_read_unpacked "$@" | rc_awk_over_archives '
         print probe " " keys[key] "\tunreadable"
         continue
       }
-      report_changes(key, records[key] "/sums", 67)
-      report_changes(key, records[key] "/links", 1)
+      report_changes(key, records[key] "/sums", 67, "")
+      report_changes(key, records[key] "/links", 1, "")
+      report_changes(key, records[key] "/executables", 1, "mode ")
     }
   }' "$@"

@@ -4,13 +4,24 @@
 # git reads one repository per process. The owner is checked again, because the directory may have been replaced.
 # shellcheck disable=SC2016
 rc_status_script='
+status() {
+  exec git --git-dir=.git --work-tree=. --no-optional-locks -c core.fsmonitor= -c core.quotePath=false "$@" \
+    status --porcelain=v2 --branch --no-renames --untracked-files="${key%% *}" --ignored="$ignored"
+}
 for key; do
   printf "@%s\n" "$key"
   cd -P "${key#* }" && [ -O . ] || continue
   ignored=no
   [ "${key%% *}" = no ] || ignored=traditional
-  git --git-dir=.git --work-tree=. --no-optional-locks -c core.fsmonitor= -c core.fileMode=false -c core.quotePath=false \
-    status --porcelain=v2 --branch --no-renames --untracked-files="${key%% *}" --ignored="$ignored"
+  found=$(status)
+  case $found in
+    *" 100755 100644 "* | *" 100644 100755 "*)
+      # git does not say whether the content of a file with another mode has changed too.
+      (status -c core.fileMode=false)
+      printf "%s\n" "$found" | sed -n "s/^1 .. .... [0-9]* 100755 100644 [^ ]* [^ ]* /# mode /p"
+      ;;
+    ?*) printf "%s\n" "$found" ;;
+  esac
 done'
 
 # UID:GID KEY...

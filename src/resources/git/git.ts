@@ -14,6 +14,7 @@ import type { CompareContext, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import asOwner from "../paths/as-owner.sh";
+import type { TreeChanges } from "../paths/filled-directory.ts";
 import {
   directoryObstacle,
   FILLING_PARAMS,
@@ -64,6 +65,7 @@ const schema = z
 type GitRecord = z.output<typeof schema>;
 
 const HEAD_LINE = "# branch.oid ";
+const MODE_LINE = "# mode ";
 
 const CHECKOUTS = defineProbe({
   name: "checkout",
@@ -82,10 +84,13 @@ function question({ path, state }: Pick<GitRecord, "path" | "state">): ProbeQues
 function checkoutOf(
   record: Pick<GitRecord, "path" | "state">,
   facts: NodeFacts,
-): { readonly commit: string | undefined; readonly changed: readonly string[] } {
+): TreeChanges & { readonly commit: string | undefined } {
   const lines = answerTo(question(record), facts);
   return {
     commit: lines.find((line) => line.startsWith(HEAD_LINE))?.slice(HEAD_LINE.length, 80),
+    notExecutable: lines
+      .filter((line) => line.startsWith(MODE_LINE))
+      .map((line) => `${record.path}/${unquoted(line.slice(MODE_LINE.length))}`),
     changed: lines
       .filter((line) => !line.startsWith("#"))
       .map((line) => `${record.path}/${unquoted(line.replace(/^(1( \S+){7}|[?!]) /, ""))}`),
@@ -149,7 +154,11 @@ export const git: ResourceType<GitRecord> = {
     reasons: [
       MISSING_REASON,
       { codes: ["commit", "owner", "group"], severity: "drift", means: "it differs" },
-      { codes: ["modified"], severity: "drift", means: "files that it brought were changed or deleted on the node" },
+      {
+        codes: ["modified"],
+        severity: "drift",
+        means: "files that it brought were changed, deleted or made non-executable on the node",
+      },
       EXISTS_REASON,
       {
         codes: ["local-files"],
@@ -190,7 +199,8 @@ export const git: ResourceType<GitRecord> = {
       checkOut({ path, repo, commit, kept: keptFiles(finding) }),
     ]);
   },
-  describe: ({ repo, commit }, { verb }) => (verb === "write" ? `${repo} at ${commit}` : ""),
+  describe: ({ repo, commit }, { verb }) =>
+    verb === "write" ? `${repo} at ${commit}` : "with its local commits and stashes",
   seed: (node, { path }, isLeaving) => {
     if (!isLeaving) return;
     putFolders(node, path);
@@ -199,7 +209,7 @@ export const git: ResourceType<GitRecord> = {
 };
 
 function compare(record: GitRecord, facts: NodeFacts, context: CompareContext): Finding | null {
-  const { commit, changed } = checkoutOf(record, facts);
+  const { commit, changed, notExecutable } = checkoutOf(record, facts);
   if (record.state === "absent" && commit === undefined) return null;
   const obstacle = directoryObstacle(record.path, facts, context);
   const found = facts.paths.get(record.path)?.found ?? null;
@@ -207,7 +217,7 @@ function compare(record: GitRecord, facts: NodeFacts, context: CompareContext): 
   if (record.state === "absent")
     return changed.length > 0 ? unsatisfiable("local-files", ...changed.slice(0, 3)) : drifted("remove", ["exists"]);
   if (commit !== record.commit) return drifted("write", ["commit"]);
-  const modified = modifiedFiles(record.path, changed, context);
+  const modified = modifiedFiles(record.path, { changed, notExecutable }, context);
   if (modified !== null) return modified;
   const reasons = differingStated(record, found);
   return reasons.length === 0 ? null : drifted("write", reasons);

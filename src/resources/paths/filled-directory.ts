@@ -37,8 +37,20 @@ export function prepareDirectory(
   return [...content, { do: "make-directory", path, mode, owner, group }];
 }
 
+/** Absolute paths of the files that are not as the archive or the commit has them. */
+export interface TreeChanges {
+  readonly changed: readonly string[];
+  readonly notExecutable: readonly string[];
+}
+
 /** Drift of the files that it brought. What another resource overrides, edits or removes is meant to differ. */
-export function modifiedFiles(directory: string, paths: readonly string[], context: CompareContext): Finding | null {
+export function modifiedFiles(
+  directory: string,
+  { changed, notExecutable }: TreeChanges,
+  context: CompareContext,
+): Finding | null {
+  const unintended = notExecutable.filter((path) => !context.everyResource?.some((one) => statesModeOf(one, path)));
+  const paths = [...new Set([...changed, ...unintended])];
   if (paths.length === 0) return null;
   const intended = resourcesBelow(directory, context)
     .filter((one) => ownsFile(one) || one.content !== null || !isDeclaredPresent(one) || isSet(one, "purge"))
@@ -46,6 +58,13 @@ export function modifiedFiles(directory: string, paths: readonly string[], conte
   const modified = paths.filter((path) => !intended.some((other) => isWithin(path, other)));
   if (modified.length === 0) return null;
   return drifted("write", ["modified", ...modified.slice(0, 3)], { modified: modified.slice(0, 10) });
+}
+
+function statesModeOf(resource: Declared, file: string): boolean {
+  const path = declaredPath(resource);
+  if (path === null || ["mode", "file_mode"].every((key) => Reflect.get(resource.record, key) === undefined))
+    return false;
+  return isSet(resource, "recurse") ? isWithin(file, path) : file === path;
 }
 
 /** Adds the relative paths that other resources own. They may hold secrets, so they are neither replaced nor copied. */

@@ -44,6 +44,7 @@ export function makeDirectory(node: MemoryNode, effect: EffectOf<"make-directory
     if (obstacle !== null) return obstacle;
     // Closed until it is owned as declared, as a real one.
     node.files.put(place.path, { type: "directory", mode: "0700", owner: "root", group: "root", immutable: false });
+    for (const below of node.assumedDirectories.get(path) ?? []) putFolders(node, below);
   }
   return adorn(node, path, { mode, owner, group });
 }

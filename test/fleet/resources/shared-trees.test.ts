@@ -9,7 +9,7 @@ const SETUP = String.raw`set -e; umask 022; mkdir -p /srv/in/app; cd /srv/in/app
 git config --system safe.directory '*'; git config --system user.name t; git config --system user.email t@example.org; git init -q
 for v in 1 2; do
   for file in bin/run bin/only-$v 'conf/a "b"' conf/edited examples/demo LICENSE; do echo $v >"$file"; done
-  tar -czf ../v$v *; git add -A; git commit -qm $v; git tag -am $v v$v
+  chmod +x bin/run; tar -czf ../v$v *; git add -A; git commit -qm $v; git tag -am $v v$v
 done
 cd ..; echo text | gzip >plain.gz
 python3 -c '
@@ -59,10 +59,28 @@ describe.each([
   });
 
   it("is upgraded, after a failed attempt was rolled back", async () => {
+    host.merge(await role("v2"));
+    const { text } = await host.rollcall("plan");
+    expect(text).toContain("on 1 of 1 node · 1 to change · highest");
+    expect(text).toContain(`reapplies what this overwrites of line:${path}/conf/edited added`);
     await host.fails([...(await role("v2")), FAILING], /rolled-back:? file:\/srv\/failing/);
     expect(await state()).toBe(expected(1));
     await host.applies(await role("v2"));
     expect(await state()).toBe(expected(2));
+  });
+
+  it("repairs a lost execute bit, unless a resource declares that mode", async () => {
+    await host.sh(`chmod -x ${path}/bin/run`);
+    expect((await host.rollcall("check")).text).toContain(`modified, ${path}/bin/run`);
+    expect(await host.rollcall("apply")).toMatchObject({ code: 0 });
+    expect(await host.sh(`stat -c %a ${path}/bin/run`)).toBe("755");
+    for (const declared of [
+      { type: "file", path: `${path}/bin/run`, mode: "0640" },
+      { type: "directory", path: `${path}/bin`, recurse: "true", file_mode: "0640" },
+    ]) {
+      await host.applies([...(await role("v2")), declared]);
+      expect(await host.sh(`stat -c %a ${path}/bin/run`)).toBe("640");
+    }
   });
 
   it("names the file that was tampered with", async () => {
