@@ -5,15 +5,18 @@ rc_units() {
   rc_shown=$($rc_manager show --no-pager -p "$rc_properties" -- "$@" 2>/dev/null)
   { read -r rc_uptime rc_rest </proc/uptime; } 2>/dev/null
   printf 'manager %s %s\n%s\n' "$rc_index" "$rc_uptime" "$rc_shown"
-  rc_number=0 rc_files='' rc_numbers='' rc_true=''
+  rc_number=0 rc_unit_lines='' rc_files='' rc_numbers='' rc_true=''
   IFS='
 '
   set -f
-  # systemd promises no order of properties, only an empty line between units.
-  rc_shown=$rc_shown$IFS$IFS
-  while [ -n "$rc_shown" ]; do
-    rc_read_unit ${rc_shown%%"$IFS$IFS"*}
-    rc_shown=${rc_shown#*"$IFS$IFS"} rc_number=$((rc_number + 1))
+  # systemd promises no order of properties, only an empty line between units. Field splitting drops empty lines, so they get a dot.
+  for rc_line in $(printf '%s\n\n' "$rc_shown" | sed 's/^$/./'); do
+    if [ "$rc_line" != . ]; then
+      rc_unit_lines=$rc_unit_lines$rc_line$IFS
+      continue
+    fi
+    rc_read_unit $rc_unit_lines
+    rc_unit_lines='' rc_number=$((rc_number + 1))
     rc_judge "$rc_invocation"
     # is-enabled stops at a unit whose file is gone, and runs init scripts for generated ones.
     case $rc_file in '' | /run/systemd/generator*) continue ;; esac
