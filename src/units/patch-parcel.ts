@@ -42,7 +42,7 @@ export function patchRecord(
 function pinnedPackages(node: Node, state: DesiredState): readonly string[] {
   const records = ROLES.assignments(node, state).flatMap(({ resources }) => resources.map(({ record }) => record));
   return records.flatMap((record) =>
-    provides(record, "package") && "name" in record && "version" in record && record.version
+    provides(record, "package") && "name" in record && "version" in record && record.version !== "present"
       ? [String(record.name).replace(/:.*/, "")]
       : [],
   );

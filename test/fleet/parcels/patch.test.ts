@@ -84,6 +84,20 @@ it("stays finished when later updates appear", async () => {
   for (const command of ["audit", "reconcile", "board"]) expect(await fleet.run(command)).toMatchObject({ code: 0 });
 });
 
+it("updates a role's packages, except those with a declared version", async () => {
+  await ask(`release main floating 1; release main pinned 1; apt-get -q update; apt-get -qy install floating pinned
+release security floating 2; release security pinned 2`);
+  const resources = [
+    { type: "package", name: "floating" },
+    { type: "package", name: "pinned", version: "1" },
+  ];
+  fleet.change({
+    "host-roles/host.yaml": JSON.stringify({ role: "host", version: 1, description: "Base.", resources }),
+  });
+  const run = await patch("declared", { updates: "security" });
+  expect([run.code, await ask("dpkg-query -W floating pinned")], run.text).toEqual([0, "floating 2 pinned 1"]);
+});
+
 it("fails instead of removing a package", async () => {
   expect(await patch("conflict")).toMatchObject({
     code: 1,
