@@ -22,7 +22,7 @@ rc_my_dnf() {
   rc_my_journal_configs
   [ -z "$rc_code" ] || return 1
   grep -qi 'scriptlet failed' "$rc_state/dnf-output" || [ "$1" != 0 ] || return 0
-  rc_fail package-failed "$(grep -iE '^Error.{3}|scriptlet failed|No match|^ Problem|nothing provides|^Public key|^The GPG keys|is not signed' "$rc_state/dnf-output" |
+  rc_fail package-failed "$(grep -iE '^Error.{3}|scriptlet failed|No match|^ Problem|nothing provides|conflicts with|more space|^Public key|^The GPG keys|is not signed' "$rc_state/dnf-output" |
     head -n 2 | tr '\n' ' ')"
 }
 
@@ -113,6 +113,17 @@ rc_my_dnf_lacks() {
   [ $? = 1 ]
 }
 
+# ALLOWED: prints the other packages that the last simulation would remove. A package that is split is listed as replaced, but stays.
+rc_my_dnf_obsoleted() {
+  awk -v allowed="$1 " '/^ [^ ]/ { stays[$1] }
+    $1 == "replacing" && NF == 3 {
+      name = $2
+      sub(/\.[^.]*$/, "", name)
+      if (!index(allowed, " " name " ") && !index(allowed, " " $2 " ")) replaced[name]
+    }
+    END { for (name in replaced) if (!(name in stays)) printf " %s", name }' "$rc_state/dnf-output"
+}
+
 # CHANGE...: simulates the installation, and runs it unless it would replace a package that is not declared absent.
 rc_my_dnf_install() {
   rc_my_spend
@@ -130,8 +141,7 @@ rc_my_dnf_install() {
     rc_my_dnf_install $rc_my_first && rc_my_dnf_install "$@"
     return
   fi
-  rc_my_more=$(awk -v going="$rc_my_going " '$1 == "replacing" && NF == 3 { name = $2; sub(/\.[^.]*$/, "", name)
-    if (!index(going, " " name " ") && !index(going, " " $2 " ")) printf " %s", name }' "$rc_state/dnf-output")
+  rc_my_more=$(rc_my_dnf_obsoleted "$rc_my_going")
   [ -z "$rc_my_more" ] || rc_fail would-remove-others "installing$rc_my_coming would remove:$rc_my_more" || return 1
   rc_my_dnf install $rc_my_coming
 }

@@ -123,6 +123,11 @@ rc_pa_dnf_update() {
       rc_fail package-failed "no repository of the node publishes security advisories; use updates: all" || return 1
     set -- --security "$@"
   fi
+  rc_my_unlocked rc_my_run_dnf --assumeno upgrade "$@" || [ -z "$rc_code" ] || return 1
+  rc_pa_said=$(rc_my_dnf_obsoleted '')
+  [ -z "$rc_pa_said" ] ||
+    rc_fail would-remove-others "not updated, because dnf would replace these with other packages:$rc_pa_said; update them by hand, or exclude them" ||
+    return 1
   rc_my_dnf upgrade "$@" || return 1
   rc_pa_said=$(dnf -q check-update "$@" 2>&1) ||
     rc_fail package-failed "updates are left: $(echo "$rc_pa_said" | xargs); install them by hand, or exclude them" || return 1

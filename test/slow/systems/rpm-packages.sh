@@ -12,6 +12,11 @@ done
 build_rpm kernel-core 3 'Provides: installonlypkg(kernel)'
 build_rpm legacy 1
 build_rpm successor 1 'Obsoletes: legacy < 2'
+build_rpm whole 1
+build_rpm whole 2 'Requires: part\nObsoletes: whole < 2'
+build_rpm part 2 'Obsoletes: whole < 2'
+build_rpm rival 1 'Conflicts: conf'
+build_rpm same-file 1 '' '%install\ninstall -Dm644 /etc/hostname %{buildroot}/etc/conf/kept' /etc/conf/kept
 printf '[vendor]\nname=vendor\nbaseurl=file:///srv/signed1\ngpgcheck=0\n' >/srv/vendor.repo
 build_rpm vendor-release 1 '' '%install\ninstall -Dm644 -t %{buildroot}/etc/yum.repos.d /srv/vendor.repo' /etc/yum.repos.d/vendor.repo
 createrepo_c -q /srv/rpm

@@ -59,6 +59,18 @@ describe("versions", () => {
     expect(await installed()).toBe("demo-2.0");
   });
 
+  it("a package that is split in two is upgraded", async () => {
+    await preinstall("whole-1");
+    await host.applies([of("whole", "2-1")]);
+    expect(await installed()).toBe("part-2 whole-2");
+  });
+
+  it("a conflict names the other package or the file", async () => {
+    await preinstall("conf-1");
+    await host.fails([of("rival")], "conflicts with conf");
+    await host.fails([of("same-file")], "file /etc/conf/kept from install of same-file");
+  });
+
   it("a package replaces another only if that is declared absent", async () => {
     await preinstall("legacy-1");
     await host.fails([of("successor")], /would-remove-others.*legacy/);
@@ -175,6 +187,19 @@ it("security updates need advisories, respect exclusions, and reboot only for th
   expect(await host.sh("find /var/lib/rollcall -path '*second*' -name changes -exec cat {} +")).toBe(
     "kernel-core:noarch 2-1 -> 3-1",
   );
+});
+
+it("a patch updates a role's packages, and fails instead of replacing one", async () => {
+  await preinstall("legacy-1", "whole-1", "buggy-1");
+  await host.applies([of("whole"), of("buggy", "1-1")]);
+  host.fleet.merge("replacing", { kind: "patch", updates: "all", reboot: "never" });
+  expect((await host.rollcall("reconcile")).text).toMatch(/would-remove-others.*packages: legacy;/);
+  expect(await installed()).toBe("buggy-1 legacy-1 whole-1");
+  await host.sh("dnf -qy upgrade legacy");
+  await host.rollcall("rollout", "retry", "parcel:replacing");
+  expect(await host.rollcall("reconcile")).toMatchObject({ code: 0 });
+  expect(await installed()).toBe("buggy-1 part-2 successor-1 whole-2");
+  await host.applies([]);
 });
 
 it("node import lists requested packages with their edited files, and no dependency or kernel", async () => {
