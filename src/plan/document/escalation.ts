@@ -2,6 +2,7 @@ import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
 import { restartOf } from "./blast-radius.ts";
+import { isPurging } from "./planned-item.ts";
 import { type PlannedVisit, plannedVisits } from "./planned-visits.ts";
 
 export const ESCALATION_CODES = ["trust", "unit", "node", "destructive", "restart", "risk"] as const;
@@ -79,10 +80,9 @@ function itemEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalatio
   const found = new Map<string, { readonly escalation: Escalation; readonly nodes: Set<string> }>();
   for (const one of [...plannedVisits(fresh)].filter(({ unit }) => units.has(unit)).flatMap(grave)) {
     if (seen.has(one.key)) continue;
-    const { unit, subject, code, node } = one;
-    const place = `${code} ${unit} ${subject}`;
+    const { unit, subject, code, node, what } = one;
+    const place = `${what} ${unit} ${subject}`;
     const nodes = (found.get(place)?.nodes ?? new Set<string>()).add(node);
-    const what = code === "destructive" ? "would be removed" : "would be restarted";
     found.set(place, {
       nodes,
       escalation: { code, unit, subject, nodes: [], text: `${subject} ${what}` },
@@ -96,6 +96,7 @@ interface Grave {
   readonly unit: string;
   readonly node: string;
   readonly subject: string;
+  readonly what: string;
   readonly key: string;
 }
 
@@ -104,12 +105,17 @@ function grave({ unit, node, item }: PlannedVisit): Grave[] {
   const { resource: subject, kind, verb, params } = item;
   const away = kind === "remove" || verb === "stop" || (verb === "upgrade" && params.downgrade === true);
   const restarts = restartOf(item) === "restart";
-  const one = (code: Grave["code"]): Grave => ({
+  const one = (code: Grave["code"], what: string): Grave => ({
     code,
     unit,
     node,
     subject,
-    key: `${code} ${unit} ${node} ${subject}`,
+    what,
+    key: `${what} ${unit} ${node} ${subject}`,
   });
-  return [...(away ? [one("destructive")] : []), ...(restarts ? [one("restart")] : [])];
+  return [
+    ...(away ? [one("destructive", "would be removed")] : []),
+    ...(isPurging(item) ? [one("destructive", "would be purged")] : []),
+    ...(restarts ? [one("restart", "would be restarted")] : []),
+  ];
 }

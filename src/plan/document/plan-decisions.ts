@@ -4,12 +4,13 @@ import {
   type PlannedItem,
   type PlannedUnit,
 } from "../../model/document/plan-document.ts";
-import { isOverwriting } from "./planned-item.ts";
+import { isOverwriting, isPurging } from "./planned-item.ts";
 
 /** What a reader has to decide, the gravest first; of one kind in the order of the run (DESIGN §6). */
 export function planDecisions(units: readonly PlannedUnit[], leaving: readonly LeavingNode[]): PlanDecision[] {
   const ofUnits = units.flatMap((unit) => [
     ...items(unit, "removes", ({ kind }) => kind === "remove", "will be removed"),
+    ...items(unit, "removes", isPurging, "will be purged"),
     ...items(unit, "overwrites", isOverwriting, "was changed on the node and will be overwritten"),
     ...lastHealthy(unit),
     ...secondCanary(unit),

@@ -150,6 +150,11 @@ function isOnlyRestart({ params, reasons }: Finding): boolean {
   return due && reasons.every((reason) => DUE_REASONS.has(reason));
 }
 
+/** The resource itself stays, but what it contains is deleted. */
+export function isPurging({ params }: Pick<PlannedItem, "params">): boolean {
+  return params.purges !== undefined;
+}
+
 export function isOverwriting({ basis, kind, type }: Pick<PlannedItem, "basis" | "kind" | "type">): boolean {
   return basis === "audit" && (kind === "change" || kind === "create") && !resourceType(type).appliesOnce;
 }
@@ -180,7 +185,8 @@ function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefo
         : "not applied here; shown as if nothing exists yet";
     case "desired":
       if (verb === "run" && finding.severity === "warn") return "runs whenever its role changes (idempotent: false)";
-      return declaredBefore ? "declaration changed" : "newly declared; replaces whatever exists";
+      if (declaredBefore) return "declaration changed";
+      return verb === "run" ? "newly declared" : "newly declared; changed to match if it exists";
   }
 }
 

@@ -9,7 +9,7 @@ import { unitName } from "./plan-comment-words.ts";
 /** Most characters that commands take of a comment. A change with more cannot be reviewed in it, and is blocked. */
 const ROOM = 14_000;
 
-type Run = PlannedItem["runs"][number] & { readonly unit: string; readonly node: string };
+type Run = PlannedItem["runs"][number] & { readonly unit: string; readonly node: string; readonly label: string };
 
 /** What shells of nodes will run, whole and never folded (DESIGN §6); `left` is how many do not fit. */
 export function commandSection(units: readonly PlannedUnit[]): {
@@ -18,10 +18,12 @@ export function commandSection(units: readonly PlannedUnit[]): {
 } {
   const runs = units.flatMap(({ unit, groups }) =>
     groups.flatMap(({ nodes, items }) =>
-      items.flatMap((item) => item.runs.flatMap((run) => nodes.map((node): Run => ({ ...run, unit, node })))),
+      items.flatMap((item) =>
+        item.runs.flatMap((run) => nodes.map((node): Run => ({ ...run, unit, node, label: labelOf(item, run.step) }))),
+      ),
     ),
   );
-  const alike = [...groupBy(runs, ({ unit, step, text, as }) => JSON.stringify([unit, step, text, as])).values()];
+  const alike = [...groupBy(runs, ({ unit, label, text, as }) => JSON.stringify([unit, label, text, as])).values()];
   if (alike.length === 0) return { lines: [], left: 0 };
   const lines: string[] = [];
   let room = ROOM;
@@ -38,14 +40,19 @@ export function commandSection(units: readonly PlannedUnit[]): {
   return { lines: ["", "**Runs on nodes**", ...lines, ...rest], left };
 }
 
+/** A command that is only written to the node, such as a cron job's, does not run during the apply. */
+function labelOf({ verb, resource }: PlannedItem, step: Run["step"]): string {
+  return step === "apply" && verb === "write" ? markdownCode(resource) : step;
+}
+
 /** One line stands in its place; more of them below it, as they are. */
 function commandBlock(those: readonly Run[]): readonly string[] {
   const [first] = those;
   if (first === undefined) return [];
-  const { step, text, as, unit } = first;
+  const { label, text, as, unit } = first;
   const nodes = [...new Set(those.map(({ node }) => node))];
   const on = markdownCode(nodeNames(nodes, Number.POSITIVE_INFINITY));
-  const head = `- ${unitName(unit)} ${step} as ${markdownText(as)} on ${on}:`;
+  const head = `- ${unitName(unit)} ${label} as ${markdownText(as)} on ${on}:`;
   const written = text.trim().split("\n");
   if (written.length === 1) return [`${head} ${markdownCode(text.trim())}`];
   return [

@@ -7,9 +7,10 @@ import type {
   PlanFinding,
   PlannedItem,
 } from "../../model/document/plan-document.ts";
+import { isPurging } from "../../plan/document/planned-item.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import type { Detail, PlanFrame } from "./plan-comment-frame.ts";
-import { codeCell, cut, isDestructive, namesCode, sentence, unitName } from "./plan-comment-words.ts";
+import { cut, isDestructive, namesCode, sentence, unitName } from "./plan-comment-words.ts";
 
 /** What makes it the same decision in two plans. */
 export function decisionKey({ code, unit, subject, nodes }: PlanDecision): string {
@@ -78,7 +79,7 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
 export function decisionLines(document: PlanDocument, frame: PlanFrame, detail: Detail): readonly string[] {
   const { decisions } = document;
   if (decisions.length === 0) return [];
-  const whys = itemsByPlace(document);
+  const whys = removalsByPlace(document);
   const kinds = [...groupBy(decisions, ({ code }) => code)];
   const isNew = (decision: PlanDecision) => frame.look.kind === "moved" && !frame.look.seen.has(decisionKey(decision));
   return [
@@ -100,10 +101,14 @@ export function decisionLines(document: PlanDocument, frame: PlanFrame, detail: 
 
 type ItemsByPlace = ReadonlyMap<string, PlannedItem>;
 
-function itemsByPlace({ units }: PlanDocument): ItemsByPlace {
+function removalsByPlace({ units }: PlanDocument): ItemsByPlace {
   return new Map(
     units.flatMap(({ unit, groups }) =>
-      groups.flatMap(({ items }) => items.map((item) => [`${unit} ${item.resource}`, item] as const)),
+      groups.flatMap(({ items }) =>
+        items
+          .filter((item) => item.kind === "remove" || isPurging(item))
+          .map((item) => [`${unit} ${item.resource}`, item] as const),
+      ),
     ),
   );
 }
@@ -117,7 +122,9 @@ function decisionWords(decision: PlanDecision, items: ItemsByPlace, detail: Deta
   switch (code) {
     case "removes": {
       const item = items.get(`${unit} ${subject}`);
-      return `${subjectCode} from ${on}: ${sentence(item?.why ?? text, detail)}`;
+      if (item !== undefined && isPurging(item)) return `everything undeclared in ${subjectCode} from ${on}`;
+      const extent = item?.detail === undefined ? "" : ` (${sentence(item.detail, detail)})`;
+      return `${subjectCode}${extent} from ${on}: ${sentence(item?.why ?? text, detail)}`;
     }
     case "overwrites":
       return `${subjectCode} on ${on}: changed on the node since the last run; the manual change is lost`;
@@ -170,7 +177,7 @@ function lossLine(losses: readonly Loss[], detail: Detail): string {
   if (first === undefined) return "";
   const shown = losses.slice(0, Math.min(30, detail.lines)).map(({ item: { resource, params } }) => {
     const versions = params.downgrade === true ? ` ${String(params.from)} → ${String(params.version)}` : "";
-    return `${codeCell(cut(resource, detail.characters))}${sentence(versions, detail)}`;
+    return `${markdownCode(cut(resource, detail.characters))}${sentence(versions, detail)}`;
   });
   const more = losses.length - shown.length;
   const what = [...shown, ...(more > 0 ? [`${more} more`] : [])].join(", ");

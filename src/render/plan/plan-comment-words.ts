@@ -24,9 +24,9 @@ export function namesCode(names: readonly string[], { characters }: Pick<Detail,
   return markdownCode(cut(nodeNames(names), Math.max(120, characters)));
 }
 
-/** As a cell of a table: GitHub splits rows before it reads code, and a backslash in code is no escape. */
+/** Code in a table cell. Parsers disagree about a backslash before an escaped pipe, so such text is not set as code. */
 export function codeCell(text: string): string {
-  return text.includes("|") ? markdownText(text) : markdownCode(text);
+  return text.includes("\\|") ? markdownText(text) : markdownCode(text).replaceAll("|", "\\|");
 }
 
 /** Text inside of HTML, where Markdown is not read: no tag, entity, mention or reference. */

@@ -1,11 +1,18 @@
 import { visible } from "./printable.ts";
 
+/** GitHub would show the `:x:` of `root:x:0` as a picture. The minutes of a time are not an emoji. */
+const EMOJI_START = /:(?!\d{1,2}:)(?=[a-z0-9_+-]+:)/g;
+
 /**
  * Text that somebody else wrote, as plain words of a Markdown page on GitHub: it makes no link, image, table cell, HTML,
  * mention or reference, and stays one line (DESIGN §8). Not for the beginning of a line.
  */
 export function markdownText(text: string): string {
-  return unlinked(visible(text).replace(/[\\`*_[\]<>|~$&]/g, "\\$&"));
+  return unlinked(
+    visible(text)
+      .replace(EMOJI_START, ":\u200b")
+      .replace(/[\\`*_[\]<>|~$&]/g, "\\$&"),
+  );
 }
 
 /** What GitHub looks for in the page that is made already, an escape does not stop: there a character without width does. */

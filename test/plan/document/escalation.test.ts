@@ -75,6 +75,14 @@ describe("a fresh plan escalates", () => {
     ]);
   });
 
+  it("by a directory that is purged", async () => {
+    const fresh = await planOf("content-and-restart", (text) => text.replace('mode: "0750"', "purge: true"));
+    expect(escalations(await planOf("content-and-restart"), fresh)).toMatchObject([
+      { code: "destructive", text: "directory:/var/log/caddy would be purged" },
+    ]);
+    expect(escalations(fresh, fresh)).toEqual([]);
+  });
+
   it("by a package that becomes older, and not by one that becomes newer", async () => {
     const reviewed = await planOf("content-and-restart");
     const toVersion = (version: string) =>
