@@ -1,7 +1,9 @@
 import { withoutSecrets } from "../../../engine/node/masked.ts";
+import { groupBy } from "../../../kit/group-by.ts";
 import { isSettled } from "../../../plan/fleet/unit-status.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
+import { STANDING_WORDS } from "../../../render/board/standing.ts";
 import type { ReportProblem } from "../../../render/github/merge-summary.ts";
 import type { Paint } from "../../../render/text/colour.ts";
 import type { Ports } from "../../ports.ts";
@@ -143,9 +145,13 @@ function lastWords(report: MergeReport, { exitCode }: CommandResult, refusal: Re
   const staged = units.filter(({ standing }) => standing === "staged").map(({ unit }) => unit);
   if (exitCode === EXIT.ok && staged.length > 0)
     return { standing: `waiting for the next stage: ${staged.join(", ")}`, todo };
-  const later = units.filter(({ standing }) => standing === "out-of-hours").map(({ unit }) => unit);
-  if (exitCode === EXIT.ok && later.length > 0)
-    return { standing: `outside rollout.hours: ${later.join(", ")}; the rest is applied`, todo };
+  const others = units.filter(({ standing }) => standing !== "applied" && standing !== "no-targets");
+  if (exitCode === EXIT.ok && others.length > 0) {
+    const parts = [...groupBy(others, ({ standing }) => STANDING_WORDS[standing])].map(
+      ([words, those]) => `${words}: ${those.map(({ unit }) => unit).join(", ")}`,
+    );
+    return { standing: `${parts.join("; ")}; the rest is applied`, todo };
+  }
   if (exitCode === EXIT.ok) return { standing: "all units applied", todo };
   if (exitCode === EXIT.notObserved)
     return {

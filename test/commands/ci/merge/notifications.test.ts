@@ -54,6 +54,21 @@ describe("a merge run tells", () => {
     expect(world.site("web-01")).toBeUndefined();
   });
 
+  it("which units are not applied, although the run succeeds", async () => {
+    const world = await first();
+    const observing = {
+      role: "host",
+      version: 1,
+      description: "Base.",
+      mode: "observe",
+      resources: [{ type: "directory", path: "/srv/a" }],
+    };
+    world.commit({ "roster/fleet.yaml": fleet(2), "host-roles/host.yaml": JSON.stringify(observing) }, "observe");
+    const { result, run } = await world.reconcile();
+    expect(result.exitCode).toBe(0);
+    expect(run.summaries.at(-1)).toContain("**only observed: role:host; the rest is applied**");
+  });
+
   it("what to type where one stands still, and closes the issue when a later run is through", async () => {
     const world = await first();
     const { result, text, run } = await world.reconcile({ faults: [broken] });
