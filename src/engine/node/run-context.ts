@@ -2,6 +2,7 @@ import type { Download } from "../../ports/download.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import type { Webhook } from "../../ports/webhook.ts";
 import type { Clock, HeldLock, Progress, Transport } from "../../ports.ts";
+import type { Declared } from "../../resources/contract.ts";
 
 /** What every part of one run shares. */
 export interface RunContext {
@@ -18,4 +19,6 @@ export interface RunContext {
   readonly lock?: HeldLock;
   /** Left out: nobody else is told of what happens. */
   readonly webhook?: Webhook;
+  /** Whether the run refuses something that a comparison of this resource needs. Only the live plan of a pull request does. */
+  readonly withholds?: (node: string, resource: Declared) => boolean;
 }

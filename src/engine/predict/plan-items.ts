@@ -17,6 +17,7 @@ import { groundAssignments, roleGrounds, type Source } from "./known-state.ts";
 import { contentKey, readContents } from "./planned-contents.ts";
 import { predict } from "./predict.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
+import { withPredicted } from "./withheld-resources.ts";
 
 /** By unit, then by node. */
 export type PlanItems = ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
@@ -70,9 +71,12 @@ export async function planItems(
   live: LiveReading | null,
 ): Promise<{ readonly items: PlanItems; readonly asked: ReadonlyMap<string, string> }> {
   const read = live === null ? new Map<string, Reading>() : await readAll(visits, input, live);
-  const unread = new Map([...visits].filter(([node]) => !read.has(node)));
-  const found = [...read].map(([node, { prediction }]) => [node, prediction] as const);
-  const predictions = new Map([...(await predict(unread, input)), ...found]);
+  const unread = new Map([...visits].filter(([node]) => read.get(node)?.withheld.length !== 0));
+  const predictions = new Map(await predict(unread, input));
+  for (const [node, { prediction, withheld }] of read) {
+    const predicted = predictions.get(node);
+    predictions.set(node, predicted === undefined ? prediction : withPredicted(prediction, predicted, withheld));
+  }
   const items = new Map<string, Map<string, readonly PlannedItem[]>>();
   for (const [node, prediction] of predictions) {
     for (const [unit, list] of prediction) {
@@ -86,6 +90,7 @@ export async function planItems(
 interface Reading {
   readonly at: string;
   readonly prediction: NodePrediction;
+  readonly withheld: readonly Declared[];
 }
 
 async function readAll(
@@ -117,7 +122,10 @@ async function readAll(
     const prediction = new Map([...found].map(([unit, items]) => [unit, items.map(masked)]));
     const outcome = observed.entries.length === 0 ? "converged" : "drift";
     run.progress.event({ kind: "finished", node: name, outcome });
-    return [[name, { at: finishedAt.toISOString(), prediction }] as const];
+    const withheld = observed.work.everyRole.flatMap(({ resources }) =>
+      resources.filter((one) => run.withholds?.(name, one)),
+    );
+    return [[name, { at: finishedAt.toISOString(), prediction, withheld }] as const];
   });
   return new Map(read.flat());
 }

@@ -118,7 +118,10 @@ const MARKS: Readonly<Record<PlannedItem["kind"], string>> = {
 };
 
 function itemRow(item: PlannedItem, known: string, detail: Detail): string {
-  const why = [[item.reasons.join(", "), item.why].filter((part) => part !== "").join(": "), known]
+  const why = [
+    [item.reasons.join(", "), item.why].filter((part) => part !== "").join(": "),
+    known === item.why ? "" : known,
+  ]
     .filter((part) => part !== "")
     .join(" · ");
   const what = codeCell(cut(item.resource, detail.characters));

@@ -6,6 +6,9 @@ import type { NodeTarget } from "../../../model/node/node.ts";
 import type { NodeQuestions } from "../../../model/node/node-question.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { Transport } from "../../../ports.ts";
+import type { Declared } from "../../../resources/contract.ts";
+import { resourceType } from "../../../resources/index.ts";
+import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 
 /** A run that reads nodes for somebody's pull request, and what became of those that it was to read. */
 export interface GuardedRun {
@@ -48,8 +51,13 @@ export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
     isSameHost: (one, other) => run.transport.isSameHost(one, other),
     close: () => run.transport.close(),
   };
+  const withholds = (node: string, resource: Declared): boolean => {
+    if (secretRefsOf(resource).length > 0) return true;
+    const { checks, texts } = resourceType(resource.record.type).questions(resource.record, NO_SECRETS);
+    return checks.length > 0 || texts.some((path) => !known.get(node)?.questions.texts.includes(path));
+  };
   return {
-    run: { ...run, transport, secrets: withoutValues(run.secrets), parallel: main.fleet.rollout.parallel },
+    run: { ...run, transport, withholds, secrets: withoutValues(run.secrets), parallel: main.fleet.rollout.parallel },
     unread,
   };
 }

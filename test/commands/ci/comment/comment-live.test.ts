@@ -37,6 +37,8 @@ const CHANGE = textFiles({
   "host-roles/edge.yaml": role(
     2,
     '  - { type: file, path: /etc/shadow, content: "x" }\n' +
+      "  - { type: line, path: /etc/db.conf, line: port=1 }\n" +
+      "  - { type: command, run: touch /srv/a, unless: test -e /srv/a }\n" +
       '  - { type: env, path: /root/keys.env, vars: { KEY: { secret_ref: "env:DEPLOY_KEY" } } }\n',
   ),
 });
@@ -63,7 +65,13 @@ async function scene({
     comment: { id: comment.id, body, user: { login: "hubot", type: "User" }, created_at: writtenAt },
   });
   const machine = memorySimulator.imagine({
-    ...{ name: "same", machineId: null, packages: [], folders: ["/srv", "/etc", "/root"], files: ["/etc/shadow"] },
+    ...{
+      name: "same",
+      machineId: null,
+      packages: [],
+      folders: ["/srv", "/etc", "/root"],
+      files: ["/etc/shadow", "/etc/db.conf"],
+    },
     ...{ units: [], running: [], users: [], managers: [], groups: [] },
   });
   const inner = memorySimulator.transport(new Map([["same", machine]]), []);
@@ -152,6 +160,24 @@ describe("ci comment --live", () => {
     expect(asked.flatMap(({ questions }) => questions.paths.map(({ path }) => path))).toContain("/etc/shadow");
     expect(asked.flatMap(({ questions }) => questions.texts)).toEqual([]);
     expect(answers[0]).not.toContain("the-key");
+  });
+
+  it("predicts what it may not read, instead of calling it read or impossible", async () => {
+    const { answers } = await scene();
+    const fold =
+      answers
+        .join()
+        .split("<details")
+        .find((part) => part.includes("<code>same</code>")) ?? "";
+    const rows = fold.split("\n").filter((line) => /^\| \S+ \| `/.test(line));
+    expect(rows.map((row) => [row.split("`")[1], row.includes("read now")])).toEqual([
+      ["directory:/srv/edge", true],
+      ["file:/etc/shadow", true],
+      ["line:/etc/db.conf port=1", false],
+      ["command:touch /srv/a", false],
+      ["env:/root/keys.env", false],
+    ]);
+    expect(fold).not.toContain("cannot");
   });
 
   it("takes the record that main names, and writes nothing to it", async () => {

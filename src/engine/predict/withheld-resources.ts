@@ -1,0 +1,31 @@
+import type { PlannedItem } from "../../model/document/plan-document.ts";
+import { resourceName } from "../../model/node/resource-name.ts";
+import type { Declared } from "../../resources/contract.ts";
+import type { NodePrediction } from "./prediction.ts";
+
+/** A resource that the run was not allowed to read would look different or broken, so it and what it triggers are taken from the prediction. */
+export function withPredicted(
+  read: NodePrediction,
+  predicted: NodePrediction,
+  withheld: readonly Declared[],
+): NodePrediction {
+  const names = new Set(withheld.map(({ record }) => resourceName(record, record)));
+  const ids = new Set(withheld.map(({ record }) => record.id));
+  const isWithheld = (id: string): boolean => ids.has(id);
+  return new Map(
+    [...read].map(([unit, items]) => {
+      const known = items.filter((item) => !names.has(item.resource) && !causesOf(item)?.every(isWithheld));
+      const shown = new Set(known.map(({ resource }) => resource));
+      const others = (predicted.get(unit) ?? []).filter(
+        (item) => !shown.has(item.resource) && (names.has(item.resource) || causesOf(item)?.some(isWithheld)),
+      );
+      return [unit, [...known, ...others]];
+    }),
+  );
+}
+
+/** The ids that trigger the item, unless it is due anyway. */
+function causesOf({ kind, verb, params: { because } }: PlannedItem): readonly string[] | undefined {
+  const isTriggered = (kind === "restart" || verb === "run") && Array.isArray(because) && because.length > 0;
+  return isTriggered ? because.map(String) : undefined;
+}
