@@ -1,4 +1,4 @@
-import { putFile } from "./files/file-effects.ts";
+import { putFile, putFolders } from "./files/file-effects.ts";
 import type { EffectOf, EffectResult, MemoryNode } from "./memory-node.ts";
 
 /** A step is not run here. Unless data of the node says otherwise, it works, and its check passes from then on. */
@@ -25,6 +25,7 @@ export function runCommand(node: MemoryNode, { run, creates }: EffectOf<"run-com
 export function simulateCommand(node: MemoryNode, run: string, creates: string | null): EffectResult {
   const { exitCode, output } = node.commands.get(run) ?? { exitCode: 0, output: "" };
   if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
-  if (creates !== null) putFile(node, creates, "");
+  if (creates !== null && node.assumedDirectories.has(creates)) putFolders(node, creates);
+  else if (creates !== null) putFile(node, creates, "");
   return null;
 }

@@ -41,7 +41,7 @@ export class MemoryNode {
   readonly values = new Map<string, string>();
   /** Files that are taken to exist although nothing here has created them. */
   readonly assumed = new Map<string, Entry>();
-  /** By declared directory: the undeclared ones in it that are assumed to exist as soon as it does. */
+  /** By directory that a resource creates: the undeclared ones in it that are assumed to exist as soon as it does. */
   readonly assumedDirectories = new Map<string, string[]>();
   /** What operations have saved for their rollback. */
   readonly savedTrees = new Map<string, readonly (readonly [string, Entry])[]>();

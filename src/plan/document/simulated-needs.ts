@@ -34,6 +34,7 @@ export function simulatedPrerequisites(
   const made = new Set(
     all.filter((one) => (provides(one.record, "account") || provides(one.record, "group")) && !isToGo(one)).map(nameOf),
   );
+  for (const name of usedBeforeDeclared(known)) made.delete(name);
   const named = all.map(({ record }) => field(record, "owner") ?? field(record, "user")).filter(isText);
   const going = leaving.filter(({ record }) => provides(record, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
@@ -57,6 +58,23 @@ export function simulatedPrerequisites(
   };
 }
 
+/** Accounts and groups that applied resources use ahead of their declaration, and that must therefore have existed. */
+function usedBeforeDeclared(applied: readonly Declared[]): readonly string[] {
+  const used = new Set<string | undefined>();
+  const declared = new Set<string>();
+  const early: string[] = [];
+  for (const resource of applied) {
+    const { record } = resource;
+    const name = nameOf(resource);
+    if ((provides(record, "account") || provides(record, "group")) && !declared.has(name)) {
+      declared.add(name);
+      if (used.has(name)) early.push(name);
+    }
+    for (const key of ["owner", "user", "group"]) used.add(field(record, key));
+  }
+  return early;
+}
+
 /** Lets each type add what it takes for granted, and what it is going to remove. */
 export function seedSimulation(
   node: MemoryNode,
@@ -76,13 +94,31 @@ export function seedSimulation(
   const creator = wanted.findIndex(
     ({ record }) => resourceType(record.type).hasSideEffects || provides(record, "account"),
   );
+  assumeCreatedDirectories(node, [...known, ...wanted]);
   assumeParents(node, known, known);
   if (creator !== -1) assumeParents(node, wanted.slice(creator + 1), wanted);
 }
 
+function createdPaths(resources: readonly Declared[]): readonly string[] {
+  return resources.flatMap(claimsOf).flatMap((claim) => /^created:(.*)/s.exec(claim)?.[1] ?? []);
+}
+
+function directoryPaths(resources: readonly Declared[]): readonly string[] {
+  return resources.filter(({ record }) => provides(record, "directory")).map(pathOf);
+}
+
+/** What a command `creates` is taken for a file, unless another resource treats it as a directory. */
+function assumeCreatedDirectories(node: MemoryNode, resources: readonly Declared[]): void {
+  const created = createdPaths(resources);
+  if (created.length === 0) return;
+  const paths = [...created, ...resources.flatMap((one) => declaredPath(one) ?? [])];
+  const directories = new Set([...directoryPaths(resources), ...paths.flatMap(foldersAbove)]);
+  for (const path of created) if (directories.has(path)) node.assumedDirectories.set(path, []);
+}
+
 /** An archive, a package or a command may create directories inside a declared one, which no simulation can know. */
 function assumeParents(node: MemoryNode, resources: readonly Declared[], among: readonly Declared[]): void {
-  const declared = new Set(among.filter(({ record }) => provides(record, "directory")).map(pathOf));
+  const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
   for (const path of resources.filter((one) => !isToGo(one)).flatMap((one) => declaredPath(one) ?? [])) {
     const nearest = foldersAbove(path).findLast((above) => declared.has(above));
     if (nearest === undefined || nearest === folderOf(path)) continue;
@@ -129,7 +165,7 @@ function foldersOf(known: readonly Declared[], wanted: readonly Declared[], leav
 }
 
 function undeclaredParents(resources: readonly Declared[], among: readonly Declared[]): readonly string[] {
-  const declared = new Set(among.filter(({ record }) => provides(record, "directory")).map(pathOf));
+  const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
   const paths = resources.flatMap(({ record }) =>
     ["path", "unit_file"].map((key) => field(record, key)).filter(isText),
   );

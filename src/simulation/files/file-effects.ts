@@ -44,7 +44,7 @@ export function makeDirectory(node: MemoryNode, effect: EffectOf<"make-directory
     if (obstacle !== null) return obstacle;
     // Closed until it is owned as declared, as a real one.
     node.files.put(place.path, { type: "directory", mode: "0700", owner: "root", group: "root", immutable: false });
-    for (const below of node.assumedDirectories.get(path) ?? []) putFolders(node, below);
+    putAssumedBelow(node, path);
   }
   return adorn(node, path, { mode, owner, group });
 }
@@ -81,6 +81,11 @@ export function putFolders(node: MemoryNode, path: string): void {
   if (node.files.follow(path) !== undefined) return;
   putFolders(node, folderOf(path));
   put(node, path, { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false });
+  if (node.files.get(path) !== undefined) putAssumedBelow(node, path);
+}
+
+function putAssumedBelow(node: MemoryNode, path: string): void {
+  for (const below of node.assumedDirectories.get(path) ?? []) putFolders(node, below);
 }
 
 /** Puts a file and the folders that lead to it on a node, as somebody would who works on it by hand. */
