@@ -41,6 +41,8 @@ export class MemoryNode {
   readonly values = new Map<string, string>();
   /** Files that are taken to exist although nothing here has created them. */
   readonly assumed = new Map<string, Entry>();
+  /** Users and groups that own applied paths. They exist, but nothing else is known about them. */
+  readonly assumedOwners = new Set<string>();
   /** By directory that a resource creates: the undeclared ones in it that are assumed to exist as soon as it does. */
   readonly assumedDirectories = new Map<string, string[]>();
   /** What operations have saved for their rollback. */

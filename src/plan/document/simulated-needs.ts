@@ -34,7 +34,6 @@ export function simulatedPrerequisites(
   const made = new Set(
     all.filter((one) => (provides(one.record, "account") || provides(one.record, "group")) && !isToGo(one)).map(nameOf),
   );
-  for (const name of usedBeforeDeclared(known)) made.delete(name);
   const named = all.map(({ record }) => field(record, "owner") ?? field(record, "user")).filter(isText);
   const going = leaving.filter(({ record }) => provides(record, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
@@ -58,23 +57,6 @@ export function simulatedPrerequisites(
   };
 }
 
-/** Accounts and groups that applied resources use ahead of their declaration, and that must therefore have existed. */
-function usedBeforeDeclared(applied: readonly Declared[]): readonly string[] {
-  const used = new Set<string | undefined>();
-  const declared = new Set<string>();
-  const early: string[] = [];
-  for (const resource of applied) {
-    const { record } = resource;
-    const name = nameOf(resource);
-    if ((provides(record, "account") || provides(record, "group")) && !declared.has(name)) {
-      declared.add(name);
-      if (used.has(name)) early.push(name);
-    }
-    for (const key of ["owner", "user", "group"]) used.add(field(record, key));
-  }
-  return early;
-}
-
 /** Lets each type add what it takes for granted, and what it is going to remove. */
 export function seedSimulation(
   node: MemoryNode,
@@ -94,6 +76,8 @@ export function seedSimulation(
   const creator = wanted.findIndex(
     ({ record }) => resourceType(record.type).hasSideEffects || provides(record, "account"),
   );
+  for (const { record } of known)
+    for (const name of [field(record, "owner"), field(record, "group")].filter(isText)) node.assumedOwners.add(name);
   assumeCreatedDirectories(node, [...known, ...wanted]);
   assumeParents(node, known, known);
   if (creator !== -1) assumeParents(node, wanted.slice(creator + 1), wanted);

@@ -148,7 +148,8 @@ function isReadOnly(node: MemoryNode, real: string): boolean {
 }
 
 function strangerTo(node: MemoryNode, { owner, group }: Owner): EffectResult {
-  const known = (names: { has(name: string): boolean }, name: string) => names.has(name) || /^\d+$/.test(name);
+  const known = (names: { has(name: string): boolean }, name: string) =>
+    names.has(name) || node.assumedOwners.has(name) || /^\d+$/.test(name);
   if (!known(node.users, owner)) return failed("no-such-owner", `no user ${owner}`);
   return known(node.groups, group) ? null : failed("no-such-owner", `no group ${group}`);
 }

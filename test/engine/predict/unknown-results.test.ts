@@ -63,3 +63,8 @@ describe.each([
     ]);
   });
 });
+
+it("plans only the account when the owner of applied files is declared later", async () => {
+  const role = [directory("/srv/app/etc", { owner: "app" }), file("a", "1")];
+  expect(await planned(role, [account, ...role])).toMatchObject([{ resource: "user:app" }]);
+});
