@@ -132,7 +132,7 @@ function movedLines({ moved }: MergeView): readonly string[] {
     ({ unit, node, subject, text }) =>
       `- ${markdownCode(unit)} ${markdownCode(node)} ${markdownCode(cut(subject, 200))}: ${markdownText(cut(text, 200))}`,
   );
-  return ["", "Changed since the review (continuing):", "", ...bounded(lines)];
+  return ["", "Changed since the review:", "", ...bounded(lines)];
 }
 
 function problemLines({ problems }: MergeView): readonly string[] {

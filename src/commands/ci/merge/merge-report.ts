@@ -212,9 +212,14 @@ function refusalOf({ escalations, kind }: EscalationCheck, acceptedFor: string |
   const [first] = escalations;
   const more = escalations.length > 1 ? `, and ${escalations.length - 1} more` : "";
   const late = acceptedFor === null ? "" : `; the reason given was for ${acceptedFor.slice(0, 12)}, and main has moved`;
+  // A new plan lists everything that is still due, but only its own trust changes.
+  const canReview = kind === "reviewed" && escalations.every(({ code }) => code !== "trust");
+  const review = canReview
+    ? "open a pull request with rollcall generation bump, whose plan shows what is new. Or "
+    : "";
   return {
     code: ESCALATION,
     message: `this run would make changes that nobody reviewed: ${first?.text ?? kind}${more}${late}`,
-    hint: "revert it: rollcall revert COMMIT. Or review what is new and start this workflow again with a reason in accept_escalation",
+    hint: `${review}revert it: rollcall revert COMMIT. Or review what is new and start this workflow again with a reason in accept_escalation`,
   };
 }

@@ -285,7 +285,7 @@ describe("the fence", () => {
     world.commit({ ...change(2, "site", "one\n"), ...change(2, "other", "one\n") }, "ship files");
     await world.reconcile();
     for (const pull of ["site", "other"].map((file) => world.proposed(change(3, file, "two\n")))) world.merge(pull);
-    expect((await world.reconcile()).text).toContain("no plan showed the combined result");
+    expect((await world.reconcile()).text).toMatch(/no plan showed the combined result.*rollcall generation bump/s);
     expect(world.site("web-01")).toBe("one\n");
     world.merge(world.proposed({ "roster/fleet.yaml": fleet(4) }));
     expect((await world.reconcile()).result.exitCode).toBe(0);
