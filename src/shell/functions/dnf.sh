@@ -113,7 +113,7 @@ rc_my_dnf_lacks() {
   [ $? = 1 ]
 }
 
-# ALLOWED: prints the other packages that the last simulation would remove. A package that is split is listed as replaced, but stays.
+# ALLOWED: prints the other packages that the last simulation would remove. dnf can list a package as replacing its own older version.
 rc_my_dnf_obsoleted() {
   awk -v allowed="$1 " '/^ [^ ]/ { stays[$1] }
     $1 == "replacing" && NF == 3 {
