@@ -63,8 +63,13 @@ export function declare(written: Record<string, unknown>, role = "edge"): Declar
   const type = RESOURCE_CATALOGUE.find((one) => one.type === written.type);
   if (type === undefined) throw new Error(`no type ${String(written.type)}`);
   const record = type.schema.parse(written) as ResourceRecord & { content?: string; source?: string; state?: string };
-  const text = record.content ?? (record.source === undefined ? undefined : `content of ${record.source}`);
+  const text = record.content ?? (record.source === undefined ? undefined : shippedText(record.source));
   return { role, record, content: text === undefined || record.state === "absent" ? null : textContent(text) };
+}
+
+function shippedText(source: string): string {
+  const header = source.endsWith(".asc") ? "-----BEGIN PGP PUBLIC KEY BLOCK-----\n" : "";
+  return `${header}content of ${source}`;
 }
 
 /** The node that templates of cases speak of. */
