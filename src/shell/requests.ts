@@ -4,7 +4,7 @@ import { type NodeQuestions, TEXT_LIMIT } from "../model/node/node-question.ts";
 import type { ConfirmedVisit } from "../model/node/undone.ts";
 import { renderChange } from "./change-script.ts";
 import { WORDS_KEPT } from "./library.ts";
-import { effectFunctions } from "./operations/index.ts";
+import { operationFunctions } from "./operations/index.ts";
 import { parseIdentity, renderIdentity } from "./questions/identity.ts";
 import { parseQuestions, renderQuestions } from "./questions/index.ts";
 import { type ScriptSetting, wholeScript } from "./script.ts";
@@ -18,7 +18,7 @@ export function observeScript(questions: NodeQuestions, setting: ScriptSetting):
 
 /** The script that claims the node, runs the steps and asks again (DESIGN §3.2: one more round trip). */
 export function changeScript(request: ChangeRequest, setting: ScriptSetting): string {
-  const functions = effectFunctions(request.steps.flatMap((step) => step.effects));
+  const functions = operationFunctions(request.steps.flatMap((step) => step.effects));
   const change = renderChange(request, observation(request.questions));
   return wholeScript(`${functions}\n${change}`, setting);
 }

@@ -2,7 +2,7 @@ import type { ChangeRequest, NodeEffect, Step } from "../model/node/node-effect.
 import { NO_HEALTH_DATA } from "../model/node/node-facts.ts";
 import { SWEEP } from "./functions/folders.ts";
 import { KILL_AFTER_SECONDS, WORDS_KEPT } from "./library.ts";
-import { renderEffect } from "./operations/index.ts";
+import { renderOperation } from "./operations/index.ts";
 import { ownedFunctions } from "./owned-record.ts";
 import runDirectoryScript from "./run-directory.sh";
 import stepScript from "./runner-step.sh";
@@ -106,7 +106,7 @@ ${stepScript}`;
 
 function stepFunctions(step: Step, index: number): string {
   const bodies = step.effects.map((effect, part) => {
-    const body = renderEffect(effect);
+    const body = renderOperation(effect);
     const enabled = unitEnabledBy(step.effects[part + 1]);
     const isLater = effect.do === "reload-daemon" && effect.user === null && enabled !== null;
     return `rc_effect_${index}_${part}() {\n${isLater ? `rc_my_has_file ${quote(enabled)} || ` : ""}${body}\n}\n`;

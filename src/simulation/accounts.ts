@@ -1,7 +1,7 @@
-import { putFolders } from "./files/file-effects.ts";
-import type { EffectOf, EffectResult, MemoryNode } from "./memory-node.ts";
+import { putDirectories } from "./files/file-operations.ts";
+import type { MemoryNode, OperationOf, OperationResult } from "./memory-node.ts";
 
-export function setAccount(node: MemoryNode, effect: EffectOf<"set-account">): EffectResult {
+export function setAccount(node: MemoryNode, effect: OperationOf<"set-account">): OperationResult {
   const { name, system, home, shell, groups, needsHome } = effect;
   const missing = (groups ?? []).find((group) => !node.groups.has(group));
   if (missing !== undefined) return { code: "command-failed", detail: `group '${missing}' does not exist` };
@@ -17,11 +17,11 @@ export function setAccount(node: MemoryNode, effect: EffectOf<"set-account">): E
     comment: effect.comment ?? known?.comment,
     groups: [...new Set([...(groups ?? []), ...(groups === null || effect.appends ? (known?.groups ?? []) : [])])],
   });
-  if (isNew && needsHome) putFolders(node, folder);
+  if (isNew && needsHome) putDirectories(node, folder);
   return null;
 }
 
-export function removeAccount(node: MemoryNode, { name }: EffectOf<"remove-account">): EffectResult {
+export function removeAccount(node: MemoryNode, { name }: OperationOf<"remove-account">): OperationResult {
   node.users.delete(name);
   node.accounts.delete(name);
   return null;

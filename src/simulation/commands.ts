@@ -1,8 +1,8 @@
-import { putFile, putFolders } from "./files/file-effects.ts";
-import type { EffectOf, EffectResult, MemoryNode } from "./memory-node.ts";
+import { putDirectories, putFile } from "./files/file-operations.ts";
+import type { MemoryNode, OperationOf, OperationResult } from "./memory-node.ts";
 
 /** A step is not run here. Unless data of the node says otherwise, it works, and its check passes from then on. */
-export function runStep(node: MemoryNode, { step, check, passes }: EffectOf<"run-step">): EffectResult {
+export function runStep(node: MemoryNode, { step, check, passes }: OperationOf<"run-step">): OperationResult {
   const { exitCode, output, isIdle } = node.commands.get(step.run) ?? { exitCode: 0, output: "" };
   if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
   if (isIdle === true) return null;
@@ -11,21 +11,21 @@ export function runStep(node: MemoryNode, { step, check, passes }: EffectOf<"run
   return null;
 }
 
-export function validate(node: MemoryNode, run: string | undefined): EffectResult {
+export function validate(node: MemoryNode, run: string | undefined): OperationResult {
   const result = run === undefined ? undefined : node.commands.get(run);
   return result === undefined || result.exitCode === 0 ? null : { code: "config-refused", detail: result.output };
 }
 
 /** A line is not run here: its outcome is data of the node, and what it creates is an empty file. */
-export function runCommand(node: MemoryNode, { run, creates }: EffectOf<"run-command">): EffectResult {
+export function runCommand(node: MemoryNode, { run, creates }: OperationOf<"run-command">): OperationResult {
   if (creates !== null && node.files.get(creates) !== undefined) return null;
   return simulateCommand(node, run, creates);
 }
 
-export function simulateCommand(node: MemoryNode, run: string, creates: string | null): EffectResult {
+export function simulateCommand(node: MemoryNode, run: string, creates: string | null): OperationResult {
   const { exitCode, output } = node.commands.get(run) ?? { exitCode: 0, output: "" };
   if (exitCode !== 0) return { code: "command-failed", detail: output === "" ? `exit status ${exitCode}` : output };
-  if (creates !== null && node.assumedDirectories.has(creates)) putFolders(node, creates);
+  if (creates !== null && node.assumedDirectories.has(creates)) putDirectories(node, creates);
   else if (creates !== null) putFile(node, creates, "");
   return null;
 }

@@ -218,7 +218,7 @@ export interface LoadedUnit {
   readonly definition: UnitDefinition;
 }
 
-export type EffectOf<Do extends NodeEffect["do"]> = Extract<NodeEffect, { readonly do: Do }>;
+export type OperationOf<Do extends NodeEffect["do"]> = Extract<NodeEffect, { readonly do: Do }>;
 
 /** Why an effect failed; null: it is done. */
-export type EffectResult = { readonly code: EffectFailure; readonly detail: string } | null;
+export type OperationResult = { readonly code: EffectFailure; readonly detail: string } | null;

@@ -7,12 +7,12 @@ const START_INTERVAL_MS = 10_000;
 const RESTART_AFTER_MS = 100;
 
 /** Time passes, in milliseconds: services that do not last die, and are started again where their unit says so. */
-export function letTimePass(node: MemoryNode, ms: number): void {
+export function advanceTime(node: MemoryNode, ms: number): void {
   node.nowMs += ms;
   for (const [key, before] of node.runtime) {
     let runtime = before;
     while (runtime.turnsAtMs !== null && runtime.turnsAtMs <= node.nowMs)
-      runtime = turned(node, runtime, runtime.turnsAtMs);
+      runtime = nextState(node, runtime, runtime.turnsAtMs);
     if (runtime !== before) node.runtime.set(key, runtime);
   }
 }
@@ -22,7 +22,7 @@ export function newInvocation(node: MemoryNode): string {
   return node.starts.toString(16).padStart(32, "0");
 }
 
-function turned(node: MemoryNode, runtime: UnitRuntime, atMs: number): UnitRuntime {
+function nextState(node: MemoryNode, runtime: UnitRuntime, atMs: number): UnitRuntime {
   const lastsMs = runtime.crash?.afterMs ?? 0;
   if (runtime.activeState === "activating") {
     const started = { activeState: "active", subState: "running", sinceMs: atMs, turnsAtMs: atMs + lastsMs } as const;

@@ -13,7 +13,7 @@ import { userInfo } from "node:os";
 import { describe, expect, it } from "vitest";
 import type { NodeEffect } from "../../src/model/node/node-effect.ts";
 import { textContent } from "../../src/model/text-content.ts";
-import { effectFunctions, renderEffect } from "../../src/shell/operations/index.ts";
+import { operationFunctions, renderOperation } from "../../src/shell/operations/index.ts";
 import { fakeTools } from "./fake-tools.ts";
 import { perform } from "./perform.ts";
 import { inFolder, SHELLS } from "./real-shells.ts";
@@ -192,16 +192,16 @@ describe("what is sent", () => {
   ];
 
   it("functions travel once, and only those that are called", () => {
-    const functions = effectFunctions(effects);
+    const functions = operationFunctions(effects);
     expect(functions.match(/^rc_my_run\(\)/gm)).toHaveLength(1);
     expect(functions.match(/^rc_my_write\(\)/gm)).toHaveLength(1);
     expect(functions).not.toContain("apt-get");
-    expect(effectFunctions([{ do: "clear-pending", unit: { name: "a.service", user: null } }])).toBe("");
+    expect(operationFunctions([{ do: "clear-pending", unit: { name: "a.service", user: null } }])).toBe("");
   });
 
   it("no two functions have one name, whatever effects come together", () => {
     const unit = { name: "a.service", user: null };
-    const functions = effectFunctions([
+    const functions = operationFunctions([
       ...effects,
       { do: "remove-package", name: "x" },
       { do: "run-command", run: "x", creates: null },
@@ -213,7 +213,7 @@ describe("what is sent", () => {
   });
 
   it("names that look like options or shell are words", () => {
-    expect(effects.slice(0, 3).map(renderEffect)).toEqual([
+    expect(effects.slice(0, 3).map(renderOperation)).toEqual([
       "rc_my_run '' start a.service",
       "rc_my_run '' start b.service",
       "rc_my_stop 'it'\\''s' -.mount",
@@ -221,7 +221,7 @@ describe("what is sent", () => {
   });
 
   it.each(SHELLS.map(([program]) => program as string))("%s can parse every function", (program) => {
-    const all = effectFunctions([...effects, { do: "remove-package", name: "x" }]);
+    const all = operationFunctions([...effects, { do: "remove-package", name: "x" }]);
     const { status, stderr } = spawnSync(program, program === "busybox" ? ["sh", "-n"] : ["-n"], { input: all });
     expect([status, stderr.toString()]).toEqual([0, ""]);
   });

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import type { NodeEffect } from "../../src/model/node/node-effect.ts";
 import { effectLibrary } from "../../src/shell/library.ts";
-import { effectFunctions, renderEffect } from "../../src/shell/operations/index.ts";
+import { operationFunctions, renderOperation } from "../../src/shell/operations/index.ts";
 import { uploadsOf } from "../../src/shell/upload.ts";
 import { answerOf } from "./real-shells.ts";
 
@@ -14,8 +14,8 @@ export async function perform(
 ): Promise<string> {
   const all = [effects].flat() as readonly NodeEffect[];
   const body = `${before}${effectLibrary(5)}
-${effectFunctions(all)}
-${all.map((effect, index) => `rc_body_${index}() {\n${renderEffect(effect)}\n}`).join("\n")}
+${operationFunctions(all)}
+${all.map((effect, index) => `rc_body_${index}() {\n${renderOperation(effect)}\n}`).join("\n")}
 rc_code='' rc_detail=''
 [ -d "$rc_state" ] || mkdir -p "$rc_state"
 rc_log=$rc_state/log

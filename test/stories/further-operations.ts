@@ -6,7 +6,7 @@ import { WHOLE_FLEET } from "../../src/commands/nodes/selectors.ts";
 import { runBoard } from "../../src/commands/plan/board.ts";
 import { runPlan } from "../../src/commands/plan/plan.ts";
 import { runRolloutStatus } from "../../src/commands/rollout/rollout-read.ts";
-import { letTimePass } from "../../src/simulation/passing-time.ts";
+import { advanceTime } from "../../src/simulation/passing-time.ts";
 import type { Operation } from "../laws/operations.ts";
 import { unitOf } from "../laws/world/declared.ts";
 import { editNode, renameNode } from "../laws/world/merges.ts";
@@ -94,7 +94,7 @@ const FURTHER: readonly (readonly [RegExp, (world: World, nodes: readonly string
     ],
     [
       /^an hour passes on((?: \w+)+)$/,
-      (world, nodes) => world.onMachines(nodes, (machine) => letTimePass(machine, 3_600_000)),
+      (world, nodes) => world.onMachines(nodes, (machine) => advanceTime(machine, 3_600_000)),
     ],
     [/^(\w+) is the machine of (\w+)$/, (world, [one = "", other = ""]) => world.answerAs(one, other)],
     [/^forget the record$/, ({ refs }) => Object.assign(refs, new MemoryRefs())],

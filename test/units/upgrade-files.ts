@@ -1,7 +1,7 @@
 import { sha256Hex } from "../../src/kit/digest.ts";
-import { putFile } from "../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../src/simulation/memory-node.ts";
-import { enableUnit, reloadDaemon, startUnit } from "../../src/simulation/units/unit-effects.ts";
+import { enableUnit, reloadDaemon, startUnit } from "../../src/simulation/units/unit-operations.ts";
 
 /** A node that runs version 1.4.2 of a service, as a role has brought it. */
 export function runs(node: MemoryNode, name = "api"): void {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { putFile } from "../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../src/simulation/files/file-operations.ts";
 import { configs, deskWith, flat, fleetFile, NEW, OLD, UNIT, versions } from "./upgrade-desk.ts";
 import { type UpgradeCase, upgradeFiles } from "./upgrade-files.ts";
 

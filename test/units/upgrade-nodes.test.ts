@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../src/simulation/files/file-operations.ts";
 import type { FleetDesk } from "../commands/rollout/fleet-desk.ts";
 import { deskWith, flat, fleetFile, NEW, nodeFile, OLD, UNIT, versions } from "./upgrade-desk.ts";
 import { runs, upgradeFiles } from "./upgrade-files.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { removeFile } from "../../src/simulation/files/file-effects.ts";
+import { removeFile } from "../../src/simulation/files/file-operations.ts";
 import { role } from "../desired/text-files.ts";
 import { configs, deskWith, flat, fleetFile, nodeFile, OLD, spoil, UNIT, versions } from "./upgrade-desk.ts";
 import { upgradeFiles } from "./upgrade-files.ts";

@@ -13,7 +13,7 @@ import {
   type UnitName,
   unitKey,
 } from "../../model/node/node-question.ts";
-import type { ProbeAnswers, ProbeQuestion } from "../../model/node/probe.ts";
+import type { ProbeAnswers, ProbeQuery } from "../../model/node/probe.ts";
 import { probeKey } from "../../model/node/probe.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { accountFile } from "../../simulation/accounts.ts";
@@ -21,7 +21,7 @@ import type { SimulatedProbe } from "../../simulation/assumptions.ts";
 import type { LoadedUnit, MemoryNode, UnitRuntime } from "../../simulation/memory-node.ts";
 import { packageFact } from "../../simulation/packages/packages.ts";
 import { findUnit, isReferenced, needsReload, unitFileState } from "../../simulation/units/unit-lookup.ts";
-import { containerSays } from "../../simulation/upgrades/containers.ts";
+import { containerReportOf } from "../../simulation/upgrades/containers.ts";
 import { terminalsOf } from "./terminals.ts";
 
 /** The facts that a node answers. Reads only, but for payloads that come with the questions. */
@@ -67,7 +67,7 @@ function healthFact(node: MemoryNode, { run }: StepText): CheckFact {
 
 function checkFact(node: MemoryNode, key: string, { payload }: StepText): CheckFact {
   if (payload !== null && !node.payloads.has(payload.digest)) return { kind: "payload-missing" };
-  const said = node.saying.get(key) ?? containerSays(node, key);
+  const said = node.saying.get(key) ?? containerReportOf(node, key);
   if (said !== undefined) return { kind: "ran", exit: 0, output: `current\n${said}` };
   return { kind: "ran", exit: node.passing.has(key) ? 0 : 1, output: "" };
 }
@@ -77,7 +77,7 @@ function isOthers({ owner, authority }: MemoryNode): boolean {
   return owner !== null && owner !== authority?.fleet;
 }
 
-function probeAnswers(node: MemoryNode, questions: readonly ProbeQuestion[]): ProbeAnswers {
+function probeAnswers(node: MemoryNode, questions: readonly ProbeQuery[]): ProbeAnswers {
   return new Map(
     questions.map((one) => [probeKey(one), (one.probe as Partial<SimulatedProbe>).simulate?.(node, one.key) ?? []]),
   );

@@ -1,6 +1,6 @@
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import { textContent } from "../../model/text-content.ts";
-import { putFile, putFolders } from "../../simulation/files/file-effects.ts";
+import { putDirectories, putFile } from "../../simulation/files/file-operations.ts";
 import { FileTree } from "../../simulation/files/file-tree.ts";
 import { MemoryNode } from "../../simulation/memory-node.ts";
 import type { RepositoryPackage } from "../../simulation/packages/package-repository.ts";
@@ -59,7 +59,7 @@ let plain: FileTree | undefined;
 function plainDebian(): FileTree {
   if (plain === undefined) {
     const node = new MemoryNode(new FileTree());
-    for (const folder of FOLDERS) putFolders(node, folder);
+    for (const folder of FOLDERS) putDirectories(node, folder);
     plain = node.files;
   }
   return plain;

@@ -15,8 +15,8 @@ import type {
 import { runsProgram } from "../../shell/operations/index.ts";
 import { progressOf } from "../../shell/outcome-file.ts";
 import { isRunning, servicesToWatch, withReplaced } from "../../shell/services/health-wait.ts";
-import type { EffectResult, MemoryNode } from "../../simulation/memory-node.ts";
-import { letTimePass } from "../../simulation/passing-time.ts";
+import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
+import { advanceTime } from "../../simulation/passing-time.ts";
 import { answer } from "./answers.ts";
 import { type Boundary, type CallMatch, CONNECT_FAULTS, ControllerKilled, type Fault, sameBoundary } from "./faults.ts";
 import { isOwn, NodeRun, type RunHooks } from "./node-run.ts";
@@ -62,7 +62,7 @@ export class MemoryTransport implements Transport {
     if ("kind" in contact) return contact;
     const { node } = contact;
     if (patience?.until === "answered") {
-      letTimePass(node, patience.withinMs);
+      advanceTime(node, patience.withinMs);
       goBackAlone(node);
     }
     return { kind: "observed", facts: answer(node, questions) };
@@ -125,7 +125,7 @@ export class MemoryTransport implements Transport {
     const node = this.#fleet.get(target.name);
     const failure = node === undefined ? failureOf("unreachable") : connectFailure(faults, target);
     if (node === undefined || failure !== undefined) return failure ?? failureOf("unreachable");
-    letTimePass(node, BETWEEN_CONTACTS_MS + node.delayMs);
+    advanceTime(node, BETWEEN_CONTACTS_MS + node.delayMs);
     node.atWork?.goOn();
     goBackAlone(node);
     return { node, call: { target, kind, faults } };
@@ -165,7 +165,7 @@ function factsAfterWait(node: MemoryNode, request: ChangeRequest): NodeFacts {
       .filter((unit) => unit.id.endsWith(".service") && isRunning(unit))
       .map(({ invocation }) => invocation),
   );
-  if ([...running].some((invocation) => !healthWait.known.includes(invocation))) letTimePass(node, healthWait.ms);
+  if ([...running].some((invocation) => !healthWait.known.includes(invocation))) advanceTime(node, healthWait.ms);
   const facts = answer(node, request.questions);
   return { ...facts, units: withReplaced(facts.units, running) };
 }
@@ -188,7 +188,7 @@ function claim(node: MemoryNode, request: ChangeRequest): Exclude<ChangeResult, 
 
 function intervention(call: Call, request: ChangeRequest): RunHooks["intervene"] {
   if (call.faults.length === 0) return null;
-  return (effect, at, run): EffectResult => {
+  return (effect, at, run): OperationResult => {
     const timeoutMs = request.steps[at.step]?.timeoutMs ?? request.stepTimeoutMs;
     for (const fault of call.faults) {
       if (fault.fault === "slow" && runsProgram(effect) && fault.programMs > timeoutMs) {

@@ -3,14 +3,14 @@ import { NO_HEALTH_DATA, type NodeFence, type StepResult } from "../../model/nod
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Undone } from "../../model/node/undone.ts";
 import { perform } from "../../shell/operations/index.ts";
-import type { EffectResult, MemoryNode, RunAtWork } from "../../simulation/memory-node.ts";
+import type { MemoryNode, OperationResult, RunAtWork } from "../../simulation/memory-node.ts";
 import type { Boundary, Orphan } from "./faults.ts";
 import { prepareUndo, takeBack } from "./undo.ts";
 
 export interface RunHooks {
   readonly onStep: (index: number) => void;
   /** Does the effect, or fails in its place or after it. */
-  readonly intervene: ((effect: NodeEffect, at: EffectPlace, run: () => EffectResult) => EffectResult) | null;
+  readonly intervene: ((effect: NodeEffect, at: EffectPlace, run: () => OperationResult) => OperationResult) | null;
 }
 
 export interface EffectPlace {
@@ -102,7 +102,7 @@ export class NodeRun {
       if (guard?.until === "finish") this.#node.undone.set(ended, { state: "confirmed", runId, why: "" });
   }
 
-  *#step(step: Step, index: number): Generator<Boundary, EffectResult> {
+  *#step(step: Step, index: number): Generator<Boundary, OperationResult> {
     this.steps.push({ index, state: "cut-off", code: null, detail: "" });
     this.#hooks.onStep(index);
     for (const [number, effect] of step.effects.entries()) {
@@ -139,7 +139,7 @@ export function isOwn(fence: NodeFence | null, own: NodeFence): boolean {
   return fence !== null && fence.epoch === own.epoch && fence.runId === own.runId;
 }
 
-function outcomeOf(result: EffectResult): Omit<StepResult, "index"> {
+function outcomeOf(result: OperationResult): Omit<StepResult, "index"> {
   return result === null ? { state: "done", code: null, detail: "" } : { state: "failed", ...result };
 }
 

@@ -5,12 +5,12 @@ import {
   type SimulatedPrerequisites,
 } from "../../model/node/simulated-machine.ts";
 import { textContent } from "../../model/text-content.ts";
-import { putFile, putFolders } from "../../simulation/files/file-effects.ts";
+import { putDirectories, putFile } from "../../simulation/files/file-operations.ts";
 import { putUnread } from "../../simulation/from-report.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 import { type RepositoryPackage, repositoryPackage } from "../../simulation/packages/package-repository.ts";
 import { plainName } from "../../simulation/packages/packages.ts";
-import { enableUnit, reloadDaemon, startUnit } from "../../simulation/units/unit-effects.ts";
+import { enableUnit, reloadDaemon, startUnit } from "../../simulation/units/unit-operations.ts";
 import { debianNode } from "./debian-node.ts";
 
 /** A machine that has what its needs say and nothing else: the same for the same needs. */
@@ -20,7 +20,7 @@ export function simulatedNode(needs: SimulatedPrerequisites): MemoryNode {
   const node = debianNode({ name, users, groups, repository: packages.flatMap(offered), installed });
   if (needs.machineId !== null) putUnread(node, "/etc/machine-id", needs.machineId);
   for (const user of managers) node.lingering.add(user);
-  for (const folder of needs.folders) putFolders(node, folder);
+  for (const folder of needs.folders) putDirectories(node, folder);
   for (const path of needs.files) putUnread(node, path);
   for (const unit of needs.units) putFile(node, unitPath(node, unit), unitText(unit.name));
   for (const user of [null, ...managers]) reloadDaemon(node, user);

@@ -7,8 +7,8 @@ import type { Undone } from "../../model/node/undone.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { perform } from "../../shell/operations/index.ts";
 import type { Entry } from "../../simulation/files/file-tree.ts";
-import type { EffectResult, MemoryNode, UndoEntry } from "../../simulation/memory-node.ts";
-import { stopUnit } from "../../simulation/units/unit-effects.ts";
+import type { MemoryNode, OperationResult, UndoEntry } from "../../simulation/memory-node.ts";
+import { stopUnit } from "../../simulation/units/unit-operations.ts";
 
 /** Before the first step. */
 export function prepareUndo(
@@ -38,7 +38,7 @@ export function* takeBack(node: MemoryNode, unit: string, runId: string): Genera
   let why = "";
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
     const begun = entry.steps.filter(({ state }) => state !== "skipped").map(({ index }) => index);
-    let failed: EffectResult = null;
+    let failed: OperationResult = null;
     for (const { steps, effect } of entry.wayBack.effects) {
       if (entry.boots === node.boots && !steps.some((step) => step === EARLIER_PASS || begun.includes(step))) continue;
       yield "undo";
@@ -66,7 +66,7 @@ export function goBackAlone(node: MemoryNode): void {
   }
 }
 
-function undo(node: MemoryNode, effect: UndoEffect, { kept }: UndoEntry): EffectResult {
+function undo(node: MemoryNode, effect: UndoEffect, { kept }: UndoEntry): OperationResult {
   if (effect.do === "restore-file") {
     const place = node.files.place(effect.path);
     const entry = kept.get(effect.path);

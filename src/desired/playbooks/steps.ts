@@ -170,7 +170,7 @@ export class PlaySteps {
       .filter(isMap)
       .flatMap((written) => {
         this.#count++;
-        const task = withKnownFolders(readTask(written, this.#project.placeOf(written)), outer.folders);
+        const task = withKnownDirectories(readTask(written, this.#project.placeOf(written)), outer.folders);
         const step = { ...this.#inherit(outer, written, task), task };
         const steps = tryTo(() => this.#expand(step));
         if (written.register) this.#unknown(String(written.register), "is the result of an earlier task");
@@ -328,7 +328,7 @@ export function loopVariableOf({ written }: Task): string {
 }
 
 /** Fills in the controller's directories in the arguments that name files there. */
-function withKnownFolders(task: Task, folders: readonly string[]): Task {
+function withKnownDirectories(task: Task, folders: readonly string[]): Task {
   if (!/^(copy|template|include|import)/.test(task.module)) return task;
   const fill = (text: string): string =>
     text.replace(

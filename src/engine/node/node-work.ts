@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
-import { historyQuestions } from "../../plan/drift/secret-history.ts";
+import { historyQueries } from "../../plan/drift/secret-history.ts";
 import type { Binding, Declared, SecretValues, VisitKind } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { bindResource, secretRefsOf } from "../../resources/marked-secrets.ts";
@@ -128,7 +128,7 @@ export function secretQuestions(roles: readonly Conduct[], isReadOnly: boolean):
     const { editsPath, secretText } = resourceType(resource.record.type);
     return (editsPath && !isReadOnly ? null : secretText?.(resource)) ?? [];
   });
-  return mergeQuestions([{ ...NO_QUESTIONS, secretTexts }, ...resources.map(historyQuestions)]);
+  return mergeQuestions([{ ...NO_QUESTIONS, secretTexts }, ...resources.map(historyQueries)]);
 }
 
 /** The same, as one visit means it. */

@@ -5,7 +5,7 @@ import type { Step } from "../../model/node/node-effect.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { writeKeyFile } from "../../resources/user/authorized-keys.ts";
 import type { KeyFile, Login } from "../../resources/user/login.ts";
-import { defaultKeyFile, loginOf, loginQuestion } from "../../resources/user/login.ts";
+import { defaultKeyFile, loginOf, loginQuery } from "../../resources/user/login.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { plainChange } from "../visit/plain-change.ts";
@@ -110,7 +110,7 @@ async function edited(
     ...NO_QUESTIONS,
     texts: [path],
     paths: [{ path, hash: false, entries: false }],
-    probes: [loginQuestion(holder)],
+    probes: [loginQuery(holder)],
   });
   if (seen.kind === "failure") return seen.message;
   const login = loginOf(holder, seen.facts);

@@ -16,7 +16,7 @@ import { accepted, isTakeover, type ObservedNode, observedNode, questionsOf } fr
 import type { RunContext } from "../node/run-context.ts";
 import { FencingToken } from "./fencing-token.ts";
 import { type Done, verdict, verdictAsRead } from "./node-verdict.ts";
-import type { EarlierPasses, PlanWaysBack } from "./passes.ts";
+import type { EarlierPasses, RollbackPlanner } from "./passes.ts";
 import { isDeferred, nextPass, rollbacksOf, withPass } from "./passes.ts";
 import { withPrograms } from "./shipped-programs.ts";
 import { waitAfterPass, waitForHealth } from "./waits.ts";
@@ -52,7 +52,7 @@ const NOTHING_DONE = { acted: false, waysBack: [], undo: null } as const;
 export async function convergeNode(
   before: ObservedNode,
   run: RunContext,
-  planWaysBack: PlanWaysBack = () => [],
+  planWaysBack: RollbackPlanner = () => [],
 ): Promise<Convergence> {
   let round = await convergeOnce(before, run, () => true, planWaysBack);
   for (let more = 0; more < RELEASE_ROUNDS && round.after !== null && canGoOn(round); more++) {
@@ -78,7 +78,7 @@ async function convergeOnce(
   before: ObservedNode,
   run: RunContext,
   isDue: (entry: DriftEntry) => boolean,
-  planWaysBack: PlanWaysBack,
+  planWaysBack: RollbackPlanner,
   earlier: EarlierPasses | null = null,
 ): Promise<Convergence> {
   const untouched = earlier === null ? NOTHING_DONE : { acted: true, waysBack: earlier.waysBack, undo: null };

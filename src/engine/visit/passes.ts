@@ -12,7 +12,7 @@ import { rolesAtWork } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 
 /** Plans the rollback of these steps for each unit of a change; null where there is none. */
-export type PlanWaysBack = (steps: readonly Step[], facts: NodeFacts) => readonly (WayBack | null)[];
+export type RollbackPlanner = (steps: readonly Step[], facts: NodeFacts) => readonly (WayBack | null)[];
 
 /** What the earlier passes of one change have done. A change has several passes where it has checkpoints. */
 export interface EarlierPasses {
@@ -68,7 +68,7 @@ export function rollbacksOf(
   pass: Pass,
   facts: NodeFacts,
   earlier: EarlierPasses | null,
-  plan: PlanWaysBack,
+  plan: RollbackPlanner,
 ): readonly WayBack[] {
   const done = earlier?.steps ?? [];
   const original = earlier?.facts ?? facts;
@@ -78,19 +78,19 @@ export function rollbacksOf(
   const later = pass.deferred
     .flatMap((resource) => declaredPath(resource) ?? [])
     .filter((path) => original.paths.get(path)?.found?.type !== "directory");
-  return planned.flatMap((wayBack, index): WayBack[] => {
+  return planned.flatMap((rollback, index): WayBack[] => {
     const whole = expected[index] ?? null;
-    if (wayBack === null || whole === null) return [];
-    const previous = earlier?.waysBack.find(({ unit }) => unit === wayBack.unit);
+    if (rollback === null || whole === null) return [];
+    const previous = earlier?.waysBack.find(({ unit }) => unit === rollback.unit);
     return [
       {
-        ...wayBack,
+        ...rollback,
         onFailure: whole.onFailure,
-        effects: wayBack.effects.map(({ effect, steps }) => ({
+        effects: rollback.effects.map(({ effect, steps }) => ({
           effect,
           steps: steps.map((step) => (step < done.length ? EARLIER_PASS : step - done.length)),
         })),
-        keep: [...new Set([...(previous?.keep ?? []), ...wayBack.keep, ...later])],
+        keep: [...new Set([...(previous?.keep ?? []), ...rollback.keep, ...later])],
         ...(previous === undefined ? {} : { alreadyKept: previous.keep }),
       },
     ];

@@ -1,5 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
-import type { ProbeQuestion } from "./probe.ts";
+import type { ProbeQuery } from "./probe.ts";
 import { probeKey } from "./probe.ts";
 import type { Payload, StepText } from "./step.ts";
 
@@ -23,7 +23,7 @@ export interface NodeQuestions {
   readonly payloads: readonly Payload[];
   /** What people have made of the machine: asked once, when it is taken in. */
   readonly survey?: true;
-  readonly probes?: readonly ProbeQuestion[];
+  readonly probes?: readonly ProbeQuery[];
   /** Those of `texts` that contain secrets, at most one for each path. */
   readonly secretTexts?: readonly SecretTextQuestion[];
 }

@@ -8,19 +8,19 @@ export interface Probe {
   readonly script: string;
 }
 
-export interface ProbeQuestion {
+export interface ProbeQuery {
   readonly probe: Probe;
   /** Must not contain control characters. */
   readonly key: string;
 }
 
-export function probeKey({ probe, key }: ProbeQuestion): string {
+export function probeKey({ probe, key }: ProbeQuery): string {
   return `${probe.name} ${key}`;
 }
 
 export type ProbeAnswers = ReadonlyMap<string, readonly string[]>;
 
 /** The lines that the probe reported for this key. */
-export function answerTo(question: ProbeQuestion, facts: { readonly probes?: ProbeAnswers }): readonly string[] {
+export function answerTo(question: ProbeQuery, facts: { readonly probes?: ProbeAnswers }): readonly string[] {
   return facts.probes?.get(probeKey(question)) ?? [];
 }

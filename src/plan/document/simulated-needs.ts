@@ -6,7 +6,7 @@ import type { Declared } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { foldersAbove } from "../../resources/paths/unsafe-path.ts";
-import { putFolders } from "../../simulation/files/file-effects.ts";
+import { putDirectories } from "../../simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 
 /** A role, as far as it says what is on a machine. */
@@ -107,7 +107,7 @@ function assumeParents(node: MemoryNode, resources: readonly Declared[], among: 
     const nearest = foldersAbove(path).findLast((above) => declared.has(above));
     if (nearest === undefined || nearest === folderOf(path)) continue;
     if (node.files.get(nearest) === undefined) addTo(node.assumedDirectories, nearest, folderOf(path));
-    else putFolders(node, folderOf(path));
+    else putDirectories(node, folderOf(path));
   }
 }
 

@@ -9,13 +9,13 @@ import { inverse } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { LEAVING } from "./steps.ts";
 
-interface Undoing extends Pick<WayBack, "effects" | "keep"> {
+interface RollbackPlan extends Pick<WayBack, "effects" | "keep"> {
   /** Resources that nothing takes back, each with the reason: then the rest stays too, unless it is guarded. */
   readonly lasting: readonly { readonly resource: string; readonly why: string }[];
 }
 
-/** From what will be done and what was found, the way back to what was found. */
-function undoOf(steps: readonly Step[], facts: NodeFacts): Undoing {
+/** From what will be done and what was found, the operations that restore it. */
+function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
   const found: (RollbackStep & { readonly step: number })[] = [];
   const lasting = new Map<string, string>();
   for (const [step, { resource, effects, undo }] of [...steps.entries()].reverse()) {
@@ -67,14 +67,16 @@ export function planRollback(
   { unit, digest, earlier }: UndoPolicy,
 ): WayBack | null {
   const { effects, keep, lasting } = undoOf(steps, facts);
-  // Mended drift is not wanted back, nor is what was released.
+  // Neither repaired drift nor a resource that is no longer declared should come back.
   const isHeal = earlier?.result === "converged" && earlier.digest === digest;
   const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(LEAVING));
   const isGuarded = steps.some(({ confirm }) => confirm === true);
   if (effects.length === 0 || !(isWhole || isGuarded)) return null;
   const dead = unit.reversible ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
   return {
-    ...{ unit: unit.id, effects, keep },
+    unit: unit.id,
+    effects,
+    keep,
     afresh: earlier?.result !== "begun" && earlier?.result !== "differs",
     onFailure: isWhole && unit.onFailure === "rollback",
     guard: isGuarded ? { until: "confirm", waitMs: unit.confirmWaitMs } : dead,

@@ -35,7 +35,7 @@ function subjectOf({ record }: Declared): string {
   return resourceType(record.type).shownPath?.(record) ?? record.id;
 }
 
-export function historyQuestions(resource: Declared): NodeQuestions {
+export function historyQueries(resource: Declared): NodeQuestions {
   return secretRefsOf(resource).length === 0
     ? NO_QUESTIONS
     : { ...NO_QUESTIONS, texts: [historyPath(subjectOf(resource))] };
@@ -92,7 +92,7 @@ export function withSecretHistory(finding: Finding | null, resource: Declared, f
 }
 
 /** The write that notes the values which a resource is given. `siblings` that edit the same file share its history. */
-export function historyEffects(
+export function historyOperations(
   resource: Declared,
   siblings: readonly Declared[],
   facts: NodeFacts,

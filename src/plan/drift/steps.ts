@@ -11,7 +11,7 @@ import type { DriftEntry } from "./drift.ts";
 import { checksOf, mayLockOut, withConfigLoads } from "./lockout.ts";
 import { withPackageTransactions } from "./package-transactions.ts";
 import { blockedRoles, impossibleEdits, isGuarding, requirementsOf } from "./requirements.ts";
-import { historyEffects } from "./secret-history.ts";
+import { historyOperations } from "./secret-history.ts";
 
 /** Before the name of a role, in steps that let go of what it left. */
 export const LEAVING = "released:";
@@ -101,7 +101,7 @@ function stepsOf(
       ...action.effects,
       ...checksOf(action.effects),
       ...(index === actions.length - 1 && action.effects.length > 0
-        ? historyEffects(resource, role.resources, facts)
+        ? historyOperations(resource, role.resources, facts)
         : []),
     ],
     ...(role.independent === true ? { independent: true } : {}),

@@ -22,7 +22,7 @@ import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCommand } from "../validate-key.ts";
 import { COMMAND_DOCS } from "./command-docs.ts";
 import { commandStep, execute, scriptText } from "./command-script.ts";
-import { hasNewSecrets, recordUsedSecrets, usedSecretsQuestion } from "./used-secrets.ts";
+import { hasNewSecrets, recordUsedSecrets, usedSecretsQuery } from "./used-secrets.ts";
 
 const schema = z
   .strictObject({
@@ -106,7 +106,7 @@ export const command: ResourceType<CommandRecord> = {
       ...NO_QUESTIONS,
       paths: record.creates === undefined ? [] : [{ path: record.creates, hash: false, entries: false }],
       checks: check === null ? [] : [check],
-      probes: secretChecks(resource).map(usedSecretsQuestion),
+      probes: secretChecks(resource).map(usedSecretsQuery),
     };
   },
   observe: (resource, facts) => ({ has_run: hasRun(resource, facts) }),

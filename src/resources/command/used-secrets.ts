@@ -2,7 +2,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { CheckQuestion } from "../../model/node/node-question.ts";
-import type { ProbeQuestion } from "../../model/node/probe.ts";
+import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
@@ -23,7 +23,7 @@ const storeDigest = defineOperation<{ readonly key: string; readonly digest: str
   inverse: () => [],
 });
 
-export function usedSecretsQuestion({ key }: CheckQuestion): ProbeQuestion {
+export function usedSecretsQuery({ key }: CheckQuestion): ProbeQuery {
   return { probe: USED, key };
 }
 
@@ -32,5 +32,5 @@ export function recordUsedSecrets({ key, step }: CheckQuestion): NodeEffect {
 }
 
 export function hasNewSecrets(check: CheckQuestion, facts: NodeFacts): boolean {
-  return answerTo(usedSecretsQuestion(check), facts)[0] !== sha256Hex(check.step.run);
+  return answerTo(usedSecretsQuery(check), facts)[0] !== sha256Hex(check.step.run);
 }

@@ -14,7 +14,7 @@ import {
   compareRegularFile,
   generatedFile,
   observePath,
-  pathQuestions,
+  pathQueries,
   putRegularFile,
   REGULAR_FILE_REASONS,
   seedRegularFile,
@@ -131,7 +131,7 @@ export const cron: ResourceType<CronRecord> = {
   runs: ({ run, user, state }) =>
     run === undefined || state === "absent" ? [] : [{ step: "apply", text: run, as: user }],
   questions: (record) =>
-    mergeQuestions([pathQuestions(fileOf(record).path, { hash: true }), ...DAEMONS.map((path) => pathQuestions(path))]),
+    mergeQuestions([pathQueries(fileOf(record).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
   observe: ({ record }, facts) => observePath(fileOf(record).path, facts),
   compare: ({ record }, facts, context) => {
     const canRun = record.state === "absent" || context.earlierDrift || DAEMONS.some((path) => standsAt(path, facts));

@@ -1,7 +1,7 @@
 import { isWithin } from "../../kit/paths.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { ProbeQuestion } from "../../model/node/probe.ts";
+import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 import type { CompareContext, Declared, Finding } from "../contract.ts";
@@ -45,7 +45,7 @@ function attributesOf({ path, owner, group, mode, file_mode }: DirectoryContent)
   return { path, owner, group, directoryMode: mode, fileMode: file_mode ?? mode };
 }
 
-export function contentQuestions(record: DirectoryContent): readonly ProbeQuestion[] {
+export function contentQueries(record: DirectoryContent): readonly ProbeQuery[] {
   return [
     ...(record.purge ? [{ probe: ENTRIES, key: record.path }] : []),
     ...(record.recurse ? [{ probe: MISMATCHES, key: attributesKey(attributesOf(record)) }] : []),
@@ -98,7 +98,7 @@ function undeclaredNames(path: string, names: readonly string[], context: Compar
     .slice(0, MOST_ENTRIES);
 }
 
-export function contentEffects(record: DirectoryContent, { params }: Finding): readonly NodeEffect[] {
+export function contentOperations(record: DirectoryContent, { params }: Finding): readonly NodeEffect[] {
   const { purges = [], except } = params as {
     readonly purges?: readonly string[];
     readonly except?: readonly string[];

@@ -27,7 +27,7 @@ import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import type { DirectoryContent } from "./directory-content.ts";
-import { contentEffects, contentQuestions, describeContent, withContent } from "./directory-content.ts";
+import { contentOperations, contentQueries, describeContent, withContent } from "./directory-content.ts";
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
 import { parentOperations } from "./parent-operations.ts";
 
@@ -105,7 +105,7 @@ export const directory: ResourceType<DirectoryRecord> = {
   readsEarlier: ({ purge }) => purge === true,
   questions: (record) => ({
     ...NO_QUESTIONS,
-    probes: record.state === "absent" ? [] : contentQuestions(record),
+    probes: record.state === "absent" ? [] : contentQueries(record),
     paths: [{ path: record.path, hash: false, entries: record.state === "absent" }, ...folderQuestions(record.path)],
   }),
   observe: ({ record }, facts) => observe(record, facts),
@@ -268,5 +268,5 @@ function effects({ record }: Declared<DirectoryRecord>, finding: Finding, facts:
   const due =
     record.recurse && finding.verb === "install" ? { ...finding, params: { except: [], ...finding.params } } : finding;
   const parents = record.parents ? parentOperations(effective(record, facts), facts) : [];
-  return [...parents, own, ...contentEffects(record, due)];
+  return [...parents, own, ...contentOperations(record, due)];
 }

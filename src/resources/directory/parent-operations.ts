@@ -2,9 +2,9 @@ import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
-import { renderEffect } from "../../shell/operations/index.ts";
+import { renderOperation } from "../../shell/operations/index.ts";
 import { quote } from "../../shell/text.ts";
-import { makeDirectory, removeDirectory } from "../../simulation/files/file-effects.ts";
+import { makeDirectory, removeDirectory } from "../../simulation/files/file-operations.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { standsAt } from "../paths/path-comparison.ts";
 import { foldersAbove } from "../paths/unsafe-path.ts";
@@ -24,7 +24,8 @@ export function parentOperations(child: OwnedPath, facts: NodeFacts): readonly N
 
 /** An earlier step may have created the directory since the node was read, and then decides its attributes. */
 const makeParent = defineOperation<OwnedPath & Parent>("make-parent", {
-  shell: (parent) => `[ ! -d ${quote(parent.path)} ] || return 0\n${renderEffect({ do: "make-directory", ...parent })}`,
+  shell: (parent) =>
+    `[ ! -d ${quote(parent.path)} ] || return 0\n${renderOperation({ do: "make-directory", ...parent })}`,
   functions: [FILE_FUNCTIONS],
   simulate: (node, parent) =>
     node.files.follow(parent.path)?.type === "directory"
@@ -35,7 +36,7 @@ const makeParent = defineOperation<OwnedPath & Parent>("make-parent", {
 
 const removeEmptyParent = defineOperation<Parent>("remove-empty-parent", {
   shell: ({ path }) => `[ -n "$(find ${quote(path)} -maxdepth 0 -type d -empty 2>/dev/null)" ] || return 0
-${renderEffect({ do: "remove-directory", path })}`,
+${renderOperation({ do: "remove-directory", path })}`,
   functions: [FILE_FUNCTIONS],
   simulate: (node, { path }) => (node.files.isEmpty(path) ? removeDirectory(node, path) : null),
   inverse: () => [],

@@ -6,7 +6,7 @@ import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { defineOperation, restoreDirectory, restoreFile } from "../../shell/operations/contract.ts";
 import { words } from "../../shell/text.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
-import { removeDirectory, writeFile } from "../../simulation/files/file-effects.ts";
+import { removeDirectory, writeFile } from "../../simulation/files/file-operations.ts";
 import asOwner from "../paths/as-owner.sh";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { foldersAbove } from "../paths/unsafe-path.ts";

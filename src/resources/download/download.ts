@@ -2,7 +2,7 @@ import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { ProbeQuestion } from "../../model/node/probe.ts";
+import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { absolutePath, account, boolean, mode, sha256 } from "../../model/scalar.ts";
 import { putUnread } from "../../simulation/from-report.ts";
@@ -21,7 +21,7 @@ import {
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { differingStated, standsAt } from "../paths/path-comparison.ts";
 import { error, pathProblems } from "../paths/path-problems.ts";
-import { compareRegularFile, observePath, pathQuestions, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
+import { compareRegularFile, observePath, pathQueries, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
 import { onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -119,8 +119,8 @@ export const download: ResourceType<DownloadRecord> = {
   stands: ({ record }, facts) => (record.unpack ? answers(record, facts).length > 0 : standsAt(record.path, facts)),
   removal: ({ path, unpack, state }) => (state === "absent" ? null : { path, unpack: String(unpack), state: "absent" }),
   questions: (record) => ({
-    ...pathQuestions(record.path, { hash: true }),
-    probes: record.unpack ? [question(record)] : [],
+    ...pathQueries(record.path, { hash: true }),
+    probes: record.unpack ? [query(record)] : [],
   }),
   observe: ({ record }, facts) => observePath(record.path, facts),
   compare: ({ record }, facts, context) => {
@@ -130,10 +130,10 @@ export const download: ResourceType<DownloadRecord> = {
       : compareRegularFile({ ...fileOf(record), content }, facts, context);
     return onSafePath(record.path, facts, context, finding);
   },
-  actions: ({ record }, finding, facts) => singleAction(finding.verb, effects(record, keptFiles(finding), facts)),
+  actions: ({ record }, finding, facts) => singleAction(finding.verb, operations(record, keptFiles(finding), facts)),
   describe: ({ url, sha256: sum }, { verb }) => (verb === "write" ? `${url} sha256:${sum}` : ""),
   seed: (node, record, isLeaving) => {
-    if (isLeaving && record.unpack) node.values.set(question(record).key, "unknown");
+    if (isLeaving && record.unpack) node.values.set(query(record).key, "unknown");
     else if (isLeaving) putUnread(node, record.path);
   },
 };
@@ -146,12 +146,12 @@ function placeOf({ path, id }: DownloadRecord): Unpacked {
   return { path, key: sha256Hex(`${path}\n${id}`).slice(0, 24) };
 }
 
-function question(record: DownloadRecord): ProbeQuestion {
+function query(record: DownloadRecord): ProbeQuery {
   return { probe: UNPACKED, key: unpackedKey(placeOf(record)) };
 }
 
 function answers(record: DownloadRecord, facts: NodeFacts): readonly string[] {
-  return answerTo(question(record), facts);
+  return answerTo(query(record), facts);
 }
 
 function versionOf(record: DownloadRecord): string {
@@ -176,7 +176,7 @@ function compareArchive(record: DownloadRecord, facts: NodeFacts, context: Compa
   return reasons.length === 0 ? null : drifted("write", reasons);
 }
 
-function effects(record: DownloadRecord, kept: readonly string[], facts: NodeFacts): readonly NodeEffect[] {
+function operations(record: DownloadRecord, kept: readonly string[], facts: NodeFacts): readonly NodeEffect[] {
   const { path, unpack, state } = record;
   if (state === "absent") return [unpack ? removeUnpacked({ ...placeOf(record), kept }) : { do: "remove-file", path }];
   const remote = { url: record.url ?? "", sha256: record.sha256 ?? "" };

@@ -23,7 +23,7 @@ import {
   PATH_OBSTACLES,
 } from "../paths/path-docs.ts";
 import { pathProblems } from "../paths/path-problems.ts";
-import { observePath, pathQuestions } from "../paths/regular-file.ts";
+import { observePath, pathQueries } from "../paths/regular-file.ts";
 import { onSafePath } from "../paths/unsafe-path.ts";
 import type { ReasonDoc, VerbDoc } from "../resource-docs.ts";
 import { singleAction } from "../single-action.ts";
@@ -221,7 +221,7 @@ export function fileEditor<R extends EditRecord>(
       const found = editOf(resource, facts);
       return spliced(resource.record.path, "reason" in found ? [] : found, facts);
     },
-    questions: ({ path }) => ({ ...pathQuestions(path), texts: [path] }),
+    questions: ({ path }) => ({ ...pathQueries(path), texts: [path] }),
     observe: ({ record }, facts) => observePath(record.path, facts),
     compare: (resource, facts, context) =>
       onSafePath(
@@ -230,7 +230,8 @@ export function fileEditor<R extends EditRecord>(
         context,
         compareEdit(resource.record, editOf(resource, facts), facts, context),
       ),
-    actions: (resource, { verb }, facts) => singleAction(verb, editEffects(resource, editOf(resource, facts), facts)),
+    actions: (resource, { verb }, facts) =>
+      singleAction(verb, editOperations(resource, editOf(resource, facts), facts)),
   };
 }
 
@@ -279,7 +280,7 @@ function followsRemoval(path: string, { siblings, changingIds }: CompareContext)
   );
 }
 
-function editEffects({ record, marked }: Declared<EditRecord>, edit: Edit, facts: NodeFacts): readonly NodeEffect[] {
+function editOperations({ record, marked }: Declared<EditRecord>, edit: Edit, facts: NodeFacts): readonly NodeEffect[] {
   const { path, create, validate } = record;
   if ("reason" in edit)
     return [refuseEdit({ detail: [`${edit.reason} in ${path}`, ...edit.at.map((at) => `line ${at + 1}`)].join(", ") })];

@@ -33,6 +33,6 @@ export function compareAttributes(
   return drifted((owner ?? group) === undefined ? "chmod" : "chown", reasons, { mode, owner, group });
 }
 
-export function attributeEffects({ path, mode, owner, group }: AttributesRecord): readonly NodeEffect[] {
+export function attributeOperations({ path, mode, owner, group }: AttributesRecord): readonly NodeEffect[] {
   return [setAttributes({ path, owner, group, fileMode: mode })];
 }

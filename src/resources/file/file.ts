@@ -25,7 +25,7 @@ import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCandidate, validationRuns } from "../validate-key.ts";
-import { attributeEffects, compareAttributes, isAttributesOnly } from "./file-attributes.ts";
+import { attributeOperations, compareAttributes, isAttributesOnly } from "./file-attributes.ts";
 import { FILE_DOCS } from "./file-docs.ts";
 import { fileProblems } from "./file-problems.ts";
 
@@ -113,7 +113,7 @@ export const file: ResourceType<FileRecord> = {
     singleAction(
       finding.verb,
       isAttributesOnly(record)
-        ? attributeEffects(record)
+        ? attributeOperations(record)
         : fileEffects(withAttributeDefaults(record, "0644"), content, finding, facts),
     ),
 };

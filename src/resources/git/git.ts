@@ -1,14 +1,14 @@
 import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { ProbeQuestion } from "../../model/node/probe.ts";
+import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { absolutePath, account } from "../../model/scalar.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { words } from "../../shell/text.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
-import { putFolders } from "../../simulation/files/file-effects.ts";
+import { putDirectories } from "../../simulation/files/file-operations.ts";
 import { commonKeys, hasNoPassword, presence, withDefaultId } from "../common-keys.ts";
 import type { CompareContext, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
@@ -27,7 +27,7 @@ import { differingStated } from "../paths/path-comparison.ts";
 import { EXISTS_REASON, MISSING_REASON, NOT_OBSERVED, PATH_OBSTACLES } from "../paths/path-docs.ts";
 import { pathOwner } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
-import { observePath, pathQuestions } from "../paths/regular-file.ts";
+import { observePath, pathQueries } from "../paths/regular-file.ts";
 import { removeTree } from "../paths/tree-operations.ts";
 import { onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
@@ -77,7 +77,7 @@ const CHECKOUTS = defineProbe({
   },
 });
 
-function question({ path, state }: Pick<GitRecord, "path" | "state">): ProbeQuestion {
+function query({ path, state }: Pick<GitRecord, "path" | "state">): ProbeQuery {
   return { probe: CHECKOUTS, key: `${state === "absent" ? "normal" : "no"} ${path}` };
 }
 
@@ -85,7 +85,7 @@ function checkoutOf(
   record: Pick<GitRecord, "path" | "state">,
   facts: NodeFacts,
 ): TreeChanges & { readonly commit: string | undefined } {
-  const lines = answerTo(question(record), facts);
+  const lines = answerTo(query(record), facts);
   return {
     commit: lines.find((line) => line.startsWith(HEAD_LINE))?.slice(HEAD_LINE.length, 80),
     notExecutable: lines
@@ -177,7 +177,7 @@ export const git: ResourceType<GitRecord> = {
   claims: ({ path }) => [`checkout:${path}`],
   stands: ({ record }, facts) => checkoutOf(record, facts).commit !== undefined,
   removal: pathOwner.removal,
-  questions: (record) => ({ ...pathQuestions(record.path), probes: [question(record)] }),
+  questions: (record) => ({ ...pathQueries(record.path), probes: [query(record)] }),
   observe: ({ record }, facts) => {
     const { commit } = checkoutOf(record, facts);
     return commit === undefined ? null : { ...observePath(record.path, facts), commit };
@@ -203,7 +203,7 @@ export const git: ResourceType<GitRecord> = {
     verb === "write" ? `${repo} at ${commit}` : "with its local commits and stashes",
   seed: (node, { path }, isLeaving) => {
     if (!isLeaving) return;
-    putFolders(node, path);
+    putDirectories(node, path);
     node.values.set(`git ${path}`, "unknown");
   },
 };

@@ -5,7 +5,7 @@ import { absolutePath, boolean } from "../../model/scalar.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation, restoreFile } from "../../shell/operations/contract.ts";
 import { words } from "../../shell/text.ts";
-import { putFolders, putLink } from "../../simulation/files/file-effects.ts";
+import { putDirectories, putLink } from "../../simulation/files/file-operations.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, presence, singleLine, withDefaultId } from "../common-keys.ts";
 import type { CompareContext, Finding, ResourceType } from "../contract.ts";
@@ -21,7 +21,7 @@ import {
 } from "../paths/path-docs.ts";
 import { pathOwner } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
-import { observePath, pathQuestions } from "../paths/regular-file.ts";
+import { observePath, pathQueries } from "../paths/regular-file.ts";
 import { onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -79,7 +79,7 @@ export const link: ResourceType<LinkRecord> = {
   problems: ({ record }) => [...pathProblems(record.path), ...requiredWhenPresent(record, "target")],
   ...pathOwner,
   agrees: (one, other) => agreeExceptFor(one, other, "force"),
-  questions: ({ path }) => pathQuestions(path),
+  questions: ({ path }) => pathQueries(path),
   observe: ({ record }, facts) => observePath(record.path, facts),
   compare: ({ record }, facts, context) => onSafePath(record.path, facts, context, compare(record, facts, context)),
   actions: ({ record: { path, target = "" } }, { verb }) =>
@@ -87,7 +87,7 @@ export const link: ResourceType<LinkRecord> = {
   describe: ({ target }, { verb }) => (verb === "write" ? `→ ${target}` : ""),
   seed: (node, { path }, isLeaving) => {
     if (!isLeaving) return;
-    putFolders(node, folderOf(path));
+    putDirectories(node, folderOf(path));
     putLink(node, path, "/unknown");
   },
   replay: replayPath,

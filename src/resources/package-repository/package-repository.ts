@@ -19,7 +19,7 @@ import {
   compareRegularFile,
   generatedFile,
   observePath,
-  pathQuestions,
+  pathQueries,
   putRegularFile,
   REGULAR_FILE_REASONS,
   seedRegularFile,
@@ -191,7 +191,7 @@ export const packageRepository: ResourceType<RepositoryRecord> = {
   stands: ({ record }, facts) => standsAt(definitionPath(record), facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   questions: (record) =>
-    mergeQuestions(Object.values(pathsOf(record)).map((path) => pathQuestions(path, { hash: true }))),
+    mergeQuestions(Object.values(pathsOf(record)).map((path) => pathQueries(path, { hash: true }))),
   observe: ({ record }, facts) => observePath(definitionPath(record), facts) ?? observePath(pathsOf(record).apt, facts),
   compare,
   actions: (resource, { verb }, facts) => {

@@ -5,7 +5,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { textContent } from "../../model/text-content.ts";
-import { putFolders } from "../../simulation/files/file-effects.ts";
+import { putDirectories } from "../../simulation/files/file-operations.ts";
 import { putUnread } from "../../simulation/from-report.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 import type { CompareContext, Finding, Observed } from "../contract.ts";
@@ -36,7 +36,7 @@ export function generatedFile(path: string, text: string | null): RegularFile {
 }
 
 /** Asks for a path and for the directories that lead to it. */
-export function pathQuestions(
+export function pathQueries(
   path: string,
   wanted: { readonly hash?: boolean; readonly entries?: boolean } = {},
 ): NodeQuestions {
@@ -71,7 +71,7 @@ export function putRegularFile({ path, content, mode, owner, group }: RegularFil
 
 export function seedRegularFile(node: MemoryNode, path: string, isLeaving: boolean): void {
   if (isLeaving) putUnread(node, path);
-  else putFolders(node, folderOf(path));
+  else putDirectories(node, folderOf(path));
 }
 
 export const REGULAR_FILE_REASONS: readonly ReasonDoc[] = [

@@ -3,7 +3,7 @@ import { isWithin } from "../../kit/paths.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote, words } from "../../shell/text.ts";
-import { adoptAssumed } from "../../simulation/files/file-effects.ts";
+import { adoptAssumed } from "../../simulation/files/file-operations.ts";
 import type { Entry } from "../../simulation/files/file-tree.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 import script from "./trees.sh";

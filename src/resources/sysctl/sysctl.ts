@@ -14,7 +14,7 @@ import type { RegularFile } from "../paths/regular-file.ts";
 import {
   compareRegularFile,
   generatedFile,
-  pathQuestions,
+  pathQueries,
   putRegularFile,
   REGULAR_FILE_REASONS,
   seedRegularFile,
@@ -129,7 +129,7 @@ export const sysctl: ResourceType<SysctlRecord> = {
   stands: ({ record }, facts) => standsAt(fileOf(record).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   questions: (record) => ({
-    ...pathQuestions(fileOf(record).path, { hash: true }),
+    ...pathQueries(fileOf(record).path, { hash: true }),
     probes: coupledPaths(procPath(record)).map((key) => ({ probe: LIVE, key })),
   }),
   observe: ({ record }, facts) => ({

@@ -38,7 +38,7 @@ if [ "$found" != - ]; then
   exit
 fi
 [ "$image_count" != 0 ] || exit 0
-rc_ct_trouble "$name"
+rc_ct_obstacles "$name"
 echo "${said#*
 }"
 lost=$(rc_ct_lost "$name")

@@ -56,7 +56,7 @@ function ownDirectory(record: KeyHolder, path: string): readonly string[] {
   return folderOf(path).startsWith(`${defaultHome(record)}/`) ? [folderOf(path)] : [];
 }
 
-export function keyEffects(
+export function keyOperations(
   record: KeyHolder,
   account: Account | null,
   login: Login,

@@ -1,7 +1,7 @@
 import { namePattern } from "../../kit/name-pattern.ts";
 import { type Account, keysIn } from "../../model/node/accounts.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import type { Probe, ProbeQuestion } from "../../model/node/probe.ts";
+import type { Probe, ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import script from "./login.sh";
 
@@ -30,7 +30,7 @@ export interface Login {
   is(setting: string, value: string): boolean;
 }
 
-export function loginQuestion({ name, uid, home }: Named): ProbeQuestion {
+export function loginQuery({ name, uid, home }: Named): ProbeQuery {
   return { probe: LOGIN, key: `${name}:${uid ?? ""}:${home ?? ""}` };
 }
 
@@ -44,7 +44,7 @@ export function defaultKeyFile(account: Named): string {
 
 /** Assumes the default key file where sshd gave no answer. */
 export function loginOf(account: Named, facts: NodeFacts): Login {
-  const lines = answerTo(loginQuestion(account), facts);
+  const lines = answerTo(loginQuery(account), facts);
   const values = (setting: string): string[] =>
     lines.flatMap((line) => (line.startsWith(`${setting} `) ? line.slice(setting.length + 1) : []));
   const read = (path: string): KeyFile => {

@@ -12,9 +12,9 @@ import type { CompareContext, Declared, Finding, Observed, Problem, ResourceType
 import { agreeExceptFor } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
-import { differingKeyFiles, isSameSet, keyEffects, keyObstacle } from "./authorized-keys.ts";
+import { differingKeyFiles, isSameSet, keyObstacle, keyOperations } from "./authorized-keys.ts";
 import type { Login } from "./login.ts";
-import { defaultHome, defaultKeyFile, loginOf, loginQuestion, otherCredentials, refusals } from "./login.ts";
+import { defaultHome, defaultKeyFile, loginOf, loginQuery, otherCredentials, refusals } from "./login.ts";
 import { USER_DOCS } from "./user-docs.ts";
 
 export interface UserRecord {
@@ -140,7 +140,7 @@ function questions(record: UserRecord): NodeQuestions {
     ...NO_QUESTIONS,
     texts: [...ACCOUNT_FILES, file],
     paths: [defaultHome(record), folderOf(file), file].map((path) => ({ path, hash: false, entries: false })),
-    probes: [loginQuestion(record)],
+    probes: [loginQuery(record)],
   };
 }
 
@@ -279,7 +279,7 @@ function effects({ record }: Declared<UserRecord>, finding: Finding, facts: Node
   };
   return [
     ...(finding.reasons.some((reason) => ACCOUNT_REASONS.includes(reason)) ? [setAccount] : []),
-    ...keyEffects(record, accountOf(name, facts) ?? null, login, facts),
+    ...keyOperations(record, accountOf(name, facts) ?? null, login, facts),
   ];
 }
 

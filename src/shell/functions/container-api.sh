@@ -1,6 +1,6 @@
 # Recreates a container through docker's API, because no command line can state every setting.
-rc_ct_swapped() { printf %s "${1%%"$2"*}$3${1#*"$2"}"; }
-rc_ct_speaks() {
+rc_ct_replace_text() { printf %s "${1%%"$2"*}$3${1#*"$2"}"; }
+rc_ct_read_api_version() {
   rc_ct_said=$(rc_ct version -f '{{.Client.APIVersion}} {{.Client.DefaultAPIVersion}}') || return 1
   rc_ct_api=${rc_ct_said% *} rc_ct_knows=${rc_ct_said#* }
   rc_ct_knows=${rc_ct_knows#1.} rc_ct_late='' rc_ct_mac=''
@@ -62,9 +62,9 @@ rc_ct_store_definition() {
   {
     IFS= read -r rc_ct_set
     read -r rc_ct_as
-    rc_ct_host=$(rc_ct_swapped "$rc_ct_host" "\"Binds\":$rc_ct_binds" "\"Binds\":$rc_ct_as")
+    rc_ct_host=$(rc_ct_replace_text "$rc_ct_host" "\"Binds\":$rc_ct_binds" "\"Binds\":$rc_ct_as")
     read -r rc_ct_as
-    [ -z "$rc_ct_as" ] || rc_ct_host=$(rc_ct_swapped "$rc_ct_host" "\"Mounts\":$rc_ct_mounts" "\"Mounts\":$rc_ct_as")
+    [ -z "$rc_ct_as" ] || rc_ct_host=$(rc_ct_replace_text "$rc_ct_host" "\"Mounts\":$rc_ct_mounts" "\"Mounts\":$rc_ct_as")
     while read -r rc_ct_net rc_ct_end; do
       rc_ct_keep_mac "$1"
       if [ "$rc_ct_net" = "$rc_ct_first" ]; then rc_ct_ends="\"$rc_ct_net\":$rc_ct_end" rc_ct_end=-; fi
@@ -83,10 +83,10 @@ RC_ALL
 
 # DIRECTORY NAME IMAGE
 rc_ct_create() {
-  rc_ct_speaks || return 1
+  rc_ct_read_api_version || return 1
   (
     umask 077
-    rc_ct_swapped "$(cat -- "$1/request")" '"Image":"IMAGE"' "\"Image\":\"$3\"" >"$1/body"
+    rc_ct_replace_text "$(cat -- "$1/request")" '"Image":"IMAGE"' "\"Image\":\"$3\"" >"$1/body"
   ) && rc_ct_post "/containers/create?name=$2" "$1/body" || return 1
   rc_ct_id=${rc_ct_said#*'"Id":"'}
   rc_ct_id=${rc_ct_id%"${rc_ct_id#????????????}"}

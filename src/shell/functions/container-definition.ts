@@ -31,7 +31,7 @@ const ownHealth = (name: string) =>
  */
 export const DEFINITION_FUNCTIONS = `${apiFunctions}
 rc_ct_define() {
-rc_ct_speaks || return 1
+rc_ct_read_api_version || return 1
 rc_ct_read_host "$1" || return 1
 [ "$rc_ct_knows" -lt 44 ] || rc_ct_late='${broughtHealth("StartInterval")}'
 rc_ct_brought=$(rc_ct image inspect -f '{{range $i, $at := .RepoDigests}}{{if eq $i 0}}{{$at}}{{end}}{{end}}{{println}}{{with .Config}}{{range .Env}}{{json (print "Env " .)}} {{end -}}

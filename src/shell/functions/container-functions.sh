@@ -11,7 +11,7 @@ $rc_ct_all
 RC_ALL
 }
 
-rc_ct_trouble() {
+rc_ct_obstacles() {
   rc_ct_long=$(rc_ct_ask "$1" '{{.ID}} {{if not (eq .State.Status "running" "restarting")}}is {{.State.Status}}: start it first{{else if .HostConfig.AutoRemove -}}
 was started with --rm, so that docker removes it when it stops: make it again without{{end}}')
   [ -z "${rc_ct_long#* }" ] || echo "$1 ${rc_ct_long#* }"

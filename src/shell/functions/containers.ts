@@ -6,7 +6,7 @@ import retiredContainer from "./retired-container.sh";
  * What effects and questions about a container share. `rc_ct_look NAME` sets `rc_ct_own`, `rc_ct_new` and `rc_ct_bak` to the short ids of
  * `NAME`, `NAME.new` and `NAME.bak`, empty where there is none. A daemon that does not answer is a failure and never "none".
  *
- * `rc_ct_trouble NAME`, after that, prints why nobody can replace the container without a loss, `rc_ct_lost ID` the files that lie outside of its volumes:
+ * `rc_ct_obstacles NAME`, after that, prints why nobody can replace the container without a loss, `rc_ct_lost ID` the files that lie outside of its volumes:
  * not the scratch files that every program leaves.
  */
 export const CONTAINER_FUNCTIONS = containerFunctionsScript;

@@ -11,7 +11,7 @@ rc_my_in_the_way() {
   return 0
 }
 
-rc_my_fixed() {
+rc_my_is_immutable() {
   rc_my_flags=$(lsattr -d "$1" 2>/dev/null) || return 1
   case ${rc_my_flags%% *} in *[ia]*) return 0 ;; esac
   return 1
@@ -43,10 +43,10 @@ rc_my_full() {
   return 1
 }
 
-rc_my_blame() {
-  if rc_my_fixed "$1"; then
+rc_my_explain_write_failure() {
+  if rc_my_is_immutable "$1"; then
     rc_fail immutable "$1 may not be changed (chattr)"
-  elif rc_my_fixed "$2"; then
+  elif rc_my_is_immutable "$2"; then
     rc_fail immutable "$2 may not be changed (chattr)"
   elif rc_my_read_only "$1" || rc_my_read_only "$2"; then
     rc_fail read-only "the file system of $1 is mounted read-only"
@@ -81,7 +81,7 @@ rc_my_at() {
   rc_my_left=$?
   cd /
   [ "$rc_my_left" != 0 ] || return 0
-  [ -n "$rc_code" ] || rc_my_blame "$rc_my_folder" "$1" "$rc_my_size" "$rc_my_why"
+  [ -n "$rc_code" ] || rc_my_explain_write_failure "$rc_my_folder" "$1" "$rc_my_size" "$rc_my_why"
   return 1
 }
 
@@ -117,7 +117,7 @@ rc_my_make() {
   fi
   [ -d "$rc_my_name" ] || { mkdir -m 700 "$rc_my_name" && rc_bare "$rc_my_name"; } || return 1
   cd -P "$rc_my_name" || return 1
-  [ -z "$rc_my_shared" ] || rc_my_harmless "$@" || return 1
+  [ -z "$rc_my_shared" ] || rc_my_check_shared_directory "$@" || return 1
   [ "$5" != drop ] || setfacl -b . || {
     rc_fail write-failed "only setfacl removes the ACL of $1: install the package acl"
     return 1
@@ -125,7 +125,7 @@ rc_my_make() {
   rc_my_own . "$2" "$3" && chmod "0$4" . && sync . ..
 }
 
-rc_my_harmless() {
+rc_my_check_shared_directory() {
   rc_my_seen=$(stat -c '%d:%i %u' . ..) || return 1
   case "$rc_my_seen " in *"
 $rc_my_here "*) ;; *)

@@ -1,6 +1,6 @@
 rc_my_enter() {
   rc_my_way=$1 rc_my_hops=0
-  until rc_my_judge "$rc_my_way"; do
+  until rc_my_check_path "$rc_my_way"; do
     [ -n "$rc_my_link" ] && [ "$rc_my_hops" -lt 9 ] || {
       cd /
       [ -n "$rc_code" ] || rc_fail unsafe-path "$1: too many links"
@@ -10,7 +10,7 @@ rc_my_enter() {
   done
 }
 
-rc_my_judge() {
+rc_my_check_path() {
   rc_my_rest=${1#/} rc_my_part='' rc_my_up=. rc_my_link='' rc_my_who='' rc_my_shared=''
   cd -P "$1" 2>/dev/null || {
     rc_fail parent-missing "$1 does not exist or is not a directory; declare it above"
@@ -23,10 +23,10 @@ rc_my_judge() {
     case $rc_my_rest in */*) rc_my_rest=${rc_my_rest#*/} ;; *) rc_my_rest='' ;; esac
   done
   rc_my_names=$#
-  rc_my_climb "$@"
+  rc_my_check_ancestors "$@"
 }
 
-rc_my_climb() {
+rc_my_check_ancestors() {
   rc_my_named='' rc_my_real='' rc_my_count=$#
   while [ "$rc_my_count" -gt 0 ]; do
     set -- "$@" "$rc_my_up"

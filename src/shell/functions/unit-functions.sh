@@ -39,7 +39,7 @@ rc_my_unit_log() {
   { rc_my_journal "_SYSTEMD_UNIT=$1" + "_SYSTEMD_USER_UNIT=$1" || rc_my_journal -p notice -u "$1"; } | tail -c "$rc_words_kept"
 }
 
-rc_my_blame_unit() {
+rc_my_explain_unit_failure() {
   case $(rc_my_ask show -p LoadState -- "$1" 2>/dev/null) in
     LoadState=masked) rc_fail unit-masked "$1 is masked" ;;
     *) rc_fail unit-failed "$(rc_my_unit_log "$1")" ;;
@@ -47,17 +47,17 @@ rc_my_blame_unit() {
   return 1
 }
 
-rc_my_forgive() { rc_my_manager "$1" && { rc_my_ask reset-failed -- "$2" >/dev/null 2>&1 || :; }; }
+rc_my_reset_failed() { rc_my_manager "$1" && { rc_my_ask reset-failed -- "$2" >/dev/null 2>&1 || :; }; }
 rc_my_run() {
-  rc_my_forgive "$1" "$3" || return 1
-  rc_my_systemctl "${rc_again:-$2}" -- "$3" || rc_my_blame_unit "$3"
+  rc_my_reset_failed "$1" "$3" || return 1
+  rc_my_systemctl "${rc_again:-$2}" -- "$3" || rc_my_explain_unit_failure "$3"
 }
 
 rc_my_stop() {
   rc_my_manager "$1" || return 1
   rc_my_systemctl stop -- "$2" && return 0
   case $(rc_my_ask show -p ActiveState -- "$2" 2>/dev/null) in ActiveState=inactive | ActiveState=failed) return 0 ;; esac
-  rc_my_blame_unit "$2"
+  rc_my_explain_unit_failure "$2"
 }
 
 rc_my_has_file() { [ -f "/etc/systemd/system/$1" ] && [ ! -L "/etc/systemd/system/$1" ]; }
@@ -78,7 +78,7 @@ rc_my_enable() {
   [ ! -L "/etc/systemd/system/$rc_my_id" ] || rc_my_again=enable
   rc_my_systemctl "$rc_my_again" -- "$rc_my_id" && return 0
   rc_my_ask daemon-reload
-  rc_my_blame_unit "$rc_my_id"
+  rc_my_explain_unit_failure "$rc_my_id"
 }
 
 rc_my_disable() {
@@ -88,11 +88,11 @@ rc_my_disable() {
   if ! rc_my_systemctl disable -- "$rc_my_id"; then
     rc_my_file=$(rc_my_ask show -p FragmentPath -- "$rc_my_id" 2>/dev/null)
     case $rc_my_file in FragmentPath=*) [ -e "${rc_my_file#*=}" ] || return 0 ;; esac
-    rc_my_blame_unit "$rc_my_id"
+    rc_my_explain_unit_failure "$rc_my_id"
     return 1
   fi
   case $(rc_my_ask is-enabled -- "$rc_my_id" 2>/dev/null) in enabled-runtime) ;; *) return 0 ;; esac
-  rc_my_systemctl disable --runtime -- "$rc_my_id" || rc_my_blame_unit "$rc_my_id"
+  rc_my_systemctl disable --runtime -- "$rc_my_id" || rc_my_explain_unit_failure "$rc_my_id"
 }
 
 rc_my_reload() {

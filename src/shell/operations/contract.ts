@@ -1,6 +1,6 @@
 import type { NodeEffect, UndoEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { EffectResult, MemoryNode } from "../../simulation/memory-node.ts";
+import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 
 /**
  * The order of a rollback. It is not the reverse of the change: a service that restarts before its old file is back
@@ -36,7 +36,7 @@ export interface Operation<Input> {
   /** Shell functions that the body calls. Each text is sent once per script. */
   readonly functions?: readonly string[];
   /** Does the same to a simulated node, from which plans are computed. Null means success. */
-  readonly simulate: (node: MemoryNode, input: Input) => EffectResult;
+  readonly simulate: (node: MemoryNode, input: Input) => OperationResult;
   /** `facts` describe the node before the change. The plan's statement about rollback comes from this too. */
   readonly inverse: (input: Input, facts: NodeFacts) => Inverse;
   /** The files that it replaces or removes. systemd, sshd and firewalls are reloaded when theirs are among them. */

@@ -1,5 +1,5 @@
 import * as simulatedCommands from "../../simulation/commands.ts";
-import * as simulatedFiles from "../../simulation/files/file-effects.ts";
+import * as simulatedFiles from "../../simulation/files/file-operations.ts";
 import type { EffectBlock } from "../block.ts";
 import { FILE_FUNCTIONS } from "../functions/files.ts";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";

@@ -1,6 +1,6 @@
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { EffectResult, MemoryNode } from "../../simulation/memory-node.ts";
+import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 import { contentFunctions } from "../functions/write-file.ts";
 import { ACCESS_CONFIG_OPERATIONS } from "./access-config.ts";
 import { ACCOUNT_OPERATIONS } from "./accounts.ts";
@@ -30,19 +30,19 @@ function inputOf(effect: NodeEffect): object {
   return effect.do === "own" ? effect.input : effect;
 }
 
-/** The body of a shell function. {@link effectFunctions} must come before it. */
-export function renderEffect(effect: NodeEffect): string {
+/** The body of a shell function. {@link operationFunctions} must come before it. */
+export function renderOperation(effect: NodeEffect): string {
   return operationOf(effect).shell(inputOf(effect));
 }
 
 /** The shell functions that these operations call, once each. */
-export function effectFunctions(effects: readonly NodeEffect[]): string {
+export function operationFunctions(effects: readonly NodeEffect[]): string {
   const functions = effects.flatMap((effect) => operationOf(effect).functions ?? []);
   return [...new Set([...functions, ...contentFunctions(effects)])].join("\n");
 }
 
 /** Applies an operation to a simulated node. */
-export function perform(node: MemoryNode, effect: NodeEffect): EffectResult {
+export function perform(node: MemoryNode, effect: NodeEffect): OperationResult {
   node.nowMs += 1;
   const result = operationOf(effect).simulate(node, inputOf(effect));
   if (result === null) node.journal?.push({ atMs: node.nowMs, effect });

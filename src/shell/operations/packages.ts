@@ -1,7 +1,7 @@
 import type { PackageChange } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
-import * as simulatedFiles from "../../simulation/files/file-effects.ts";
+import * as simulatedFiles from "../../simulation/files/file-operations.ts";
 import * as simulatedPackages from "../../simulation/packages/packages.ts";
 import type { EffectBlock } from "../block.ts";
 import { PACKAGE_FUNCTIONS, packageWords } from "../functions/packages.ts";

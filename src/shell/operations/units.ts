@@ -3,7 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { UnitName } from "../../model/node/node-question.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import * as simulatedCommands from "../../simulation/commands.ts";
-import * as simulatedUnits from "../../simulation/units/unit-effects.ts";
+import * as simulatedUnits from "../../simulation/units/unit-operations.ts";
 import type { EffectBlock } from "../block.ts";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { UNIT_FUNCTIONS } from "../functions/units.ts";
@@ -20,7 +20,7 @@ interface OnUnit {
 const startUnit = ({ unit, forgiven = false }: OnUnit & { readonly forgiven?: boolean }): string =>
   forgiven
     ? `rc_my_manager ${who(unit)} || return 1
-rc_my_systemctl start -- ${quote(unit.name)} || rc_my_blame_unit ${quote(unit.name)}`
+rc_my_systemctl start -- ${quote(unit.name)} || rc_my_explain_unit_failure ${quote(unit.name)}`
     : `rc_my_run ${who(unit)} start ${quote(unit.name)}`;
 
 const restartUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} restart ${quote(unit.name)}`;

@@ -22,7 +22,7 @@ case "$rc_ct_old" in "$rc_ct_own" | "$rc_ct_bak") return 0 ;; esac
 rm -f -- "$rc_up_folder/stopped"
 fi
 [ -n "$rc_ct_own" ] || { rc_fail not-replaceable "there is no container ${name}"; return 1; }
-rc_ct_said=$(rc_ct_trouble ${name} | paste -s -d ';')
+rc_ct_said=$(rc_ct_obstacles ${name} | paste -s -d ';')
 [ -z "$rc_ct_said" ] || { rc_fail not-replaceable "$rc_ct_said"; return 1; }
 ${configs.map((path) => `rc_ct_seen ${name} ${quote(path)} || return 1`).join("\n")}
 if [ -n "$rc_ct_bak" ] && ! ${isWanted}; then
@@ -102,7 +102,8 @@ case $(timeout -k 2 30 sh -c ${quote(says)} </dev/null 2>&1) in *${own}*) ;; *[0
 rc_ct_retire`;
 };
 
-const awaited = ({ container, backup }: Replaced) => `rc_ct_await ${quote(container)} ${quote(backup)} || return 1`;
+const awaitContainer = ({ container, backup }: Replaced) =>
+  `rc_ct_await ${quote(container)} ${quote(backup)} || return 1`;
 
 export const dropContainer: EffectBlock<"drop-container"> = ({ container: name, backup, from }) => {
   const kept =
@@ -111,23 +112,23 @@ export const dropContainer: EffectBlock<"drop-container"> = ({ container: name, 
       : `rc_up_backup ${quote(from)}
 rc_ct_read id
 if [ "$rc_ct_new" = "$rc_ct_said" ]; then rc_ct rename "$rc_ct_new" ${name}.bak; return; fi\n`;
-  return `${awaited({ container: name, backup })}
+  return `${awaitContainer({ container: name, backup })}
 [ -n "$rc_ct_new" ] || return 0
 ${kept}rc_ct rm -f -v "$rc_ct_new" >/dev/null`;
 };
 
 /** Of a container that the upgrade has not stopped there is nothing to take back. */
-const onceTouched = (effect: Replaced, then: string) => `rc_up_backup ${quote(effect.backup)}
+const ifUpgradeBegan = (effect: Replaced, then: string) => `rc_up_backup ${quote(effect.backup)}
 rc_up_touched || return 0
-${awaited(effect)}
+${awaitContainer(effect)}
 ${then}`;
 
 export const undoContainerStart: EffectBlock<"undo-container-start"> = (effect) =>
-  onceTouched(effect, `[ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" 30`);
+  ifUpgradeBegan(effect, `[ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" 30`);
 
 export const undoContainerSwap: EffectBlock<"undo-container-swap"> = (effect) => {
   const name = effect.container;
-  return onceTouched(
+  return ifUpgradeBegan(
     effect,
     `[ "$rc_ct_own" != "$rc_ct_old" ] || return 0
 if [ -n "$rc_ct_own" ]; then
@@ -144,7 +145,7 @@ rc_ct_fetch_again && rc_ct_again ${name} && echo "$rc_ct_id" >"$rc_up_folder/con
 };
 
 export const undoContainerStop: EffectBlock<"undo-container-stop"> = (effect) =>
-  onceTouched(
+  ifUpgradeBegan(
     effect,
     `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${effect.container} ${seconds(effect.waitMs)} &&
 rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${UNWATCHED}"`,

@@ -69,11 +69,11 @@ return; fi
 { ${staged}
 } || return 1
 rc_up_check ${quote(path)} || return 1
-${query === null || !query.run.includes(query.program) ? "" : startsAs(query.run, query.program, version)}`;
+${query === null || !query.run.includes(query.program) ? "" : checkVersion(query.run, query.program, version)}`;
 };
 
 /** Run once before the service stops: a library that is missing, or a file system without programs, shows here. */
-function startsAs(run: string, program: string, version: string): string {
+function checkVersion(run: string, program: string, version: string): string {
   const other = `[0-9]+(\\.[0-9A-Za-z]+)+`;
   const own = version.replace(/^v(?=[0-9])/, "").replace(/[^0-9A-Za-z]/g, "\\$&");
   const word = `(^|[^0-9A-Za-z.+~-])v?${own}($|[^0-9A-Za-z.+~-]|[.]($|[^0-9A-Za-z]))`;
@@ -135,30 +135,30 @@ export const stopService: EffectBlock<"stop-service"> = ({ unit, backup }) => `r
 rc_up_note_dependents ${quote(unit.name)} &&
 : >"$rc_up_folder/${UNWATCHED}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" ||
 { rc_fail write-failed; return 1; }
-rc_my_forgive ${quote(unit.user ?? "")} ${quote(unit.name)}
+rc_my_reset_failed ${quote(unit.user ?? "")} ${quote(unit.name)}
 rc_my_stop ${quote(unit.user ?? "")} ${quote(unit.name)}`;
 
 /** Of a service that the upgrade has not touched there is nothing to take back. */
-function onceTouched(backup: string, then: string): string {
+function ifUpgradeBegan(backup: string, then: string): string {
   return `rc_up_backup ${quote(backup)}
 rc_up_touched || return 0
 ${then}`;
 }
 
 export const undoStart: EffectBlock<"undo-start"> = ({ unit, backup }) =>
-  onceTouched(backup, `rc_my_stop ${quote(unit.user ?? "")} ${quote(unit.name)}`);
+  ifUpgradeBegan(backup, `rc_my_stop ${quote(unit.user ?? "")} ${quote(unit.name)}`);
 
 export const undoFiles: EffectBlock<"undo-files"> = ({ backup, paths }) =>
   paths.length === 0
     ? "true"
-    : onceTouched(
+    : ifUpgradeBegan(
         backup,
         `${fromBackup(backup, paths)}
 ${paths.map((path) => `rc_up_place ${quote(path)} || { rc_fail write-failed; return 1; }`).join("\n")}`,
       );
 
 export const undoStop: EffectBlock<"undo-stop"> = ({ unit, backup, waitMs }) =>
-  onceTouched(
+  ifUpgradeBegan(
     backup,
     `rc_my_reload ${quote(unit.user ?? "")}
 rc_my_run ${quote(unit.user ?? "")} start ${quote(unit.name)} && rc_up_lasts ${quote(unit.name)} ${seconds(waitMs)} &&

@@ -1,6 +1,6 @@
 import { addTo, groupBy } from "../../kit/group-by.ts";
 import type { ProbeAnswers } from "../../model/node/probe.ts";
-import { type ProbeQuestion, probeKey } from "../../model/node/probe.ts";
+import { type ProbeQuery, probeKey } from "../../model/node/probe.ts";
 import { quote, textOf } from "../text.ts";
 
 const FUNCTIONS = `rc_answer() { printf '%s %s\\t%s\\n' "$rc_probe" "$1" "$2"; }
@@ -12,7 +12,7 @@ rc_also="$rc_also$1
 rc_also=''`;
 
 /** Runs each probe once, with all of its keys as arguments. */
-export function renderProbes(questions: readonly ProbeQuestion[]): string {
+export function renderProbes(questions: readonly ProbeQuery[]): string {
   const calls = [...groupBy(questions, ({ probe }) => probe)].map(([{ name, script }, asked]) => {
     const keys = asked.map(({ key }) => quote(key)).join(" ");
     return `rc_run_probe() {\n${script}\n}\nrc_probe=${name}\nrc_run_probe ${keys} 2>/dev/null`;
@@ -22,7 +22,7 @@ export function renderProbes(questions: readonly ProbeQuestion[]): string {
 
 export function parseProbes(
   sections: ReadonlyMap<string, string>,
-  questions: readonly ProbeQuestion[],
+  questions: readonly ProbeQuery[],
 ): { readonly answers: ProbeAnswers; readonly discovered: readonly string[] } {
   const lines = new Map<string, string[]>();
   for (const line of textOf(sections.get("probes") ?? "").split("\n")) {

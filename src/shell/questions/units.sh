@@ -17,7 +17,7 @@ rc_units() {
     fi
     rc_read_unit $rc_unit_lines
     rc_unit_lines='' rc_number=$((rc_number + 1))
-    rc_judge "$rc_invocation"
+    rc_note_if_failed "$rc_invocation"
     # is-enabled stops at a unit whose file is gone, and runs init scripts for generated ones.
     case $rc_file in '' | /run/systemd/generator*) continue ;; esac
     [ -e "$rc_file" ] || continue

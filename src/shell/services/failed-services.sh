@@ -1,5 +1,5 @@
 rc_failed=''
-rc_judge() {
+rc_note_if_failed() {
   [ -n "$1" ] || return 0
   case $rc_failed in *" $1/"*) return 0 ;; esac
   case $rc_active in

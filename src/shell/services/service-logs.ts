@@ -7,7 +7,7 @@ const LINES = 7;
 const BYTES = 4000;
 
 /**
- * `rc_judge INVOCATION` with what `show` said of the unit (`$rc_id`, `$rc_active`, `$rc_restarts`, `$rc_up`): adds
+ * `rc_note_if_failed INVOCATION` with what `show` said of the unit (`$rc_id`, `$rc_active`, `$rc_restarts`, `$rc_up`): adds
  * `<invocation>/<unit>` to `$rc_failed` when the unit failed, was restarted and is not stable yet, or was started again since
  * the health wait began (`$rc_ran`, health-wait.ts).
  */

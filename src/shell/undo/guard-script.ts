@@ -70,7 +70,7 @@ esac
 exec 7>&-
 fi
 case $rc_word in
-'' | confirmed) [ "$rc_fence_run" != ${quote(runId)} ] || rc_drop_ways_back ;;
+'' | confirmed) [ "$rc_fence_run" != ${quote(runId)} ] || rc_drop_rollbacks ;;
 *) rc_answer=late ;;
 esac
 done

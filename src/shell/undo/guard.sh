@@ -30,7 +30,7 @@ done
 flock 8
 rc_read_state
 if [ "$rc_word" = undoing ]; then
-  rc_take_back
+  rc_roll_back
   rc_say "$rc_undone $rc_whose $rc_why"
 fi
 [ "$rc_word" != armed ] || exit 0

@@ -74,7 +74,7 @@ ${guard?.until === "finish" ? `[ -n "$rc_failed" ] || rc_store ${quote(`${undoFo
 }
 
 const DROP_EARLIER = `rc_depth=0
-[ ! -d "$rc_stack" ] || rc_drop_ways_back`;
+[ ! -d "$rc_stack" ] || rc_drop_rollbacks`;
 const COUNT_EARLIER = `rc_depth=0
 for rc_old in "$rc_stack"/[0-9]*; do [ ! -d "$rc_old" ] || rc_depth=$((rc_depth + 1)); done`;
 
@@ -96,7 +96,7 @@ function stackOf(unit: string): string {
 /** Told of as the step after the last one. */
 const goBack = ({ steps }: Pick<ChangeRequest, "steps">) => `rc_go_back() {
 printf '\\n%s step ${steps.length}\\n' "$rc_mark" >&3
-rc_take_back
+rc_roll_back
 rc_store "undo/\${rc_stack##*/}/state" "$rc_undone $rc_run $rc_why"
 rc_record "undo $rc_undone $rc_why"
 [ "$rc_undone" != stays ]

@@ -2,12 +2,12 @@ import type { ChangeRequest, UndoEffect, WayBack } from "../../model/node/node-e
 import { ownerOf } from "../../model/unit.ts";
 import { packageWords } from "../functions/packages.ts";
 import { effectLibrary } from "../library.ts";
-import { effectFunctions, renderEffect } from "../operations/index.ts";
+import { operationFunctions, renderOperation } from "../operations/index.ts";
 import { restoreOwned } from "../owned-record.ts";
 import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
 import readBegunScript from "./read-begun.sh";
-import takeBackScript from "./take-back.sh";
+import rollBackScript from "./roll-back.sh";
 import restoreScript from "./undo-script-restore.sh";
 
 /**
@@ -18,7 +18,7 @@ import restoreScript from "./undo-script-restore.sh";
  */
 export function undoScript({ unit, effects }: WayBack, request: ChangeRequest): string {
   const all = effects.map(({ effect }) => effect);
-  const functions = effectFunctions(all.flatMap((effect) => (isOwn(effect) ? NEEDED : [effect])));
+  const functions = operationFunctions(all.flatMap((effect) => (isOwn(effect) ? NEEDED : [effect])));
   const bodies = all.map((effect, index) => `rc_undo_${index}() {\n${renderUndo(effect)}\n}`);
   const calls = effects.map(({ steps }, index) => `rc_back ${index} ${steps.join(" ")}`);
   const wanted = effects.flatMap(({ effect, steps }) =>
@@ -58,7 +58,7 @@ function renderUndo(effect: UndoEffect): string {
   switch (effect.do) {
     case "restore-file":
       return `if rc_is_there "$rc_attempt/before"${quote(effect.path)}; then rc_my_at 1 rc_my_restore ${quote(effect.path)}; return; fi
-${renderEffect({ do: "remove-file", path: effect.path })}`;
+${renderOperation({ do: "remove-file", path: effect.path })}`;
     case "quiet-unit": {
       const [user, name] = [quote(effect.unit.user ?? ""), quote(effect.unit.name)];
       return `rc_my_stop ${user} ${name} || return 1\nrc_my_ask reset-failed -- ${name} >/dev/null 2>&1 || :`;
@@ -67,7 +67,7 @@ ${renderEffect({ do: "remove-file", path: effect.path })}`;
     case "remove-directory":
       return `[ -d ${quote(effect.path)} ] || return 0\nrmdir -- ${quote(effect.path)} || :`;
     default:
-      return renderEffect(effect);
+      return renderOperation(effect);
   }
 }
 
@@ -80,18 +80,18 @@ const RESTORE = restoreScript;
 const READ_BEGUN = readBegunScript;
 
 /**
- * `rc_drop_way_back FOLDER`, and `rc_drop_ways_back` of the stack `$rc_stack`, where a guard needs its own files until it has seen that
+ * `rc_drop_rollback FOLDER`, and `rc_drop_rollbacks` of the stack `$rc_stack`, where a guard needs its own files until it has seen that
  * nobody needs it. `do` goes first: without the files beside it, it would remove what it is to restore.
  */
-export const DROP_WAYS_BACK = `rc_drop_way_back() { rm -f -- "$1/do" && rm -rf -- "$1"; }
-rc_drop_ways_back() {
+export const DROP_WAYS_BACK = `rc_drop_rollback() { rm -f -- "$1/do" && rm -rf -- "$1"; }
+rc_drop_rollbacks() {
 rm -f -- "$rc_stack"/[0-9]*/do
 if [ -e "$rc_stack/state" ]; then rm -rf -- "$rc_stack"/[0-9]* "$rc_stack/before"; else rm -rf -- "$rc_stack"; fi
 }`;
 
 /**
- * `rc_take_back`, of the stack `$rc_stack`: newest first, so that what a killed run left half done is taken back too. What worked is
+ * `rc_roll_back`, of the stack `$rc_stack`: newest first, so that what a killed run left half done is taken back too. What worked is
  * gone afterwards. Sets `rc_undone` to an UndoResult and `rc_why` to the first reason.
  */
 export const TAKE_BACK = `${DROP_WAYS_BACK}
-${takeBackScript}`;
+${rollBackScript}`;

@@ -1,8 +1,8 @@
 import { folderOf } from "../../kit/paths.ts";
 import type { PackageFact } from "../../model/node/node-facts.ts";
-import { putFolders } from "../files/file-effects.ts";
-import type { EffectOf, EffectResult, InstalledPackage, MemoryNode } from "../memory-node.ts";
-import { enableUnit, reloadDaemon, startUnit, stopUnit } from "../units/unit-effects.ts";
+import { putDirectories } from "../files/file-operations.ts";
+import type { InstalledPackage, MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
+import { enableUnit, reloadDaemon, startUnit, stopUnit } from "../units/unit-operations.ts";
 import type { RepositoryPackage } from "./package-repository.ts";
 
 /**
@@ -23,10 +23,10 @@ export function packageFact(node: MemoryNode, name: string): PackageFact {
   return { instances, providedBy: known.length > 0 ? [] : providersOf(node, plain) };
 }
 
-export function installPackage(node: MemoryNode, effect: EffectOf<"install-package">): EffectResult {
+export function installPackage(node: MemoryNode, effect: OperationOf<"install-package">): OperationResult {
   const { name, version } = effect;
   if (!node.has.has("dpkg")) return { code: "package-failed", detail: "there is no dpkg" };
-  const present = meant(node, name).find(isInstalled);
+  const present = installedAs(node, name).find(isInstalled);
   if (present !== undefined && (version === null || present.version === version)) return null;
   if (node.dpkgLocked) return BUSY;
   if (present?.want === "hold") return held(name);
@@ -39,7 +39,7 @@ export function installPackage(node: MemoryNode, effect: EffectOf<"install-packa
 }
 
 /** A change that another one of the transaction makes possible is retried after it. */
-export function changePackages(node: MemoryNode, effect: EffectOf<"change-packages">): EffectResult {
+export function changePackages(node: MemoryNode, effect: OperationOf<"change-packages">): OperationResult {
   const results = effect.changes.map((change) =>
     change.do === "install-package" ? installPackage(node, change) : removePackage(node, change.name),
   );
@@ -47,8 +47,8 @@ export function changePackages(node: MemoryNode, effect: EffectOf<"change-packag
   return changes.length === results.length ? (results[0] ?? null) : changePackages(node, { ...effect, changes });
 }
 
-export function removePackage(node: MemoryNode, name: string): EffectResult {
-  const present = meant(node, name).filter((one) => one.status !== "config-files");
+export function removePackage(node: MemoryNode, name: string): OperationResult {
+  const present = installedAs(node, name).filter((one) => one.status !== "config-files");
   if (present.length === 0) return null;
   if (present.some((one) => one.want === "hold")) return held(name);
   const needer = [...node.packages.values()].find((one) => isInstalled(one) && needs(one, present));
@@ -59,11 +59,11 @@ export function removePackage(node: MemoryNode, name: string): EffectResult {
 }
 
 /** Unpacks and configures one package, whatever was there. Used for nodes that are born with packages, too. */
-export function unpack(node: MemoryNode, wanted: RepositoryPackage): EffectResult {
+export function unpack(node: MemoryNode, wanted: RepositoryPackage): OperationResult {
   const key = `${wanted.name}:${wanted.architecture}`;
   const before = node.packages.get(key);
   for (const file of wanted.files) {
-    putFolders(node, folderOf(file.path));
+    putDirectories(node, folderOf(file.path));
     const place = node.files.place(file.path);
     if (place.kind !== "place" || (file.conffile && isEdited(node, file.path, before))) continue;
     const { content, mode } = file;
@@ -93,10 +93,10 @@ export function unpack(node: MemoryNode, wanted: RepositoryPackage): EffectResul
   return configure(node, key, wanted);
 }
 
-function unpackWithDependencies(node: MemoryNode, wanted: RepositoryPackage, under: Set<string>): EffectResult {
+function unpackWithDependencies(node: MemoryNode, wanted: RepositoryPackage, under: Set<string>): OperationResult {
   under.add(wanted.name);
   for (const name of wanted.depends) {
-    const there = meant(node, name).some(isInstalled) || providersOf(node, name).length > 0;
+    const there = installedAs(node, name).some(isInstalled) || providersOf(node, name).length > 0;
     if (there || under.has(name)) continue;
     const needed = candidate(node, name, null);
     if (needed === undefined) {
@@ -109,7 +109,7 @@ function unpackWithDependencies(node: MemoryNode, wanted: RepositoryPackage, und
 }
 
 /** Every run of apt also ends what an earlier one left half done, and fails where that fails (pitfall 25). */
-function configurePending(node: MemoryNode): EffectResult {
+function configurePending(node: MemoryNode): OperationResult {
   for (const [key, one] of node.packages) {
     if (isInstalled(one) || one.status === "config-files") continue;
     const result = configure(node, key, one.package);
@@ -118,7 +118,7 @@ function configurePending(node: MemoryNode): EffectResult {
   return null;
 }
 
-function configure(node: MemoryNode, key: string, wanted: RepositoryPackage): EffectResult {
+function configure(node: MemoryNode, key: string, wanted: RepositoryPackage): OperationResult {
   const one = node.packages.get(key);
   if (one === undefined) return null;
   if (wanted.broken) {
@@ -172,7 +172,7 @@ function candidate(node: MemoryNode, name: string, version: string | null): Repo
 }
 
 /** To apt, a name alone means the node's own architecture. */
-function meant(node: MemoryNode, name: string): InstalledPackage[] {
+function installedAs(node: MemoryNode, name: string): InstalledPackage[] {
   const [plain, architecture] = name.split(":");
   const among = architectures(node, architecture);
   return [...node.packages.values()].filter((one) => one.name === plain && among.includes(one.architecture));
@@ -195,17 +195,17 @@ export function plainName(name: string): string {
   return name.split(":")[0] ?? name;
 }
 
-const BUSY: EffectResult = { code: "dpkg-busy", detail: "another process holds the dpkg lock" };
+const BUSY: OperationResult = { code: "dpkg-busy", detail: "another process holds the dpkg lock" };
 
-function held(name: string): EffectResult {
+function held(name: string): OperationResult {
   return { code: "package-held", detail: `${name} is on hold; rollcall keeps the hold` };
 }
 
-function wouldRemove(detail: string): EffectResult {
+function wouldRemove(detail: string): OperationResult {
   return { code: "would-remove-others", detail };
 }
 
-function unknown(name: string, version: string | null): EffectResult {
+function unknown(name: string, version: string | null): OperationResult {
   const what = version === null ? name : `${name} in version ${version}`;
   return { code: "package-unknown", detail: `no source of the node offers ${what}` };
 }

@@ -6,7 +6,7 @@ import type { LoadedUnit, MemoryNode } from "../memory-node.ts";
 import { parseUnit, type UnitDefinition } from "./unit-file.ts";
 
 /** Where the managers look for units, first match wins (systemd.unit(5), as Debian builds it). */
-const SYSTEM_FOLDERS = [
+const SYSTEM_DIRECTORIES = [
   "/run/systemd/transient",
   "/etc/systemd/system",
   "/run/systemd/system",
@@ -15,7 +15,12 @@ const SYSTEM_FOLDERS = [
   "/lib/systemd/system",
   "/usr/lib/systemd/system",
 ];
-const USER_FOLDERS = ["/etc/systemd/user", "/run/systemd/user", "/usr/local/lib/systemd/user", "/usr/lib/systemd/user"];
+const USER_DIRECTORIES = [
+  "/etc/systemd/user",
+  "/run/systemd/user",
+  "/usr/local/lib/systemd/user",
+  "/usr/lib/systemd/user",
+];
 
 /** Where enabling until the next boot puts its links. */
 export const RUNTIME_ROOT = "/run/systemd/system";
@@ -30,16 +35,18 @@ export type FoundUnit =
 
 /** The unit as its files say now, whatever is running. Undefined: there is no manager to ask. */
 export function findUnit(node: MemoryNode, name: UnitName): FoundUnit | undefined {
-  const folders = unitFolders(node, name.user);
+  const folders = unitDirectories(node, name.user);
   return folders === undefined ? undefined : find(node, folders, name.name, false);
 }
 
 /** The folders that the manager of `user` reads; undefined when it cannot be reached (pitfall 16). */
-export function unitFolders(node: MemoryNode, user: string | null): readonly string[] | undefined {
+export function unitDirectories(node: MemoryNode, user: string | null): readonly string[] | undefined {
   if (!node.has.has("systemd")) return undefined;
-  if (user === null) return SYSTEM_FOLDERS;
+  if (user === null) return SYSTEM_DIRECTORIES;
   const home = node.users.get(user);
-  return home !== undefined && node.lingering.has(user) ? [`${home}/.config/systemd/user`, ...USER_FOLDERS] : undefined;
+  return home !== undefined && node.lingering.has(user)
+    ? [`${home}/.config/systemd/user`, ...USER_DIRECTORIES]
+    : undefined;
 }
 
 /** Where enabling puts its links: the folder that its owner writes. */
@@ -77,7 +84,7 @@ export function enablingLinks(root: string, id: string, definition: UnitDefiniti
 export function linksTo(node: MemoryNode, root: string, id: string): string[] {
   return [...node.files.links()].filter((path) => {
     if (!path.startsWith(`${root}/`)) return false;
-    if (isWish(path, id)) return true;
+    if (isDependencyLink(path, id)) return true;
     const entry = node.files.get(path);
     const alias = folderOf(path) === root && lastPart(path) !== id;
     return alias && entry?.type === "link" && lastPart(entry.target) === id;
@@ -87,18 +94,18 @@ export function linksTo(node: MemoryNode, root: string, id: string): string[] {
 /** A target wants it: else the manager forgets it as soon as it is done. */
 export function isReferenced(node: MemoryNode, { name, user }: UnitName): boolean {
   const roots = user === null ? [linkRoot(node, user), RUNTIME_ROOT] : [linkRoot(node, user)];
-  return roots.some((root) => linksTo(node, root, name).some((path) => isWish(path, name)));
+  return roots.some((root) => linksTo(node, root, name).some((path) => isDependencyLink(path, name)));
 }
 
 /** Names of units that targets want: the manager has them loaded, running or not. */
 export function wantedUnits(node: MemoryNode, user: string | null): string[] {
   const roots = user === null ? [linkRoot(node, user), RUNTIME_ROOT] : [linkRoot(node, user)];
   const links = [...node.files.links()].filter((path) => roots.some((root) => path.startsWith(`${root}/`)));
-  return links.filter((path) => isWish(path, lastPart(path))).map(lastPart);
+  return links.filter((path) => isDependencyLink(path, lastPart(path))).map(lastPart);
 }
 
 /** `….wants/NAME` or `….requires/NAME`. */
-function isWish(path: string, id: string): boolean {
+function isDependencyLink(path: string, id: string): boolean {
   return path.endsWith(`.wants/${id}`) || path.endsWith(`.requires/${id}`);
 }
 

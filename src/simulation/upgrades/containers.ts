@@ -1,32 +1,32 @@
-import { putFile, removeFile } from "../files/file-effects.ts";
-import type { EffectOf, EffectResult, MemoryContainer, MemoryNode } from "../memory-node.ts";
-import { letTimePass } from "../passing-time.ts";
-import { sayAsBefore, unwatched, watched } from "./programs.ts";
+import { putFile, removeFile } from "../files/file-operations.ts";
+import type { MemoryContainer, MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
+import { advanceTime } from "../passing-time.ts";
+import { restoreCheckOutput, unwatched, watched } from "./programs.ts";
 
-const SOME: MemoryContainer = { image: "-", running: true };
+const DEFAULT_CONTAINER: MemoryContainer = { image: "-", running: true };
 
 /** What the question for a container is answered (resources/upgrade/runtimes/docker.ts). */
-export function containerSays(node: MemoryNode, key: string): string | undefined {
+export function containerReportOf(node: MemoryNode, key: string): string | undefined {
   if (!key.startsWith("container:")) return undefined;
-  const { image, running } = node.containers.get(key.slice("container:".length)) ?? SOME;
+  const { image, running } = node.containers.get(key.slice("container:".length)) ?? DEFAULT_CONTAINER;
   return `${running ? "running" : "exited"} ${image} null`;
 }
 
-export function keepContainer(node: MemoryNode, { container, backup }: EffectOf<"keep-container">): EffectResult {
+export function keepContainer(node: MemoryNode, { container, backup }: OperationOf<"keep-container">): OperationResult {
   if (node.touched.has(backup)) return null;
-  const own = node.containers.get(container) ?? SOME;
+  const own = node.containers.get(container) ?? DEFAULT_CONTAINER;
   node.containers.set(container, own).set(backup, own);
   return null;
 }
 
-export function fetchImage(node: MemoryNode, { artifacts, from }: EffectOf<"fetch-image">): EffectResult {
+export function fetchImage(node: MemoryNode, { artifacts, from }: OperationOf<"fetch-image">): OperationResult {
   if (from !== null)
     return node.containers.has(from) ? null : { code: "backup-missing", detail: `${from} has no container` };
   if (imageFor(node, artifacts) !== undefined) return null;
   return { code: "wrong-program", detail: `the upgrade has no program for ${node.architecture}` };
 }
 
-export function makeContainer(node: MemoryNode, effect: EffectOf<"make-container">): EffectResult {
+export function makeContainer(node: MemoryNode, effect: OperationOf<"make-container">): OperationResult {
   const { container, artifacts, from } = effect;
   const image = from === null ? imageFor(node, artifacts) : node.containers.get(from)?.image;
   if (image !== undefined && node.containers.get(container)?.image !== image)
@@ -34,41 +34,41 @@ export function makeContainer(node: MemoryNode, effect: EffectOf<"make-container
   return null;
 }
 
-export function stopContainer(node: MemoryNode, { container, backup }: EffectOf<"stop-container">): EffectResult {
+export function stopContainer(node: MemoryNode, { container, backup }: OperationOf<"stop-container">): OperationResult {
   node.touched.add(backup);
   putFile(node, unwatched(backup), "");
   return run(node, container, false);
 }
 
-export function swapContainer(node: MemoryNode, { container }: EffectOf<"swap-container">): EffectResult {
+export function swapContainer(node: MemoryNode, { container }: OperationOf<"swap-container">): OperationResult {
   const made = node.containers.get(`${container}.new`);
   if (made === undefined) return null;
-  node.containers.set(`${container}.bak`, node.containers.get(container) ?? SOME).set(container, made);
+  node.containers.set(`${container}.bak`, node.containers.get(container) ?? DEFAULT_CONTAINER).set(container, made);
   node.containers.delete(`${container}.new`);
   return null;
 }
 
-export function startContainer(node: MemoryNode, { container }: EffectOf<"start-container">): EffectResult {
+export function startContainer(node: MemoryNode, { container }: OperationOf<"start-container">): OperationResult {
   return run(node, container, true);
 }
 
-export function watchContainer(node: MemoryNode, effect: EffectOf<"watch-container">): EffectResult {
-  letTimePass(node, effect.waitMs);
+export function watchContainer(node: MemoryNode, effect: OperationOf<"watch-container">): OperationResult {
+  advanceTime(node, effect.waitMs);
   const result = watched(node, effect.backup, effect, effect.container);
   if (result === null) node.containers.delete(`${effect.container}.bak`);
   return result;
 }
 
-export function dropContainer(node: MemoryNode, { container }: EffectOf<"drop-container">): EffectResult {
+export function dropContainer(node: MemoryNode, { container }: OperationOf<"drop-container">): OperationResult {
   node.containers.delete(`${container}.new`);
   return null;
 }
 
-export function undoContainerStart(node: MemoryNode, effect: EffectOf<"undo-container-start">): EffectResult {
+export function undoContainerStart(node: MemoryNode, effect: OperationOf<"undo-container-start">): OperationResult {
   return node.touched.has(effect.backup) ? run(node, effect.container, false) : null;
 }
 
-export function undoContainerSwap(node: MemoryNode, effect: EffectOf<"undo-container-swap">): EffectResult {
+export function undoContainerSwap(node: MemoryNode, effect: OperationOf<"undo-container-swap">): OperationResult {
   const { container, backup } = effect;
   const before = node.containers.get(backup);
   if (!node.touched.has(backup) || before === undefined) return null;
@@ -77,22 +77,22 @@ export function undoContainerSwap(node: MemoryNode, effect: EffectOf<"undo-conta
   return null;
 }
 
-export function undoContainerStop(node: MemoryNode, effect: EffectOf<"undo-container-stop">): EffectResult {
+export function undoContainerStop(node: MemoryNode, effect: OperationOf<"undo-container-stop">): OperationResult {
   const { container, backup, waitMs } = effect;
   if (!node.touched.has(backup)) return null;
-  sayAsBefore(node, backup);
+  restoreCheckOutput(node, backup);
   run(node, container, true);
-  letTimePass(node, waitMs);
+  advanceTime(node, waitMs);
   node.touched.delete(backup);
   removeFile(node, unwatched(backup));
   return null;
 }
 
 function run(node: MemoryNode, name: string, running: boolean): null {
-  node.containers.set(name, { ...(node.containers.get(name) ?? SOME), running });
+  node.containers.set(name, { ...(node.containers.get(name) ?? DEFAULT_CONTAINER), running });
   return null;
 }
 
-function imageFor(node: MemoryNode, artifacts: EffectOf<"fetch-image">["artifacts"]): string | undefined {
+function imageFor(node: MemoryNode, artifacts: OperationOf<"fetch-image">["artifacts"]): string | undefined {
   return artifacts.find(({ architecture }) => architecture === "any" || architecture === node.architecture)?.sha256;
 }

@@ -2,13 +2,13 @@ import { NO_HEALTH_DATA } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import { UNWATCHED, type Watched } from "../../model/upgrade-effect.ts";
-import { putFile, removeFile } from "../files/file-effects.ts";
+import { putFile, removeFile } from "../files/file-operations.ts";
 import type { Entry } from "../files/file-tree.ts";
-import type { EffectOf, EffectResult, MemoryNode } from "../memory-node.ts";
-import { letTimePass } from "../passing-time.ts";
-import { reloadDaemon, startUnit, stopUnit } from "../units/unit-effects.ts";
+import type { MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
+import { advanceTime } from "../passing-time.ts";
+import { reloadDaemon, startUnit, stopUnit } from "../units/unit-operations.ts";
 
-export function keepBackup(node: MemoryNode, { backup, paths, profile }: EffectOf<"keep-backup">): EffectResult {
+export function keepBackup(node: MemoryNode, { backup, paths, profile }: OperationOf<"keep-backup">): OperationResult {
   if (node.touched.has(backup)) return null;
   const key = `version:${profile}`;
   const files = new Map(paths.map((path) => [path, node.files.get(path)]));
@@ -16,7 +16,7 @@ export function keepBackup(node: MemoryNode, { backup, paths, profile }: EffectO
   return null;
 }
 
-export function fetchProgram(node: MemoryNode, { path, artifacts }: EffectOf<"fetch-program">): EffectResult {
+export function fetchProgram(node: MemoryNode, { path, artifacts }: OperationOf<"fetch-program">): OperationResult {
   if (node.fetchesNothing !== null) return { code: "no-downloader", detail: "it has neither curl nor wget" };
   const own = artifacts.find(({ architecture }) => architecture === "any" || architecture === node.architecture);
   if (own === undefined)
@@ -26,15 +26,15 @@ export function fetchProgram(node: MemoryNode, { path, artifacts }: EffectOf<"fe
   return null;
 }
 
-export function stageFile(node: MemoryNode, { path, content }: EffectOf<"stage-file">): EffectResult {
+export function stageFile(node: MemoryNode, { path, content }: OperationOf<"stage-file">): OperationResult {
   node.staged.set(path, staged(node, path, content, "0644"));
   return null;
 }
 
 export function stageBackup(
   node: MemoryNode,
-  { backup, paths, unedited = [] }: EffectOf<"stage-backup">,
-): EffectResult {
+  { backup, paths, unedited = [] }: OperationOf<"stage-backup">,
+): OperationResult {
   const kept = node.backups.get(backup);
   if (kept === undefined) return { code: "backup-missing", detail: `there is no backup ${backup}` };
   const sumOf = (entry: Entry | undefined): string | null => (entry?.type === "file" ? entry.content.sha256 : null);
@@ -47,7 +47,7 @@ export function stageBackup(
   return null;
 }
 
-export function placeStaged(node: MemoryNode, { paths }: EffectOf<"place-staged">): EffectResult {
+export function placeStaged(node: MemoryNode, { paths }: OperationOf<"place-staged">): OperationResult {
   for (const path of paths) {
     const entry = node.staged.get(path);
     const place = node.files.place(path);
@@ -59,12 +59,12 @@ export function placeStaged(node: MemoryNode, { paths }: EffectOf<"place-staged"
   return null;
 }
 
-export function dropStaged(node: MemoryNode, { paths }: EffectOf<"drop-staged">): EffectResult {
+export function dropStaged(node: MemoryNode, { paths }: OperationOf<"drop-staged">): OperationResult {
   for (const path of paths) node.staged.delete(path);
   return null;
 }
 
-export function stopService(node: MemoryNode, { unit, backup }: EffectOf<"stop-service">): EffectResult {
+export function stopService(node: MemoryNode, { unit, backup }: OperationOf<"stop-service">): OperationResult {
   node.touched.add(backup);
   putFile(node, unwatched(backup), "");
   return stopUnit(node, unit);
@@ -73,9 +73,9 @@ export function stopService(node: MemoryNode, { unit, backup }: EffectOf<"stop-s
 const HEALTHY: ReadonlySet<string> = new Set(["ok", "degraded", "synced", "syncing"]);
 
 /** The service must last that long. */
-export function watchService(node: MemoryNode, effect: EffectOf<"watch-service">): EffectResult {
+export function watchService(node: MemoryNode, effect: OperationOf<"watch-service">): OperationResult {
   const { unit, backup, waitMs, restarts } = effect;
-  letTimePass(node, waitMs);
+  advanceTime(node, waitMs);
   const running = node.runtime.get(unitKey(unit));
   if (running?.activeState !== "active" || running.restarts >= restarts)
     return { code: "unhealthy", detail: `${unit.name}: it ended; its log ends with: ${running?.crash?.says ?? ""}` };
@@ -83,7 +83,7 @@ export function watchService(node: MemoryNode, effect: EffectOf<"watch-service">
 }
 
 /** What a service says that lasted as long as it was watched. */
-export function watched(node: MemoryNode, backup: string, effect: Watched, name: string): EffectResult {
+export function watched(node: MemoryNode, backup: string, effect: Watched, name: string): OperationResult {
   const { check, version } = effect;
   const said = version ?? node.backups.get(backup.replace(/back$/, "forward"))?.said[1];
   if (said === undefined) node.saying.delete(check);
@@ -96,21 +96,21 @@ export function watched(node: MemoryNode, backup: string, effect: Watched, name:
   return null;
 }
 
-export function undoStart(node: MemoryNode, { unit, backup }: EffectOf<"undo-start">): EffectResult {
+export function undoStart(node: MemoryNode, { unit, backup }: OperationOf<"undo-start">): OperationResult {
   return node.touched.has(backup) ? stopUnit(node, unit) : null;
 }
 
-export function undoFiles(node: MemoryNode, { backup, paths }: EffectOf<"undo-files">): EffectResult {
+export function undoFiles(node: MemoryNode, { backup, paths }: OperationOf<"undo-files">): OperationResult {
   if (!node.touched.has(backup)) return null;
   return stageBackup(node, { do: "stage-backup", backup, paths }) ?? placeStaged(node, { do: "place-staged", paths });
 }
 
-export function undoStop(node: MemoryNode, { unit, backup, waitMs }: EffectOf<"undo-stop">): EffectResult {
+export function undoStop(node: MemoryNode, { unit, backup, waitMs }: OperationOf<"undo-stop">): OperationResult {
   if (!node.touched.has(backup)) return null;
-  sayAsBefore(node, backup);
+  restoreCheckOutput(node, backup);
   const result = reloadDaemon(node, null) ?? startUnit(node, unit);
   if (result !== null) return result;
-  letTimePass(node, waitMs);
+  advanceTime(node, waitMs);
   if (node.runtime.get(unitKey(unit))?.activeState !== "active")
     return { code: "unhealthy", detail: `${unit.name}: the version before does not last either` };
   node.touched.delete(backup);
@@ -118,7 +118,7 @@ export function undoStop(node: MemoryNode, { unit, backup, waitMs }: EffectOf<"u
   return null;
 }
 
-export function sayAsBefore(node: MemoryNode, backup: string): void {
+export function restoreCheckOutput(node: MemoryNode, backup: string): void {
   const [key = "", words] = node.backups.get(backup)?.said ?? [];
   if (words === undefined) node.saying.delete(key);
   else node.saying.set(key, words);

@@ -4,7 +4,7 @@ import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
 import type { EffectFailure } from "../../../src/model/node/node-facts.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
-import { putFile, putLink } from "../../../src/simulation/files/file-effects.ts";
+import { putFile, putLink } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { asking, node, portrait, unit } from "./fixture.ts";

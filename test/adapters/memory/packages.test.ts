@@ -3,7 +3,7 @@ import { answer } from "../../../src/adapters/memory/answers.ts";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { contentText, textContent } from "../../../src/model/text-content.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
-import { putFile, putLink } from "../../../src/simulation/files/file-effects.ts";
+import { putFile, putLink } from "../../../src/simulation/files/file-operations.ts";
 import { FileTree } from "../../../src/simulation/files/file-tree.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";

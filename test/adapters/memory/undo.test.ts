@@ -3,7 +3,7 @@ import { answer } from "../../../src/adapters/memory/answers.ts";
 import type { Step, WayBack } from "../../../src/model/node/node-effect.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
 import { planRollback } from "../../../src/plan/drift/rollback.ts";
-import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { node, reach, request, step, target, write } from "./fixture.ts";
 

@@ -3,9 +3,9 @@ import { answer } from "../../../src/adapters/memory/answers.ts";
 import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
 import type { UnitName } from "../../../src/model/node/node-question.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
-import { putFile, putFolders, putLink } from "../../../src/simulation/files/file-effects.ts";
+import { putDirectories, putFile, putLink } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
-import { letTimePass } from "../../../src/simulation/passing-time.ts";
+import { advanceTime } from "../../../src/simulation/passing-time.ts";
 import { asking, node, unit } from "./fixture.ts";
 
 const LIB = "/lib/systemd/system";
@@ -57,7 +57,7 @@ describe("a unit file's state", () => {
   });
 
   function mask(of: MemoryNode, path: string, target = "/dev/null"): void {
-    putFolders(of, path.slice(0, path.lastIndexOf("/")));
+    putDirectories(of, path.slice(0, path.lastIndexOf("/")));
     putLink(of, path, target);
   }
 });
@@ -125,7 +125,7 @@ describe("a running unit", () => {
     const web = node();
     putFile(web, `${ETC}/x.service`, simple.replace("/bin/x", "/bin/false"));
     does(web, "start-unit", unit("x.service"));
-    letTimePass(web, 1);
+    advanceTime(web, 1);
     expect(does(web, "stop-unit", unit("x.service"))).toBeNull();
     expect(fact(web, unit("x.service"))).toMatchObject({ activeState: "failed", result: "exit-code" });
     expect(does(web, "stop-unit", unit("nowhere.service"))).toBeNull();

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { FleetDesk, fleetFiles } from "./fleet-desk.ts";
 

@@ -1,5 +1,5 @@
 import type { ExecResult } from "just-bash";
-import type { EffectResult, InstalledPackage, MemoryNode } from "../../../src/simulation/memory-node.ts";
+import type { InstalledPackage, MemoryNode, OperationResult } from "../../../src/simulation/memory-node.ts";
 import { installPackage, removePackage } from "../../../src/simulation/packages/packages.ts";
 import { DONE, failed, joined, type NodeCommand, printed } from "./command.ts";
 import { type GivenOptions, readOptions } from "./options.ts";
@@ -139,14 +139,14 @@ function upgrade(node: MemoryNode, isSimulated: boolean): ExecResult {
   );
 }
 
-function change(node: MemoryNode, verb: string, operand: string, options: Pick<GivenOptions, "has">): EffectResult {
+function change(node: MemoryNode, verb: string, operand: string, options: Pick<GivenOptions, "has">): OperationResult {
   const [name = "", version] = operand.split("=");
   if (verb !== "install" || name.endsWith("-")) return removePackage(node, name.replace(/-$/, ""));
   const repair = options.has("reinstall", "f", "fix-broken");
   return installPackage(node, { do: "install-package", name, version: version ?? null, repair });
 }
 
-function answerTo(result: EffectResult): ExecResult {
+function answerTo(result: OperationResult): ExecResult {
   return result === null ? DONE : failed(`E: ${result.detail}`, 100);
 }
 

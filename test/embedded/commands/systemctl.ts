@@ -1,13 +1,13 @@
 import type { ExecResult } from "just-bash";
 import { answer } from "../../../src/adapters/memory/answers.ts";
 import { NO_QUESTIONS, type UnitName, unitKey } from "../../../src/model/node/node-question.ts";
-import type { EffectResult, MemoryNode } from "../../../src/simulation/memory-node.ts";
-import * as units from "../../../src/simulation/units/unit-effects.ts";
+import type { MemoryNode, OperationResult } from "../../../src/simulation/memory-node.ts";
 import { findUnit } from "../../../src/simulation/units/unit-lookup.ts";
+import * as units from "../../../src/simulation/units/unit-operations.ts";
 import { DONE, failed, joined, type NodeCommand, printed } from "./command.ts";
 import { type GivenOptions, readOptions } from "./options.ts";
 
-type UnitVerb = (node: MemoryNode, unit: UnitName) => EffectResult;
+type UnitVerb = (node: MemoryNode, unit: UnitName) => OperationResult;
 
 const ACTIONS: Readonly<Record<string, UnitVerb>> = {
   start: units.startUnit,
@@ -97,7 +97,7 @@ function act(
   return joined([...results, ...(now === undefined ? [] : asked.map((unit) => answerTo(now(node, unit))))]);
 }
 
-function answerTo(result: EffectResult): ExecResult {
+function answerTo(result: OperationResult): ExecResult {
   return result === null ? DONE : failed(result.detail);
 }
 

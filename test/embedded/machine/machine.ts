@@ -4,7 +4,7 @@ import { debianNode, type NodeSeed } from "../../../src/adapters/memory/debian-n
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { unpack } from "../../../src/simulation/packages/packages.ts";
-import { letTimePass } from "../../../src/simulation/passing-time.ts";
+import { advanceTime } from "../../../src/simulation/passing-time.ts";
 import type { NodeSystem } from "../commands/command.ts";
 import { NODE_COMMANDS } from "../commands/index.ts";
 import { adaptScript } from "./dialect.ts";
@@ -56,7 +56,7 @@ export class Machine {
     this.node.files.remove("/var/lib/rollcall");
     this.#aptMs = aptMs;
     // A node that was just switched on could not tell "never" from "at the start".
-    letTimePass(this.node, UPTIME_MS);
+    advanceTime(this.node, UPTIME_MS);
     unpack(this.node, repositoryPackage({ name: "dpkg", version: "1.21.22", architecture: this.node.architecture }));
   }
 
@@ -138,7 +138,7 @@ export class Machine {
   /** The model of the node has no clock: its time is moved on by as much as has really passed. */
   #passTime(): void {
     const now = performance.now();
-    letTimePass(this.node, now - this.#clock);
+    advanceTime(this.node, now - this.#clock);
     this.#clock = now;
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { portrait } from "../../adapters/memory/fixture.ts";
 import { run } from "../run-in-memory.ts";

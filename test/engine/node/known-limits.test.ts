@@ -3,7 +3,7 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
-import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { FLEET, node as nodeFile, textFiles } from "../../desired/text-files.ts";

@@ -4,7 +4,7 @@ import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.t
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import type { DriftItem } from "../../../src/model/node/drift-item.ts";
-import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { portrait, REPOSITORY } from "../../adapters/memory/fixture.ts";
 import { givenSecrets } from "../given-secrets.ts";

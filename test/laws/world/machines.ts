@@ -1,5 +1,5 @@
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { textOf } from "./controller.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
-import { putFile } from "../../../src/simulation/files/file-effects.ts";
+import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { unpack } from "../../../src/simulation/packages/packages.ts";
 import { REPOSITORY } from "../../adapters/memory/fixture.ts";

@@ -1,11 +1,11 @@
-rc_take_back() {
+rc_roll_back() {
   rc_undone=undone rc_why='' rc_tops=''
   for rc_top in "$rc_stack"/[0-9]*/do; do [ ! -e "$rc_top" ] || rc_tops="${rc_top%/do} $rc_tops"; done
   for rc_top in $rc_tops; do
     /bin/sh "$rc_top/do" >"$rc_top/why" 2>"$rc_top/log" 3>&- 7>&- 8>&- 9>&-
     case $? in
       0)
-        rc_drop_way_back "$rc_top"
+        rc_drop_rollback "$rc_top"
         continue
         ;;
       3) rc_undone=stays ;;

@@ -1,7 +1,7 @@
 import { folderOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-question.ts";
-import { putFolders, putLink } from "../files/file-effects.ts";
-import type { EffectResult, LoadedUnit, MemoryNode, UnitRuntime } from "../memory-node.ts";
+import { putDirectories, putLink } from "../files/file-operations.ts";
+import type { LoadedUnit, MemoryNode, OperationResult, UnitRuntime } from "../memory-node.ts";
 import { newInvocation } from "../passing-time.ts";
 import {
   enablingLinks,
@@ -11,8 +11,8 @@ import {
   linksTo,
   NO_FILES,
   RUNTIME_ROOT,
+  unitDirectories,
   unitFileState,
-  unitFolders,
   wantedUnits,
 } from "./unit-lookup.ts";
 
@@ -36,9 +36,9 @@ const SUB_STATES: Readonly<Record<string, string>> = {
   timer: "waiting",
 };
 
-/** Every unit that runs, or that something refers to, is read anew. */
-export function reloadDaemon(node: MemoryNode, user: string | null): EffectResult {
-  if (unitFolders(node, user) === undefined) return noManager(user);
+/** Every unit that runs, or that something refers to, is read again. */
+export function reloadDaemon(node: MemoryNode, user: string | null): OperationResult {
+  if (unitDirectories(node, user) === undefined) return noManager(user);
   for (const [key, runtime] of node.runtime) {
     const name = nameOf(key);
     if (name.user !== user) continue;
@@ -56,7 +56,7 @@ export function reloadDaemon(node: MemoryNode, user: string | null): EffectResul
   return null;
 }
 
-export function enableUnit(node: MemoryNode, name: UnitName, anew = false): EffectResult {
+export function enableUnit(node: MemoryNode, name: UnitName, reenable = false): OperationResult {
   const found = findUnit(node, name);
   if (found === undefined) return noManager(name.user);
   if (found.kind === "masked") return masked(name);
@@ -64,9 +64,9 @@ export function enableUnit(node: MemoryNode, name: UnitName, anew = false): Effe
   if (/@\.[a-z]+$/.test(found.id)) return failed(`Unit name ${name.name} is missing the instance name.`);
   const state = unitFileState(node, name, found);
   if (state === "transient" || state === "generated") return failed(`Unit ${name.name} is transient or generated.`);
-  if (anew) for (const link of linksTo(node, linkRoot(node, name.user), found.id)) node.files.remove(link);
+  if (reenable) for (const link of linksTo(node, linkRoot(node, name.user), found.id)) node.files.remove(link);
   for (const link of enablingLinks(linkRoot(node, name.user), found.id, found.unit.definition)) {
-    putFolders(node, folderOf(link));
+    putDirectories(node, folderOf(link));
     putLink(node, link, found.unit.fragmentPath);
   }
   for (const other of found.unit.definition.also) {
@@ -77,7 +77,7 @@ export function enableUnit(node: MemoryNode, name: UnitName, anew = false): Effe
   return reloadDaemon(node, name.user);
 }
 
-export function disableUnit(node: MemoryNode, name: UnitName): EffectResult {
+export function disableUnit(node: MemoryNode, name: UnitName): OperationResult {
   const found = findUnit(node, name);
   if (found === undefined) return noManager(name.user);
   if (found.kind !== "found") return null;
@@ -86,20 +86,20 @@ export function disableUnit(node: MemoryNode, name: UnitName): EffectResult {
   return reloadDaemon(node, name.user);
 }
 
-export function startUnit(node: MemoryNode, name: UnitName): EffectResult {
+export function startUnit(node: MemoryNode, name: UnitName): OperationResult {
   const found = startable(node, name);
   if ("code" in found) return found;
   const key = unitKey({ name: found.id, user: name.user });
   return node.runtime.get(key)?.activeState === "active" ? null : launch(node, key, found);
 }
 
-export function restartUnit(node: MemoryNode, name: UnitName): EffectResult {
+export function restartUnit(node: MemoryNode, name: UnitName): OperationResult {
   const found = startable(node, name);
   if ("code" in found) return found;
   return launch(node, unitKey({ name: found.id, user: name.user }), found);
 }
 
-export function stopUnit(node: MemoryNode, name: UnitName): EffectResult {
+export function stopUnit(node: MemoryNode, name: UnitName): OperationResult {
   const found = findUnit(node, name);
   if (found === undefined) return noManager(name.user);
   const key = unitKey({ name: found.id, user: name.user });
@@ -111,7 +111,7 @@ export function stopUnit(node: MemoryNode, name: UnitName): EffectResult {
 }
 
 /** Starts a unit that is down, and restarts one that cannot reload. */
-export function reloadUnit(node: MemoryNode, name: UnitName): EffectResult {
+export function reloadUnit(node: MemoryNode, name: UnitName): OperationResult {
   const found = startable(node, name);
   if ("code" in found) return found;
   const key = unitKey({ name: found.id, user: name.user });
@@ -120,7 +120,7 @@ export function reloadUnit(node: MemoryNode, name: UnitName): EffectResult {
   return reloads ? null : launch(node, key, found);
 }
 
-function launch(node: MemoryNode, key: string, { id, unit: loaded }: Startable): EffectResult {
+function launch(node: MemoryNode, key: string, { id, unit: loaded }: Startable): OperationResult {
   const { type, remainAfterExit, execStart, environmentFiles, conditionPaths } = loaded.definition;
   const isFalse = execStart.some((line) => /^[-@:+!]*(\/usr)?\/bin\/false\b/.test(line));
   const sick = node.crashing.get(key);
@@ -129,7 +129,7 @@ function launch(node: MemoryNode, key: string, { id, unit: loaded }: Startable):
     const started = { ...NEVER_RUN, hasRun: true, sinceMs: node.nowMs, invocation: newInvocation(node), loaded };
     node.runtime.set(key, { ...started, ...state });
   };
-  const fail = (result: string, detail: string): EffectResult => {
+  const fail = (result: string, detail: string): OperationResult => {
     stand({ activeState: "failed", subState: "failed", result, crash, hasRun: result !== "resources" });
     return failed(detail);
   };
@@ -170,7 +170,7 @@ interface Startable {
  * What a start would start: a unit that is loaded keeps the files it was loaded from until a daemon-reload. Failures are
  * forgotten first, as a start limit outlives the repair (pitfall 5), and what nothing refers to with them.
  */
-function startable(node: MemoryNode, name: UnitName): Startable | NonNullable<EffectResult> {
+function startable(node: MemoryNode, name: UnitName): Startable | NonNullable<OperationResult> {
   const found = findUnit(node, name);
   if (found === undefined) return noManager(name.user);
   const key = unitKey({ name: found.id, user: name.user });
@@ -198,15 +198,15 @@ function nameOf(key: string): UnitName {
   return { name: name ?? "", user: user ?? null };
 }
 
-function failed(detail: string): NonNullable<EffectResult> {
+function failed(detail: string): NonNullable<OperationResult> {
   return { code: "unit-failed", detail };
 }
 
-function masked(name: UnitName): NonNullable<EffectResult> {
+function masked(name: UnitName): NonNullable<OperationResult> {
   return { code: "unit-masked", detail: `Unit ${name.name} is masked.` };
 }
 
-function noManager(user: string | null): NonNullable<EffectResult> {
+function noManager(user: string | null): NonNullable<OperationResult> {
   const detail = user === null ? "there is no systemd" : `Failed to connect to the bus of ${user}`;
   return { code: "manager-unreachable", detail };
 }

@@ -1,13 +1,13 @@
 import { folderOf } from "../../kit/paths.ts";
 import type { EffectFailure } from "../../model/node/node-facts.ts";
 import { textContent } from "../../model/text-content.ts";
-import type { EffectOf, EffectResult, MemoryNode } from "../memory-node.ts";
+import type { MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
 import type { Entry, Place } from "./file-tree.ts";
 
 type Owner = { readonly owner: string; readonly group: string };
 
 /** By a temp file beside it and a rename, so a link in the way is never written through (DESIGN §3.2). */
-export function writeFile(node: MemoryNode, effect: EffectOf<"write-file">): EffectResult {
+export function writeFile(node: MemoryNode, effect: OperationOf<"write-file">): OperationResult {
   const { path, content, mode, owner, group } = effect;
   adoptAssumed(node, path);
   const place = node.files.place(path);
@@ -15,7 +15,7 @@ export function writeFile(node: MemoryNode, effect: EffectOf<"write-file">): Eff
   const existing = node.files.get(path);
   if (existing !== undefined && effect.onlyNew === true) return null;
   if (existing !== undefined && existing.type !== "file") return inTheWay(path, existing);
-  const obstacle = folderObstacle(node, place) ?? noRoom(node, content.size, path) ?? strangerTo(node, effect);
+  const obstacle = directoryWriteFailure(node, place) ?? noRoom(node, content.size, path) ?? unknownOwner(node, effect);
   if (obstacle !== null) return obstacle;
   if (existing?.immutable === true) return immutable(path);
   if (node.freeBytes !== null) node.freeBytes += (existing?.content.size ?? 0) - content.size;
@@ -32,7 +32,7 @@ export function writeFile(node: MemoryNode, effect: EffectOf<"write-file">): Eff
   return null;
 }
 
-export function makeDirectory(node: MemoryNode, effect: EffectOf<"make-directory">): EffectResult {
+export function makeDirectory(node: MemoryNode, effect: OperationOf<"make-directory">): OperationResult {
   const { path, mode, owner, group } = effect;
   const existing = node.files.get(path);
   if (existing?.type === "link") return inTheWay(path, existing);
@@ -40,21 +40,21 @@ export function makeDirectory(node: MemoryNode, effect: EffectOf<"make-directory
   const place = node.files.place(path);
   if (place.kind === "no-folder") return parentMissing(path);
   if (existing === undefined) {
-    const obstacle = folderObstacle(node, place);
+    const obstacle = directoryWriteFailure(node, place);
     if (obstacle !== null) return obstacle;
     // Closed until it is owned as declared, as a real one.
     node.files.put(place.path, { type: "directory", mode: "0700", owner: "root", group: "root", immutable: false });
     putAssumedBelow(node, path);
   }
-  return adorn(node, path, { mode, owner, group });
+  return setOwnerAndMode(node, path, { mode, owner, group });
 }
 
-export function removeFile(node: MemoryNode, path: string): EffectResult {
+export function removeFile(node: MemoryNode, path: string): OperationResult {
   const entry = node.files.get(path);
   const place = node.files.place(path);
   if (entry === undefined || place.kind === "no-folder") return null;
   if (entry.type === "directory" || entry.type === "other") return inTheWay(path, entry);
-  const obstacle = folderObstacle(node, place);
+  const obstacle = directoryWriteFailure(node, place);
   if (obstacle !== null) return obstacle;
   if (entry.immutable) return immutable(path);
   if (entry.type === "file" && node.freeBytes !== null) node.freeBytes += entry.content.size;
@@ -62,13 +62,13 @@ export function removeFile(node: MemoryNode, path: string): EffectResult {
   return null;
 }
 
-export function removeDirectory(node: MemoryNode, path: string): EffectResult {
+export function removeDirectory(node: MemoryNode, path: string): OperationResult {
   const entry = node.files.get(path);
   const place = node.files.place(path);
   if (entry === undefined || place.kind === "no-folder") return null;
   if (entry.type === "link") return inTheWay(path, entry);
   if (entry.type !== "directory") return noDirectory(path);
-  const obstacle = folderObstacle(node, place);
+  const obstacle = directoryWriteFailure(node, place);
   if (obstacle !== null) return obstacle;
   if (entry.immutable) return immutable(path);
   if (!node.files.isEmpty(place.path)) return failed("not-removable", `${path} is not empty`);
@@ -77,20 +77,20 @@ export function removeDirectory(node: MemoryNode, path: string): EffectResult {
 }
 
 /** Makes the folders that lead to `path`, and `path` itself, as root's and 0755. */
-export function putFolders(node: MemoryNode, path: string): void {
+export function putDirectories(node: MemoryNode, path: string): void {
   if (node.files.follow(path) !== undefined) return;
-  putFolders(node, folderOf(path));
+  putDirectories(node, folderOf(path));
   put(node, path, { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false });
   if (node.files.get(path) !== undefined) putAssumedBelow(node, path);
 }
 
 function putAssumedBelow(node: MemoryNode, path: string): void {
-  for (const below of node.assumedDirectories.get(path) ?? []) putFolders(node, below);
+  for (const below of node.assumedDirectories.get(path) ?? []) putDirectories(node, below);
 }
 
 /** Puts a file and the folders that lead to it on a node, as somebody would who works on it by hand. */
 export function putFile(node: MemoryNode, path: string, text: string): void {
-  putFolders(node, folderOf(path));
+  putDirectories(node, folderOf(path));
   const owned = { mode: "0644", owner: "root", group: "root", immutable: false, readable: true };
   put(node, path, { type: "file", content: textContent(text), ...owned, modifiedMs: node.nowMs });
 }
@@ -104,12 +104,12 @@ function put(node: MemoryNode, path: string, entry: Entry): void {
   if (place.kind === "place") node.files.put(place.path, entry);
 }
 
-function adorn(node: MemoryNode, path: string, change: Owner & { readonly mode: string }): EffectResult {
+function setOwnerAndMode(node: MemoryNode, path: string, change: Owner & { readonly mode: string }): OperationResult {
   const entry = node.files.get(path);
   const place = node.files.place(path);
   if (entry?.type === "link") return inTheWay(path, entry);
   if (entry === undefined || place.kind !== "place") return failed("write-failed", `${path} is not there`);
-  const stranger = strangerTo(node, change);
+  const stranger = unknownOwner(node, change);
   if (stranger !== null) return stranger;
   if (entry.immutable) return immutable(path);
   if (isReadOnly(node, place.path)) return readOnly(path);
@@ -118,28 +118,28 @@ function adorn(node: MemoryNode, path: string, change: Owner & { readonly mode: 
 }
 
 /** Why no name can be made, replaced or removed in a folder. */
-function folderObstacle(node: MemoryNode, { folder }: Extract<Place, { kind: "place" }>): EffectResult {
+function directoryWriteFailure(node: MemoryNode, { folder }: Extract<Place, { kind: "place" }>): OperationResult {
   if (node.files.get(folder)?.immutable === true) return immutable(folder);
   return isReadOnly(node, folder) ? readOnly(folder) : null;
 }
 
 /** The old file is there until the rename, so both must fit. */
-function noRoom(node: MemoryNode, size: number, path: string): EffectResult {
+function noRoom(node: MemoryNode, size: number, path: string): OperationResult {
   const full = node.freeBytes !== null && size > node.freeBytes;
   return full ? failed("disk-full", `the file system has no room for ${path}`) : null;
 }
 
-function inTheWay(path: string, entry: Entry): NonNullable<EffectResult> {
+function inTheWay(path: string, entry: Entry): NonNullable<OperationResult> {
   if (entry.type === "link") return failed("link-in-the-way", `${path} is a link to ${entry.target}`);
   if (entry.type === "directory") return failed("directory-in-the-way", `${path} is a directory`);
   return failed("special-in-the-way", `${path} is neither a file nor a directory`);
 }
 
-function noDirectory(path: string): NonNullable<EffectResult> {
+function noDirectory(path: string): NonNullable<OperationResult> {
   return failed("special-in-the-way", `${path} is no directory`);
 }
 
-function parentMissing(path: string): NonNullable<EffectResult> {
+function parentMissing(path: string): NonNullable<OperationResult> {
   return failed("parent-missing", `${folderOf(path)} does not exist or is not a directory; declare it above`);
 }
 
@@ -147,22 +147,22 @@ function isReadOnly(node: MemoryNode, real: string): boolean {
   return [...node.readOnly].some((folder) => real === folder || real.startsWith(folder === "/" ? "/" : `${folder}/`));
 }
 
-function strangerTo(node: MemoryNode, { owner, group }: Owner): EffectResult {
+function unknownOwner(node: MemoryNode, { owner, group }: Owner): OperationResult {
   const known = (names: { has(name: string): boolean }, name: string) =>
     names.has(name) || node.assumedOwners.has(name) || /^\d+$/.test(name);
   if (!known(node.users, owner)) return failed("no-such-owner", `no user ${owner}`);
   return known(node.groups, group) ? null : failed("no-such-owner", `no group ${group}`);
 }
 
-function failed(code: EffectFailure, detail: string): NonNullable<EffectResult> {
+function failed(code: EffectFailure, detail: string): NonNullable<OperationResult> {
   return { code, detail };
 }
 
-function immutable(path: string): NonNullable<EffectResult> {
+function immutable(path: string): NonNullable<OperationResult> {
   return failed("immutable", `${path} is immutable`);
 }
 
-function readOnly(path: string): NonNullable<EffectResult> {
+function readOnly(path: string): NonNullable<OperationResult> {
   return failed("read-only", `${path} is on a read-only file system`);
 }
 
@@ -171,6 +171,6 @@ export function adoptAssumed(node: MemoryNode, path: string): void {
   const entry = node.assumed.get(path);
   node.assumed.delete(path);
   if (entry === undefined || node.files.get(path) !== undefined) return;
-  putFolders(node, folderOf(path));
+  putDirectories(node, folderOf(path));
   put(node, path, entry);
 }
