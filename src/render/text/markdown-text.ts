@@ -1,7 +1,10 @@
 import { visible } from "./printable.ts";
 
-/** GitHub would show the `:x:` of `root:x:0` as a picture. The minutes of a time are not an emoji. */
-const EMOJI_START = /:(?!\d{1,2}:)(?=[a-z0-9_+-]+:)/g;
+/**
+ * GitHub would show the `:x:` of `root:x:0` as a picture. The minutes of a time are not an emoji, and a label such as
+ * `role:web: …` stays intact because people copy the name from it.
+ */
+const EMOJI_START = /:(?!\d{1,2}:)(?!(?<=\w:)[\w-]+:(?: |$))(?=[a-z0-9_+-]+:)/g;
 
 /**
  * Text that somebody else wrote, as plain words of a Markdown page on GitHub: it makes no link, image, table cell, HTML,

@@ -32,7 +32,7 @@ it.each([
   expect(marked.parse(await commentWith(resource))).toContain(`<code>${expected}</code></td>`);
 });
 
-it("keeps emoji out of addresses and records, and leaves times alone", () => {
-  const text = markdownText("root:x:0 fd00::a:b:100:1 :white_circle: 10:05:22");
-  expect(text.replaceAll("\u200b", "^")).toBe("root:^x:0 fd00::^a:^b:^100:1 :^white\\_circle: 10:05:22");
+it("keeps emoji out of addresses and records, and leaves times and labels alone", () => {
+  const text = markdownText("root:x:0 fd00::a:b:100:1 :white_circle: 10:05:22 role:web: due");
+  expect(text.replaceAll("\u200b", "^")).toBe("root:^x:0 fd00::^a:^b:^100:1 :^white\\_circle: 10:05:22 role:web: due");
 });

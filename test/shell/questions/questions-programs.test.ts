@@ -35,7 +35,7 @@ function watched(folder: string): string {
 
 /** All of them only read: what the page of each resource type names, and the log of units that failed. */
 const READERS =
-  /^(dpkg-query -W|stat -c|ls -ld|getfacl -s|sha256sum|find .* -maxdepth 0 -type d -empty$|systemctl (show|is-enabled)|journalctl|head|grep -F) ?/;
+  /^(dpkg-query -W|stat -c|ls -ld|getfacl -s|sha256sum|find .* -maxdepth 0 -type d -empty$|systemctl (show|is-enabled)|journalctl|head|grep -F|sed s\/\^\$\/\.\/$) ?/;
 
 // host-state/3.closed-queries
 it.each(SHELLS)("the questions of all resource types run readers only: %s %s", (...shell) =>
