@@ -11,6 +11,7 @@ import type { CompareContext, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import {
+  describeStated,
   directoryObstacle,
   FILLING_PARAMS,
   keptFiles,
@@ -131,7 +132,8 @@ export const download: ResourceType<DownloadRecord> = {
     return onSafePath(record.path, facts, context, finding);
   },
   actions: ({ record }, finding, facts) => singleAction(finding.verb, operations(record, keptFiles(finding), facts)),
-  describe: ({ url, sha256: sum }, { verb }) => (verb === "write" ? `${url} sha256:${sum}` : ""),
+  describe: (record, { verb }) =>
+    verb === "write" ? `${record.url} sha256:${record.sha256}${describeStated(record)}` : "",
   seed: (node, record, isLeaving) => {
     if (isLeaving && record.unpack) node.values.set(query(record).key, "unknown");
     else if (isLeaving) putUnread(node, record.path);

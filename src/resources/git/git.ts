@@ -16,6 +16,7 @@ import { requiredWhenPresent } from "../key-problems.ts";
 import asOwner from "../paths/as-owner.sh";
 import type { TreeChanges } from "../paths/filled-directory.ts";
 import {
+  describeStated,
   directoryObstacle,
   FILLING_PARAMS,
   keptFiles,
@@ -199,8 +200,10 @@ export const git: ResourceType<GitRecord> = {
       checkOut({ path, repo, commit, kept: keptFiles(finding) }),
     ]);
   },
-  describe: ({ repo, commit }, { verb }) =>
-    verb === "write" ? `${repo} at ${commit}` : "with its local commits and stashes",
+  describe: (record, { verb }) =>
+    verb === "write"
+      ? `${record.repo} at ${record.commit}${describeStated(record)}`
+      : "with its local commits and stashes",
   seed: (node, { path }, isLeaving) => {
     if (!isLeaving) return;
     putDirectories(node, path);

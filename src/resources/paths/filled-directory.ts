@@ -22,6 +22,13 @@ export function directoryObstacle(path: string, facts: NodeFacts, context: Compa
   return found.type === "directory" ? null : unsatisfiable("special-in-the-way");
 }
 
+/** The stated attributes, to follow the source in a plan. */
+export function describeStated({ owner, group, mode }: StatedAttributes): string {
+  return Object.entries({ owner, group, mode })
+    .map(([key, value]) => (value === undefined ? "" : `, ${key} ${value}`))
+    .join("");
+}
+
 /** Creates the directory, or gives it the stated attributes. `ownsContent`: a new owner also gets all that is in it. */
 export function prepareDirectory(
   record: FilledDirectory,

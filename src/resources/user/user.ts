@@ -129,6 +129,8 @@ export const user: ResourceType<UserRecord> = {
   questions,
   observe,
   compare,
+  describe: (_record, { params }) =>
+    ["uid", "home", "shell"].flatMap((key) => (params[key] === undefined ? [] : `${key} ${params[key]}`)).join(", "),
   actions: (resource, finding, facts) => singleAction(finding.verb, effects(resource, finding, facts)),
 };
 

@@ -68,3 +68,17 @@ it("plans only the account when the owner of applied files is declared later", a
   const role = [directory("/srv/app/etc", { owner: "app" }), file("a", "1")];
   expect(await planned(role, [account, ...role])).toMatchObject([{ resource: "user:app" }]);
 });
+
+it.each([
+  [account, { shell: "/bin/sh" }, "shell /bin/sh"],
+  [{ type: "git", repo: "/srv/origin", commit: "a".repeat(40), path: "/srv/app" }, { owner: "app" }, "owner app"],
+  [
+    { type: "download", url: "file:///app.tar", sha256: "a".repeat(64), path: "/srv/app", unpack: true },
+    { owner: "app" },
+    "owner app",
+  ],
+])("names the new value of a $type", async (resource, change, words) => {
+  expect(await planned([resource], [{ ...resource, ...change }])).toMatchObject([
+    { detail: expect.stringContaining(words) },
+  ]);
+});
