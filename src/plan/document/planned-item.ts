@@ -63,11 +63,24 @@ function rechecks(
 ): Pick<PlannedItem, "rechecks"> {
   if (finding.verb === "noop" || release !== undefined || resourceType(resource.record.type).hasSideEffects !== true)
     return {};
+  const later = unchangedAfter({ role, resource }, entries);
+  return later.length === 0 ? {} : { rechecks: later.map(shownName) };
+}
+
+/** The later resources of the role that have no item of their own. */
+function unchangedAfter(
+  { role, resource }: Pick<DriftEntry, "role" | "resource">,
+  entries: readonly DriftEntry[],
+): readonly Declared[] {
   const differing = new Set(entries.map((entry) => entry.resource));
-  const later = role.resources
+  return role.resources
     .slice(role.resources.indexOf(resource) + 1)
     .filter((one) => !differing.has(one) && !isHealthCheck(one.record));
-  return later.length === 0 ? {} : { rechecks: later.map(({ record }) => resourceName(record, record)) };
+}
+
+function shownName(resource: Declared): string {
+  const { record } = resource.shown ?? resource;
+  return resourceName(record, record);
 }
 
 /** Asks the rollback planner, so that the plan cannot promise more than a run does. */
@@ -89,12 +102,9 @@ export function detailOf({ record }: Declared, finding: Finding): Pick<PlannedIt
 /** An archive or a checkout replaces files that later resources edit or remove. Only the node knows which it contains. */
 function reappliedWords({ role, resource, finding }: DriftEntry, entries: readonly DriftEntry[]): string {
   if (finding.verb !== "write" || !resourceType(resource.record.type).fillsPath?.(resource.record)) return "";
-  const names = role.resources
-    .slice(role.resources.indexOf(resource) + 1)
+  const names = unchangedAfter({ role, resource }, entries)
     .filter((one) => declaredPath(one)?.startsWith(`${declaredPath(resource)}/`) && !ownsFile(one))
-    .filter((one) => !entries.some((entry) => entry.resource === one))
-    .map((one) => (one.shown ?? one).record)
-    .map((record) => resourceName(record, record));
+    .map(shownName);
   return names.length === 0 ? "" : `; then reapplies what this overwrites of ${some(names)}`;
 }
 

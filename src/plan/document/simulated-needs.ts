@@ -65,14 +65,13 @@ export function seedSimulation(
 ): void {
   const known = before.flatMap((role) => role.resources);
   const claimed = new Set(known.flatMap(claimsOf));
-  for (const resource of [...known, ...after.flatMap((role) => role.resources)]) {
+  const wanted = after.flatMap((role) => role.resources);
+  for (const resource of [...known, ...wanted]) {
     const isLeaving = isToGo(resource) && !claimsOf(resource).some((claim) => claimed.has(claim));
     resourceType(resource.record.type).seed?.(node, resource.record, isLeaving);
   }
   // What a role ships itself is not there before.
-  for (const one of after.flatMap((role) => role.resources))
-    if (provides(one.record, "file") && one.content !== null) node.assumed.delete(pathOf(one));
-  const wanted = after.flatMap((role) => role.resources);
+  for (const one of wanted) if (provides(one.record, "file") && one.content !== null) node.assumed.delete(pathOf(one));
   const creator = wanted.findIndex(
     ({ record }) => resourceType(record.type).hasSideEffects || provides(record, "account"),
   );
