@@ -15,7 +15,6 @@ export function newerNodeFormat(format: string | undefined): string | undefined 
 /** Shell that declares the newer format before the first entry that needs it is written. It is empty if no entry does. */
 export function declareFormat({ before, after }: OwnedChange): string {
   const entries = new Set([...before, ...after.map(({ resource }) => resource)]);
-  return [...entries].every((entry) => formatNeededBy("owned", entry) === 1)
-    ? ""
-    : `rc_store format ${NEWEST_FORMAT}\n`;
+  const format = [...entries].reduce((highest, entry) => Math.max(highest, formatNeededBy("owned", entry)), 1);
+  return format === 1 ? "" : `rc_store format ${format}\n`;
 }

@@ -1,5 +1,9 @@
 import * as z from "zod";
 import { FORMAT_1 } from "./format-1.ts";
+import { FORMAT_2 } from "./format-2.ts";
+
+/** The frozen descriptions of the released formats, starting with format 1. */
+export const RELEASED_FORMATS = [FORMAT_1, FORMAT_2] as const;
 
 /** The newest stored format that this build reads and writes, in git and on nodes. */
 export const NEWEST_FORMAT = 2;
@@ -11,9 +15,12 @@ export const UPDATE_HINT = "update rollcall everywhere it writes this record";
 
 /** The oldest format that can hold the document. Writing that one keeps older builds working until the fleet uses a newer feature. */
 export function formatNeededBy(kind: keyof typeof FORMAT_1, document: object): number {
-  const fits = (value: unknown): boolean => FORMAT_1[kind].safeParse(value).success;
-  // A key whose value is undefined is never written, so it must not count.
-  return fits(document) || fits(JSON.parse(JSON.stringify(document))) ? 1 : NEWEST_FORMAT;
+  const index = RELEASED_FORMATS.findIndex((format) => {
+    const fits = (value: unknown): boolean => format[kind].safeParse(value).success;
+    // A key whose value is undefined is never written, so it must not count.
+    return fits(document) || fits(JSON.parse(JSON.stringify(document)));
+  });
+  return index === -1 ? NEWEST_FORMAT : index + 1;
 }
 
 /** The format that a document declares. Format 1 has no `v` in events and in the files on nodes. */

@@ -35,9 +35,10 @@ export function surfaceOf(root: string): readonly string[] {
   ];
 }
 
-function keysOf(schema: JsonSchema | boolean | undefined, path: string, withValues: boolean): readonly string[] {
+/** The path of every key that a JSON schema allows, and with `withValues` each enumerated value. */
+export function keysOf(schema: JsonSchema | boolean | undefined, path: string, withValues: boolean): readonly string[] {
   if (typeof schema !== "object") return [];
-  const type = schema.properties?.type?.const;
+  const type = schema.properties?.type?.const ?? (withValues ? schema.properties?.event?.const : undefined);
   const own = type === undefined ? path : `${path}<${type}>`;
   return [
     ...(withValues ? (schema.enum ?? [schema.const]) : []).flatMap((value) =>
