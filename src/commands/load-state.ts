@@ -3,6 +3,7 @@ import { loadDesired } from "../desired/load-desired.ts";
 import { hasErrors } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports.ts";
 import { renderDiagnostics } from "../render/text/diagnostics.ts";
+import { diagnosticJson } from "./json/diagnostics.ts";
 import { type CommandResult, EXIT } from "./result.ts";
 
 /** The desired state, or the answer of a verb that cannot begin because it is not valid: all diagnostics, exit 1. */
@@ -11,7 +12,7 @@ export function loadState(files: DesiredFiles): DesiredState | CommandResult {
   if (state !== null && !hasErrors(diagnostics)) return state;
   return {
     exitCode: EXIT.failed,
-    document: { ok: false, generation: state?.fleet.generation ?? null, diagnostics },
+    document: { ok: false, generation: state?.fleet.generation ?? null, diagnostics: diagnostics.map(diagnosticJson) },
     text: (paint) => renderDiagnostics(diagnostics, paint),
   };
 }

@@ -1,6 +1,7 @@
 import { nearest } from "../desired/schema/nearest.ts";
 import type { Paint } from "../render/text/colour.ts";
 import { visible } from "../render/text/printable.ts";
+import { fields } from "./json/fields.ts";
 
 /** What a verb answers: one document for `--json`, one text for people, one exit code (DESIGN §5). */
 export interface CommandResult {
@@ -23,7 +24,7 @@ export const EXIT = { ok: 0, failed: 1, refused: 2, untold: 3, notObserved: 4, u
 export function refused(refusal: Refusal, exitCode: number): CommandResult {
   return {
     exitCode,
-    document: { ok: false, error: refusal },
+    document: { ok: false, error: fields(refusal, "code", "message", "hint") },
     text: (paint) =>
       `${paint.red("error")} ${refusal.code}: ${shown(refusal.message)}\n  ${paint.dim(nextWords(refusal.hint))}\n`,
   };

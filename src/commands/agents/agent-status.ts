@@ -3,6 +3,8 @@ import { observeFleet } from "../../engine/node/observe-fleet.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { type AgentsView, renderAgents } from "../../render/agents/agents.ts";
 import { type AgentStatus, agentStatuses } from "../../units/agents/agent-status.ts";
+import { outcomeJson } from "../json/checks.ts";
+import { agentJson } from "../json/nodes.ts";
 import { type NodePorts, runOverNodes } from "../nodes/selected-fleet.ts";
 import type { Selection } from "../nodes/selectors.ts";
 import { type CommandResult, EXIT } from "../result.ts";
@@ -33,7 +35,7 @@ export function runAgentStatus(ports: NodePorts, selection: Selection, verb: Age
     const isGood = unread.length === 0 && agents.every(({ findings }) => findings.length === 0);
     return {
       exitCode: verb === "verify" && !isGood ? EXIT.failed : EXIT.ok,
-      document: { ok: isGood, agents, unread },
+      document: { ok: isGood, agents: agents.map(agentJson), unread: unread.map(outcomeJson) },
       text: (paint) => renderAgents(view, paint),
     };
   });

@@ -5,6 +5,7 @@ import { SUMMARY_LIMIT } from "../../ports/workflow-run.ts";
 import { AUDIT_MARK, auditIssue, auditOver, auditTitle, isAlert } from "../../render/audit/audit-issue.ts";
 import { page } from "../../render/page/page.ts";
 import { pageView } from "../../render/page/page-view.ts";
+import { reportProblemJson } from "../json/ci.ts";
 import { type Audited, type AuditPorts, runAudit } from "../nodes/audit.ts";
 import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import { readBoard } from "../plan/read-board.ts";
@@ -48,7 +49,7 @@ async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited)
   const exitCode = exitOf(answer.exitCode, view.recorded.ok, told);
   return {
     exitCode,
-    document: { ...(answer.document as object), issue_told: told, not_told: problems },
+    document: { ...(answer.document as object), issue_told: told, not_told: problems.map(reportProblemJson) },
     text: (paint) =>
       [
         ...(ofMain ? [] : ["not on the main branch: nothing is reported on GitHub"]),

@@ -11,6 +11,9 @@ import type { DesiredFiles, HeldLock, ObservedStore, Repository } from "../../po
 import { renderRecordedApply } from "../../render/run/apply.ts";
 import type { Escape } from "../../render/text/escapes.ts";
 import { fenced } from "../fenced.ts";
+import { leftOutJson } from "../json/checks.ts";
+import { fields } from "../json/fields.ts";
+import { applyJson } from "../json/runs.ts";
 import { Notifier } from "../notifier.ts";
 import type { OpenRun } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
@@ -99,11 +102,15 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   const asked = { nodes: works.map(({ node }) => node.name), units: unitsOf(works), named };
   const result = await applyRecorded({ state, secrets, ...asked, commit, actor, ledger }, locked);
   if (result.kind === "refused") return refused(tooEarly(result), EXIT.refused);
-  const { kind: _, despiteVerdict, ...document } = withoutSetAside(result, state, clock.now());
-  const told = { ...document, despiteVerdict, escapes, tookOver: held.tookOver };
+  const applied = withoutSetAside(result, state, clock.now());
+  const told = { ...applied, escapes, tookOver: held.tookOver };
   return notifier.told({
     exitCode: recordedExit(result),
-    document: { ...document, despite_verdict: despiteVerdict, escapes, left_out: view.leftOut },
+    document: {
+      ...applyJson(applied),
+      escapes: escapes.map((override) => fields(override, "gate", "reason", "by")),
+      left_out: leftOutJson(view.leftOut),
+    },
     text: (paint) => renderRecordedApply(told, view, paint),
   });
 }

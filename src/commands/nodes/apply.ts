@@ -5,6 +5,7 @@ import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { ObservedStore, Repository, RepositoryStanding } from "../../ports.ts";
 import { renderCheck } from "../../render/run/fleet-result.ts";
+import { checkJson } from "../json/checks.ts";
 import type { OpenRun } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { commitOf, wayToMain } from "../way-to-main.ts";
@@ -98,7 +99,7 @@ async function dryRun(fleet: ChosenFleet, options: ApplyOptions): Promise<Comman
   const result = await comparedFleet(fleet, options);
   return {
     exitCode: applyExit(result.outcomes),
-    document: { ...result, escapes: [], left_out: view.leftOut },
+    document: { ...checkJson(result, view.leftOut), escapes: [] },
     text: (paint) => renderCheck(result, view, paint),
   };
 }

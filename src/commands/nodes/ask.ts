@@ -1,6 +1,8 @@
 import { ask } from "../../engine/run/ask.ts";
 import { askedFact } from "../../engine/run/asked-fact.ts";
 import { renderAnswers } from "../../render/run/answers.ts";
+import { outcomeJson } from "../json/checks.ts";
+import { fields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
@@ -16,7 +18,11 @@ export async function runAsk(ports: NodePorts, written: string, selection: Selec
     const result = await ask(works, fact, run);
     return {
       exitCode: result.outcomes.length === 0 ? EXIT.ok : EXIT.notObserved,
-      document: { fact: written, ...result },
+      document: {
+        fact: written,
+        answers: result.answers.map((answer) => fields(answer, "answer", "nodes")),
+        outcomes: result.outcomes.map(outcomeJson),
+      },
       text: (paint) => renderAnswers(result, paint),
     };
   });

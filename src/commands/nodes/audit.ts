@@ -7,6 +7,7 @@ import type { News } from "../../plan/rollout/rollout-news.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
 import type { Paint } from "../../render/text/colour.ts";
+import { auditJson } from "../json/checks.ts";
 import { Notifier } from "../notifier.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
@@ -44,7 +45,7 @@ export async function runAudit(
     const audited = { ...result, ...came, generation: state.fleet.generation, toMain: wayToMain(standing) };
     const answer = {
       exitCode: auditExit(came, result),
-      document: documentOf(result, view.leftOut),
+      document: auditJson(result, view.leftOut),
       text: (paint: Paint) => renderAudit(audited, view, paint),
     };
     const notifier = new Notifier(state.fleet, run);
@@ -107,24 +108,4 @@ function auditExit({ unread, nothing }: AuditStanding, result: AuditResult): num
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
   if (unread.length > 0 || nothing !== null || broken || recorded.ok === false) return EXIT.notObserved;
   return drift ? EXIT.failed : EXIT.ok;
-}
-
-/** The document of DESIGN §5, and what the record adds to it. */
-function documentOf(result: AuditResult, leftOut: unknown) {
-  const { reports, outcomes, corrective, intentional, aside, silence, damaged, recorded } = result;
-  return {
-    reports,
-    outcomes,
-    corrective,
-    intentional,
-    aside,
-    silence,
-    at_work: result.atWork,
-    units: result.units,
-    rechecks: result.verdicts,
-    expired_ignores: result.expiredIgnores,
-    damaged,
-    recorded,
-    left_out: leftOut,
-  };
 }

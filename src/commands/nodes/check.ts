@@ -1,5 +1,6 @@
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { renderCheck } from "../../render/run/fleet-result.ts";
+import { checkJson } from "../json/checks.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { comparedFleet } from "./compared-fleet.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
@@ -20,7 +21,7 @@ export async function runCheck(ports: NodePorts, options: CheckOptions): Promise
     const isOld = exitCode === EXIT.failed && (await ports.repository.standing(fleet.files)).behind;
     return {
       exitCode,
-      document: { ...result, left_out: view.leftOut },
+      document: checkJson(result, view.leftOut),
       text: (paint) =>
         `${renderCheck(result, view, paint)}${isOld ? "this directory is older than main: git pull\n" : ""}`,
     };

@@ -1,6 +1,7 @@
 import { isActive, type NodeWork } from "../../engine/node/node-work.ts";
 import { type KeyRotation, rotateKey } from "../../engine/run/rotate-key.ts";
 import { renderRotatedKey } from "../../render/run/rotated-key.ts";
+import { fields } from "../json/fields.ts";
 import type { OpenRun, Ports } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { underLock } from "../under-lock.ts";
@@ -30,7 +31,7 @@ export async function runRotateKey(
       const isStopped = open.length > 0 && nodes.length < works.length;
       return {
         exitCode: open.length === 0 ? EXIT.ok : isStopped ? EXIT.failed : EXIT.notObserved,
-        document: { rotated: open.length === 0, nodes },
+        document: { rotated: open.length === 0, nodes: nodes.map((node) => fields(node, "node", "state", "message")) },
         text: () => renderRotatedKey(nodes, works.length),
       };
     });

@@ -18,6 +18,8 @@ import type { ParcelSigner, SignatureVerifier } from "../../ports/parcel-signatu
 import type { DesiredEditor, DesiredFiles, Repository } from "../../ports.ts";
 import { type RegisteredParcel, renderRegistration } from "../../render/repository/registration.ts";
 import { renderDiagnostics } from "../../render/text/diagnostics.ts";
+import { diagnosticJson } from "../json/diagnostics.ts";
+import { fields } from "../json/fields.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { type Blocked, type Prepared, prepareRegistration, type RegistrationWish } from "./prepare-registration.ts";
 
@@ -155,7 +157,16 @@ function registered(parcel: RegisteredParcel): CommandResult {
   const changed = writes.map(({ path }) => path);
   return {
     exitCode: EXIT.ok,
-    document: { ok: true, generation, parcel: id, targets, escapes, signer, changed, diagnostics: warnings },
+    document: {
+      ok: true,
+      generation,
+      parcel: id,
+      targets,
+      escapes: escapes.map((override) => fields(override, "gate", "reason", "by")),
+      signer,
+      changed,
+      diagnostics: warnings.map(diagnosticJson),
+    },
     text: (paint) => renderRegistration(parcel, paint),
   };
 }
@@ -163,7 +174,7 @@ function registered(parcel: RegisteredParcel): CommandResult {
 function blocked({ generation, diagnostics }: EditOutcome): CommandResult {
   return {
     exitCode: EXIT.refused,
-    document: { ok: false, generation, diagnostics },
+    document: { ok: false, generation, diagnostics: diagnostics.map(diagnosticJson) },
     text: (paint) => renderDiagnostics(diagnostics, paint),
   };
 }

@@ -8,6 +8,8 @@ import type { Repository, RepositoryStanding } from "../../ports.ts";
 import { renderSimulation } from "../../render/board/simulation.ts";
 import { type PlanView, renderPlan } from "../../render/plan/plan.ts";
 import { numberFenced } from "../fenced.ts";
+import { fields } from "../json/fields.ts";
+import { reconcileJson } from "../json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { commitOf, wayToMain } from "../way-to-main.ts";
 import { type PlanAnswer, type Planned, type PlanPorts, type PlanWish, planDocumentOf } from "./plan-document-of.ts";
@@ -59,7 +61,15 @@ export async function runSimulation(
   const board = boardOf(state, record, input.now, desired);
   return {
     exitCode: EXIT.ok,
-    document: { simulated: text, runs, board },
+    document: {
+      simulated: text,
+      runs: runs.map((run) => ({
+        run_id: run.run_id,
+        rollouts: run.rollouts.map((rollout) => fields(rollout, "id", "events")),
+        result: run.result && reconcileJson(run.result),
+      })),
+      board,
+    },
     text: (paint) => renderSimulation({ simulated: text, runs, board, boardExit: boardExit(board) }, paint),
   };
 }

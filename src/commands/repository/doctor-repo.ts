@@ -4,6 +4,7 @@ import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { Repository } from "../../ports.ts";
 import { renderDoctorRepo } from "../../render/repository/doctor-repo.ts";
+import { fields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { ENVIRONMENT, mainFindings, recordFinding, settingsFindings, signedFinding } from "./repo-findings.ts";
 import { type WorkflowFile, workflowFindings } from "./workflow-findings.ts";
@@ -43,7 +44,12 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
   const bad = findings.some(({ level }) => level === "problem" || level === "unknown");
   return {
     exitCode: bad ? EXIT.failed : EXIT.ok,
-    document: { ok: !bad, repository: name, default_branch: defaultBranch, findings },
+    document: {
+      ok: !bad,
+      repository: name,
+      default_branch: defaultBranch,
+      findings: findings.map((finding) => fields(finding, "code", "level", "about", "found", "change")),
+    },
     text: (paint) => renderDoctorRepo(name, findings, paint),
   };
 }

@@ -7,6 +7,7 @@ import type { Repository } from "../../ports.ts";
 import { renderDiagnostics } from "../../render/text/diagnostics.ts";
 import { againstBase } from "../against-base.ts";
 import { behindMain, comparedBase, lastReconciledFiles } from "../compared-base.ts";
+import { diagnosticJson } from "../json/diagnostics.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
 /**
@@ -40,7 +41,7 @@ export function validity(generation: number | null, diagnostics: readonly Diagno
   const failed = onlyStale ? EXIT.refused : EXIT.failed;
   return {
     exitCode: hasErrors(diagnostics) ? failed : EXIT.ok,
-    document: { ok: !hasErrors(diagnostics), generation, diagnostics },
+    document: { ok: !hasErrors(diagnostics), generation, diagnostics: diagnostics.map(diagnosticJson) },
     text: (paint) => renderDiagnostics(diagnostics, paint),
   };
 }

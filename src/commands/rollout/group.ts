@@ -1,5 +1,6 @@
 import type { GroupStanding } from "../../plan/groups/group-standing.ts";
 import { renderGroup } from "../../render/run/group.ts";
+import { groupJson } from "../json/rollouts.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
 const GOOD: ReadonlySet<GroupStanding["state"]> = new Set(["pending", "running", "completed"]);
@@ -7,7 +8,7 @@ const GOOD: ReadonlySet<GroupStanding["state"]> = new Set(["pending", "running",
 /** `rollout status`, `get` and `nodes` of a group. 0 · 1 it is stopped, or part of it failed. */
 export function groupAnswer(group: GroupStanding): CommandResult {
   const exitCode = GOOD.has(group.state) ? EXIT.ok : EXIT.failed;
-  return { exitCode, document: group, text: (paint) => renderGroup(group, paint) };
+  return { exitCode, document: groupJson(group), text: (paint) => renderGroup(group, paint) };
 }
 
 /** A signal to a group goes to each of its components; it is refused where all refuse it. */

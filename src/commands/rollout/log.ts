@@ -3,6 +3,7 @@ import { logEntries } from "../../plan/rollout/log-entries.ts";
 import { newsOf } from "../../plan/rollout/rollout-news.ts";
 import { renderLog } from "../../render/run/log.ts";
 import { cloudEvent } from "../../render/telemetry/cloud-events.ts";
+import { fields } from "../json/fields.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
@@ -31,7 +32,10 @@ export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Pr
   const entries = found.slice(0, most);
   return {
     exitCode: EXIT.ok,
-    document: { entries, more: found.length - entries.length },
+    document: {
+      entries: entries.map((entry) => fields(entry, "at", "rollout", "actor", "node", "event", "what")),
+      more: found.length - entries.length,
+    },
     text: (paint) => renderLog(entries, found.length - entries.length, paint),
   };
 }

@@ -17,6 +17,7 @@ import type { ObservedRecord } from "../../record/observed-record.ts";
 import { type LeftToJobs, renderReconcile } from "../../render/run/reconcile.ts";
 import { copiedFleet } from "../copied-fleet.ts";
 import { fenced } from "../fenced.ts";
+import { leftToJobsJson, reconcileJson } from "../json/runs.ts";
 import { type MergedState, mergedState } from "../merged-state.ts";
 import { Notifier } from "../notifier.ts";
 import { withPhaseNews } from "../phase-news.ts";
@@ -233,7 +234,11 @@ async function carryOut(
   const units = left === null ? result.units : result.units.map((unit) => ({ ...unit, hint: "" }));
   return notifier.told({
     exitCode: left === null ? reconcileExit(result) : EXIT.ok,
-    document: { ...result, units, left_to_jobs: left, took_over: tookOver },
+    document: {
+      ...reconcileJson({ ...result, units }),
+      left_to_jobs: leftToJobsJson(left),
+      took_over: tookOver,
+    },
     text: (paint) => renderReconcile({ ...result, units, left, tookOver, toMain: wayToMain(standing) }, paint),
   });
 }

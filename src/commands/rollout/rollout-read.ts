@@ -8,6 +8,8 @@ import { rolloutDocument } from "../../plan/rollout/rollout-document.ts";
 import { renderGroup } from "../../render/run/group.ts";
 import { renderRolloutNodes, renderRolloutStatus, renderUnitStatus } from "../../render/run/rollout.ts";
 import { type RolloutLine, renderRolloutList } from "../../render/run/rollout-list.ts";
+import type { JsonObject } from "../json/fields.ts";
+import { groupJson, rolloutLineJson, signalJson, unitStatusJson } from "../json/rollouts.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { groupAnswer } from "./group.ts";
 import {
@@ -28,9 +30,10 @@ export async function runRolloutList(ports: RolloutPorts, { all }: { readonly al
   const view = await readRollouts(ports);
   const lines = view.rollouts.map((rollout) => lineOf(rollout, view)).sort(currentFirst);
   const shown = all ? lines : lines.filter(({ current, ended }) => current !== false || !ended);
+  const groups = [...view.groups.values()];
   const document = {
-    rollouts: shown.map(({ ended: _, ...line }) => line),
-    groups: [...view.groups.values()],
+    rollouts: shown.map(rolloutLineJson),
+    groups: groups.map(groupJson),
     left_out: lines.length - shown.length,
     damaged: view.damaged,
   };
@@ -40,7 +43,7 @@ export async function runRolloutList(ports: RolloutPorts, { all }: { readonly al
     text: (paint) =>
       [
         renderRolloutList(shown, { leftOut: document.left_out, damaged: view.damaged }, paint),
-        ...document.groups.map((group) => renderGroup(group, paint)),
+        ...groups.map((group) => renderGroup(group, paint)),
       ].join("\n"),
   };
 }
@@ -98,7 +101,7 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
   )
     return {
       exitCode: exitOf(unit),
-      document: { rollout: null, status: unit, signals: [], ...deprecatedFields(unit, []) },
+      document: statusJson(null, unit, []),
       text: (paint) => renderUnitStatus(named.unit, unit, paint),
     };
   if (rollout === null) return refused(noRollout(named.unit), EXIT.failed);
@@ -108,8 +111,23 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
   const document = documentOf(rollout, view);
   return {
     exitCode: exitOf(status),
-    document: { rollout: document, status, signals, ...deprecatedFields(status, signals) },
+    document: statusJson(document, status, signals),
     text: (paint) => renderRolloutStatus(rollout, { status, signals, damaged: view.damaged }, paint),
+  };
+}
+
+function statusJson(
+  rollout: RolloutDocument | null,
+  status: UnitStatus | null,
+  signals: readonly AllowedSignal[],
+): JsonObject {
+  const deprecated = deprecatedFields(status, signals);
+  return {
+    rollout,
+    status: status && unitStatusJson(status),
+    signals: signals.map(signalJson),
+    waits_for: deprecated.waits_for,
+    next: deprecated.next.map(signalJson),
   };
 }
 

@@ -213,8 +213,15 @@ function answerOf(word: Word, verdict: Verdict, record: RecordAnswer, wanted: Ro
     exitCode: EXIT.ok,
     document: {
       recorded: true,
-      ...{ id: before.id, signal: word.say, nodes: word.nodes, reason: word.reason, by: word.by },
-      ...{ state_before: before.state, state: after.state, current, message: effect },
+      id: before.id,
+      signal: word.say,
+      nodes: word.nodes,
+      reason: word.reason,
+      by: word.by,
+      state_before: before.state,
+      state: after.state,
+      current,
+      message: effect,
     },
     text: (paint) => renderSignalled({ word, before, after, effect }, paint),
   };

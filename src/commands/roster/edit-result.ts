@@ -2,6 +2,7 @@ import { type EditGuard, type EditOutcome, guardedEdit, type Wish } from "../../
 import { generationIn } from "../../desired/generation-fence.ts";
 import type { DesiredEditor, DesiredFiles } from "../../ports.ts";
 import { renderEdit } from "../../render/repository/edit.ts";
+import { diagnosticJson } from "../json/diagnostics.ts";
 import { validity } from "../repository/validate.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
@@ -31,7 +32,7 @@ export function edited(
   const changed = writes.map(({ path }) => path);
   return {
     exitCode: EXIT.ok,
-    document: { ok, generation, changed, diagnostics },
+    document: { ok, generation, changed, diagnostics: diagnostics.map(diagnosticJson) },
     text: (paint) => renderEdit(generation, writes, paint, next.length === 0 ? ["rollcall plan"] : next),
   };
 }

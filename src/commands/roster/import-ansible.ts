@@ -7,6 +7,7 @@ import { nodeFile } from "../../desired/layout.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { DesiredEditor, DesiredFiles } from "../../ports.ts";
 import { type LeftOutOfAll, renderInventory } from "../../render/repository/inventory.ts";
+import { fields } from "../json/fields.ts";
 import { validity } from "../repository/validate.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
@@ -52,10 +53,12 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
     return {
       exitCode: ok ? EXIT.ok : EXIT.failed,
       document: {
-        ...{ ok, generation, changed },
+        ok,
+        generation,
+        changed,
         nodes: nodes.map(({ name }) => name),
-        left_out: leftOut,
-        unread: said.unread,
+        left_out: leftOut.map((entry) => fields(entry, "what", "reason", "hosts")),
+        unread: said.unread.map((file) => fields(file, "path", "reason", "line")),
         empty_groups: said.emptyGroups,
       },
       text: (paint) => renderInventory({ ...said, generation }, paint),

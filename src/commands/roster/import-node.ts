@@ -18,6 +18,7 @@ import { authorityStanding } from "../../plan/status/authority.ts";
 import type { DesiredFiles, FileWrite } from "../../ports.ts";
 import { renderImportedNode } from "../../render/repository/imported-node.ts";
 import { machineFacts } from "../../shell/machine-facts.ts";
+import { fields } from "../json/fields.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { validity } from "../repository/validate.ts";
@@ -87,7 +88,14 @@ export async function runImportNode(
       const changed = writes.map(({ path }) => path);
       return {
         exitCode: EXIT.ok,
-        document: { ok, generation, changed, node: name, resources: resources.map(({ id }) => id), left_out: missed },
+        document: {
+          ok,
+          generation,
+          changed,
+          node: name,
+          resources: resources.map(({ id }) => id),
+          left_out: missed.map((entry) => fields(entry, "what", "reason", "detail")),
+        },
         text: (paint) =>
           renderImportedNode(
             { ...{ name, role, isShared, isForeign }, ...{ generation, changed, resources, missed } },

@@ -11,6 +11,7 @@ import {
 import type { DesiredEditor, DesiredFiles } from "../../ports.ts";
 import { renderPlaybookImport } from "../../render/repository/imported-playbooks.ts";
 import { inventoryNotes } from "../../render/repository/inventory.ts";
+import { fields, type JsonObject } from "../json/fields.ts";
 import { validity } from "../repository/validate.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
@@ -35,11 +36,24 @@ export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest
   };
   return runEdit(editor, { generation: request.generation }, wish, ({ ok, generation, writes, diagnostics }) => {
     if (report === undefined || diagnostics.length > 0) return validity(generation, diagnostics);
-    const document = { ok, generation, changed: writes.map(({ path }) => path), ...report };
+    const imported = report;
+    const changed = writes.map(({ path }) => path);
     return {
       exitCode: ok ? EXIT.ok : EXIT.failed,
-      document,
-      text: (paint) => renderPlaybookImport(document, document.changed, paint),
+      document: { ok, generation, changed, ...reportJson(imported) },
+      text: (paint) => renderPlaybookImport(imported, changed, paint),
     };
   });
+}
+
+function reportJson(report: PlaybookReport): JsonObject {
+  return {
+    roles: report.roles,
+    tasks: report.tasks.map((task) =>
+      fields(task, "name", "module", "kind", "status", "file", "line", "reason", "instead"),
+    ),
+    templates: report.templates.map((template) => fields(template, "file", "translated")),
+    secrets: report.secrets.map((secret) => fields(secret, "name", "source")),
+    notes: report.notes.map((note) => fields(note, "file", "line", "reason", "instead")),
+  };
 }

@@ -10,6 +10,7 @@ import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import type { DesiredFiles, FileWrite } from "../../ports.ts";
 import { visible } from "../../render/text/printable.ts";
 import { MACHINE_FACTS, machineFacts } from "../../shell/machine-facts.ts";
+import { fields } from "../json/fields.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { validity } from "../repository/validate.ts";
@@ -56,11 +57,12 @@ export async function runNodeFacts(
   run.progress.event({ kind: "begin", task: "ask", nodes: chosen.map(({ name }) => name) });
   const nodes = await inParallel(chosen, run.parallel, (node) => readFacts(state, node, run));
   const exitCode = nodes.some(({ error }) => error !== null) ? EXIT.notObserved : EXIT.ok;
+  const readings = nodes.map((reading) => fields(reading, "node", "facts", "changed", "error"));
   const lines = nodes.map(textOfReading).join("");
   const outdated = nodes.filter(({ changed }) => Object.keys(changed).length > 0);
   if (!write || outdated.length === 0) {
     const next = outdated.length === 0 ? "" : `next: ${["rollcall node facts", ...names, "--write"].join(" ")}\n`;
-    return { exitCode, document: { nodes, changed: [] }, text: () => lines + next };
+    return { exitCode, document: { nodes: readings, changed: [] }, text: () => lines + next };
   }
   const wish = (files: DesiredFiles): { writes: FileWrite[] } => ({
     writes: outdated.map(({ node, changed }) => ({
@@ -73,7 +75,7 @@ export async function runNodeFacts(
     const changed = writes.map(({ path }) => path);
     return {
       exitCode,
-      document: { nodes, generation: next, changed },
+      document: { nodes: readings, generation: next, changed },
       text: () => `${lines}wrote ${some(changed)}; review and commit them\n`,
     };
   });

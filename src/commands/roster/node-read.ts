@@ -1,5 +1,6 @@
 import { type NodeStanding, nodeStandings } from "../../plan/status/node-standing.ts";
 import { renderNode, renderNodeList } from "../../render/board/nodes.ts";
+import { nodeJson } from "../json/nodes.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT, meant, refused } from "../result.ts";
 
@@ -7,7 +8,7 @@ import { type CommandResult, EXIT, meant, refused } from "../result.ts";
 export async function runNodeList(ports: BoardPorts): Promise<CommandResult> {
   const nodes = await standings(ports);
   if ("exitCode" in nodes) return nodes;
-  return { exitCode: EXIT.ok, document: { nodes }, text: (paint) => renderNodeList(nodes, paint) };
+  return { exitCode: EXIT.ok, document: { nodes: nodes.map(nodeJson) }, text: (paint) => renderNodeList(nodes, paint) };
 }
 
 /** `node show NODE`: all that is known of one machine, by its name or an alias. */
@@ -23,7 +24,7 @@ export async function runNodeShow(ports: BoardPorts, name: string): Promise<Comm
     );
     return refused({ code: "unknown-node", message: `there is no node ${name}`, hint }, EXIT.refused);
   }
-  return { exitCode: EXIT.ok, document: found, text: (paint) => renderNode(found, paint) };
+  return { exitCode: EXIT.ok, document: nodeJson(found), text: (paint) => renderNode(found, paint) };
 }
 
 async function standings(ports: BoardPorts): Promise<readonly NodeStanding[] | CommandResult> {

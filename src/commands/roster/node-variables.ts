@@ -10,6 +10,7 @@ import type { Paint } from "../../render/text/colour.ts";
 import { visible } from "../../render/text/printable.ts";
 import { shownSecrets } from "../../templates/jinja/secret-marks.ts";
 import type { Value } from "../../templates/jinja/value.ts";
+import { fields, type JsonObject } from "../json/fields.ts";
 import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT } from "../result.ts";
@@ -52,7 +53,7 @@ export function runVars(files: DesiredFiles, name: string): CommandResult {
   const factLines = Object.entries(facts).map(([fact, value]) => `facts.${fact} = ${JSON.stringify(value)}\n`);
   return {
     exitCode: EXIT.ok,
-    document: { node: node.stem, groups, facts, vars },
+    document: { node: node.stem, groups, facts, vars: vars.map(variableJson) },
     text: (paint) =>
       [...vars.map((one) => lineOf(one, paint)), ...factLines].join("") || `${node.stem} has no variables\n`,
   };
@@ -81,4 +82,11 @@ function lineOf({ name, role, value, error, file, line, replaces }: ShownVariabl
     ...replaces.map((one) => `replaces ${one.file}:${one.line}`),
   ];
   return `${name} = ${error === null ? visible(JSON.stringify(value)) : paint.red(visible(error))}  ${paint.dim(`# ${notes.join(", ")}`)}\n`;
+}
+
+function variableJson(variable: ShownVariable): JsonObject {
+  return {
+    ...fields(variable, "name", "role", "value", "error", "file", "line"),
+    replaces: variable.replaces.map((layer) => fields(layer, "file", "line")),
+  };
 }

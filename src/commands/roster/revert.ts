@@ -11,6 +11,7 @@ import type { DesiredFiles, FileWrite } from "../../ports.ts";
 import { readRecord } from "../../record/read-record.ts";
 import { renderRevert } from "../../render/repository/revert.ts";
 import { kindOf } from "../../units/kinds.ts";
+import { diagnosticJson } from "../json/diagnostics.ts";
 import type { Ports } from "../ports.ts";
 import { validity } from "../repository/validate.ts";
 import { type CommandResult, EXIT, meant, type Refusal, refused } from "../result.ts";
@@ -184,7 +185,7 @@ function answerOf(outcome: EditOutcome, { from, alsoDue = [] }: Prepared, hasRem
   const next = changed.length === 0 ? [] : [...alsoDue, ...nextCommands(from, hasRemote)];
   return {
     exitCode: EXIT.ok,
-    document: { ok, generation, changed, diagnostics, from: from.commit, next },
+    document: { ok, generation, changed, diagnostics: diagnostics.map(diagnosticJson), from: from.commit, next },
     text: (paint) => renderRevert({ generation, writes, why: from.why, next }, paint),
   };
 }

@@ -6,6 +6,7 @@ import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { STANDING_WORDS } from "../../../render/board/standing.ts";
 import type { ReportProblem } from "../../../render/github/merge-summary.ts";
 import type { Paint } from "../../../render/text/colour.ts";
+import { reportProblemJson, reviewJson } from "../../json/ci.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, type Refusal } from "../../result.ts";
 import { type ReconcileOptions, type ReconcilePorts, runReconcile } from "../../rollout/reconcile.ts";
@@ -76,7 +77,11 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   const untold = withoutSecrets(problems, redact);
   return {
     exitCode: isGreen ? EXIT.ok : result.exitCode,
-    document: { ...(result.document as object), review: reviewOf(report), not_told: untold },
+    document: {
+      ...(result.document as object),
+      review: report.check && reviewJson(report.check),
+      not_told: untold.map(reportProblemJson),
+    },
     text: (paint) => textOf(result, untold, paint),
   };
 }
@@ -109,14 +114,8 @@ async function keepDocuments(
   const { check } = report;
   await run.document("reconcile.json", withoutSecrets(result.document, redact));
   if (check === null) return;
-  await run.document("review.json", withoutSecrets(reviewOf(report), redact));
+  await run.document("review.json", withoutSecrets(reviewJson(check), redact));
   if (check.fresh !== null) await run.document("plan.json", withoutSecrets(check.fresh, redact));
-}
-
-function reviewOf({ check }: MergeReport): object | null {
-  if (check === null) return null;
-  const { kind, escalations, moved, pullRequests, notes } = check;
-  return { kind, escalations, moved, pull_requests: pullRequests, notes };
 }
 
 function refusalIn({ exitCode, document }: CommandResult): Refusal | null {

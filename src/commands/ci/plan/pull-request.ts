@@ -16,6 +16,7 @@ import { PLAN_MARK, type PlanMark, readPlanMark } from "../../../render/plan/pla
 import { planSummary } from "../../../render/plan/plan-summary.ts";
 import { PLAIN } from "../../../render/text/colour.ts";
 import { visible } from "../../../render/text/printable.ts";
+import { fields } from "../../json/fields.ts";
 import { type PlanPorts, planDocumentOf } from "../../plan/plan-document-of.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
@@ -218,7 +219,7 @@ function resultOf(document: PlanDocument, posting: Posting, { fromRun }: PullReq
       : `blocked by ${first.code}${blocks.length > 1 ? ` and ${blocks.length - 1} more` : ""}: ${first.message} → ${first.hint}`;
   return {
     exitCode: first === undefined || fromRun ? EXIT.ok : EXIT.refused,
-    document: { ok: first === undefined, comment: posting, plan: document },
+    document: { ok: first === undefined, comment: fields(posting, "kind", "url", "why", "problem"), plan: document },
     text: () => `comment: ${visible(comment)}\n${visible(ending)}\n`,
   };
 }

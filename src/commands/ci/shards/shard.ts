@@ -3,6 +3,7 @@ import { carryOutShard } from "../../../engine/shards/carry-out-shard.ts";
 import { unpacked } from "../../../model/packed.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { renderShard } from "../../../render/run/shard.ts";
+import { outcomeJson, reportJson } from "../../json/checks.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { BorrowedLock } from "./borrowed-lock.ts";
@@ -45,7 +46,11 @@ export async function runShard(
   const outcomes = visits.map(({ unit, outcome }) => ({ unit, ...outcome }));
   return {
     exitCode: EXIT.ok,
-    document: { unit: claim.unit, outcomes, reports: visits.flatMap(({ reports }) => reports) },
+    document: {
+      unit: claim.unit,
+      outcomes: outcomes.map((outcome) => ({ unit: outcome.unit, ...outcomeJson(outcome) })),
+      reports: visits.flatMap(({ reports }) => reports.map(reportJson)),
+    },
     text: (paint) => renderShard({ unit: claim.unit, nodes: shard.nodes.length, outcomes }, paint),
   };
 }

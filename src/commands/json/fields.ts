@@ -1,0 +1,17 @@
+/** A part of a `--json` document. Its field names are a promise to users, unlike the names of internal properties. */
+export type JsonObject = { readonly [field: string]: unknown };
+
+type KeyOfAny<Value> = Value extends unknown ? keyof Value : never;
+type Picked<Value, Name> = Value extends unknown ? Pick<Value, Name & keyof Value> : never;
+
+/**
+ * Copies the named properties of an internal value into a document. A property that is added later stays private, and renaming a
+ * listed one fails to compile. Of a union, each variant contributes the properties that it has.
+ */
+export function fields<Value extends object, Name extends KeyOfAny<Value>>(
+  value: Value,
+  ...names: readonly Name[]
+): Picked<Value, Name> {
+  const present = names.filter((name) => name in value);
+  return Object.fromEntries(present.map((name) => [name, value[name as keyof Value]])) as Picked<Value, Name>;
+}
