@@ -16,8 +16,11 @@ export function gitEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEn
   return { ...childEnvironment(environment), ...Object.fromEntries(allowed) };
 }
 
-/** What of the caller's environment says how a remote is reached; the checkout's own configuration counts besides. */
-const WAY_TO_REMOTES = /^GIT_(SSH|ASKPASS|SSL|HTTP|PROXY)/;
+/**
+ * These variables say how a remote is reached. With a deploy key, actions/checkout writes a `core.sshCommand` that finds the key and the
+ * known hosts through `$RUNNER_TEMP`.
+ */
+const WAY_TO_REMOTES = /^(GIT_(SSH|ASKPASS|SSL|HTTP|PROXY)|RUNNER_TEMP$)/;
 
 /** For git itself: it speaks English, whatever the caller's language (what it says is read), and never asks a person. */
 export function gitProcessEnvironment(): NodeJS.ProcessEnv {

@@ -134,6 +134,16 @@ const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly h
     hint: "a rule or a hook of the remote repository rejected the push; ask its administrator",
   },
   {
+    code: "remote-unreachable",
+    says: /host key verification failed/i,
+    hint: "verify the git server's host key and add it to ~/.ssh/known_hosts; in GitHub Actions, pass it to the checkout step as `ssh-known-hosts`",
+  },
+  {
+    code: "remote-unauthorized",
+    says: /permission denied \((publickey|password|keyboard|gssapi)|marked as read only|denied to deploy key/i,
+    hint: "the git server refused the SSH key; in GitHub Actions, ROLLCALL_PUSH_KEY must be a deploy key of this repository with write access",
+  },
+  {
     code: "remote-unauthorized",
     says: /authentication failed|could not read (username|password)|returned error: 40[13]|permission .*denied|access denied|write access/i,
     hint: "these git credentials cannot write; in GitHub Actions the job needs `permissions: contents: write`",
@@ -142,6 +152,11 @@ const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly h
     code: "remote-missing",
     says: /repository .*not found|returned error: 404|does not appear to be a git repository|no such remote/i,
     hint: "check the address (`git remote get-url origin`) and that this machine can read it",
+  },
+  {
+    code: "remote-unreachable",
+    says: /^ssh: connect to host /m,
+    hint: "try again when the remote can be reached; a firewall must allow outbound SSH to it, usually on port 22",
   },
   {
     code: "remote-unreachable",
@@ -154,7 +169,7 @@ const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly h
 export function refusalOf({ code, err, timedOut }: GitAnswer, alsoSaid = ""): GitRefusal {
   const said = `${alsoSaid}\n${err}`;
   const kind = timedOut
-    ? KINDS.find((each) => each.code === "remote-unreachable")
+    ? KINDS.findLast((each) => each.code === "remote-unreachable")
     : KINDS.find(({ says }) => says.test(said));
   const silence = timedOut ? "the remote did not answer in time" : `git ended with ${code}`;
   return {

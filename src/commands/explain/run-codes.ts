@@ -98,7 +98,7 @@ export const RUN_MEANINGS: Readonly<Record<string, string>> = {
     "rollcall observed compact has ended the history that --at reads, or this clone was cut. rollcall log still tells what happened.",
   "remote-missing": "The remote repository was not found. Check its address and your access.",
   "remote-unauthorized":
-    "The remote rejected the credentials. In a workflow the job needs permissions: contents: write.",
+    "The remote rejected the credentials. In a workflow the job needs permissions: contents: write, or a deploy key with write access in ROLLCALL_PUSH_KEY.",
   "remote-unreachable": "The remote does not answer. Try again when it does; rollcall check works without it.",
   "revert-ambiguous":
     "The history allows more than one reading of what to restore. Revert the named commits: rollcall revert COMMIT.",
