@@ -98,12 +98,20 @@ export interface Repository {
   main(): Promise<{ readonly branch: string; readonly commit: string } | null>;
   /** Stable name of the remote (model/remote-name.ts); null: there is none. */
   remote(): Promise<string | null>;
+  /** How git reaches the remote; null: there is none. Absent in a repository that is not git's. */
+  origin?(): Promise<Origin | null>;
   /** How `head` (a full commit id) stands to the commit last reconciled (DESIGN §3.1); null: none was yet. */
   lineage(head: string, recorded: string | null): Promise<Lineage>;
   /** The commits in `since..head` that edit fleet.yaml, those of merged branches included. Absent in a repository without branches. */
   fleetFileEdits?(since: string, head: string): Promise<readonly FleetFileEdit[]>;
   /** The last reconciled commit according to this clone's copy of the observed branch. It is unverified, so it only serves for advice. */
   lastReconciled?(observedBranch: string): Promise<string | null>;
+}
+
+export interface Origin {
+  /** The stable name comes first. An SSH host alias adds a second. */
+  readonly names: readonly [string, ...string[]];
+  readonly usesSsh: boolean;
 }
 
 export interface FleetFileEdit {

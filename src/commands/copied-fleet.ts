@@ -9,14 +9,16 @@ import type { Refusal } from "./result.ts";
  */
 export async function copiedFleet(
   { identity }: Fleet,
-  repository: Pick<Repository, "remote">,
+  repository: Pick<Repository, "remote" | "origin">,
 ): Promise<Refusal | null> {
   if (identity === null || identity.home === null) return null;
   const remote = await repository.remote();
-  if (remote === null || isHome(identity.home, remote)) return null;
+  const { home } = identity;
+  if (remote === null || isHome(home, remote)) return null;
+  if ((await repository.origin?.())?.names.some((name) => isHome(home, name))) return null;
   return {
     code: "copied-fleet",
-    message: `fleet.home is ${identity.home}, but this repository's remote is ${remote}: no node was contacted`,
-    hint: `for a copy with nodes of its own: rollcall fleet identity --new; for a repository that was renamed: set home to ${remote} in roster/fleet.yaml, by pull request`,
+    message: `fleet.home is ${home}, but this repository's remote is ${remote}: no node was contacted`,
+    hint: `for a copy with nodes of its own: rollcall fleet identity --new; for a repository that was renamed, or a home that names an SSH alias: set home to ${remote} in roster/fleet.yaml, by pull request`,
   };
 }

@@ -3,7 +3,6 @@ import { join, resolve } from "node:path";
 import { parseJson } from "../../kit/parse-json.ts";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import { remoteName } from "../../model/remote-name.ts";
 import type { DesiredFiles, Lineage, Repository, RepositoryStanding } from "../../ports.ts";
 import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
@@ -14,6 +13,7 @@ import { askGit, line, runGit } from "./git-process.ts";
 import { hasRemote, REMOTE } from "./git-remote.ts";
 import { settingOf } from "./git-settings.ts";
 import type { KeptCommit } from "./kept-commit.ts";
+import { readOrigin } from "./remote-origin.ts";
 
 /**
  * The git side of a fleet repository, which may be a folder inside a larger one. The working tree is read from the disk;
@@ -41,6 +41,7 @@ export function gitRepository(folder: string, kept?: KeptCommit): Repository {
       kept?.compared({ tree, paths: [...ids.keys()], differing: all });
     return all;
   };
+  const origin = async () => (inGit(root) ? readOrigin(root) : null);
   return {
     workingTree,
     at,
@@ -50,7 +51,8 @@ export function gitRepository(folder: string, kept?: KeptCommit): Repository {
       return standing(root, here, (head) => differing(head, here));
     },
     main: async () => (inGit(root) ? fetchedMain(root, () => mainBranchOf(root)) : null),
-    remote: async () => (inGit(root) ? remoteOf(root) : null),
+    remote: async () => (await origin())?.names[0] ?? null,
+    origin,
     fleetFileEdits: (since, head) => fleetFileEdits(root, since, head, at),
     lastReconciled: (branch) => lastReconciled(root, branch),
     lineage: async (head, recorded) => {
@@ -61,12 +63,6 @@ export function gitRepository(folder: string, kept?: KeptCommit): Repository {
       return known;
     },
   };
-}
-
-/** As git reaches it, `insteadOf` included. */
-async function remoteOf(root: string): Promise<string | null> {
-  const url = await askGit(root, "remote", "get-url", REMOTE);
-  return url === undefined ? null : remoteName(url);
 }
 
 const OUTSIDE: RepositoryStanding = {

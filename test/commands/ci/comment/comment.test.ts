@@ -161,6 +161,14 @@ describe("ci comment", () => {
     expect(world.dispatches).toMatchObject([{ workflow: "pull-request.yml", ref: "topic" }]);
   });
 
+  it("starts no second check after a bump that was pushed with the deploy key", async () => {
+    const { say, world, doors, pushed, answers } = await scene("/rollcall bump");
+    Object.assign(doors.repository, { origin: async () => ({ names: ["acme/fleet"], usesSsh: true }) });
+    expect((await say()).exitCode).toBe(0);
+    expect([pushed.length, world.dispatches]).toEqual([1, []]);
+    expect(answers()).toEqual([expect.not.stringContaining("Approve workflows")]);
+  });
+
   it("raises them above what was last carried out, whatever main says", async () => {
     const { say, refs, doors, pushed } = await scene("/rollcall bump");
     const commit = "d".repeat(40);
