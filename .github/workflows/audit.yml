@@ -49,9 +49,11 @@ jobs:
           signing-key: ${{ secrets.ROLLCALL_SIGNING_KEY }}
       - name: Keep the full reports
         if: ${{ !cancelled() && steps.audit.outputs.folder != '' }}
+        continue-on-error: true
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: rollcall-audit
+          retention-days: 7
           path: ${{ steps.audit.outputs.folder }}
           if-no-files-found: ignore
       - id: site

@@ -143,8 +143,10 @@ jobs:
             1h
       - name: Keep the full plan
         if: ${{ !cancelled() && steps.plan.outputs.folder != '' }}
+        continue-on-error: true
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: rollcall-plan
+          retention-days: 7
           path: ${{ steps.plan.outputs.folder }}
           if-no-files-found: ignore

@@ -81,8 +81,10 @@ jobs:
             50m
       - name: Keep the full reports
         if: ${{ !cancelled() && steps.reconcile.outputs.folder != '' }}
+        continue-on-error: ${{ steps.reconcile.outputs.wave == '' }}
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: rollcall-reconcile
+          retention-days: 7
           path: ${{ steps.reconcile.outputs.folder }}
           if-no-files-found: ignore

@@ -23,6 +23,7 @@ interface MergeOptions {
   readonly shard?: string;
   readonly wave?: string;
   readonly cancelled?: boolean;
+  readonly outputsMissing?: boolean;
   readonly handed?: string;
 }
 
@@ -52,6 +53,7 @@ export function addCiVerbs(program: Command, run: Run): void {
     .option("--shard <name>", "apply one job's part of a wave")
     .option("--wave <name>", "record the results of a wave's jobs, and start nothing")
     .option("--cancelled", "with --wave: a job was cancelled, so start no further run")
+    .option("--outputs-missing", "with --wave: the runner dropped a job output, so release the lock and fail")
     .option("--handed <dir>", "with --shard and --wave: the output of the earlier jobs", ".")
     .action(
       run(async (fleet, options: MergeOptions, command: Command) => {
@@ -80,7 +82,8 @@ export function addCiVerbs(program: Command, run: Run): void {
           ...{ budgetMs: budget, acceptEscalation, isScheduled: ports.event.name === "schedule", ...lock },
           ...(shardSize !== undefined && { shardSize }),
           ...(options.wave !== undefined && {
-            wave: await endedWave(handed, options.wave),
+            wave: await endedWave(handed, options.outputsMissing ? null : options.wave),
+            outputsMissing: options.outputsMissing === true,
             cancelled: options.cancelled === true,
           }),
         };
@@ -112,10 +115,10 @@ export function addCiVerbs(program: Command, run: Run): void {
 }
 
 /** What the jobs of a wave were handed, and what each says of it. */
-async function endedWave(folder: string, name: string) {
-  const { handedFile, smallText } = await import("../adapters/files/handed-file.ts");
+async function endedWave(folder: string, name: string | null) {
+  const { findWaveName, handedFile, smallText } = await import("../adapters/files/handed-file.ts");
   const { claimIn, claimFile, handedNodes } = await import("../commands/ci/shards/handed-files.ts");
-  const handed = handedNodes(await handedFile(folder, name));
+  const handed = handedNodes(await handedFile(folder, name ?? (await findWaveName(folder))));
   const claims = handed.shards.map(async (nodes, index) =>
     claimIn(await smallText(join(folder, claimFile(index + 1)), nodes.length * MOST_A_NODE)),
   );
@@ -135,6 +138,8 @@ async function inWorkflow(fleet: Fleet, command: Command) {
   const setup = forgeFromEnvironment(givenEnvironment());
   const { prefixOf } = await import("../adapters/git/git-folder.ts");
   const { rememberDefaultBranch } = await import("../adapters/git/git-lineage.ts");
+  const { trustWorkspace } = await import("../adapters/git/trust-workspace.ts");
+  trustWorkspace(fleet.folder, process.env);
   await rememberDefaultBranch(fleet.folder, eventDefaultBranch() ?? "main");
   const run = workflowRun({ folder: output, quiet: json, prefix: prefixOf(fleet.folder) });
   return {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { readFile, stat } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
 
@@ -13,6 +13,12 @@ export async function handedFile(folder: string, name: string): Promise<string> 
     code: "not-handed-over",
     hint: "start the workflow again: it reads the nodes and goes on",
   });
+}
+
+/** Finds the name of the wave's file when no output says it. No shard job has run then, so only the first job wrote the directory. */
+export async function findWaveName(folder: string): Promise<string> {
+  const files = await readdir(folder).catch(() => []);
+  return basename(files.find((file) => /^wave-[0-9a-f]{64}\.json$/.test(file)) ?? "wave", ".json");
 }
 
 /** null: it is not there, or larger than so many bytes. */

@@ -24,7 +24,7 @@ export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
   "no-repository": "GITHUB_REPOSITORY must name the repository: OWNER/NAME.",
   "no-token": "There is no GITHUB_TOKEN.",
   "not-handed-over":
-    "A job of a large wave did not find what the job before it left, or its run no longer has the fleet lock. Start the whole workflow again.",
+    "A job of a large wave did not find the files or outputs of the job before it, or its run no longer has the fleet lock. Start the whole workflow again.",
   "not-open": "The pull request was merged or closed, so there is nothing to plan.",
   "not-posted": "GitHub did not take the comment. The run's summary has its text.",
   "not-seen":

@@ -129,14 +129,27 @@ export function identity({ signer }: WorkflowSetup): string {
   return signer === null ? "" : "\n      # Proves to the signer of its SSH key which job it is.\n      id-token: write";
 }
 
-/** The full documents of the step `id`; `always`: also of one that was cancelled. */
-export function artifact(id: string, name: string, always = false): string {
+interface ArtifactOptions {
+  /** Uploads also after the step was cancelled. */
+  readonly always?: boolean;
+  /** Whether the job survives a failed upload, as YAML. It must not where later jobs read the artifact. */
+  readonly optional?: string;
+}
+
+/** Uploads the full documents of the step `id`. Uploads fail while the account's storage is full, and that must not block merges. */
+export function artifact(
+  id: string,
+  name: string,
+  { always = false, optional = "true" }: ArtifactOptions = {},
+): string {
   return lines(
     `- name: Keep the full ${name === "rollcall-plan" ? "plan" : "reports"}`,
     `  if: ${x(`${always ? "always" : "!cancelled"}() && steps.${id}.outputs.folder != ''`)}`,
+    `  continue-on-error: ${optional}`,
     `  uses: ${UPLOAD}`,
     "  with:",
     `    name: ${name}`,
+    "    retention-days: 7",
     `    path: ${x(`steps.${id}.outputs.folder`)}`,
     "    if-no-files-found: ignore",
   );

@@ -79,7 +79,7 @@ ${action(setup, {
   words: ["--budget", "50m", ...(setup.shardSize === null ? [] : ["--shard-size", String(setup.shardSize)])],
   secrets: true,
 })}
-${artifact("reconcile", "rollcall-reconcile")}
+${artifact("reconcile", "rollcall-reconcile", { optional: x("steps.reconcile.outputs.wave == ''") })}
 ${setup.shardSize === null ? "" : shardJobs(setup)}`;
 
 /** It was given for the lock or the history of that moment: "Re-run all jobs" may find others. */
@@ -87,18 +87,22 @@ const reason = (input: string): string => x(`github.run_attempt == 1 && inputs.$
 
 const OUTPUTS = `
     outputs:
-      shards: ${x("steps.reconcile.outputs.shards")}
-      wave: ${x("steps.reconcile.outputs.wave")}`;
+      shards: ${x("steps.reconcile.outputs.shard_names")}
+      wave: ${x("steps.reconcile.outputs.wave")}
+      # The runner drops an output that contains a line of a secret. This one is too short for that.
+      sharded: ${x("steps.reconcile.outputs.wave != '' && '✓' || ''")}`;
+
+const HAS_OUTPUTS = "needs.reconcile.outputs.shards != '' && needs.reconcile.outputs.wave != ''";
 
 const shardJobs = (setup: WorkflowSetup): string => `
   # Its part of a wave that is too large for one job. It has the key, and a token that can write nothing.
   shard:
     needs: reconcile
-    if: ${x("!cancelled() && needs.reconcile.outputs.shards != ''")}
+    if: ${x(`!cancelled() && ${HAS_OUTPUTS}`)}
     strategy:
       fail-fast: false
       matrix:
-        shard: ${x("fromJSON(needs.reconcile.outputs.shards)")}
+        shard: ${x(`fromJSON(format('["{0}"]', needs.reconcile.outputs.shards))`)}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     environment: rollcall
@@ -114,12 +118,12 @@ ${action(setup, {
   words: ["--shard", x("matrix.shard"), "--handed", HANDED],
   secrets: true,
 })}
-${artifact("shard", `rollcall-${x("matrix.shard")}`, true)}
+${artifact("shard", `rollcall-${x("matrix.shard")}`, { always: true, optional: "false" })}
 
   # Records what these did, whatever became of them, and starts the run of the next wave unless one was cancelled.
   collect:
     needs: [reconcile, shard]
-    if: ${x("always() && needs.reconcile.outputs.shards != ''")}
+    if: ${x("always() && needs.reconcile.outputs.sharded != ''")}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     # Its one secret signs the record. Without reviewers: what was done is recorded whoever is away.
@@ -140,7 +144,10 @@ ${action(setup, {
   command: "reconcile",
   inputs: SIGNING,
   words: [
-    ...["--wave", x("needs.reconcile.outputs.wave"), "--handed", HANDED],
+    `--wave=${x("needs.reconcile.outputs.wave")}`,
+    "--handed",
+    HANDED,
+    x(`!(${HAS_OUTPUTS}) && '--outputs-missing' || ''`),
     x("needs.shard.result == 'cancelled' && '--cancelled' || ''"),
   ],
 })}

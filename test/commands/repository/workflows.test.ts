@@ -1,7 +1,9 @@
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { gitHistory } from "../../../src/adapters/git/git-history.ts";
 import { runWorkflows } from "../../../src/commands/repository/workflows.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
+import { stamped } from "../../../src/render/workflows/stamp.ts";
 import { textFiles } from "../../desired/text-files.ts";
 
 const FLEET = "version: 2\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
@@ -107,4 +109,15 @@ it("shows what is new where people changed an older text, and writes nothing whe
   expect(refused).toMatchObject({ exitCode: 1, text: expect.stringContaining("nothing was written") });
   expect(refused.text).toContain("next: git rm .github/workflows/comment.yml && rollcall workflows --write");
   expect(folder.files).toEqual(before);
+});
+
+it("upgrades an edited reconcile.yml with shards that 0.2.0 wrote", async () => {
+  const folder = new Folder();
+  folder.more = "shard_size: 1\n";
+  folder.files.set("reconcile.yml", stamped(readFileSync("test/workflows/reconcile-0.2.0.yml", "utf8"), "0.2.0"));
+  folder.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  const { exitCode, text } = await folder.write("0.3.0", at("2"), "API_TOKEN");
+  expect([exitCode, text]).toEqual([0, expect.stringContaining("take over what you need")]);
+  expect(folder.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  expect(folder.files.get("reconcile.yml")).not.toContain(at("1"));
 });

@@ -8,11 +8,11 @@ import type { ReportProblem } from "../../../render/github/merge-summary.ts";
 import type { Paint } from "../../../render/text/colour.ts";
 import { reportProblemJson, reviewJson } from "../../json/ci.ts";
 import type { Ports } from "../../ports.ts";
-import { type CommandResult, EXIT, type Refusal } from "../../result.ts";
+import { type CommandResult, EXIT, type Refusal, refused } from "../../result.ts";
 import { type ReconcileOptions, type ReconcilePorts, runReconcile } from "../../rollout/reconcile.ts";
 import { Reporter, untoldLines } from "../github-reporter.ts";
 import { ALL_ISSUES, IssueSync } from "../issue-sync.ts";
-import { WaveJobs, type WaveOptions } from "../shards/wave-jobs.ts";
+import { OUTPUTS_MISSING, WaveJobs, type WaveOptions } from "../shards/wave-jobs.ts";
 import { MergeNotifications } from "./merge-notifications.ts";
 import { MergeReport } from "./merge-report.ts";
 import type { ReviewPorts } from "./reviews.ts";
@@ -59,7 +59,8 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
       { ...options, ...jobs.options, stateLost: accept !== null, reason: options.reason ?? accept },
     ),
   );
-  const result = onlyClaimed(report).length > 0 ? { ...ended, exitCode: EXIT.failed } : ended;
+  const applied = onlyClaimed(report).length > 0 ? { ...ended, exitCode: EXIT.failed } : ended;
+  const result = options.outputsMissing && report.result !== null ? refused(OUTPUTS_MISSING, EXIT.refused) : applied;
   await keepDocuments(run, report, result, redact);
   const refusal = refusalIn(result);
   const next = await jobs.next(report.result);

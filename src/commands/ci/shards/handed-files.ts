@@ -39,6 +39,10 @@ export async function handOver(
   }
   const nodes: HandedNodes = { run_id, epoch, unit, digest, shards: shards.map((shard) => shard.nodes) };
   await run.output("wave", await keep("wave", JSON.stringify(nodes)));
+  // The runner drops a job output that contains any line of a secret, and a JSON secret has lines such as `]`. The workflow therefore
+  // adds the brackets and the outer quotes itself.
+  await run.output("shard_names", names.join('","'));
+  // Workflows from 0.2.0 and earlier read this one.
   await run.output("shards", JSON.stringify(names));
 }
 

@@ -4,6 +4,7 @@ import { type HandedWave, sizeOf } from "../../../engine/shards/hand-out.ts";
 import { hasEnded } from "../../../model/node/node-outcome.ts";
 import { leftWords } from "../../../render/run/reconcile.ts";
 import type { Ports } from "../../ports.ts";
+import type { Refusal } from "../../result.ts";
 import type { EndingOptions, ReconcileOptions } from "../../rollout/reconcile.ts";
 import { RECONCILE_WORKFLOW, startedRun } from "../comment/started-run.ts";
 import { handOver } from "./handed-files.ts";
@@ -15,7 +16,15 @@ export interface WaveOptions {
   readonly wave?: Omit<EndingOptions, "ended">;
   /** Somebody cancelled them: no further run is started, which would carry on with the wave. */
   readonly cancelled?: boolean;
+  /** The runner dropped an output of the first job, so these jobs never started. */
+  readonly outputsMissing?: boolean;
 }
+
+export const OUTPUTS_MISSING: Refusal = {
+  code: "not-handed-over",
+  message: "no shard job started, because the runner dropped a job output that contains a line of a secret",
+  hint: "store secrets that have very short lines on one line or in base64, then start the workflow again",
+};
 
 /** Of a merge run whose large waves are carried out by jobs of their own (decision 034): the job before these, and the one after. */
 export class WaveJobs {
@@ -27,7 +36,7 @@ export class WaveJobs {
 
   constructor(
     ports: Pick<Ports, "run" | "forge" | "repository">,
-    { shardSize: size, wave, cancelled = false }: WaveOptions,
+    { shardSize: size, wave, cancelled = false, outputsMissing = false }: WaveOptions,
   ) {
     this.#ports = ports;
     this.#cancelled = cancelled;
@@ -37,6 +46,7 @@ export class WaveJobs {
     };
     const ended = (collected: Collected): void => {
       this.#collected = collected;
+      if (outputsMissing) return;
       for (const text of collected.refused)
         ports.run.annotate({ level: "error", text: `${text}; the next run reads its nodes` });
     };
