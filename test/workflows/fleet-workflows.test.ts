@@ -277,6 +277,18 @@ describe("comment.yml", () => {
   });
 });
 
+it.each([
+  ["pull-request", EVENTS.pullRequest],
+  ["reconcile", EVENTS.push],
+  ["audit", EVENTS.schedule],
+  ["comment", EVENTS.workflowRun],
+] as const)("%s.yml succeeds although its report cannot be uploaded", async (name, event) => {
+  const run = await play(name, event, { environment: { TRIAL_STORAGE: "full" } });
+  const failed = Object.values(run.jobs).flatMap(({ steps }) => steps.filter(({ outcome }) => outcome === "failure"));
+  expect(failed).toMatchObject([{ log: expect.stringContaining("storage quota") }]);
+  expect(run.conclusion).toBe("success");
+});
+
 describe("this repository's own workflows", () => {
   it.each(WORKFLOW_NAMES)("%s.yml is what fleets get, with the action built from main", async (name) => {
     const text = textOf(OWN_WORKFLOWS, name);

@@ -132,7 +132,7 @@ one:
     - id: g
       uses: ./.github/actions/greet
       with: { who: '${X("github.actor")}' }
-    - run: git rev-list --count HEAD; git config rollcall.trial-token || echo kept nothing
+    - run: git rev-list --count HEAD; git config --get-regexp 'extraheader|includeif' || echo kept nothing
     - { uses: actions/upload-artifact@v1, with: { name: plan, path: .github } }
 two: { needs: one, runs-on: x, steps: [{ uses: actions/checkout@v1 }, { run: git rev-list --count HEAD }, { uses: actions/download-artifact@v1, with: { name: plan, path: got } }, { run: ls got/actions }] }
 `,

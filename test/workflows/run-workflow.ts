@@ -187,12 +187,12 @@ class Run {
       key,
       asText(filled(value, { ...contexts, steps: ran.byId })),
     ]);
+    // The runner masks each trimmed line of a secret, and drops a job output that contains a mask.
+    const masks = [...place.masks].flatMap((mask) => mask.split("\n").flatMap((line) => line.trim() || []));
     return {
       id: name,
       conclusion: ran.standing === "success" ? "success" : "failure",
-      outputs: Object.fromEntries(
-        outputs.filter(([, value]) => !Object.values(secrets).some((secret) => value?.includes(secret))),
-      ),
+      outputs: Object.fromEntries(outputs.filter(([, value]) => !masks.some((mask) => value?.includes(mask)))),
       permissions,
       steps: ran.steps,
       log: place.log,

@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { cp, mkdir, readdir, stat } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { quote } from "../../src/shell/text.ts";
 import type { Contexts } from "./expressions.ts";
 import type { Place } from "./run-steps.ts";
 
@@ -15,30 +15,32 @@ export type StandIn = (
 
 const run = promisify(execFile);
 
-/** A real clone of the trial's remote: without `fetch-depth: 0` shallow, as on GitHub. */
+const CHECKOUT = fileURLToPath(new URL("checkout/checkout.sh", import.meta.url));
+
+/** Checks out the trial's remote. With `ssh-key`, it connects to that remote's host over SSH instead. */
 const checkout: StandIn = async (inputs, place, contexts) => {
   if (place.remote === null) throw new Error("the trial has no remote to check out");
-  const { ref, sha, token } = contexts.github as { ref: string; sha: string; token: string };
-  const wanted = inputs.ref || sha || ref;
-  const folder = join(place.workspace, inputs.path ?? ".");
-  await mkdir(folder, { recursive: true });
-  const deep = inputs["fetch-depth"] === "0";
-  const refs = deep ? ["+refs/heads/*:refs/remotes/origin/*", "+refs/pull/*:refs/remotes/pull/*"] : [];
-  const commands = [
-    ["init", "--quiet"],
-    ["remote", "add", "origin", place.remote],
-    ["fetch", "--quiet", "--no-tags", ...(deep ? [] : ["--depth=1"]), "origin", ...refs, wanted],
-    ["checkout", "--quiet", "--detach", deep && /^[0-9a-f]{40}$/.test(wanted) ? wanted : "FETCH_HEAD"],
-    // What the real one leaves in .git/config for every later step, unless it is told not to.
-    ...(inputs["persist-credentials"] === "false" ? [] : [["config", "rollcall.trial-token", token]]),
-    ["rev-parse", "HEAD"],
-  ];
-  const env = { ...place.base, GIT_TERMINAL_PROMPT: "0", GIT_CONFIG_SYSTEM: process.env.GIT_CONFIG_SYSTEM };
-  const script = commands.map((words) => `git ${words.map(quote).join(" ")}`).join("\n");
-  return { commit: (await run("/bin/sh", ["-ec", script], { cwd: folder, env })).stdout.trim() };
+  if (inputs["ssh-key"] && !place.remote.startsWith("http://127.")) throw new Error("a key needs a remote on loopback");
+  const cwd = join(place.workspace, inputs.path ?? ".");
+  await mkdir(cwd, { recursive: true });
+  const env = {
+    ...place.base,
+    GIT_TERMINAL_PROMPT: "0",
+    GIT_CONFIG_SYSTEM: process.env.GIT_CONFIG_SYSTEM,
+    REMOTE: place.remote,
+    REF: inputs.ref ?? "",
+    FETCH_DEPTH: inputs["fetch-depth"] ?? "1",
+    PERSIST_CREDENTIALS: inputs["persist-credentials"] ?? "true",
+    SSH_KEY: inputs["ssh-key"] ?? "",
+    SSH_KNOWN_HOSTS: inputs["ssh-known-hosts"] ?? "",
+    TOKEN: inputs.token ?? (contexts.github as { token: string }).token,
+  };
+  await run("bash", [CHECKOUT], { cwd, env });
+  return { commit: (await run("git", ["rev-parse", "HEAD"], { cwd, env })).stdout.trim() };
 };
 
 const uploadArtifact: StandIn = async (inputs, place) => {
+  if (place.base.TRIAL_STORAGE === "full") throw new Error("the storage quota for artifacts is used up");
   const name = inputs.name ?? "artifact";
   const folder = join(place.artifacts, name);
   // Names are taken once a run.

@@ -1,6 +1,6 @@
 import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { httpRemote } from "../../git-remote/http-remote.ts";
 import { startGitHub } from "../../github/server.ts";
 import { World } from "../../github/world.ts";
@@ -14,37 +14,41 @@ import { marksOf } from "../watched-programs.ts";
 
 /** A wave that jobs of a matrix carry out (decision 034): one node each, on real nodes, with the built action and the written workflow. */
 let fleet: Fleet;
-let repository: FleetRepository;
 const action = builtAction();
 
 beforeAll(async () => {
   fleet = await startFleet({ id: "shards", nodes: 4, light: true });
-  repository = new FleetRepository(fleet);
 });
-afterAll(async () => {
-  repository?.remove();
-  await fleet?.stop();
-});
+afterAll(() => fleet?.stop());
 
 const SECRET = "Marked-5ecret/of$the fleet";
 const role = (name: string, more = ""): string =>
   `role: ${name}\nversion: 1\ndescription: Test.\n${more}resources:\n  - { type: file, path: /etc/${name}, content: "yes\\n" }
   - { type: env, path: /etc/${name}.env, vars: { API_TOKEN: { secret_ref: "env:API_TOKEN" } } }\n`;
 
-test("a wave in four jobs, and the next after its canary in three, by the run that the first one starts", async () => {
+const WORKFLOW = textOf(LARGE_WORKFLOWS, "reconcile");
+const shards = (count: number) => Array.from({ length: count }, (_, index) => `shard (shard-${index + 1}): success`);
+
+/** Pushes a fleet with these roles to a new remote. */
+async function pushedFleet(roles: Record<string, string>) {
+  const repository = new FleetRepository(fleet);
   const remote = await httpRemote();
   const world = new World(Date.now());
   const github = await startGitHub(world);
   const git = (...words: string[]): string => repository.git(...words).trim();
-  const secrets = { rollcall: { ROLLCALL_SSH_KEY: readFileSync(fleet.keyFile, "utf8"), API_TOKEN: SECRET } };
+  onTestFinished(async () => {
+    repository.remove();
+    await github.close();
+  });
   const scopes = (permissions: object) => [
     "metadata:read",
     ...Object.entries(permissions).map(([name, level]) => `${name.replaceAll("-", "_")}:${level}`),
   ];
-  const happens = async (name: "push" | "workflow_dispatch") => {
+  const happens = async (name: "push" | "workflow_dispatch", { text = WORKFLOW, more = {} } = {}) => {
+    const secrets = { rollcall: { ROLLCALL_SSH_KEY: readFileSync(fleet.keyFile, "utf8"), API_TOKEN: SECRET, ...more } };
     const payload = { repository: { full_name: "acme/fleet", default_branch: "main" } };
     const event = { name, ref: "refs/heads/main", sha: git("rev-parse", "main"), actor: "octocat", payload };
-    const run = await runWorkflow(workflowOf("reconcile.yml", textOf(LARGE_WORKFLOWS, "reconcile")), {
+    const run = await runWorkflow(workflowOf("reconcile.yml", text), {
       ...{ event, remote: remote.url, actions: { "acme/rollcall": action }, environmentSecrets: secrets },
       environment: { GITHUB_API_URL: github.url },
       token: (permissions, job) => world.token(`token-of-${job}`, { permissions: scopes(permissions) }),
@@ -54,10 +58,8 @@ test("a wave in four jobs, and the next after its canary in three, by the run th
     );
     return { run, jobs };
   };
-  const shards = (count: number) => Array.from({ length: count }, (_, index) => `shard (shard-${index + 1}): success`);
-  const waves = () => remote.git("log", "--format=%s", "observed").match(/role:\w+@\w+: \d shards end/g);
 
-  repository.writeFleet({ all: role("all", "risk: safe\n"), careful: role("careful") });
+  repository.writeFleet(roles);
   // Names whose hashes lie in four different quarters.
   const folder = join(repository.folder, "roster/nodes");
   renameSync(join(folder, "n4.yaml"), join(folder, "web-1.yaml"));
@@ -68,7 +70,12 @@ test("a wave in four jobs, and the next after its canary in three, by the run th
   repository.commit();
   git("remote", "add", "origin", remote.url);
   git("push", "--quiet", remote.path, "main");
+  return { remote, world, happens };
+}
 
+test("a wave in four jobs, and the next after its canary in three, by the run that the first one starts", async () => {
+  const { remote, world, happens } = await pushedFleet({ all: role("all", "risk: safe\n"), careful: role("careful") });
+  const waves = () => remote.git("log", "--format=%s", "observed").match(/role:\w+@\w+: \d shards end/g);
   const first = await happens("push");
   expect(first.jobs).toEqual(["reconcile: success", ...shards(4), "collect: success"]);
   for (const node of fleet.nodes) expect((await node.exec("cat /etc/all; ls /etc/careful")).stdout).toBe("yes\n");
@@ -87,6 +94,27 @@ test("a wave in four jobs, and the next after its canary in three, by the run th
   // Logs, summaries, outputs and what the jobs handed to each other.
   for (const mark of marksOf("Marked-5ecret"))
     expect(JSON.stringify([first, second, objects]).includes(mark), mark).toBe(false);
-  await github.close();
-  await remote.close();
+}, 300_000);
+
+test("a JSON secret does not stop the shards, and a secret that hides an output fails the run and frees the lock", async () => {
+  const { world, happens } = await pushedFleet({ masked: role("masked", "risk: safe\n") });
+  // The first line hides the list of shards, and the second hides the name of the wave.
+  for (const line of ['",', "wave"]) {
+    const { jobs, run } = await happens("push", { more: { OTHER: `first line\n  ${line}\n` } });
+    expect(jobs, run.jobs.reconcile?.log).toEqual(["reconcile: success", "shard: skipped", "collect: failure"]);
+    expect(run.jobs.collect?.summary).toContain("the runner dropped a job output");
+  }
+  expect(world.dispatches).toEqual([]);
+  const { jobs } = await happens("push", {
+    more: { OTHER: JSON.stringify({ list: [[1, 2].map(String), []] }, null, 2) },
+  });
+  expect(jobs).toEqual(["reconcile: success", ...shards(4), "collect: success"]);
+  for (const node of fleet.nodes) expect((await node.exec("cat /etc/masked")).stdout).toBe("yes\n");
+}, 300_000);
+
+test("the workflow that 0.2.0 wrote still runs its shards", async () => {
+  const { happens } = await pushedFleet({ earlier: role("earlier", "risk: safe\n") });
+  const text = readFileSync(new URL("../../workflows/reconcile-0.2.0.yml", import.meta.url), "utf8");
+  expect((await happens("push", { text })).jobs).toEqual(["reconcile: success", ...shards(4), "collect: success"]);
+  for (const node of fleet.nodes) expect((await node.exec("cat /etc/earlier")).stdout).toBe("yes\n");
 }, 300_000);

@@ -5,9 +5,11 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { parse } from "yaml";
+import type { Fleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
 import { gitIn as anonymousGit } from "../../git-remote/git-in.ts";
 import { serve } from "../../git-remote/http-remote.ts";
+import { type SshGitServer, sshGitServer } from "../../git-remote/ssh-server.ts";
 import { type GitHubServer, startGitHub } from "../../github/server.ts";
 import { type Pull, World } from "../../github/world.ts";
 
@@ -25,15 +27,16 @@ export interface Played {
   readonly artifact: string;
 }
 
-/** Plays GitHub's part around act: the API, git over HTTP, secrets, merge refs and the merge button. */
+/** Plays GitHub's part around act: the API, git over HTTP and SSH, secrets, merge refs and the merge button. */
 export class Hub {
   readonly world = new World(Date.now());
   readonly remote: string;
   readonly #folder: string;
   #api: GitHubServer | null = null;
+  #sshd: SshGitServer | null = null;
   readonly #clock = setInterval(() => Object.assign(this.world, { now: Date.now() }), 200);
   readonly #server = createServer((request, response) => {
-    const password = atob(request.headers.authorization?.split(" ")[1] ?? "").slice("x:".length);
+    const password = atob(request.headers.authorization?.split(" ")[1] ?? "").slice("x-access-token:".length);
     if (this.#admits(password, request.url?.includes("receive-pack") === true))
       serve(this.#folder, request, response, false);
     else response.writeHead(403).end();
@@ -41,12 +44,13 @@ export class Hub {
 
   constructor(folder: string) {
     this.#folder = folder;
-    this.remote = join(folder, "acme/fleet");
+    this.remote = join(folder, "acme/fleet.git");
     this.world.defaultBranch = BRANCH;
     gitIn(folder, "init", "--quiet", "--bare", "-b", BRANCH, this.remote);
   }
 
-  async start(): Promise<void> {
+  async start(fleet: Fleet): Promise<void> {
+    this.#sshd = await sshGitServer(fleet, this.#folder, () => this.world.deployKeys);
     this.#api = await startGitHub(this.world);
     await once(this.#server.listen(0, "127.0.0.1"), "listening");
   }
@@ -54,6 +58,7 @@ export class Hub {
   async stop(): Promise<void> {
     clearInterval(this.#clock);
     this.#server.close();
+    this.#sshd?.close();
     await this.#api?.close();
   }
 
@@ -67,8 +72,7 @@ export class Hub {
 
   /** Once the observed branch has rules, no token may push. That is stricter than GitHub, which would admit other branches. */
   #admits(password: string, isPush: boolean): boolean {
-    const { deployKeys, tokens, rules } = this.world;
-    if (deployKeys.includes(password)) return true;
+    const { tokens, rules } = this.world;
     const permissions = tokens.get(password)?.permissions ?? [];
     return isPush ? permissions.includes("contents:write") && !rules.has("observed") : permissions.length > 0;
   }
@@ -83,7 +87,9 @@ export class Hub {
   ): Promise<Played> {
     const id = this.world.id();
     const folder = join(this.#folder, `run-${id}`);
-    mkdirSync(folder);
+    // The real checkout brings github.com's host key. This file does the same for the test server.
+    mkdirSync(join(folder, ".ssh"), { recursive: true });
+    writeFileSync(join(folder, ".ssh/known_hosts"), `${this.#sshd?.knownHost}\n`);
     // act does not know these two keys.
     const text = this.git("show", `${ref}:.github/workflows/${file}`).replace(
       /^ +(queue: max|deployment: false)\n/gm,
@@ -130,7 +136,7 @@ export class Hub {
       ...Object.entries(variables).map(([name, value]) => `--env=${name}=${value}`),
     ];
     const env = {
-      PATH: process.env.PATH,
+      PATH: `${this.#sshd?.bin}:${process.env.PATH}`,
       HOME: folder,
       ACT_DISABLE_VERSION_CHECK: "1",
       DOCKER_HOST: `unix://${folder}/no-docker`,
@@ -142,7 +148,7 @@ export class Hub {
   /** rollcall's action comes from the pinned commit of the fleet's own repository. */
   #action(uses: string, run: string): string {
     if (uses.startsWith("actions/"))
-      return join(import.meta.dirname, uses.includes("checkout") ? "checkout" : "upload");
+      return join(import.meta.dirname, uses.includes("checkout") ? "../../workflows/checkout" : "upload");
     const folder = join(run, "action");
     mkdirSync(folder);
     this.git(`--work-tree=${folder}`, "restore", `--source=${uses.replace("acme/fleet@", "")}`, ":/");

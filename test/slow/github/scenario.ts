@@ -18,8 +18,8 @@ const ROLES = ["alpha", "beta", "gamma", "delta", "omega"];
 const folder = mkdtempSync(join(tmpdir(), "rollcall-act-"));
 const infra = join(folder, "clone/infra");
 const hub = new Hub(folder);
-await hub.start();
 const fleet = await startFleet({ id: "act", nodes: 2 });
+await hub.start(fleet);
 const env: NodeJS.ProcessEnv = {
   PATH: process.env.PATH,
   HOME: folder,
@@ -179,6 +179,8 @@ async function forgottenBump(): Promise<void> {
     hub.git("diff", "--name-only", "forgotten^", "forgotten"),
     "infra/host-roles/alpha.yaml\ninfra/roster/fleet.yaml",
   );
+  // The deploy key's push starts the check by itself.
+  assert.deepEqual(hub.world.dispatches, []);
   git("switch", "--quiet", BRANCH);
 }
 
