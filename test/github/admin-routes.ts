@@ -12,6 +12,11 @@ export const ADMIN_PERMISSIONS = [...ADMIN, "environments:write", "secrets:read"
 const environmentOf = ({ operation }: Call): string => operation.path.environment_name ?? "";
 const branchesOf = (call: Call): readonly string[] => call.world.environmentBranches.get(environmentOf(call)) ?? [];
 
+const policyOf = (pattern: string) => ({
+  name: pattern.replace("refs/tags/", ""),
+  type: pattern.startsWith("refs/tags/") ? "tag" : "branch",
+});
+
 /** The operations that change settings. Secrets are opened with libsodium itself. */
 export const adminRoutes: Readonly<Record<string, Route>> = {
   "actions/set-github-actions-default-workflow-permissions-repository": {
@@ -33,11 +38,7 @@ export const adminRoutes: Readonly<Record<string, Route>> = {
   },
   "repos/list-deployment-branch-policies": {
     needs: ["actions:read"],
-    answer: (call) =>
-      listed(
-        branchesOf(call).map((name) => ({ name })),
-        "branch_policies",
-      ),
+    answer: (call) => listed(branchesOf(call).map(policyOf), "branch_policies"),
   },
   "repos/create-deployment-branch-policy": {
     needs: ADMIN,

@@ -20,7 +20,12 @@ describe("settings", () => {
       { name: "lab", deployment_branch_policy: { protected_branches: true, custom_branch_policies: false } },
     ];
     const settings = await forge.settings();
-    expect(answerOf(settings.repository)).toEqual({ name: "acme/fleet", defaultBranch: "main", private: true });
+    expect(answerOf(settings.repository)).toEqual({
+      name: "acme/fleet",
+      defaultBranch: "main",
+      private: true,
+      actionsApp: 15_368,
+    });
     expect(answerOf(settings.actions)).toEqual({ enabled: true, allowed: "all", pinned: false });
     expect(answerOf(settings.workflowToken)).toEqual({ default: "read", mayApprove: false });
     expect(answerOf(settings.secrets)).toEqual(["ANOTHER", "ROLLCALL_SSH_KEY"]);
@@ -66,6 +71,7 @@ describe("the guard of a branch", () => {
       required_pull_request_reviews: {
         url: at,
         dismiss_stale_reviews: true,
+        require_last_push_approval: true,
         require_code_owner_reviews: false,
         required_approving_review_count: 2,
       },
@@ -84,6 +90,9 @@ describe("the guard of a branch", () => {
     });
     expect(answerOf((await forge.guard("main")).protection)).toEqual({
       checks: ["rollcall"],
+      boundChecks: ["rollcall"],
+      lastPushApproval: true,
+      codeOwnerReview: false,
       upToDate: true,
       reviews: 2,
       dismissesStale: true,
@@ -118,6 +127,10 @@ describe("the guard of a branch", () => {
     ]);
     expect(answerOf((await forge.guard("main")).rules)).toEqual({
       checks: ["ci", "rollcall"],
+      boundChecks: [],
+      reviews: 0,
+      lastPushApproval: false,
+      codeOwnerReview: false,
       upToDate: true,
       pullRequest: false,
       dismissesStale: false,

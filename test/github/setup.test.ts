@@ -5,6 +5,7 @@ import { textFiles } from "../desired/text-files.ts";
 import { FLEET_WORKFLOWS } from "../workflows/written-workflows.ts";
 import { ADMIN_PERMISSIONS } from "./admin-routes.ts";
 import { closeServers, trial } from "./forge-fixture.ts";
+import type { World } from "./world.ts";
 
 closeServers();
 
@@ -67,5 +68,40 @@ it("refuses to lock out older workflows, or to store the key where other branche
   ];
   world.environmentBranches.set("rollcall", ["main", "dev/*"]);
   await expect(setup()).rejects.toThrow("also open to dev/*");
+  world.environmentBranches.set("rollcall", ["refs/tags/main"]);
+  await expect(setup()).rejects.toThrow("also open to tag:main");
   expect(writes()).toEqual([]);
+});
+
+const parametersOf = (world: World, type: string) =>
+  (world.rules.get("main") ?? []).filter((rule) => rule.type === type).map((rule) => rule.parameters);
+const BOUND_CHECK = { required_status_checks: [{ context: "rollcall", integration_id: 15_368 }] };
+
+it.each([
+  [2, true],
+  [0, false],
+])("with %i approvals, binds the check and sets the rules for a second person to %s", async (approvals, isSet) => {
+  const { setup, world } = await newRepository();
+  await setup({ approvals });
+  expect(parametersOf(world, "required_status_checks")).toMatchObject([BOUND_CHECK]);
+  expect(parametersOf(world, "pull_request")).toMatchObject([
+    { require_code_owner_review: isSet, require_last_push_approval: isSet },
+  ]);
+});
+
+it.each([2, 0])("completes the ruleset of 0.2.0 and keeps its %i approvals", async (approvals) => {
+  const { setup, world } = await newRepository();
+  await setup({ approvals });
+  const lax = { require_code_owner_review: false, require_last_push_approval: false };
+  Object.assign(parametersOf(world, "pull_request")[0], lax);
+  Object.assign(parametersOf(world, "required_status_checks")[0], {
+    required_status_checks: [{ context: "rollcall" }],
+  });
+  await setup({ sshKey: null });
+  expect(parametersOf(world, "required_status_checks").slice(1)).toMatchObject([BOUND_CHECK]);
+  const strict = { require_code_owner_review: true, require_last_push_approval: true };
+  expect(parametersOf(world, "pull_request").slice(1)).toMatchObject(
+    approvals === 0 ? [] : [{ ...strict, required_approving_review_count: approvals }],
+  );
+  expect((await setup({ sshKey: null })).document).toMatchObject({ changes: [] });
 });

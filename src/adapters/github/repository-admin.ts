@@ -1,4 +1,4 @@
-import type { RepositoryAdmin } from "../../ports/repository-admin.ts";
+import type { RepositoryAdmin, RequiredCheck } from "../../ports/repository-admin.ts";
 import { answered } from "./answered.ts";
 import type { Data } from "./client.ts";
 import type { Repo } from "./repo.ts";
@@ -8,11 +8,20 @@ import { sealedBox } from "./sealed-box.ts";
 export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
   const { actions, repos } = client.rest;
   const ruleset = { ...place, target: "branch", enforcement: "active" } as const;
+  const addDefaultBranchRules = (name: string, rules: Rule[]) =>
+    answered(() =>
+      repos.createRepoRuleset({
+        ...ruleset,
+        name: `rollcall: ${name}`,
+        conditions: { ref_name: { include: ["~DEFAULT_BRANCH"], exclude: [] } },
+        rules,
+      }),
+    );
   return {
     environmentBranches: (environment_name) =>
       answered(async () => {
         const { data } = await repos.listDeploymentBranchPolicies({ ...place, ...PAGE, environment_name });
-        return data.branch_policies.flatMap(({ name }) => name ?? []);
+        return data.branch_policies.map(({ name = "", type }) => (type === "tag" ? `tag:${name}` : name));
       }),
     restrictEnvironment: (environment_name, branch) =>
       answered(async () => {
@@ -38,32 +47,15 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
         });
       }),
     addDeployKey: (title, key) => answered(() => repos.createDeployKey({ ...place, title, key, read_only: false })),
-    protectDefaultBranch: (context, approvals) =>
-      answered(() =>
-        repos.createRepoRuleset({
-          ...ruleset,
-          name: "rollcall: default branch",
-          conditions: { ref_name: { include: ["~DEFAULT_BRANCH"], exclude: [] } },
-          rules: [
-            { type: "deletion" },
-            { type: "non_fast_forward" },
-            {
-              type: "required_status_checks",
-              parameters: { required_status_checks: [{ context }], strict_required_status_checks_policy: false },
-            },
-            {
-              type: "pull_request",
-              parameters: {
-                required_approving_review_count: approvals,
-                dismiss_stale_reviews_on_push: true,
-                require_code_owner_review: false,
-                require_last_push_approval: false,
-                required_review_thread_resolution: false,
-              },
-            },
-          ],
-        }),
-      ),
+    protectDefaultBranch: (check, approvals) =>
+      addDefaultBranchRules("default branch", [
+        { type: "deletion" },
+        { type: "non_fast_forward" },
+        checkRule(check),
+        pullRequestRule(approvals),
+      ]),
+    bindCheck: (check) => addDefaultBranchRules("source of the check", [checkRule(check)]),
+    tightenApprovals: (approvals) => addDefaultBranchRules("approvals", [pullRequestRule(approvals)]),
     protectObservedBranches: (branches) =>
       answered(() =>
         repos.createRepoRuleset({
@@ -81,6 +73,33 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
           default_workflow_permissions: "read",
         }),
       ),
+  };
+}
+
+type Rule = NonNullable<Data<"repos", "createRepoRuleset">["rules"]>[number];
+
+function checkRule({ name, app }: RequiredCheck): Rule {
+  return {
+    type: "required_status_checks",
+    parameters: {
+      required_status_checks: [{ context: name, ...(app !== null && { integration_id: app }) }],
+      strict_required_status_checks_policy: false,
+    },
+  };
+}
+
+function pullRequestRule(approvals: number): Rule {
+  // Both settings need a second person, so they would lock out someone who works alone.
+  const isReviewed = approvals > 0;
+  return {
+    type: "pull_request",
+    parameters: {
+      required_approving_review_count: approvals,
+      dismiss_stale_reviews_on_push: true,
+      require_code_owner_review: isReviewed,
+      require_last_push_approval: isReviewed,
+      required_review_thread_resolution: false,
+    },
   };
 }
 

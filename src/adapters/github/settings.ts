@@ -6,6 +6,9 @@ import { PAGE, type Repo } from "./repo.ts";
 
 type Settings = Pick<Forge, "settings" | "environmentSecrets" | "guard">;
 
+/** The id of the app GitHub Actions on github.com. */
+const ACTIONS_APP = 15_368;
+
 export function settings({ client, place }: Repo): Settings {
   const { actions, repos } = client.rest;
   return {
@@ -13,7 +16,8 @@ export function settings({ client, place }: Repo): Settings {
       return {
         repository: await answered(async () => {
           const { data } = await repos.get(place);
-          return { name: data.full_name, defaultBranch: data.default_branch, private: data.private };
+          const actionsApp = data.html_url.startsWith("https://github.com/") ? ACTIONS_APP : null;
+          return { name: data.full_name, defaultBranch: data.default_branch, private: data.private, actionsApp };
         }),
         actions: await answered(async () => {
           const { data } = await actions.getGithubActionsPermissionsRepository(place);
@@ -75,9 +79,15 @@ function protectionOf(raw: Data<"repos", "getBranchProtection">): BranchProtecti
   const { restrictions } = raw;
   return {
     checks: raw.required_status_checks?.contexts ?? [],
+    // Both null and -1 mean that any app may report the check.
+    boundChecks: (raw.required_status_checks?.checks ?? []).flatMap(({ context, app_id }) =>
+      (app_id ?? 0) > 0 ? context : [],
+    ),
     upToDate: raw.required_status_checks?.strict ?? false,
     reviews: raw.required_pull_request_reviews?.required_approving_review_count ?? 0,
     dismissesStale: raw.required_pull_request_reviews?.dismiss_stale_reviews ?? false,
+    lastPushApproval: raw.required_pull_request_reviews?.require_last_push_approval ?? false,
+    codeOwnerReview: raw.required_pull_request_reviews?.require_code_owner_reviews ?? false,
     admins: raw.enforce_admins?.enabled ?? false,
     forcePush: raw.allow_force_pushes?.enabled ?? false,
     deletion: raw.allow_deletions?.enabled ?? false,
@@ -98,12 +108,18 @@ function rulesOf(rules: readonly Rule[]): BranchRules {
   const of = <Type extends string>(type: Type) =>
     rules.filter((rule): rule is Extract<Rule, { type: Type }> => rule.type === type);
   const checks = of("required_status_checks").flatMap((rule) => rule.parameters ?? []);
+  const required = checks.flatMap((one) => one.required_status_checks);
+  const pullRequests = of("pull_request").flatMap((rule) => rule.parameters ?? []);
   const has = (type: Rule["type"]) => rules.some((rule) => rule.type === type);
   return {
-    checks: [...new Set(checks.flatMap((one) => one.required_status_checks.map((check) => check.context)))].sort(),
+    checks: [...new Set(required.map(({ context }) => context))].sort(),
+    boundChecks: required.flatMap(({ context, integration_id }) => (integration_id ? context : [])),
     upToDate: checks.some((one) => one.strict_required_status_checks_policy),
     pullRequest: has("pull_request"),
-    dismissesStale: of("pull_request").some(({ parameters }) => parameters?.dismiss_stale_reviews_on_push),
+    reviews: Math.max(0, ...pullRequests.map((one) => one.required_approving_review_count)),
+    dismissesStale: pullRequests.some((one) => one.dismiss_stale_reviews_on_push),
+    lastPushApproval: pullRequests.some((one) => one.require_last_push_approval),
+    codeOwnerReview: pullRequests.some((one) => one.require_code_owner_review),
     mergeQueue: has("merge_queue"),
     noUpdate: has("update"),
     noDeletion: has("deletion"),

@@ -4,9 +4,15 @@ export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
   "actions-pinned": "Actions can be used by tag, and a tag can be moved. Require them to be pinned by commit.",
   "admin-bypass": "An administrator can merge what the rules of main forbid.",
   "api-url": "GITHUB_API_URL must be an https address, because a token is sent there.",
+  "check-source": "Anyone with write permission can post the required check. Accept it only from GitHub Actions.",
+  "code-owner-review":
+    "Code owners are asked for a review, but a merge does not need it. Require it in the branch rules.",
   environment: "The environment rollcall is missing, so every workflow could read the SSH key. Create it.",
-  "environment-branches": "Every branch can read the SSH key. Let only the default branch use the environment.",
+  "environment-branches":
+    "An environment with keys is not limited to the default branch. Select that branch and no other.",
   "key-before-merge": "A workflow that a pull request starts names the SSH key. Remove it there.",
+  "last-push-approval":
+    "A writer can push to a colleague's pull request and approve that push. Require approval of the most recent push.",
   "merge-group": "The merge queue waits for a check that does not run there. Add merge_group to pull-request.yml.",
   "merge-conflict":
     "The branch and main changed the same lines, and not only numbers. Merge main into the branch and resolve it.",
@@ -35,6 +41,7 @@ export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
   "record-protected": "People can push to the branches of the observed state. Let only the workflows' app do that.",
   "record-signed": "Observed state is not signed, so anyone who can push to it decides what counts as applied.",
   "required-check": "A pull request can be merged while its plan is blocked. Require the check rollcall.",
+  "secret-everywhere": "The age, signing or push key is a secret of the whole repository. Move it to the environments.",
   "ssh-key": "The environment has no ROLLCALL_SSH_KEY, so no run can reach a node.",
   "ssh-key-everywhere": "The SSH key is a secret of the whole repository. Move it to the environment.",
   "stale-approvals": "Approvals survive new commits. Set the branch rules to dismiss stale approvals.",

@@ -6,7 +6,9 @@ import type { Repository } from "../../ports.ts";
 import { renderDoctorRepo } from "../../render/repository/doctor-repo.ts";
 import { fields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
+import { environmentFindings } from "./environment-findings.ts";
 import { ENVIRONMENT, mainFindings, recordFinding, settingsFindings, signedFinding } from "./repo-findings.ts";
+import { reviewFindings } from "./review-findings.ts";
 import { type WorkflowFile, workflowFindings } from "./workflow-findings.ts";
 
 export interface DoctorPorts {
@@ -34,7 +36,9 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
   const queue = main.rules.kind === "ok" ? main.rules.value.mergeQueue : null;
   const findings: readonly RepoFinding[] = [
     ...mainFindings(main),
+    ...reviewFindings(main),
     ...settingsFindings(settings, await forge.environmentSecrets(ENVIRONMENT), Boolean(fleet?.sshSigner)),
+    ...(await environmentFindings(forge, settings, defaultBranch)),
     recordFinding(await forge.guard(observed)),
     recordFinding(await forge.guard(`${observed}-live`)),
     recordFinding(await forge.guard(`${observed}-lock`)),

@@ -1,13 +1,22 @@
 import type { Fleet } from "../../desired/desired-state.ts";
 import { Refused } from "../../kit/expected-error.ts";
 import { plural } from "../../kit/text.ts";
-import type { Answered, ForgeAnswer, ForgeEnvironment, RepositorySettings } from "../../model/github/forge.ts";
+import type {
+  Answered,
+  BranchGuard,
+  ForgeAnswer,
+  ForgeEnvironment,
+  RepositorySettings,
+} from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
+import type { RequiredCheck } from "../../ports/repository-admin.ts";
 import type { Repository } from "../../ports.ts";
 import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";
+import { ENVIRONMENTS, PUSH_SECRET } from "./environment-findings.ts";
 import { ENVIRONMENT, KEY_SECRET, mainFindings, REQUIRED_CHECK, recordFinding } from "./repo-findings.ts";
+import { requiredApprovals, reviewFindings } from "./review-findings.ts";
 
 export interface SetupPorts {
   readonly repository: Pick<Repository, "workingTree">;
@@ -28,10 +37,6 @@ interface Step {
   readonly run: () => Answered<unknown>;
 }
 
-/** The environment of the jobs that write observed state without reaching a node. */
-const STATE_ENVIRONMENT = "rollcall-record";
-const ENVIRONMENTS = [ENVIRONMENT, STATE_ENVIRONMENT];
-const PUSH_SECRET = "ROLLCALL_PUSH_KEY";
 const BRANCH_FINDINGS = ["required-check", "pull-request-required", "stale-approvals", "no-force-push"];
 const ACCESS_HINT =
   "use the token of a repository administrator; a private repository needs a paid plan for environments and rulesets (docs/github.md)";
@@ -45,13 +50,13 @@ export async function runGitHubSetup(ports: SetupPorts, options: SetupOptions): 
   if ("exitCode" in state) return state;
   const { forge } = ports;
   const settings = await forge.settings();
-  const { name, defaultBranch } = readable(settings.repository);
+  const { name, defaultBranch, actionsApp } = readable(settings.repository);
   const environments = readable(settings.environments);
   const steps = [
     ...(await environmentSteps(forge, environments, defaultBranch)),
     ...(await sshKeySteps(forge, environments, state.fleet, options.sshKey)),
     ...tokenSteps(forge, settings),
-    ...(await branchSteps(ports, defaultBranch, options.approvals)),
+    ...(await branchSteps(ports, defaultBranch, { name: REQUIRED_CHECK, app: actionsApp }, options.approvals)),
     ...(await observedSteps(ports, state.fleet.observedBranch)),
   ];
   let done = 0;
@@ -141,18 +146,37 @@ function tokenSteps(forge: Forge, { workflowToken }: RepositorySettings): readon
 async function branchSteps(
   { forge, mergedWorkflow }: SetupPorts,
   branch: string,
+  check: RequiredCheck,
   approvals: number,
 ): Promise<readonly Step[]> {
   const guard = await forge.guard(branch);
   readable(guard.rules);
-  if (mainFindings(guard).every(({ code, level }) => level === "fine" || !BRANCH_FINDINGS.includes(code))) return [];
+  if (mainFindings(guard).every(({ code, level }) => level === "fine" || !BRANCH_FINDINGS.includes(code)))
+    return reviewSteps(forge, guard, check);
   if ((await mergedWorkflow("pull-request.yml")) === "")
     notReady(
       `${branch} has no workflow for the required check`,
       "run rollcall workflows --write, then commit and push",
     );
   const what = `protect ${branch}: pull requests with ${plural(approvals, "approval")} of the latest push and the check ${REQUIRED_CHECK}, no force push, no deletion`;
-  return [{ what, run: () => forge.protectDefaultBranch(REQUIRED_CHECK, approvals) }];
+  return [{ what, run: () => forge.protectDefaultBranch(check, approvals) }];
+}
+
+/** Completes the rules of a branch that is already protected, as by 0.2.0. Its number of approvals stays. */
+function reviewSteps(forge: Forge, guard: BranchGuard, check: RequiredCheck): readonly Step[] {
+  const open = reviewFindings(guard).flatMap(({ code, level }) => (level === "problem" ? code : []));
+  const steps: Step[] = [];
+  if (open.includes("check-source") && check.app !== null)
+    steps.push({
+      what: `accept the check ${check.name} on ${guard.branch} only from GitHub Actions`,
+      run: () => forge.bindCheck(check),
+    });
+  if (open.includes("last-push-approval") || open.includes("code-owner-review"))
+    steps.push({
+      what: `require approval on ${guard.branch} by code owners, and by someone other than the author of the latest push`,
+      run: () => forge.tightenApprovals(requiredApprovals(guard)),
+    });
+  return steps;
 }
 
 /** A ruleset cannot exempt a job's own token, so the workflows push with a deploy key. */

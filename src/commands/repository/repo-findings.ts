@@ -14,7 +14,7 @@ export const ENVIRONMENT = "rollcall";
 export const KEY_SECRET = "ROLLCALL_SSH_KEY";
 
 /** true, false, or why nobody can say. */
-type Known = boolean | { readonly unknown: string };
+export type Known = boolean | { readonly unknown: string };
 
 interface Rule {
   readonly code: string;
@@ -38,18 +38,18 @@ export function finding(rule: Rule, holds: Known, found: string, fine: string = 
   };
 }
 
-function asked<T>(answer: ForgeAnswer<T>, holds: (value: T) => boolean): Known {
+export function asked<T>(answer: ForgeAnswer<T>, holds: (value: T) => boolean): Known {
   return answer.kind === "ok" ? holds(answer.value) : { unknown: `${answer.code}: ${answer.message}` };
 }
 
 /** One of two places is enough; while one of them cannot be seen, the other's no is no answer. */
-function either(a: Known, b: Known): Known {
+export function either(a: Known, b: Known): Known {
   if (a === true || b === true) return true;
   if (typeof a === "object") return a;
   return b;
 }
 
-const PLACE = "Settings → Rules → Rulesets (or Branches)";
+export const RULES_PLACE = "Settings → Rules → Rulesets (or Branches)";
 
 /** The branch that people merge into (DESIGN §6). */
 export function mainFindings({ branch, protection, rules }: BranchGuard): readonly RepoFinding[] {
@@ -64,7 +64,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       {
         code: "required-check",
         about: `${branch} requires the check ${REQUIRED_CHECK}`,
-        change: `${PLACE} → ${branch} → Require status checks to pass → add ${REQUIRED_CHECK}`,
+        change: `${RULES_PLACE} → ${branch} → Require status checks to pass → add ${REQUIRED_CHECK}`,
       },
       inOne(
         ({ checks }) => checks.includes(REQUIRED_CHECK),
@@ -76,7 +76,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       {
         code: "up-to-date",
         about: `pull requests must be up to date with ${branch} to merge`,
-        change: `${PLACE} → ${branch} → Require branches to be up to date before merging, or Require merge queue`,
+        change: `${RULES_PLACE} → ${branch} → Require branches to be up to date before merging, or Require merge queue`,
         advice: true,
       },
       either(
@@ -92,7 +92,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       {
         code: "pull-request-required",
         about: `${branch} requires pull requests`,
-        change: `${PLACE} → ${branch} → Require a pull request before merging, with at least one approval`,
+        change: `${RULES_PLACE} → ${branch} → Require a pull request before merging, with at least one approval`,
       },
       inOne(
         ({ reviews }) => reviews > 0,
@@ -104,7 +104,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       {
         code: "stale-approvals",
         about: "a push to a pull request ends its approvals",
-        change: `${PLACE} → ${branch} → Require a pull request before merging → Dismiss stale approvals when new commits are pushed`,
+        change: `${RULES_PLACE} → ${branch} → Require a pull request before merging → Dismiss stale approvals when new commits are pushed`,
       },
       inOne(
         ({ dismissesStale }) => dismissesStale,
@@ -116,7 +116,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       {
         code: "no-force-push",
         about: `${branch} blocks force pushes and deletion`,
-        change: `${PLACE} → ${branch} → Block force pushes, Restrict deletions`,
+        change: `${RULES_PLACE} → ${branch} → Block force pushes, Restrict deletions`,
       },
       inOne(
         ({ forcePush, deletion }) => !forcePush && !deletion,
@@ -128,7 +128,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
       {
         code: "admin-bypass",
         about: `administrators cannot bypass the rules of ${branch}`,
-        change: `${PLACE} → ${branch} → Do not allow bypassing the above settings`,
+        change: `${RULES_PLACE} → ${branch} → Do not allow bypassing the above settings`,
         advice: true,
       },
       // Rulesets hold for administrators unless they are on the list of who may bypass, which is not told.
@@ -185,7 +185,6 @@ export function settingsFindings(
   const place = `Settings → Environments → ${ENVIRONMENT}`;
   const environment =
     environments.kind === "ok" ? environments.value.find(({ name }) => name === ENVIRONMENT) : undefined;
-  const policy = asked(environments, () => environment !== undefined && environment.branches !== "all");
   return [
     finding(
       {
@@ -206,18 +205,6 @@ export function settingsFindings(
       },
       asked(environments, () => environment !== undefined),
       "it is missing: every workflow could read the key to the nodes",
-    ),
-    finding(
-      {
-        code: "environment-branches",
-        about: `only the default branch deploys to ${ENVIRONMENT}`,
-        change: `${place} → Deployment branches → Selected branches, and only the default branch`,
-      },
-      policy,
-      "any branch can: everyone who can push a branch can read the key",
-      environment?.branches === "named"
-        ? "selected branches; check that it is only the default branch"
-        : "protected branches",
     ),
     finding(
       {

@@ -130,6 +130,8 @@ export interface RepositorySettings {
     readonly name: string;
     readonly defaultBranch: string;
     readonly private: boolean;
+    /** The id of the app GitHub Actions; null on an Enterprise host, where it is not known. */
+    readonly actionsApp: number | null;
   }>;
   readonly actions: ForgeAnswer<{
     readonly enabled: boolean;
@@ -156,14 +158,23 @@ export interface BranchGuard {
   readonly rules: ForgeAnswer<BranchRules>;
 }
 
-export interface BranchProtection {
+/** What a merge needs, under classic protection and rulesets alike. */
+export interface MergeRules {
   /** Names of the required checks. */
   readonly checks: readonly string[];
+  /** The required checks that only one app may report. */
+  readonly boundChecks: readonly string[];
   /** A pull request must be up to date with the base. */
   readonly upToDate: boolean;
   readonly reviews: number;
   /** An approval ends with the next push. */
   readonly dismissesStale: boolean;
+  /** Someone other than its author must approve the latest push. */
+  readonly lastPushApproval: boolean;
+  readonly codeOwnerReview: boolean;
+}
+
+export interface BranchProtection extends MergeRules {
   readonly admins: boolean;
   readonly forcePush: boolean;
   readonly deletion: boolean;
@@ -172,12 +183,8 @@ export interface BranchProtection {
 }
 
 /** Of all active rulesets that meet the branch. */
-export interface BranchRules {
-  readonly checks: readonly string[];
-  readonly upToDate: boolean;
+export interface BranchRules extends MergeRules {
   readonly pullRequest: boolean;
-  /** An approval ends with the next push. */
-  readonly dismissesStale: boolean;
   readonly mergeQueue: boolean;
   /** Only who may bypass the ruleset can update or delete the branch, or push to it with force. */
   readonly noUpdate: boolean;

@@ -18,15 +18,23 @@ const rule = (type: string, parameters?: object) => ({
   ...{ type, ruleset_id: 1, ruleset_source: "acme/fleet", ruleset_source_type: "Repository" },
   ...(parameters && { parameters }),
 });
-const checks = (context: string, strict: boolean) =>
+const checks = (context: string, strict: boolean, source: object = { integration_id: 15_368 }) =>
   rule("required_status_checks", {
-    required_status_checks: [{ context }],
+    required_status_checks: [{ context, ...source }],
     strict_required_status_checks_policy: strict,
   });
-const reviewed = rule("pull_request", {
-  ...{ dismiss_stale_reviews_on_push: true, require_code_owner_review: false, require_last_push_approval: false },
-  ...{ required_approving_review_count: 1, required_review_thread_resolution: false },
-});
+const pullRequests = (more: object = {}) =>
+  rule("pull_request", {
+    dismiss_stale_reviews_on_push: true,
+    require_code_owner_review: true,
+    require_last_push_approval: true,
+    required_approving_review_count: 1,
+    required_review_thread_resolution: false,
+    ...more,
+  });
+const reviewed = pullRequests();
+const NAMED = { protected_branches: false, custom_branch_policies: true };
+const ENVIRONMENTS = ["rollcall", "rollcall-record"];
 
 /** A repository as it should be; each test breaks one thing. */
 async function sound(permissions = ADMIN): Promise<Trial> {
@@ -35,9 +43,8 @@ async function sound(permissions = ADMIN): Promise<Trial> {
   world.rules.set("main", [checks("rollcall", true), reviewed, rule("deletion"), rule("non_fast_forward")]);
   for (const branch of ["record", "record-live", "record-lock"])
     world.rules.set(branch, [rule("update"), rule("deletion")]);
-  world.environments = [
-    { name: "rollcall", deployment_branch_policy: { protected_branches: true, custom_branch_policies: false } },
-  ];
+  world.environments = ENVIRONMENTS.map((name) => ({ name, deployment_branch_policy: NAMED }));
+  for (const name of ENVIRONMENTS) world.environmentBranches.set(name, ["main"]);
   world.environmentSecrets.set("rollcall", ["ROLLCALL_SSH_KEY"]);
   return made;
 }
@@ -74,7 +81,8 @@ describe("doctor --repo", () => {
     expect(result.exitCode).toBe(1);
     expect(problems).toEqual([
       ...["required-check", "pull-request-required", "stale-approvals", "no-force-push"],
-      ...["environment", "environment-branches", "ssh-key", "record-protected", "record-protected", "record-protected"],
+      ...["environment", "ssh-key", "environment-branches", "environment-branches"],
+      ...["record-protected", "record-protected", "record-protected"],
       ...["workflow-pull-request", "workflow-reconcile", "workflow-audit", "workflow-comment"],
     ]);
     expect(text).toContain("Settings → Environments → New environment → rollcall");
@@ -151,6 +159,55 @@ describe("doctor --repo", () => {
     const files = OWN.map((one) => (one.file === file ? { file, text: one.text.replace(from, to) } : one));
     expect(files).not.toEqual(OWN);
     expect((await diagnosed(await sound(), files)).problems).toContain(code);
+  });
+
+  describe.each(ENVIRONMENTS)("the environment %s", (name) => {
+    it.each([
+      ["all branches", null, [], "any branch can"],
+      ["protected branches", { protected_branches: true, custom_branch_policies: false }, [], "any protected branch"],
+      ["a wildcard", NAMED, ["*"], "open to *"],
+      ["a second branch", NAMED, ["main", "dev"], "open to dev"],
+      ["a tag with the default branch's name", NAMED, ["main", "refs/tags/main"], "open to tag:main"],
+      ["no branch", NAMED, [], "main cannot"],
+    ])("is a problem if it admits %s", async (_what, deployment_branch_policy, patterns, found) => {
+      const made = await sound();
+      const others = made.world.environments.filter((one) => one.name !== name);
+      made.world.environments = [...others, { name, deployment_branch_policy }];
+      made.world.environmentBranches.set(name, patterns);
+      const { findings, result } = await diagnosed(made);
+      expect(findings.filter(({ level }) => level === "problem")).toMatchObject([
+        { about: `only the default branch deploys to ${name}`, found: expect.stringContaining(found) },
+      ]);
+      expect(result.exitCode).toBe(1);
+    });
+  });
+
+  it.each(["ROLLCALL_AGE_KEY", "ROLLCALL_SIGNING_KEY", "ROLLCALL_PUSH_KEY"])(
+    "reports %s as a repository secret",
+    async (name) => {
+      const made = await sound();
+      made.world.secrets = [name, "UNRELATED"];
+      const { problems, text } = await diagnosed(made);
+      expect([problems, text]).toEqual([["secret-everywhere"], expect.stringContaining(`move ${name} from`)]);
+    },
+  );
+
+  const lax = { require_code_owner_review: false, require_last_push_approval: false };
+  it.each([
+    ["a check from any source", {}, {}, ["check-source"]],
+    ["approval of one's own push", undefined, { require_last_push_approval: false }, ["last-push-approval"]],
+    ["optional code owners", undefined, { require_code_owner_review: false }, ["code-owner-review"]],
+    ["no approvals, for someone who works alone", undefined, { ...lax, required_approving_review_count: 0 }, []],
+  ])("judges rules with %s", async (_what, source, approvals, expected) => {
+    const made = await sound();
+    const rules = [
+      checks("rollcall", true, source),
+      pullRequests(approvals),
+      rule("deletion"),
+      rule("non_fast_forward"),
+    ];
+    made.world.rules.set("main", rules);
+    expect((await diagnosed(made)).problems).toEqual(expected);
   });
 
   it("wants the queue answered where there is one", async () => {

@@ -1,0 +1,63 @@
+import type { RepositorySettings } from "../../model/github/forge.ts";
+import type { RepoFinding } from "../../model/github/repo-finding.ts";
+import type { Forge } from "../../ports/forge.ts";
+import { asked, ENVIRONMENT, finding, type Known } from "./repo-findings.ts";
+
+/** The second environment serves the jobs that write observed state without reaching a node. */
+export const ENVIRONMENTS = [ENVIRONMENT, "rollcall-record"];
+export const PUSH_SECRET = "ROLLCALL_PUSH_KEY";
+
+/** The keys besides the one for the nodes, which has a finding of its own. */
+const OTHER_KEYS = ["ROLLCALL_AGE_KEY", "ROLLCALL_SIGNING_KEY", PUSH_SECRET];
+
+/** Checks that only the default branch can read the keys. */
+export async function environmentFindings(
+  forge: Pick<Forge, "environmentBranches">,
+  { environments, secrets }: RepositorySettings,
+  defaultBranch: string,
+): Promise<readonly RepoFinding[]> {
+  const findings: RepoFinding[] = [];
+  for (const name of ENVIRONMENTS) {
+    const { holds, found } = await admitsOnly(forge, environments, name, defaultBranch);
+    const rule = {
+      code: "environment-branches",
+      about: `only the default branch deploys to ${name}`,
+      change: `Settings → Environments → ${name} → Deployment branches → Selected branches, and only the branch ${defaultBranch}`,
+    };
+    findings.push(finding(rule, holds, found, defaultBranch));
+  }
+  for (const name of OTHER_KEYS) {
+    const rule = {
+      code: "secret-everywhere",
+      about: `${name} is not a repository secret`,
+      change: `Settings → Secrets and variables → Actions → move ${name} from Repository secrets to the environments that need it`,
+    };
+    const holds = asked(secrets, (names) => !names.includes(name));
+    findings.push(finding(rule, holds, "it is: a workflow on any branch can read it"));
+  }
+  return findings;
+}
+
+async function admitsOnly(
+  forge: Pick<Forge, "environmentBranches">,
+  environments: RepositorySettings["environments"],
+  name: string,
+  branch: string,
+): Promise<{ readonly holds: Known; readonly found: string }> {
+  if (environments.kind === "failed") return { holds: asked(environments, () => false), found: "" };
+  // GitHub creates a missing environment at its first use, for all branches.
+  const policy = environments.value.find((one) => one.name === name)?.branches ?? "all";
+  if (policy === "all")
+    return { holds: false, found: "any branch can: everyone who can push one can read its secrets" };
+  if (policy === "protected")
+    return {
+      holds: false,
+      found: "any protected branch can, and every branch while no classic protection rule exists",
+    };
+  const patterns = await forge.environmentBranches(name);
+  const others = patterns.kind === "ok" ? patterns.value.filter((pattern) => pattern !== branch) : [];
+  return {
+    holds: asked(patterns, (all) => all.includes(branch) && others.length === 0),
+    found: others.length > 0 ? `it is open to ${others.join(", ")}` : `${branch} cannot, so its jobs fail`,
+  };
+}
