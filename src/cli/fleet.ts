@@ -61,7 +61,8 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
     const { runSecrets } = await import("../adapters/secrets/run-secrets.ts");
     const { postEvent } = await import("../adapters/system/webhook.ts");
     const { terminalProgress } = await import("../adapters/system/terminal-progress.ts");
-    const secrets = runSecrets({ root: folder, environment: givenEnvironment(), heard });
+    const commits = (): readonly string[] => (main === null ? ["HEAD"] : ["HEAD", main.commit]);
+    const secrets = runSecrets({ root: folder, environment: givenEnvironment(), heard }, commits);
     const progress = await terminalProgress(process.stderr);
     const fetcher = download();
     const way = { knownHostsFile: `${folder}/roster/known_hosts`, environment: givenEnvironment(), ...more };

@@ -4,6 +4,8 @@ import type { SecretReach } from "../model/secret/secret-ref.ts";
 export interface Secrets {
   /** Each reference is looked up once a run, so that one run sees one value of it. `reach`: what it may name. `committed`: its encrypted file in the commit that is applied. */
   resolve(reference: string, reach: SecretReach, committed?: Uint8Array): Promise<SecretResolution>;
+  /** Finds the earlier values of `age:` secrets in git, and redacts them from now on. */
+  recallEarlier?(): Promise<readonly string[]>;
   /** The operator allows this secret to return to an earlier value. */
   mayRestore?(reference: string): boolean;
   /** Adds a filtered form of a secret to what is redacted. */

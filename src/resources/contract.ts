@@ -4,6 +4,7 @@ import type { ResourceTypeName, Severity, Verb } from "../model/node/drift-item.
 import type { NodeEffect } from "../model/node/node-effect.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { NodeQuestions, SecretTextQuestion, UnitName } from "../model/node/node-question.ts";
+import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { Reported } from "../simulation/from-report.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
@@ -59,6 +60,8 @@ export interface SecretValues {
   mayRestore?(reference: string): boolean;
   /** Adds a filtered form of a secret to what is redacted. */
   maskAlso?(form: string): void;
+  /** Absent where nodes are simulated. */
+  readonly earlier?: EarlierSecrets;
 }
 
 /** What a resource may take in from the run and the node before it is compared. */
@@ -103,6 +106,8 @@ export interface CompareContext {
   readonly everyResource?: readonly Declared[];
   /** Every path that one of them names or writes. */
   readonly declaredPaths?: () => readonly string[];
+  /** The node has this version of the role already, so a rule of a newer rollcall may only warn. Absent: not known. */
+  readonly isApplied?: boolean | undefined;
   /** Resources of the same role, in order. */
   readonly siblings: readonly Declared[];
 }
@@ -158,6 +163,8 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   readonly hasSideEffects?: true;
   /** It is applied once instead of being kept, so a difference does not mean that someone changed the node. */
   readonly appliesOnce?: true;
+  /** What its check prints goes into reports, so it is withheld where it may contain a secret. */
+  readonly reportsOutput?: true;
   /** It needs neither systemd nor GNU tools. */
   readonly runsOnMacos?: true;
   /**

@@ -1,11 +1,13 @@
+import { isUtf8 } from "node:buffer";
 import { keyedHash } from "../../kit/masking/keyed-hash.ts";
 import { redactor } from "../../kit/masking/redact.ts";
 import { secretRef } from "../../model/secret/secret-ref.ts";
 import type { Secrets } from "../../ports/secrets.ts";
+import { earlierAgeValues } from "./age-history.ts";
 import { newHashKey, openSecrets, type SecretOptions } from "./index.ts";
 
-/** The secrets of one run, with a key for their hashes that is kept nowhere. */
-export function runSecrets(options: SecretOptions): Secrets {
+/** The secrets of one run, with a key for their hashes that is kept nowhere. `commits`: whose history has earlier values. */
+export function runSecrets(options: SecretOptions, commits: () => readonly string[] = () => ["HEAD"]): Secrets {
   const door = openSecrets(options);
   const key = newHashKey();
   let known: readonly string[] = [];
@@ -13,6 +15,7 @@ export function runSecrets(options: SecretOptions): Secrets {
   const forms = new Set<string>();
   const restorable = (options.environment.ROLLCALL_RESTORE_SECRETS ?? "").split(/[\s,]+/);
   const names = new Set<string>();
+  let earlier: Promise<readonly string[]> | undefined;
   const redact = (text: string, open?: ReadonlySet<string>): string => {
     const values = [...door.values(), ...forms];
     if (values.length !== known.length) [known, mask] = [values, redactor(values)];
@@ -20,6 +23,12 @@ export function runSecrets(options: SecretOptions): Secrets {
   };
   return {
     resolve: (reference, reach, committed) => door.resolve(secretRef.parse(reference), reach, committed),
+    async recallEarlier() {
+      earlier ??= earlierAgeValues(options, commits());
+      const values = await earlier;
+      for (const form of values.flatMap(withDecodedForm)) forms.add(form);
+      return values;
+    },
     mayRestore: (reference) => restorable.includes(reference),
     maskAlso(form) {
       if (!forms.has(form)) options.heard?.(form);
@@ -32,4 +41,10 @@ export function runSecrets(options: SecretOptions): Secrets {
       for (const name of more) names.add(name);
     },
   };
+}
+
+/** A template may have passed an earlier value through `b64decode`. The redactor knows the results of the other filters. */
+function withDecodedForm(value: string): readonly string[] {
+  const decoded = Buffer.from(value, "base64");
+  return /^[A-Za-z0-9+/\s]+={0,2}$/.test(value) && isUtf8(decoded) ? [value, decoded.toString()] : [value];
 }

@@ -56,7 +56,9 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
   if (newer !== null) throw new Refused(newer);
   const busy = new Map(nodesAtWork(record, holder, run.clock.now()).map((one) => [one.node, one]));
   // What is half changed is neither drift nor silence.
-  const works = all.filter(({ node }) => !busy.has(node.name));
+  const works = all
+    .filter(({ node }) => !busy.has(node.name))
+    .map((work) => ({ ...work, markers: record.states.get(work.node.name)?.markers ?? [] }));
   run.progress.event({ kind: "begin", task: "check", nodes: works.map((work) => work.node.name) });
   const startedAt = run.clock.now().toISOString();
   const observations = await observeFleet(works, run);

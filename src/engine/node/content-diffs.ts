@@ -8,6 +8,7 @@ import { compareContents, type SideLabels } from "../../plan/drift/content-compa
 import { historyPath } from "../../plan/drift/secret-history.ts";
 import { withoutSecrets } from "./masked.ts";
 import type { NodeObservation, ObservedNode } from "./observe-node.ts";
+import { whyFileWithheld } from "./program-output.ts";
 import type { RunContext } from "./run-context.ts";
 
 /** Of all files of one node together, bytes: more is not fetched for being looked at. */
@@ -33,11 +34,17 @@ async function diffsOf(observed: ObservedNode, run: RunContext, labels?: SideLab
   const reading = await readTexts(observed, labels?.isImagined ? wanted : [...wanted, ...wanted.map(historyPath)], run);
   return contents.map((content) => {
     const { role, resource } = content;
-    const hidden = reading.texts.get(historyPath(content.path)) ? "it has held secrets" : content.hidden;
+    const hidden = whyHidden(content, reading, observed);
     const compared = withoutExposed(comparison({ ...content, hidden }, reading, labels), observed.work.exposedSecrets);
     const shown = labels?.isImagined === true ? compared : withoutSecrets(compared, run.secrets.redact);
     return { node: observed.work.node.name, role, resource, ...shown };
   });
+}
+
+function whyHidden({ path, hidden }: ComparableContent, { texts }: Reading, { work }: ObservedNode): string | null {
+  if (texts.get(historyPath(path))) return "it has held secrets";
+  const text = texts.get(path);
+  return hidden ?? (text ? whyFileWithheld(work, new TextDecoder().decode(text)) : null);
 }
 
 /** Passwords that were committed by mistake are not spread further by comments and logs. */

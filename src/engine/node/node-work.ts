@@ -1,6 +1,8 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
+import type { Marker } from "../../model/record/marker.ts";
+import type { EarlierSecrets } from "../../model/secret/earlier-secrets.ts";
 import { historyQueries } from "../../plan/drift/secret-history.ts";
 import type { Binding, Declared, SecretValues, VisitKind } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -34,6 +36,9 @@ export interface NodeWork {
   readonly confidential: boolean;
   /** The run lacks a secret of this node, and so could not redact it from what the node's programs print. */
   readonly lacksSecret: boolean;
+  readonly earlierSecrets?: EarlierSecrets | undefined;
+  /** The node's results before this run. Absent if the command does not read observed state. */
+  readonly markers?: readonly Marker[];
   readonly exposedSecrets: DesiredState["exposedSecrets"];
   /** Set for a change. Without it, only the health checks of `roles` count, and all of them must pass. */
   readonly health?: HealthExpectation;
@@ -50,6 +55,19 @@ export interface HealthExpectation {
 /** False for a disabled or retired node, which no command contacts. */
 export function isActive({ node }: Pick<NodeWork, "node">): boolean {
   return node.inactive === undefined;
+}
+
+/** Names of the roles that no commit has changed since they were applied to the node; undefined if that is not known. */
+export function appliedRoles({ everyRole, markers }: NodeWork): ReadonlySet<string> | undefined {
+  if (markers === undefined) return undefined;
+  const proofs = new Map(
+    markers.filter(({ result }) => result !== "released").map(({ unit, proved }) => [unit, proved]),
+  );
+  const applied = everyRole.filter(({ unit, digest, unitDigest }) => {
+    const proof = proofs.get(unit);
+    return proof?.digest === digest || proof?.unit_digest === unitDigest;
+  });
+  return new Set(applied.map(({ name }) => name));
 }
 
 /** Roles of which steps may be taken. */
@@ -80,6 +98,7 @@ export function nodeWork(
     lacksSecret: roles.some(({ resources }) =>
       resources.flatMap(secretRefsOf).some((reference) => secrets.valueOf(reference) === null),
     ),
+    earlierSecrets: secrets.earlier,
     exposedSecrets: state.exposedSecrets,
     removeOnRelease: state.fleet.removeOnRelease,
     questions: mergeQuestions([

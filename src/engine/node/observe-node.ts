@@ -1,7 +1,7 @@
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
-import { mergeQuestions, type NodeQuestions } from "../../model/node/node-question.ts";
+import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
 import { withOnRelease } from "../../model/node/owned-resource.ts";
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import { changesBy, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
@@ -12,8 +12,11 @@ import type { NodeFailure, Observation } from "../../ports.ts";
 import { restartsBeside } from "./dependent-restarts.ts";
 import { itemWithoutSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";
-import { secretQuestions } from "./node-work.ts";
+import { appliedRoles, secretQuestions } from "./node-work.ts";
+import { withShowableOutput } from "./program-output.ts";
 import type { RunContext } from "./run-context.ts";
+import { SECRET_HISTORIES } from "./secret-histories.ts";
+import { noteUnknownSecrets } from "./unknown-secrets.ts";
 
 /** A node that answered: its facts, and how it differs from what is declared. */
 export interface ObservedNode {
@@ -45,13 +48,18 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
   if (reason !== null) return left(reason.outcome, reason.message);
   run.progress.event({ kind: "observing", node: work.node.name });
   const startedAt = run.clock.now();
-  const observation = await observeAll(
-    run.lock ? work : { ...work, questions: mergeQuestions([work.questions, secretQuestions(work.roles, true)]) },
-    run,
-  );
+  const questions = mergeQuestions([
+    work.questions,
+    run.lock ? NO_QUESTIONS : secretQuestions(work.roles, true),
+    work.earlierSecrets === undefined ? NO_QUESTIONS : { ...NO_QUESTIONS, probes: [SECRET_HISTORIES] },
+  ]);
+  const observation = await observeAll({ ...work, questions }, run);
   if (observation.kind === "failure") return left(observation.outcome, observation.message);
   const { facts } = observation;
-  const observed = observedNode(work, facts, startedAt, run.clock.now());
+  const compare = (): ObservedNode => observedNode(work, facts, startedAt, run.clock.now());
+  const first = compare();
+  // The first comparison may contain output that turns out to be withheld.
+  const observed = (await noteUnknownSecrets(first, run)) ? compare() : first;
   run.progress.event({ kind: "observed", node: work.node.name, items: observed.entries.length });
   return { kind: "observed", observed };
 }
@@ -119,11 +127,11 @@ export function observedNode(
     answered.owned,
     (role) => manifests.get(role)?.onRelease ?? (work.removeOnRelease?.includes(role) ? "remove" : "keep"),
   );
-  const facts = owned === answered.owned ? answered : { ...answered, owned };
+  const facts = withShowableOutput(work, owned === answered.owned ? answered : { ...answered, owned });
   const reading = releasedItems(facts.owned.resources, everyRole);
   const scope = { host: node.name, roles: everyRole, manifests, only };
   const release = releaseDrift(reading.released, scope, facts, finishedAt);
-  const compared = { host: node.name, facts, at: finishedAt, everyRole };
+  const compared = { host: node.name, facts, at: finishedAt, everyRole, appliedRoles: appliedRoles(work) };
   const own = compareNode(work.roles, compared, changesBy(release.entries));
   const beside = restartsBeside(work, compared, own.changes, release.entries, watched);
   const entries = [...release.entries, ...own.entries, ...beside];

@@ -22,7 +22,9 @@ export async function secretValues(state: DesiredState, secrets: Secrets): Promi
     if (resolution.kind === "problem") return resolution;
     if (resolution.kind === "value") values.set(reference, resolution.value);
   }
+  const known = [...new Set([...values.values(), ...((await secrets.recallEarlier?.()) ?? [])])];
   return {
+    earlier: { known, unknown: new Map() },
     valueOf: (reference) => values.get(reference) ?? null,
     hash: (value) => secrets.hash(value),
     mayRestore: (reference) => secrets.mayRestore?.(reference) === true,

@@ -13,6 +13,7 @@ import type { ChangeResult, NodeFailure } from "../../ports.ts";
 import { besideKeys } from "../node/dependent-restarts.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { accepted, isTakeover, type ObservedNode, observedNode, questionsOf } from "../node/observe-node.ts";
+import { showableUndo } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { FencingToken } from "./fencing-token.ts";
 import { type Done, verdict, verdictAsRead } from "./node-verdict.ts";
@@ -122,7 +123,13 @@ async function convergeOnce(
       return convergeOnce(after, run, (entry) => isDeferred(entry, pass.deferred, after.work), planWaysBack, passes);
     const recorded = isRecorded(owned, result.steps, after);
     const outcome = verdict({ before: current, after, steps, results: result.steps, earlier, recorded, redact });
-    return { outcome, after, ...sent, undo: result.undo, done: { steps, results: result.steps, recorded } };
+    return {
+      outcome,
+      after,
+      ...sent,
+      undo: showableUndo(after.work, result.undo),
+      done: { steps, results: result.steps, recorded },
+    };
   }
   const message = "another run keeps changing this node; wait for it to end, then apply again";
   return { outcome: { node: before.work.node.name, outcome: "busy", message }, after: current, ...untouched };
@@ -157,7 +164,7 @@ export async function carryOutSteps(
     if (more.takeBack !== undefined && rounds > 1) return carryOutSteps(after, steps, run, more, rounds - 1);
     return { kind: "failure", message: "another run changed this node in the meantime" };
   }
-  return { kind: "done", results: result.steps, undo: result.undo, after };
+  return { kind: "done", results: result.steps, undo: showableUndo(after.work, result.undo), after };
 }
 
 function outcomeOf({ node }: NodeWork, { outcome, message }: NodeFailure): NodeOutcome {

@@ -14,6 +14,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { rolesAtWork } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
+import { showableOutput } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { EarlierPasses } from "./passes.ts";
 import { brokenDependent, errorSummary, failedHealthCheck } from "./service-failures.ts";
@@ -75,7 +76,10 @@ export function verdict(given: Done): NodeOutcome {
 
 /** What a node's programs print is redacted, or withheld if the run could not recognize one of the node's secrets in it. */
 export function outputFilter({ work }: ObservedNode, redact: Done["redact"]): Done["redact"] {
-  return work.lacksSecret ? (text) => text && "output withheld, because this run lacks a secret of the node" : redact;
+  return (text) => {
+    const shown = showableOutput(work, text);
+    return shown === text ? redact(text) : shown;
+  };
 }
 
 /** The same of a node that was only read. */

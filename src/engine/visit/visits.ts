@@ -70,6 +70,7 @@ export class Visits {
   readonly #key = new KeyTrial();
   readonly #commands = new Map<string, Promise<unknown>>();
   readonly #record: VisitsOptions["record"];
+  readonly #statesBefore: ObservedRecord["states"];
   readonly #now: Date;
   readonly #looks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();
   /** Nodes that this run visits for what happened once, by unit: they are asked about it however long ago it was proved. */
@@ -80,6 +81,7 @@ export class Visits {
   constructor({ state, secrets, record, now }: VisitsOptions) {
     this.#now = now;
     this.#record = record;
+    this.#statesBefore = new Map(record.states);
     this.#state = state;
     this.#nodes = new Map(state.nodes.map((node) => [node.name, node]));
     this.#secrets = secrets;
@@ -369,6 +371,7 @@ export class Visits {
       const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;
       return proved?.digest !== one.digest || isStillRead(one, proved.at, this.#now);
     };
-    return { ...nodeWork(this.#state, node, only, this.#secrets, isAsked), letsGo: true };
+    const work = nodeWork(this.#state, node, only, this.#secrets, isAsked);
+    return { ...work, letsGo: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
   }
 }

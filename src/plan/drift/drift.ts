@@ -33,6 +33,8 @@ export interface Compared {
   readonly at: Date;
   /** All that the node has. */
   readonly everyRole: readonly Conduct[];
+  /** Names of the roles that no commit has changed since they were applied here. Absent: not known. */
+  readonly appliedRoles?: ReadonlySet<string> | undefined;
 }
 
 /** What earlier resources are going to change: claims, and whether there is anything. */
@@ -52,7 +54,7 @@ export function changesBy(released: readonly DriftEntry[]): Changes {
  */
 export function compareNode(
   roles: readonly Conduct[],
-  { host, facts, at, everyRole }: Compared,
+  { host, facts, at, everyRole, appliedRoles }: Compared,
   before: Changes = changesBy([]),
 ): { readonly entries: readonly DriftEntry[]; readonly changes: Changes } {
   const isDeclared = (path: string): boolean =>
@@ -74,6 +76,7 @@ export function compareNode(
         isDeclared,
         everyResource,
         declaredPaths,
+        isApplied: appliedRoles?.has(role.name),
         siblings: role.resources,
       };
       const finding =

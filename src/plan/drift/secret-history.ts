@@ -31,7 +31,7 @@ export function historyPath(pathOrId: string): string {
   return `${STATE_FOLDER}/secrets-${sha256Hex(pathOrId).slice(0, 24)}`;
 }
 
-function subjectOf({ record }: Declared): string {
+export function subjectOf({ record }: Declared): string {
   return resourceType(record.type).shownPath?.(record) ?? record.id;
 }
 
@@ -48,9 +48,17 @@ function readHistory(resource: Declared, facts: NodeFacts): History | "newer" | 
   return found?.values && Object.values(found.values).every(Array.isArray) ? (found as History) : null;
 }
 
-/** Salted with the machine and the path, so that equal secrets have different hashes. */
-function shortHash(text: string, resource: Declared, { identity }: NodeFacts): string {
-  return sha256Hex(`${identity.machineId} ${subjectOf(resource)} ${text}`).slice(0, 12);
+/** Hashes are salted with the machine and the path, so that equal secrets have different hashes. */
+export function historySalt(subject: string, { identity }: NodeFacts): string {
+  return `${identity.machineId} ${subject}`;
+}
+
+export function historyHash(salt: string, text: string): string {
+  return sha256Hex(`${salt} ${text}`).slice(0, 12);
+}
+
+function shortHash(text: string, resource: Declared, facts: NodeFacts): string {
+  return historyHash(historySalt(subjectOf(resource), facts), text);
 }
 
 function currentValues(resource: Declared, facts: NodeFacts): { reference: string; key: string; hash: string }[] {

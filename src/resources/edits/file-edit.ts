@@ -29,6 +29,7 @@ import type { ReasonDoc, VerbDoc } from "../resource-docs.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCandidate, validationRuns } from "../validate-key.ts";
+import { narrowedMode, SECRET_MODE_REASONS, withSecretMode } from "./secret-mode.ts";
 
 /** What `line` and `block` share: they change part of a file and leave every other byte alone. */
 export interface EditRecord extends ResourceRecord {
@@ -223,15 +224,18 @@ export function fileEditor<R extends EditRecord>(
     },
     questions: ({ path }) => ({ ...pathQueries(path), texts: [path] }),
     observe: ({ record }, facts) => observePath(record.path, facts),
-    compare: (resource, facts, context) =>
-      onSafePath(
-        resource.record.path,
-        facts,
-        context,
-        compareEdit(resource.record, editOf(resource, facts), facts, context),
-      ),
-    actions: (resource, { verb }, facts) =>
-      singleAction(verb, editOperations(resource, editOf(resource, facts), facts)),
+    compare(resource, facts, context) {
+      const { path } = resource.record;
+      const splices = editOf(resource, facts);
+      const file = {
+        found: facts.paths.get(path)?.found ?? null,
+        isInPlace: () => !("reason" in splices) && splices.every(({ count }) => count > 0),
+      };
+      const finding = compareEdit(resource.record, splices, facts, context);
+      return onSafePath(path, facts, context, withSecretMode(finding, resource, file, context));
+    },
+    actions: (resource, finding, facts) =>
+      singleAction(finding.verb, editOperations(resource, editOf(resource, facts), finding, facts)),
   };
 }
 
@@ -280,7 +284,12 @@ function followsRemoval(path: string, { siblings, changingIds }: CompareContext)
   );
 }
 
-function editOperations({ record, marked }: Declared<EditRecord>, edit: Edit, facts: NodeFacts): readonly NodeEffect[] {
+function editOperations(
+  { record }: Declared<EditRecord>,
+  edit: Edit,
+  finding: Finding,
+  facts: NodeFacts,
+): readonly NodeEffect[] {
   const { path, create, validate } = record;
   if ("reason" in edit)
     return [refuseEdit({ detail: [`${edit.reason} in ${path}`, ...edit.at.map((at) => `line ${at + 1}`)].join(", ") })];
@@ -291,19 +300,14 @@ function editOperations({ record, marked }: Declared<EditRecord>, edit: Edit, fa
   if (old === null && !create)
     return [refuseEdit({ detail: `${path} does not exist; declare what creates it above, or set create: true` })];
   const content = spliced(path, edit, facts);
-  const {
-    mode = marked === undefined ? "0644" : "0600",
-    owner = "root",
-    group = "root",
-    acl,
-  } = facts.paths.get(path)?.found ?? {};
+  const { mode = "0644", owner = "root", group = "root", acl } = facts.paths.get(path)?.found ?? {};
   return [
     expectContent({ path, digests: [old === null ? "none" : sha256Hex(old), content.sha256] }),
     {
       do: "write-file",
       path,
       content,
-      mode,
+      mode: narrowedMode(mode, finding),
       owner,
       group,
       ...(acl === undefined ? {} : { keepsAcl: true }),
@@ -316,7 +320,7 @@ export const EDIT_VERBS: readonly VerbDoc[] = [
   {
     verb: "write",
     does: "inserts or replaces it; the file is replaced atomically and keeps its owner, mode, line endings and all other bytes; new text is UTF-8",
-    params: {},
+    params: { mode: "for a secret: the file keeps only the read permissions of this mode" },
   },
   { verb: "remove", does: "deletes it from the file", params: {} },
 ];
@@ -328,6 +332,7 @@ export const EDIT_REASONS: readonly ReasonDoc[] = [
   FILE_MISSING,
   { codes: ["too-large"], severity: "error", means: "the file is larger than 256 KiB, or changed while it was read" },
   { codes: ["not-text"], severity: "error", means: "the file is binary or UTF-16; manage all of it as a `file`" },
+  ...SECRET_MODE_REASONS,
   DIRECTORY_IN_THE_WAY,
   { codes: ["link-in-the-way"], severity: "error", means: "the path is a link; name the file that it points to" },
   ...PATH_OBSTACLES.filter(({ codes }) => !codes.includes("link-in-the-way")),

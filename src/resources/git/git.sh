@@ -13,6 +13,8 @@ rc_my_git_or_fail() {
 rc_my_sparing() {
   rc_my_kept=$1 rc_my_commit=$2
   shift 2
+  # A file's only protection may be the directory that it is moved out of.
+  [ -z "$rc_my_kept" ] || rc_my_as_owner install -d -m 700 .git/rollcall-kept || return 1
   rc_my_each_kept rc_my_move_aside && "$@"
   set -- $?
   rc_my_each_kept rc_my_move_back && return "$1"
@@ -56,11 +58,11 @@ rc_my_fetch_commit() {
   rc_my_git cat-file -e "$2^{commit}" 2>/dev/null || rc_fail fetch-failed "$1 has no commit $2"
 }
 
-# PATH JOURNAL REPO COMMIT KEPT
+# PATH JOURNAL REPO COMMIT KEPT SECRET_FILES
 rc_my_check_out() {
   command -v git >/dev/null || rc_fail command-failed "the node has no git; declare that package above" || return 1
   rc_my_enter "$1" || return 1
-  rc_my_saved=${rc_attempt:+$rc_attempt/$2}
+  rc_my_saved=${rc_attempt:+$rc_attempt/$2} rc_my_checkout=$1 rc_my_journal=$2 rc_my_secret_files=$6
   if [ ! -e .git ]; then
     echo new >"${rc_my_saved:-/dev/null}"
     rc_my_as_owner env GIT_DEFAULT_HASH="$([ ${#4} = 64 ] && echo sha256 || echo sha1)" git init -q . || return 1
@@ -76,6 +78,7 @@ rc_my_switch() {
   if rc_my_head=$(rc_my_git rev-parse -q --verify HEAD); then
     # Local edits go to the stash, so they are never lost.
     rc_my_git update-index -q --refresh
+    rc_my_save_secret_edits || return 1
     rc_my_stash=$(rc_my_git stash create) || return 1
     rc_my_branch=$(rc_my_git symbolic-ref -q --short HEAD)
     printf '%s\n' "old ${rc_my_branch:-$rc_my_head} ${rc_my_stash:--} $(rc_my_git config remote.origin.url)" >"${rc_my_saved:-/dev/null}"
@@ -97,6 +100,6 @@ rc_my_restore_checkout() {
     rc_my_sparing "$3" HEAD rc_my_git rm -qrf --ignore-unmatch . && rm -rf .git
   else
     [ -z "$rc_my_origin" ] || rc_my_git config remote.origin.url "$rc_my_origin"
-    rc_my_sparing "$3" "$rc_my_head" rc_my_switch_back
+    rc_my_sparing "$3" "$rc_my_head" rc_my_switch_back && rc_my_restore_secret_edits "$2"
   fi && cd / || return 1
 }

@@ -10,10 +10,11 @@ import { words } from "../../shell/text.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
 import { commonKeys, hasNoPassword, presence, withDefaultId } from "../common-keys.ts";
-import type { CompareContext, Finding, ResourceType } from "../contract.ts";
+import type { CompareContext, Declared, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
 import asOwner from "../paths/as-owner.sh";
+import { declaredPath } from "../paths/declared-path.ts";
 import type { TreeChanges } from "../paths/filled-directory.ts";
 import {
   describeStated,
@@ -21,7 +22,9 @@ import {
   FILLING_PARAMS,
   keptFiles,
   modifiedFiles,
+  ownsFile,
   prepareDirectory,
+  resourcesBelow,
   withKeptFiles,
 } from "../paths/filled-directory.ts";
 import { differingStated } from "../paths/path-comparison.ts";
@@ -35,6 +38,7 @@ import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import probeScript from "./checkouts.sh";
 import script from "./git.sh";
+import secretEdits from "./secret-edits.sh";
 
 const schema = z
   .strictObject({
@@ -103,7 +107,7 @@ function unquoted(name: string): string {
   return name.startsWith('"') ? name.slice(1, -1).replace(/\\(["\\])/g, "$1") : name;
 }
 
-const functions = [FILE_FUNCTIONS, asOwner, script];
+const functions = [FILE_FUNCTIONS, asOwner, secretEdits, script];
 const journalOf = (path: string): string => `git-${sha256Hex(path).slice(0, 16)}`;
 
 const checkOut = defineOperation<{
@@ -111,9 +115,10 @@ const checkOut = defineOperation<{
   readonly repo: string;
   readonly commit: string;
   readonly kept: readonly string[];
+  readonly secretFiles: readonly string[];
 }>("check-out", {
-  shell: ({ path, repo, commit, kept }) =>
-    `rc_my_check_out ${words(path, journalOf(path), repo, commit, kept.join("\n"))}`,
+  shell: ({ path, repo, commit, kept, secretFiles }) =>
+    `rc_my_check_out ${words(path, journalOf(path), repo, commit, kept.join("\n"), secretFiles.join("\n"))}`,
   functions,
   simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
   inverse: ({ path, kept }, facts) => [
@@ -147,8 +152,8 @@ export const git: ResourceType<GitRecord> = {
     verbs: [
       {
         verb: "write",
-        does: "fetches the commit and checks it out; local edits go to `git stash`",
-        params: FILLING_PARAMS,
+        does: "fetches the commit and checks it out; local edits go to `git stash`, or to `/var/lib/rollcall/checkout-edits` if the file may hold a secret",
+        params: { ...FILLING_PARAMS, unstashed: "the files that may hold secrets; `.` stands for all" },
       },
       { verb: "remove", does: "removes the directory, including local commits and stashes", params: {} },
     ],
@@ -188,16 +193,17 @@ export const git: ResourceType<GitRecord> = {
       record.path,
       facts,
       context,
-      withKeptFiles(compare(record, facts, context), record.path, facts, context),
+      withKeptFiles(withSecretFiles(compare(record, facts, context), record, context), record.path, facts, context),
     ),
   actions: ({ record }, finding, facts) => {
     const { verb } = finding;
     const { path, repo = "", commit = "" } = record;
     if (verb === "remove") return singleAction(verb, [removeTree({ path })]);
+    const secretFiles = (finding.params.unstashed as readonly string[] | undefined) ?? [];
     const isCheckout = checkoutOf(record, facts).commit !== undefined;
     return singleAction(verb, [
       ...prepareDirectory(record, isCheckout, facts),
-      checkOut({ path, repo, commit, kept: keptFiles(finding) }),
+      checkOut({ path, repo, commit, kept: keptFiles(finding), secretFiles }),
     ]);
   },
   describe: (record, { verb }) =>
@@ -224,4 +230,22 @@ function compare(record: GitRecord, facts: NodeFacts, context: CompareContext): 
   if (modified !== null) return modified;
   const reasons = differingStated(record, found);
   return reasons.length === 0 ? null : drifted("write", reasons);
+}
+
+/** Adds the relative paths that must stay out of the stash. Files that a resource owns whole are never touched. */
+function withSecretFiles(finding: Finding | null, { path }: GitRecord, context: CompareContext): Finding | null {
+  if (finding?.verb !== "write") return finding;
+  const unstashed = context.everyResource?.some(runsWithSecret)
+    ? ["."]
+    : resourcesBelow(path, context)
+        .filter((one) => one.marked !== undefined && !ownsFile(one))
+        .map((one) => `.${declaredPath(one)?.slice(path.length)}`);
+  return unstashed.length === 0 ? finding : { ...finding, params: { ...finding.params, unstashed } };
+}
+
+/** A command can write its secret into any file. */
+function runsWithSecret({ record, marked }: Declared): boolean {
+  if (record.type !== "command") return false;
+  const variables = Object.values(Reflect.get(record, "env") ?? {});
+  return marked !== undefined || variables.some((value) => typeof value !== "string");
 }

@@ -74,6 +74,12 @@ function statesModeOf(resource: Declared, file: string): boolean {
   return isSet(resource, "recurse") ? isWithin(file, path) : file === path;
 }
 
+/** The mode that a resource gives to this file: its own, or that of a directory above it with `recurse`. */
+export function statedModeOf(resource: Declared, file: string): string | undefined {
+  if (!isDeclaredPresent(resource) || !statesModeOf(resource, file)) return undefined;
+  return Reflect.get(resource.record, declaredPath(resource) === file ? "mode" : "file_mode");
+}
+
 /** Adds the relative paths that other resources own. They may hold secrets, so they are neither replaced nor copied. */
 export function withKeptFiles(
   finding: Finding | null,

@@ -12,6 +12,7 @@ export const procedure: ResourceType<ProcedureRecord> = {
   type: "procedure",
   appliesOnce: true,
   runsOnMacos: true,
+  reportsOutput: true,
   summary: "What a parcel does on one node: verify, apply where that fails, verify again.",
   query: "what verify reads, or its exit status",
   docs: PROCEDURE_DOCS,

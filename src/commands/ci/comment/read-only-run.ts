@@ -91,6 +91,7 @@ function withoutValues(secrets: Secrets): Secrets {
   return {
     ...secrets,
     resolve: async () => ({ kind: "absent", why: "a check for a pull request has no secrets" }),
+    recallEarlier: async () => [],
     // Nobody has reviewed these names.
     allow: () => {},
   };

@@ -1,0 +1,35 @@
+import { SECRETS_FOLDER } from "../../model/secret/managed-secret.ts";
+import { askGit } from "../git/git-process.ts";
+import { readerOf } from "../git/open-reader.ts";
+import type { AgeSourceOptions } from "./age.ts";
+
+/** Each revision costs a key exchange. Older ones count as unknown, so nodes that still hold them show no output. */
+const MAX_REVISIONS = 200;
+
+/**
+ * The values of the encrypted files that were replaced or deleted on the way to `commits`, newest first. Revisions
+ * that this clone lacks, or that no key here opens, are left out.
+ */
+export async function earlierAgeValues(options: AgeSourceOptions, commits: readonly string[]): Promise<string[]> {
+  const { ROLLCALL_AGE_KEY: key, ROLLCALL_AGE_KEY_FILE: keyFile } = options.environment;
+  const blobs = key || keyFile ? await replacedBlobs(options.root, commits) : [];
+  if (blobs.length === 0) return [];
+  const decrypt = (await import("./age.ts")).ageSource(options);
+  const values = new Set<string>();
+  for (const blob of blobs) {
+    const object = await readerOf(options.root).ask("contents", blob);
+    const found = object && (await decrypt(`${SECRETS_FOLDER}${blob}.age`, { env: [], folder: null }, object.bytes));
+    if (found?.kind === "value") values.add(found.value);
+  }
+  return [...values];
+}
+
+async function replacedBlobs(root: string, commits: readonly string[]): Promise<readonly string[]> {
+  const format = ["--raw", "--no-abbrev", "--no-renames", "--diff-filter=MD"];
+  const paths = ["--", "*.age"];
+  const uncommitted = await askGit(root, "diff-index", ...format, "HEAD", ...paths);
+  const history = ["--format=", "--first-parent", "-m", "--no-show-signature", `--max-count=${MAX_REVISIONS}`];
+  const committed = await askGit(root, "log", ...history, ...format, ...commits, ...paths);
+  const changes = `${uncommitted ?? ""}\n${committed ?? ""}`.matchAll(/^:\d+ \d+ ([0-9a-f]+) /gm);
+  return [...new Set(Array.from(changes, ([, blob = ""]) => blob))].slice(0, MAX_REVISIONS);
+}

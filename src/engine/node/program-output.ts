@@ -1,0 +1,89 @@
+import { type NodeFacts, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
+import type { Undone } from "../../model/node/undone.ts";
+import type { UnknownValues } from "../../model/secret/earlier-secrets.ts";
+import { historyHash } from "../../plan/drift/secret-history.ts";
+import { isHealthCheck } from "../../resources/health-check.ts";
+import { resourceType } from "../../resources/index.ts";
+import type { NodeWork } from "./node-work.ts";
+
+/** The shortest and longest value that is looked for by its hash, in characters. */
+const MIN_LENGTH = 4;
+const MAX_LENGTH = 256;
+/** Output that would take more hashes than this to search is withheld instead. */
+const MAX_HASHES = 200_000;
+/** Allows for the leading whitespace that is trimmed from a check's output. */
+const TRIMMED_BYTES = 40;
+
+/** Why this output of a node's program must not be shown even when redacted, as a clause; null if it may be. */
+function whyWithheld({ lacksSecret, earlierSecrets, node }: NodeWork, output: string): string | null {
+  if (lacksSecret) return "this run lacks a secret of the node";
+  const unknown = earlierSecrets?.unknown.get(node.name);
+  if (unknown === undefined) return null;
+  return unknown.whyHeld ?? (mayContain(output, unknown) ? "it may contain an earlier value of a secret" : null);
+}
+
+/** The output of a node's program, or the reason why it is withheld. The caller still has to redact it. */
+export function showableOutput(work: NodeWork, output: string): string {
+  const why = output === "" ? null : whyWithheld(work, output);
+  return why === null ? output : `output withheld, because ${why}`;
+}
+
+/** A failed rollback reports what the failing program printed. */
+export function showableUndo(work: NodeWork, undo: Undone | null): Undone | null {
+  return undo && { ...undo, why: showableOutput(work, undo.why) };
+}
+
+/** Why the node's copy of a file that has no declared secret must not be shown. A command may have copied one into it. */
+export function whyFileWithheld(work: NodeWork, text: string): string | null {
+  if (!work.lacksSecret) return whyWithheld(work, text);
+  // Plans of pull requests never have secrets, and would otherwise show no file of such a node.
+  const unknown = work.earlierSecrets?.unknown.get(work.node.name);
+  return unknown !== undefined && mayContain(text, unknown) ? "it may contain a secret that this run lacks" : null;
+}
+
+/** Filters the program output among a node's facts, before reports, evidence and messages are made from them. */
+export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts {
+  const { lacksSecret, earlierSecrets, node } = work;
+  if (!lacksSecret && !earlierSecrets?.known.length && !earlierSecrets?.unknown.has(node.name)) return facts;
+  const checks = new Map(facts.checks);
+  for (const { record } of work.everyRole.flatMap(({ resources }) => resources)) {
+    const check = isHealthCheck(record) || resourceType(record.type).reportsOutput ? checks.get(record.id) : undefined;
+    if (check?.kind === "ran")
+      checks.set(record.id, { ...check, output: showableOutput(work, withoutCutWord(check.output)) });
+  }
+  const undone = Array.from(
+    facts.undone,
+    ([unit, record]) => [unit, { ...record, why: showableOutput(work, record.why) }] as const,
+  );
+  return { ...facts, checks, undone: new Map(undone) };
+}
+
+/** The node cuts long output at any byte, and the first half of a secret would not be recognized. */
+function withoutCutWord(output: string): string {
+  const mayBeCut = new TextEncoder().encode(output).length >= OUTPUT_LIMIT - TRIMMED_BYTES;
+  return mayBeCut ? output.replace(/\S+$/, "…") : output;
+}
+
+/** A replaced value can live on in a backup or a process. Only its hash is known, so each run of whole words is tried. */
+function mayContain(output: string, { hashes }: UnknownValues): boolean {
+  let remaining = MAX_HASHES;
+  for (const candidate of wordRuns(output)) {
+    remaining -= hashes.size;
+    if (remaining < 0) return true;
+    for (const [salt, known] of hashes) if (known.has(historyHash(salt, candidate))) return true;
+  }
+  return false;
+}
+
+function* wordRuns(text: string): Generator<string> {
+  for (const line of text.split("\n")) {
+    const tokens = line.match(/[A-Za-z0-9]+|[^A-Za-z0-9]/gu) ?? [];
+    for (const start of tokens.keys()) {
+      let run = "";
+      for (let end = start; end < tokens.length && run.length < MAX_LENGTH; end++) {
+        run += tokens[end];
+        if (run.length >= MIN_LENGTH) yield run;
+      }
+    }
+  }
+}

@@ -1,0 +1,58 @@
+import { parseJson } from "../../kit/parse-json.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { answerTo, type ProbeQuery } from "../../model/node/probe.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { historyPath } from "../../plan/drift/secret-history.ts";
+import { defineProbe } from "../../simulation/assumptions.ts";
+
+/** The values that one resource was given for one secret, whether or not a role still declares it. */
+export interface SecretHistory {
+  /** The file on the node that records it. */
+  readonly file: string;
+  readonly resource: string;
+  readonly reference: string;
+  /** The resource's path, or its id if it has no path; null if neither the id nor the roles tell it. */
+  readonly subject: string | null;
+  /** The newest one is last. */
+  readonly hashes: readonly string[];
+}
+
+/** Only shell builtins are used, so a node without secrets pays nothing for it. */
+export const SECRET_HISTORIES: ProbeQuery = {
+  key: "all",
+  probe: defineProbe({
+    name: "secret-histories",
+    script: `for rc_file in ${STATE_FOLDER}/secrets-*; do
+if [ -f "$rc_file" ] && IFS= read -r rc_line <"$rc_file"; then rc_answer all "$rc_file $rc_line"; fi
+done`,
+    simulate: ({ files }) =>
+      files.list(STATE_FOLDER).flatMap((name) => {
+        const path = `${STATE_FOLDER}/${name}`;
+        const entry = name.startsWith("secrets-") ? files.get(path) : undefined;
+        return entry?.type === "file" ? `${path} ${new TextDecoder().decode(entry.content.bytes()).trim()}` : [];
+      }),
+  }),
+};
+
+/** A file is named after a hash of its subject, so the subject is looked for among `subjects` and in the resource's id. */
+export function secretHistories(facts: NodeFacts, subjects: () => readonly string[]): readonly SecretHistory[] {
+  const lines = answerTo(SECRET_HISTORIES, facts);
+  if (lines.length === 0) return [];
+  const byFile = new Map(subjects().map((subject) => [historyPath(subject), subject]));
+  return lines.flatMap((line) => {
+    const [, file = "", json = ""] = /^([\w/-]{1,100}) (.*)$/s.exec(line) ?? [];
+    const { values } = Object(parseJson(json)) as { readonly values?: unknown };
+    return Object.entries(Object(values)).flatMap(([key, hashes]) => {
+      const [, resource, reference] = /^(.+) ((?:env|file|age):.+)$/s.exec(key.slice(0, 5000)) ?? [];
+      if (resource === undefined || reference === undefined || !Array.isArray(hashes)) return [];
+      const subject = byFile.get(file) ?? subjectsIn(resource).find((one) => historyPath(one) === file) ?? null;
+      return { file, resource, reference, subject, hashes: hashes.map(String) };
+    });
+  });
+}
+
+/** A default id is `TYPE:PATH`, which an edit follows with a space and its name. */
+function subjectsIn(id: string): readonly string[] {
+  const words = id.slice(id.indexOf(":") + 1).split(" ", 20);
+  return [id, ...words.map((_word, index) => words.slice(0, index + 1).join(" "))];
+}

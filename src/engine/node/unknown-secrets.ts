@@ -1,0 +1,120 @@
+import { addTo } from "../../kit/group-by.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { withoutRevision } from "../../model/secret/managed-secret.ts";
+import type { DriftEntry } from "../../plan/drift/drift.ts";
+import { historyHash, historySalt, subjectOf } from "../../plan/drift/secret-history.ts";
+import type { Declared } from "../../resources/contract.ts";
+import { resourceType } from "../../resources/index.ts";
+import { secretRefsOf } from "../../resources/marked-secrets.ts";
+import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { ownsFile } from "../../resources/paths/filled-directory.ts";
+import type { NodeWork } from "./node-work.ts";
+import type { RunContext } from "./run-context.ts";
+import { type SecretHistory, secretHistories } from "./secret-histories.ts";
+
+interface ComparedNode {
+  readonly work: NodeWork;
+  readonly facts: NodeFacts;
+  readonly entries: readonly DriftEntry[];
+}
+
+/** Notes for the rest of the run which values a node was given that the run cannot redact. Returns whether there are any. */
+export async function noteUnknownSecrets(observed: ComparedNode, run: RunContext): Promise<boolean> {
+  const { work, facts } = observed;
+  const earlier = work.earlierSecrets;
+  if (earlier === undefined) return false;
+  const histories = secretHistories(facts, () => [
+    ...work.everyRole.flatMap(({ resources }) => resources.map(subjectOf)),
+    ...facts.owned.resources.flatMap(({ removal }) => removal?.path ?? []),
+  ]);
+  const noted = earlier.unknown.get(work.node.name);
+  const hashes = new Map<string, string[]>();
+  let whyHeld = noted?.whyHeld ?? unrecordedChange(observed, histories);
+  for (const history of histories) {
+    const salt = historySalt(history.subject ?? "", facts);
+    const unknown = unknownHashes(history.hashes, salt, earlier.known);
+    for (const hash of unknown) addTo(hashes, salt, hash);
+    if (unknown.length > 0) whyHeld ??= await whyStillHeld(history, unknown, observed, run);
+  }
+  if (whyHeld === null && hashes.size === 0) return false;
+  earlier.unknown.set(work.node.name, {
+    whyHeld,
+    hashes: new Map(Array.from(hashes, ([salt, some]) => [salt, new Set(some)])),
+  });
+  return true;
+}
+
+function holding(reference: string): string {
+  return `the node may still hold an earlier value of ${reference}, which this run cannot redact`;
+}
+
+async function whyStillHeld(
+  history: SecretHistory,
+  unknown: readonly string[],
+  observed: ComparedNode,
+  run: RunContext,
+): Promise<string | null> {
+  const { resource, reference, subject, file } = history;
+  const { everyRole, markers } = observed.work;
+  const isUser = (one: Declared): boolean =>
+    one.record.id === resource && secretRefsOf(one).map(withoutRevision).includes(reference);
+  const role = everyRole.find(({ resources }) => resources.some(isUser));
+  const isLastUnknown = unknown.includes(history.hashes.at(-1) ?? "");
+  if (role === undefined) {
+    if (!isLastUnknown || (await isRemoved(history, observed, run))) return null;
+    return `${holding(reference)} (once it is gone from ${subject ?? resource}, delete ${file} on the node)`;
+  }
+  // After a rotation that failed or was interrupted, a service may still run with the value before the last.
+  const isFinished = markers?.find(({ unit }) => unit === role.unit)?.result === "converged";
+  return isLastUnknown || !isFinished ? holding(reference) : null;
+}
+
+/** Whether a secret that no role uses at this place any more has left it. */
+async function isRemoved(
+  { resource, subject }: SecretHistory,
+  { work, entries }: ComparedNode,
+  run: RunContext,
+): Promise<boolean> {
+  if (subject === null) return false;
+  // A command had the value only in its environment.
+  if (!subject.startsWith("/")) return true;
+  const replacesIt = (one: Declared): boolean =>
+    subjectOf(one) === subject &&
+    !isCreateOnly(one) &&
+    (ownsFile(one) || !isDeclaredPresent(one) || (one.record.id === resource && one.content !== null));
+  if (work.roles.some(({ resources }) => resources.some(replacesIt)))
+    return !entries.some((entry) => entry.finding.severity !== "warn" && subjectOf(entry.resource) === subject);
+  const paths = [{ path: subject, hash: false, entries: false }];
+  const answer = await run.transport.observe(work.target, { ...NO_QUESTIONS, paths });
+  return answer.kind === "observed" && answer.facts.paths.get(subject)?.found === null;
+}
+
+function isCreateOnly({ record }: Declared): boolean {
+  return "create_only" in record && record.create_only === true;
+}
+
+/** A resource has no history if 0.1.0 applied it, or if it needed no change. A difference may then be a rotation. */
+function unrecordedChange({ work, facts, entries }: ComparedNode, histories: readonly SecretHistory[]): string | null {
+  for (const { role, resource, finding } of entries) {
+    const { id, type } = resource.record;
+    const [reference] = secretRefsOf(resource);
+    if (reference === undefined || finding.verb === "noop" || histories.some((one) => one.resource === id)) continue;
+    const assignment = work.roles.find(({ name }) => name === role.name);
+    const proved = work.markers?.find(({ unit }) => unit === assignment?.unit)?.proved;
+    // 0.1.0 had no secrets in templates, so a commit that changes such a role usually adds the secret.
+    const wasApplied =
+      resource.marked === undefined
+        ? proved?.resources.some((one) => one.id === id)
+        : proved?.digest === assignment?.digest;
+    const exists = declaredPath(resource) === null || resourceType(type).stands(resource, facts);
+    if (exists && (wasApplied || work.markers === undefined)) return holding(withoutRevision(reference));
+  }
+  return null;
+}
+
+function unknownHashes(hashes: readonly string[], salt: string, known: readonly string[]): readonly string[] {
+  const unknown = new Set(hashes);
+  for (const value of known) if (unknown.size > 0) unknown.delete(historyHash(salt, value));
+  return [...unknown];
+}

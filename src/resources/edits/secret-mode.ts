@@ -1,0 +1,59 @@
+import type { PathFact } from "../../model/node/node-facts.ts";
+import type { CompareContext, Declared, Finding } from "../contract.ts";
+import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
+import { statedModeOf } from "../paths/filled-directory.ts";
+import type { ReasonDoc } from "../resource-docs.ts";
+import { unsatisfiable } from "../unsatisfiable.ts";
+
+type Found = NonNullable<PathFact["found"]>;
+
+const READABLE = "readable-by-others";
+const GROUP_READS = 0o040;
+const OTHERS_READ = 0o004;
+/** The mode of a file that a plan only assumes. */
+const UNKNOWN_MODE = "7777";
+
+export const SECRET_MODE_REASONS: readonly ReasonDoc[] = [
+  {
+    codes: [READABLE],
+    severity: "error",
+    means:
+      "other accounts could read the secret; state the file's mode in a `file` resource without content, such as 0600, or the current mode to accept that. A role that is already applied only gets a warning until it changes",
+  },
+];
+
+/**
+ * Refuses to put a secret into a file that other accounts can read, unless a role states the file's mode. `isInPlace`
+ * says whether the file has the line or block already, with any value.
+ */
+export function withSecretMode(
+  finding: Finding | null,
+  resource: Declared,
+  { found, isInPlace }: { readonly found: Found | null; readonly isInPlace: () => boolean },
+  context: CompareContext,
+): Finding | null {
+  if (resource.marked === undefined || !isDeclaredPresent(resource) || finding?.verb === "noop") return finding;
+  const path = declaredPath(resource) ?? "";
+  const stated = (context.everyResource ?? context.siblings).flatMap((one) => statedModeOf(one, path) ?? []).at(-1);
+  // The stated mode may be set by a later step, and an earlier edit of this apply may create the file as 0644.
+  const mode = stated ?? (found === null ? "0600" : undefined);
+  if (mode !== undefined) return finding && { ...finding, params: { ...finding.params, mode } };
+  if (found === null || !isReadableByOthers(found)) return finding;
+  const reasons = [READABLE, `mode ${found.mode}`];
+  if (!(context.isApplied ?? isInPlace())) return unsatisfiable(READABLE, `mode ${found.mode}`);
+  return finding ?? { verb: "noop", severity: "warn", reasons, params: {} };
+}
+
+/** The file's mode without the read permissions that the finding's mode lacks. */
+export function narrowedMode(mode: string, { params }: Finding): string {
+  if (typeof params.mode !== "string") return mode;
+  const denied = (GROUP_READS | OTHERS_READ) & ~Number.parseInt(params.mode, 8);
+  return (Number.parseInt(mode, 8) & ~denied).toString(8).padStart(4, "0");
+}
+
+/** With an ACL, the group bits are its mask. Root's group and the owner's own group count as private. */
+function isReadableByOthers({ mode, owner, group, acl }: Found): boolean {
+  const bits = mode === UNKNOWN_MODE ? 0 : Number.parseInt(mode, 8);
+  const isShared = acl !== undefined || (group !== "root" && group !== owner);
+  return (bits & OTHERS_READ) !== 0 || ((bits & GROUP_READS) !== 0 && isShared);
+}

@@ -1,0 +1,218 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { FAILING, RoleFleet } from "../role-fleet.ts";
+
+const host = await RoleFleet.start("secrecy", ["git"]);
+const { repository, environment } = host.fleet;
+const scratch = mkdtempSync(join(tmpdir(), "rollcall-secrecy-"));
+const remote = join(scratch, "remote");
+afterAll(async () => {
+  rmSync(scratch, { recursive: true });
+  await host.fleet.stop();
+});
+
+// Every value in this file contains "zq-", so one search finds any of them.
+Object.assign(environment, { T: "zq-env-1", ROLLCALL_AGE_KEY_FILE: join(scratch, "key") });
+repository.write({ "roster/fleet.yaml": `${repository.read("roster/fleet.yaml")}secrets: { env: [T] }\n` });
+execFileSync("git", ["init", "-q", "--bare", "-b", "main", remote]);
+repository.git("remote", "add", "origin", remote);
+await host.rollcall("secret", "keygen", "--output", environment.ROLLCALL_AGE_KEY_FILE);
+
+let printed = "";
+
+async function rollcall(...words) {
+  repository.git("push", "-q", "origin", "main");
+  const { code, text } = await host.rollcall(...words);
+  printed += `${text}\n`;
+  return `${code} ${text}`;
+}
+
+function setSecret(name, value) {
+  repository.pipe(value, "secret", "set", name);
+  repository.commit();
+}
+
+function reconcile(reference, resources, keys = {}) {
+  const vars = reference === null ? {} : { pw: { secret_ref: reference } };
+  host.merge(resources, { syntax: "jinja", vars, ...keys });
+  return rollcall("reconcile");
+}
+
+const asNobody = (command) => host.sh(`setpriv --reuid=nobody --regid=nogroup --clear-groups sh -c '${command}'; true`);
+
+afterEach(async () => {
+  await rollcall("log", "n1");
+  const objects = execFileSync("git", ["-C", remote, "cat-file", "--batch-all-objects", "--batch"], {
+    maxBuffer: 2 ** 28,
+  });
+  expect(String(objects)).toContain("node-succeeded");
+  expect(`${printed}${objects}`.match(/.{0,200}zq-.{0,20}/g)).toBeNull();
+  expect(await asNobody("grep -rsl zq- /etc /srv /opt /tmp /var/lib/rollcall")).toBe("");
+});
+
+const config = (path, more = {}) => ({ type: "file", path, template: true, content: "pw={{ pw }}\n", ...more });
+
+/** A service that read its configuration once, and a health check that prints both versions if they differ. */
+async function startService(reference, path, keys = {}) {
+  const health = [`[ ! -e ${path}.loaded ] || diff ${path}.loaded ${path}`];
+  expect(await reconcile(reference, [config(path)], { health, rollout: { health_timeout: "1s" }, ...keys })).toMatch(
+    /^0/,
+  );
+  await host.sh(`cp -p ${path} ${path}.loaded`);
+}
+
+describe("earlier values", () => {
+  it("a failed rotation of an age secret shows the output with both values masked", async () => {
+    setSecret("db", "zq-age-1");
+    await startService("age:db", "/srv/age");
+    setSecret("db", "zq-age-2");
+    expect(await rollcall("reconcile")).toMatch(/^1 .*< pw=\*\*\* \| --- \| > pw=\*\*\*/);
+    expect(await host.sh("cat /srv/age")).toBe("pw=zq-age-1");
+  });
+
+  it("a deleted age secret is still masked", async () => {
+    repository.git("rm", "-q", "roster/secrets/db.age");
+    const plain = { type: "file", path: "/srv/age", content: "none\n", mode: "0600" };
+    expect(await reconcile(null, [{ ...plain, validate: "cat /srv/age; false %s" }])).toMatch(/^1 .*pw=\*\*\*/);
+    expect(await reconcile(null, [plain])).toMatch(/^0/);
+  });
+
+  it("output is withheld during a rotation of an env secret, and after it has failed", async () => {
+    await startService("env:T", "/srv/env");
+    environment.T = "zq-env-2";
+    for (const command of ["check --diff --json", "audit"]) expect(await rollcall(...command.split(" "))).toMatch(/^1/);
+    const withheld = /^1 .*output withheld, because the node may still hold an earlier value of env:T/;
+    expect(await rollcall("reconcile")).toMatch(withheld);
+    expect(await rollcall("audit", "--json")).toContain("unhealthy");
+    await rollcall("rollout", "retry", "role:host");
+    expect(await rollcall("reconcile")).toMatch(withheld);
+  });
+
+  it("output stays withheld in later runs while a service has not taken up the new value", async () => {
+    const keys = { health: ["base64 /srv/env.loaded; false"], rollout: { health_timeout: "1s", on_failure: "print" } };
+    expect(await reconcile("env:T", [config("/srv/env")], keys)).toMatch(/^1/);
+    expect(await host.sh("cat /srv/env")).toBe("pw=zq-env-2");
+    await rollcall("rollout", "retry", "role:host");
+    expect(await rollcall("reconcile")).toMatch(/^1 .*may still hold an earlier value of env:T/);
+  });
+
+  it("output returns after the rotation, unless it contains the replaced value", async () => {
+    const failing = (run) => [config("/srv/env"), { type: "command", run: `${run}; false`, creates: "/srv/never" }];
+    expect(await reconcile("env:T", [config("/srv/env")])).toMatch(/^0/);
+    expect(await reconcile("env:T", failing("echo $((6 * 7)) errors"))).toMatch(/^1 .*42 errors/);
+    expect(await reconcile("env:T", [config("/srv/env")])).toMatch(/^0/);
+    expect(await reconcile("env:T", failing("cat /srv/env.loaded"))).toMatch(/^1 .*may contain an earlier value/);
+  });
+
+  it("output is withheld while the file of a removed secret remains", async () => {
+    const failing = (run) => [{ type: "command", run: `${run}; false`, creates: "/srv/never" }];
+    expect(await reconcile(null, failing("cat /srv/env"))).toMatch(/^1 .*once it is gone from \/srv\/env/);
+    await host.sh("rm /srv/env");
+    expect(await reconcile(null, failing("echo $((6 * 7)) errors"))).toMatch(/^1 .*42 errors/);
+  });
+});
+
+describe("other output while a rotation waits", () => {
+  it("a parcel's verify and the diff of another file are withheld", async () => {
+    const copy = { type: "file", path: "/srv/copy", content: "none\n" };
+    environment.T = "zq-env-3";
+    expect(await reconcile("env:T", [config("/srv/waiting"), copy])).toMatch(/^0/);
+    host.fleet.merge("inspect", { kind: "command", apply: "true", verify: "cat /srv/waiting; test -e /srv/done" });
+    await host.sh("base64 /srv/waiting >/srv/copy");
+    environment.T = "zq-env-4";
+    const checked = await rollcall("check", "--diff", "--json");
+    expect(checked).toContain('"output": "output withheld, because the node may still hold');
+    expect(checked).not.toContain(btoa("pw=zq-env-3"));
+    await rollcall("audit");
+    await host.sh("touch /srv/done");
+    environment.T = "zq-env-3";
+    expect(await reconcile("env:T", [config("/srv/waiting"), copy])).toMatch(/^0/);
+  });
+});
+
+describe("a secret in part of a file", () => {
+  const line = { type: "line", path: "/srv/shared", match: "^pw=", line: "pw={{ pw }}" };
+  const block = { type: "block", path: "/srv/shared", name: "db", template: true, content: "key={{ pw }}" };
+  const mode = (stated) => ({ type: "file", path: "/srv/shared", mode: stated });
+
+  it("is refused in a file that others can read", async () => {
+    setSecret("part", "zq-part-1");
+    await host.sh("echo pw= >/srv/shared");
+    expect(await reconcile("age:part", [line])).toMatch(/^1 .*readable-by-others, mode 0644.*state the file's mode/);
+    await host.sh("chmod 640 /srv/shared; chgrp nogroup /srv/shared");
+    expect(await reconcile("age:part", [block])).toMatch(/^1 .*readable-by-others, mode 0640/);
+  });
+
+  it("is never readable before a later step sets the stated mode", async () => {
+    const keys = { rollout: { on_failure: "print" } };
+    expect(await reconcile("age:part", [line, FAILING, mode("0600")], keys)).toMatch(/^1/);
+    expect(await host.sh("stat -c %a /srv/shared; cat /srv/shared")).toBe("600\npw=zq-part-1");
+  });
+
+  it("makes a file private that an earlier edit has just created", async () => {
+    const first = { type: "line", path: "/srv/new", line: "a=1", create: true };
+    expect(await reconcile("age:part", [first, { ...line, path: "/srv/new", create: true }])).toMatch(/^0/);
+    expect(await host.sh("stat -c %a /srv/new")).toBe("600");
+  });
+
+  it("only warns on an applied role, until a commit changes it", async () => {
+    expect(await reconcile("age:part", [line])).toMatch(/^0/);
+    await host.sh("chmod 644 /srv/shared");
+    expect(await rollcall("check")).toMatch(/^0 .*readable-by-others/);
+    expect(await rollcall("audit")).toMatch(/^0/);
+    setSecret("part", "zq-part-2");
+    expect(await rollcall("reconcile")).toMatch(/^0/);
+    expect(await reconcile("age:part", [line, block])).toMatch(/^1 .*readable-by-others/);
+    expect(await reconcile("age:part", [mode("0644"), line, block])).toMatch(/^0/);
+    expect(await asNobody("grep -c zq-part-2 /srv/shared")).toBe("2");
+    await host.sh("chmod 600 /srv/shared");
+  });
+});
+
+describe("a secret in a checkout", async () => {
+  const [first, second] = (
+    await host.sh(`git config --system safe.directory '*'; mkdir /srv/origin; cd /srv/origin; git init -q
+for version in 1 2; do
+  for file in run notes written; do printf 'version=%s\\nPW=\\n' $version >$file; done
+  git add -A; git -c user.name=t -c user.email=t@example.org commit -qm $version; git rev-parse HEAD
+done`)
+  ).split("\n");
+  const checkout = (commit) => ({ type: "git", repo: "/srv/origin", path: "/srv/app", commit, owner: "deploy" });
+  const edits = [
+    { type: "file", path: "/srv/app/run", mode: "0700" },
+    { type: "line", path: "/srv/app/run", match: "^PW=", line: "PW={{ pw }}" },
+  ];
+
+  afterEach(async () => {
+    const objects = await asNobody("git -C /srv/app cat-file --batch-all-objects --batch | grep -a PW=");
+    expect(new Set(objects.split("\n"))).toEqual(new Set(["PW="]));
+  });
+
+  it("stays out of the stash, which still gets other edits", async () => {
+    expect(await reconcile("age:part", [checkout(first), ...edits])).toMatch(/^0/);
+    await host.sh("echo mine | tee -a /srv/app/run >>/srv/app/notes");
+    expect(await reconcile("age:part", [checkout(second), ...edits])).toMatch(/^0/);
+    expect(await host.sh("cat /srv/app/run")).toBe("version=2\nPW=zq-part-2");
+    expect(await host.sh("git -C /srv/app show stash:notes")).toContain("mine");
+    expect(await host.sh("tar -xOf /var/lib/rollcall/checkout-edits/*/*.tar")).toBe("version=1\nPW=zq-part-2\nmine");
+  });
+
+  it("comes back with its mode in a rollback", async () => {
+    expect(await reconcile("age:part", [checkout(first), ...edits, FAILING])).toMatch(/^1 .*rolled.back/);
+    expect(await host.sh("stat -c '%a %U' /srv/app/run; cat /srv/app/run")).toBe("700 deploy\nversion=2\nPW=zq-part-2");
+  });
+
+  it("stays out of the stash after its resource was removed", async () => {
+    expect(await reconcile(null, [checkout(first)])).toMatch(/^0/);
+    expect(await host.sh("cat /srv/app/run")).toBe("version=1\nPW=");
+  });
+
+  it("stays out of the stash if a command wrote it", async () => {
+    await host.sh("chmod 600 /srv/app/written; echo PW=zq-part-2 >>/srv/app/written");
+    const command = { type: "command", run: "true", creates: "/srv", env: { PW: { secret_ref: "age:part" } } };
+    expect(await reconcile(null, [checkout(second), command])).toMatch(/^0/);
+  });
+});
