@@ -46,7 +46,11 @@ type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
  */
 export function fleetAt(folder: string, heard: (secret: string) => void = () => {}, build: string | null = null) {
   const runId = newRunId(systemClock.now());
-  const signing = recordSigning((path) => fileOfMain(folder, path), givenEnvironment);
+  const signing = recordSigning(
+    (path) => fileOfMain(folder, path),
+    givenEnvironment,
+    async () => (await repository.workingTree()).read(FLEET_FILE),
+  );
   const kept = new KeptCommit(folder, checkedFiles);
 
   const keptRecord = new KeptRecordFile();
@@ -177,11 +181,12 @@ function answerWithoutSecrets(result: CommandResult, secrets: Secrets): CommandR
 export function recordSigning(
   ofMain: (path: string) => Promise<FileContent | undefined>,
   environment: () => NodeJS.ProcessEnv,
+  localFleetFile: () => Promise<FileContent | undefined> = async () => undefined,
 ): RecordSigning {
   let known: Promise<RecordRules> | undefined;
   return {
     rules: () => {
-      known ??= rulesOf(ofMain, environment());
+      known ??= rulesOf(ofMain, localFleetFile, environment());
       return known;
     },
     sign: (text, { signers }) =>
@@ -192,11 +197,14 @@ export function recordSigning(
 
 async function rulesOf(
   ofMain: (path: string) => Promise<FileContent | undefined>,
+  localFleetFile: () => Promise<FileContent | undefined>,
   { ROLLCALL_SIGNING_KEY: text, ROLLCALL_SIGNING_KEY_FILE: file }: NodeJS.ProcessEnv,
 ): Promise<RecordRules> {
   const signsAnyway = Boolean(text || file);
   const listed = await ofMain(ALLOWED_SIGNERS);
   const signers = recordSigners({ read: () => listed });
   if (signers === null && !signsAnyway) return { signers, fleet: "none", signsAnyway };
-  return { signers, fleet: fleetIdIn(await ofMain(FLEET_FILE)) ?? "none", signsAnyway };
+  const fleet = fleetIdIn(await ofMain(FLEET_FILE));
+  if (fleet !== null) return { signers, fleet, signsAnyway };
+  return { signers, fleet: "none", nextFleet: fleetIdIn(await localFleetFile()), signsAnyway };
 }

@@ -29,6 +29,8 @@ export class ConvertedLog {
   #draft: Draft | null = null;
   #stop: string | null = null;
   #skipped: readonly string[] = [];
+  /** Why the last round passed over a node, such as one that was marked down. */
+  readonly #passedOver = new Map<string, LegacyCreated["left_out"][number]>();
 
   constructor(context: LogContext) {
     this.#context = context;
@@ -43,7 +45,9 @@ export class ConvertedLog {
     if (old.event === "created") {
       this.created = legacyCreated.safeParse(old).data ?? null;
       this.#stop = null;
+      this.#passedOver.clear();
     }
+    if (old.event === "completed" && this.created !== null) this.#leaveOutPassedOver(this.created);
     for (const body of this.created === null ? [old] : this.#convert(old, this.created))
       if (!this.#append(body, old)) this.unreadable.push(old);
   }
@@ -92,6 +96,11 @@ export class ConvertedLog {
         return [{ ...this.#context.machineOf(String(old.node)), ...rest }];
       }
       case "node-skipped":
+        this.#passedOver.set(String(old.node), {
+          node: String(old.node),
+          reason: String(old.reason),
+          detail: String(old.detail),
+        });
         return [{ event: "node-postponed", node: old.node }];
       case "superseded":
         this.#stop = null;
@@ -105,6 +114,28 @@ export class ConvertedLog {
       default:
         return [old];
     }
+  }
+
+  /** Today a round is complete only if all its targets succeeded, so those that it passed over are listed as left out. */
+  #leaveOutPassedOver(created: LegacyCreated): void {
+    const leftOut = [...this.#passedOver.values()].filter(
+      ({ node }) => this.#draft?.nodes.get(node)?.state !== "succeeded",
+    );
+    const isTarget = (name: string): boolean => !leftOut.some(({ node }) => node === name);
+    const round = {
+      ...created,
+      targets: created.targets.filter(({ node }) => isTarget(node)),
+      waves: created.waves.map((wave) => wave.filter(isTarget)).filter((wave) => wave.length > 0),
+      left_out: [...created.left_out, ...leftOut],
+    };
+    const index = this.events.findLastIndex(({ event }) => event === "created");
+    const event = rolloutEventSchema.safeParse({
+      ...convertCreated(round, this.#context.digests),
+      seq: index + 1,
+    }).data;
+    if (leftOut.length === 0 || round.targets.length === 0 || event === undefined) return;
+    this.events[index] = event as RolloutEvent;
+    this.#draft = this.events.reduce(draftAfter, null);
   }
 
   #convertSignal(old: AnyEvent): readonly Body[] {

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { CommitFiles } from "../adapters/record/commit-files.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { Refused } from "../kit/expected-error.ts";
 import type { ObservedCompaction } from "../ports/observed-compaction.ts";
@@ -29,8 +30,7 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
   folder: string,
 ): Store {
   const check = (files: ObservedFiles): void => {
-    if (isLegacyState(files))
-      throw needsMigration("the observed state was written by the first release of rollcall", "rollcall migrate");
+    refuseLegacy(files);
     if (files.paths.includes(MIGRATION_RECORD) && migratedFleetFile(folder) === null)
       throw needsMigration(
         "the observed state is migrated, but these files are not",
@@ -54,6 +54,9 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
         };
       check(answer.observed);
       check(answer.live);
+      // The first release signed nothing. If main lists a signing key, its state is ignored, and a run would replace it.
+      const unsigned = answer.observed.commit === null ? answer.observed.foreign?.[0] : undefined;
+      if (unsigned !== undefined) refuseLegacy(await new CommitFiles(folder).at(unsigned.commit));
       return answer;
     },
     record: (edit, options) => store.record(checked(edit), options),
@@ -61,6 +64,11 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
     ...(reroot !== undefined && { reroot: (edit, options) => reroot(checked(edit), options) }),
   };
   return { ...store, ...guarded };
+}
+
+function refuseLegacy(files: ObservedFiles): void {
+  if (isLegacyState(files))
+    throw needsMigration("the observed state was written by the first release of rollcall", "rollcall migrate");
 }
 
 function needsMigration(message: string, hint: string): Refused {

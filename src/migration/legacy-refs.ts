@@ -6,7 +6,7 @@ import { isKnownDead } from "../adapters/record/holder-process.ts";
 import { epochOf, holderOf, lockCommit, readLock, type SeenLock } from "../adapters/record/lock-commit.ts";
 import { RECORD_REFS, type RecordRefs, type RefNames, refNames, type Tips } from "../adapters/record/record-refs.ts";
 import { recordRefs } from "../adapters/record/remote-refs.ts";
-import { type RecordSigning, SignedRecord } from "../adapters/record/signed-record.ts";
+import type { SignedRecord } from "../adapters/record/signed-record.ts";
 import { Refused, Trouble } from "../kit/expected-error.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { withBranchFormat } from "../model/record/format-guard.ts";
@@ -64,13 +64,10 @@ export function requireIdle({ current, legacy }: StoredState, now: Date): void {
 export async function storeConverted(
   stored: StoredState,
   writes: Branches<ObservedWrites>,
-  signing: RecordSigning,
+  signed: SignedRecord,
   now: Date,
 ): Promise<void> {
   const { folder, current, legacy } = stored;
-  const signed = new SignedRecord(folder, signing);
-  const objection = await signed.objection();
-  if (objection !== null) throw new Refused(objection);
   const message = `chore(observed): migrate to format ${FORMAT}\n${await signed.trailers(null)}`;
   // The old audit takes no lock, so it can publish reports after the migration. Converting those must not replace the backup.
   const earlier = stored.observed.read(MIGRATION_RECORD);

@@ -60,7 +60,8 @@ export const legacyCreated = anyEvent.extend({
   generation: count,
   commit: commitId,
   targets: z.array(targetSchema),
+  waves: z.array(z.array(z.string())),
   reasons: z.looseObject({ second_look: waveReasonsSchema.shape.second_canary }),
-  left_out: z.array(z.looseObject({ reason: z.string(), detail: z.string() })),
+  left_out: z.array(z.looseObject({ node: z.string(), reason: z.string(), detail: z.string() })),
 });
 export type LegacyCreated = z.output<typeof legacyCreated>;

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { askGit } from "../adapters/git/git-process.ts";
 import type { RecordSigning } from "../adapters/record/signed-record.ts";
 import { loadState } from "../commands/load-state.ts";
@@ -7,6 +8,7 @@ import type { CommandResult } from "../commands/result.ts";
 import type { DesiredState } from "../desired/desired-state.ts";
 import { readFleet } from "../desired/draft.ts";
 import { guardedEdit } from "../desired/edit/guarded-edit.ts";
+import { overlay } from "../desired/edit/overlay.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { Refused } from "../kit/expected-error.ts";
 import { newerFileAmong } from "../model/record/format-guard.ts";
@@ -17,6 +19,7 @@ import { type ConvertedState, convertState } from "./convert-state.ts";
 import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
 import { fetchState, requireIdle, type StoredState, storeConverted } from "./legacy-refs.ts";
 import { migrationResult } from "./migration-result.ts";
+import { migrationSigner, signedFleetId } from "./migration-signing.ts";
 import { mayBeLegacy } from "./unconverted-files.ts";
 
 export interface MigratePorts extends Pick<Ports, "repository" | "clock"> {
@@ -47,11 +50,34 @@ export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<
   if ("exitCode" in current)
     return { ...current, aside: () => "Nothing was converted. Fix these errors by hand, then run: rollcall migrate\n" };
   const state = legacy && (await convertHistory(legacy, current, ports));
-  if (!dryRun) {
-    await writeFiles(ports.editor, writes, current.fleet.generation);
-    if (legacy !== null && state !== null) await storeConverted(legacy, state, ports.signing, now);
-  }
+  const write = await prepareWrites({ tree, current, writes, stored, state }, ports, now);
+  if (!dryRun) await write();
   return migrationResult({ dryRun, changes: files?.changes ?? null, state });
+}
+
+interface Conversion {
+  readonly tree: DesiredFiles;
+  readonly current: DesiredState;
+  readonly writes: readonly FileWrite[];
+  readonly stored: StoredState | null;
+  readonly state: ConvertedState | null;
+}
+
+/** Makes the last checks that can refuse, so that a dry run refuses too. Returns the function that writes. */
+async function prepareWrites(
+  { tree, current, writes, stored, state }: Conversion,
+  { folder, signing, editor }: MigratePorts,
+  now: Date,
+): Promise<() => Promise<void>> {
+  const tip = stored?.current.tips.observed ?? null;
+  const fleetId = (await signedFleetId(folder, signing, tree, tip)) ?? randomBytes(16).toString("hex");
+  const edit = (files: DesiredFiles): readonly FileWrite[] => checkedWrites(files, writes, current, fleetId);
+  const migrated = overlay(tree, edit(tree));
+  const signer = state && (await migrationSigner(folder, signing, migrated));
+  return async () => {
+    if (writes.length > 0) await writeFiles(editor, edit);
+    if (stored !== null && state !== null && signer !== null) await storeConverted(stored, state, signer, now);
+  };
 }
 
 /** Observed state tells which release a fleet comes from. Only a fleet that has none is judged by its files. */
@@ -104,16 +130,23 @@ function writesOf({ files, writes, changes }: ConvertedFiles): readonly FileWrit
   });
 }
 
-async function writeFiles(editor: DesiredEditor, writes: readonly FileWrite[], generation: number): Promise<void> {
-  if (writes.length === 0) return;
-  const answer = await editor.exclusively((files, freshId) => {
-    // This increments the generation in the last version of fleet.yaml, and checks the result.
-    const outcome = guardedEdit(files, { generation }, () => ({ writes: writes.toReversed() }), freshId);
-    const [fleet] = outcome.writes;
-    return { writes: fleet === undefined ? [] : [...writes.slice(0, -1), fleet], result: outcome.diagnostics };
-  });
-  if (answer.kind === "busy") throw new Refused({ code: "busy", message: answer.message, hint: answer.hint });
-  const [problem] = answer.result;
+/** Adds the fleet id and increments the generation in the last version of fleet.yaml, and checks the result. */
+function checkedWrites(
+  files: DesiredFiles,
+  writes: readonly FileWrite[],
+  { fleet: { generation } }: DesiredState,
+  fleetId: string,
+): readonly FileWrite[] {
+  if (writes.length === 0) return [];
+  const outcome = guardedEdit(files, { generation }, () => ({ writes: writes.toReversed() }), fleetId);
+  const [problem] = outcome.diagnostics;
   if (problem !== undefined)
     throw new Refused({ code: problem.code, message: `${problem.file}: ${problem.message}`, hint: problem.hint });
+  const [fleet] = outcome.writes;
+  return fleet === undefined ? [] : [...writes.slice(0, -1), fleet];
+}
+
+async function writeFiles(editor: DesiredEditor, edit: (files: DesiredFiles) => readonly FileWrite[]): Promise<void> {
+  const answer = await editor.exclusively((files) => ({ writes: edit(files), result: null }));
+  if (answer.kind === "busy") throw new Refused({ code: "busy", message: answer.message, hint: answer.hint });
 }

@@ -10,6 +10,8 @@ export interface RecordRules {
   readonly signers: Uint8Array | null;
   /** Stands in what is signed: the record of another fleet does not count. */
   readonly fleet: string;
+  /** The id that an unmerged commit gives a fleet without one. Commits are signed for both, so they survive that merge. */
+  readonly nextFleet?: string | null;
   /** A key was given to this process, so that it signs also where that is not asked for yet. */
   readonly signsAnyway: boolean;
 }
@@ -83,11 +85,10 @@ export class SignedRecord {
 
   /** What stands below the subject, and is signed with it. */
   async trailers(run: { readonly runId: string; readonly epoch: number } | null): Promise<string> {
-    const { fleet, signers, signsAnyway } = await this.#signing.rules();
+    const { fleet, nextFleet, signers, signsAnyway } = await this.#signing.rules();
     if (signers === null && !signsAnyway) return "";
-    return ["", `Fleet: ${fleet}`, ...(run === null ? [] : [`Run: ${run.runId}`, `Epoch: ${run.epoch}`]), ""].join(
-      "\n",
-    );
+    const fleets = [...new Set([fleet, nextFleet ?? fleet])].map((id) => `Fleet: ${id}`);
+    return ["", ...fleets, ...(run === null ? [] : [`Run: ${run.runId}`, `Epoch: ${run.epoch}`]), ""].join("\n");
   }
 
   /** Whether to sign what is there is news enough: the list of main may soon ask for it. */

@@ -11,6 +11,8 @@ const PERSON = ["-c", "user.name=t", "-c", "user.email=t@example.org"];
 export class ClonedFleet {
   readonly remote = bareRemote();
   folder: string;
+  /** Further variables for rollcall. */
+  readonly environment: Record<string, string> = {};
 
   constructor(release: Release) {
     this.remote.git("fetch", "-q", fixturePath(release, "repository.bundle"), "refs/*:refs/*");
@@ -18,7 +20,7 @@ export class ClonedFleet {
   }
 
   rollcall(...words: string[]): { readonly code: number | null; readonly said: string } {
-    const env = { PATH: process.env.PATH, HOME: this.folder, ...SECRETS };
+    const env = { PATH: process.env.PATH, HOME: this.folder, ...SECRETS, ...this.environment };
     const { status, stdout, stderr } = spawnSync(process.execPath, [resolve("dist/main.js"), ...words], {
       cwd: this.folder,
       env,

@@ -1,4 +1,5 @@
-import { rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { rmSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { Board } from "../../../src/model/document/board.ts";
 import { clone } from "../../git-remote/bare-remote.ts";
@@ -99,6 +100,60 @@ it("converts what an old audit published afterwards, and keeps the first backup"
   expect(fleet.json("migrate")).toMatchObject({ needed: true, files: [] });
   expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
   expect(fleet.remote.refs()["refs/rollcall/before-migration/observed"]).toBe(old["refs/heads/observed"]);
+});
+
+/** Lists a new key for observed state in the working tree, and returns its file. */
+function listSigningKey(fleet: ClonedFleet): string {
+  const key = `${fleet.folder}/.git/signing-key`;
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
+  writeFileSync(
+    `${fleet.folder}/roster/allowed_signers`,
+    `runs namespaces="git" ${fleet.read(".git/signing-key.pub")}`,
+  );
+  fleet.git("add", "-A");
+  return key;
+}
+
+it.each(["before", "with"])("keeps all state when a signing key reaches main %s the migration", (when) => {
+  const fleet = new ClonedFleet("6bb5089");
+  const key = listSigningKey(fleet);
+  if (when === "before") fleet.push();
+  const untouched = [fleet.remote.refs(), fleet.git("status", "--porcelain")];
+  for (const flags of [["--dry-run"], []]) expect(fleet.json("migrate", ...flags).error.code).toBe("record-key");
+  fleet.environment.ROLLCALL_SIGNING_KEY_FILE = key;
+  expect(fleet.rollcall("reconcile")).toEqual({ code: 2, said: NAMES_MIGRATE });
+  expect([fleet.remote.refs(), fleet.git("status", "--porcelain")]).toEqual(untouched);
+
+  expect(fleet.rollcall("migrate").code).toBe(0);
+  expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
+  expect(fleet.rollcall("rollout", "pause", "role:failing", "--reason", "before the merge").code).toBe(0);
+  fleet.push();
+  expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
+  expect(starting(fleet)).toEqual([]);
+  expect(fleet.rollcall("rollout", "status", "role:failing").said).toContain("before the merge");
+});
+
+it("keeps signed state if the converted files were lost", () => {
+  const fleet = new ClonedFleet("6bb5089");
+  fleet.environment.ROLLCALL_SIGNING_KEY_FILE = listSigningKey(fleet);
+  fleet.push();
+  fleet.rollcall("migrate");
+  fleet.folder = clone(fleet.remote);
+  expect(fleet.rollcall("migrate").code).toBe(0);
+  fleet.push();
+  expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
+});
+
+it("keeps a rollout completed that passed over a node which was down", () => {
+  const fleet = new ClonedFleet("6bb5089");
+  const skipped = '"detail":"moved","event":"node-skipped","node":"n3","reason":"down"';
+  fleet.editStored("observed", /role\/app/, /.*"node-started","node":"n3".*\n/, "");
+  fleet.editStored("observed", /role\/app/, /"event":"node-succeeded","grade":"transition","node":"n3"/, skipped);
+  expect(fleet.rollcall("migrate").code).toBe(0);
+  fleet.push();
+  const { rollouts } = fleet.json("rollout", "list", "--all");
+  expect(rollouts.filter(({ unit }) => unit === "role:app")).toMatchObject([{ state: "completed" }]);
+  expect(fleet.remote.git("grep", "-h", "left_out", "observed", "--", "rollouts/role/app")).toContain("down: moved");
 });
 
 it("validate works outside a git repository, as it did in the first release", () => {

@@ -1,0 +1,47 @@
+import { commitText } from "../adapters/git/git-objects.ts";
+import { type RecordRules, type RecordSigning, SignedRecord } from "../adapters/record/signed-record.ts";
+import { fleetIdIn } from "../desired/fleet-id.ts";
+import { FLEET_FILE } from "../desired/layout.ts";
+import { recordSigners } from "../desired/record-signers.ts";
+import { Refused } from "../kit/expected-error.ts";
+import type { DesiredFiles } from "../ports.ts";
+
+/**
+ * Signs converted state so that it counts both under main's rules and under those of `files`, which the migration
+ * commit brings to main. Refuses if this machine's key does not satisfy both.
+ */
+export async function migrationSigner(
+  folder: string,
+  signing: RecordSigning,
+  files: DesiredFiles,
+): Promise<SignedRecord> {
+  const current = await signing.rules();
+  const merged = {
+    ...current,
+    signers: recordSigners(files) ?? current.signers,
+    nextFleet: fleetIdIn(files.read(FLEET_FILE)),
+  };
+  for (const rules of [current, merged]) {
+    const objection = await signerWith(folder, signing, rules).objection();
+    if (objection !== null) throw new Refused(objection);
+  }
+  return signerWith(folder, signing, merged);
+}
+
+/** The fleet id for which an earlier migration signed `tip`. If its file changes were lost, the same id must be written again. */
+export async function signedFleetId(
+  folder: string,
+  signing: RecordSigning,
+  files: DesiredFiles,
+  tip: string | null,
+): Promise<string | null> {
+  const fleet = tip && /^Fleet: ([0-9a-f]{32})$/m.exec(String(await commitText(folder, tip)))?.[1];
+  if (!tip || !fleet) return null;
+  const current = await signing.rules();
+  const rules = { ...current, fleet, signers: recordSigners(files) ?? current.signers };
+  return (await signerWith(folder, signing, rules).counts(tip)) ? fleet : null;
+}
+
+function signerWith(folder: string, signing: RecordSigning, rules: RecordRules): SignedRecord {
+  return new SignedRecord(folder, { ...signing, rules: async () => rules });
+}
