@@ -92,7 +92,10 @@ describe("earlier values", () => {
   });
 
   it("output stays withheld in later runs while a service has not taken up the new value", async () => {
-    const keys = { health: ["base64 /srv/env.loaded; false"], rollout: { health_timeout: "1s", on_failure: "print" } };
+    const keys = {
+      health: ["base64 /srv/env.loaded; cmp /srv/env.loaded /srv/env"],
+      rollout: { health_timeout: "1s", on_failure: "print" },
+    };
     expect(await reconcile("env:T", [config("/srv/env")], keys)).toMatch(/^1/);
     expect(await host.sh("cat /srv/env")).toBe("pw=zq-env-2");
     await rollcall("rollout", "retry", "role:host");

@@ -25,6 +25,7 @@ vars: { token: { secret_ref: "age:token" }, password: { secret_ref: "env:T" } }
 resources:
   - { type: file, path: /srv/token, mode: "0644", template: true, content: "key={{ token }}\\n", validate: "! grep refused %s" }
   - { type: file, path: /srv/password, template: true, content: "{{ password | urlencode }}" }
+  - { type: file, path: /etc/issue, mode: "0644" }
   - { type: line, path: /etc/issue, match: ^password, line: "password {{ password }}" }
   - { type: env, path: /srv/env, vars: { URL: "db://app:{{ password }}@db", T: "{{ password }}", PORT: 80, EMPTY: "" } }
 `;

@@ -41,6 +41,7 @@ describe("hardened Debian 13 with dnf, bash and sshd.service", () => {
       [
         { type: "env", path: "/srv/secret.env", vars: { T: stored } },
         { type: "file", path: "/srv/secret", template: true, content: "{{ stored }}" },
+        ...["/etc/issue", "/etc/motd"].map((path) => ({ type: "file", path, mode: "0644" })),
         { type: "line", path: "/etc/issue", match: "^word", line: "word {{ stored }}" },
         { type: "block", path: "/etc/motd", name: "word", template: true, content: "word {{ stored }}" },
         { type: "command", id: "login", run: 'echo "$T" >/srv/t', unless: 'grep -qx "$T" /srv/t', env: { T: needed } },
