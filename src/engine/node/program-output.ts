@@ -35,10 +35,11 @@ export function showableUndo(work: NodeWork, undo: Undone | null): Undone | null
 
 /** Why the node's copy of a file that has no declared secret must not be shown. A command may have copied one into it. */
 export function whyFileWithheld(work: NodeWork, text: string): string | null {
-  if (!work.lacksSecret) return whyWithheld(work, text);
-  // Plans of pull requests never have secrets, and would otherwise show no file of such a node.
   const unknown = work.earlierSecrets?.unknown.get(work.node.name);
-  return unknown !== undefined && mayContain(text, unknown) ? "it may contain a secret that this run lacks" : null;
+  if (unknown === undefined) return null;
+  // Plans of pull requests never have secrets, and would otherwise show no file of such a node.
+  if (unknown.isInUse && !work.lacksSecret) return unknown.whyHeld;
+  return mayContain(text, unknown) ? "it may contain a value of a secret that this run does not have" : null;
 }
 
 /** Filters the program output among a node's facts, before reports, evidence and messages are made from them. */

@@ -31,15 +31,20 @@ export async function noteUnknownSecrets(observed: ComparedNode, run: RunContext
   const noted = earlier.unknown.get(work.node.name);
   const hashes = new Map<string, string[]>();
   let whyHeld = noted?.whyHeld ?? unrecordedChange(observed, histories);
+  let isInUse = noted?.isInUse ?? false;
   for (const history of histories) {
     const salt = historySalt(history.subject ?? "", facts);
     const unknown = unknownHashes(history.hashes, salt, earlier.known);
     for (const hash of unknown) addTo(hashes, salt, hash);
-    if (unknown.length > 0) whyHeld ??= await whyStillHeld(history, unknown, observed, run);
+    const isLastUnknown = unknown.includes(history.hashes.at(-1) ?? "");
+    const why = unknown.length === 0 ? null : await whyStillHeld(history, isLastUnknown, observed, run);
+    whyHeld ??= why;
+    isInUse ||= isLastUnknown && why !== null;
   }
   if (whyHeld === null && hashes.size === 0) return false;
   earlier.unknown.set(work.node.name, {
     whyHeld,
+    isInUse,
     hashes: new Map(Array.from(hashes, ([salt, some]) => [salt, new Set(some)])),
   });
   return true;
@@ -51,7 +56,7 @@ function holding(reference: string): string {
 
 async function whyStillHeld(
   history: SecretHistory,
-  unknown: readonly string[],
+  isLastUnknown: boolean,
   observed: ComparedNode,
   run: RunContext,
 ): Promise<string | null> {
@@ -60,7 +65,6 @@ async function whyStillHeld(
   const isUser = (one: Declared): boolean =>
     one.record.id === resource && secretRefsOf(one).map(withoutRevision).includes(reference);
   const role = everyRole.find(({ resources }) => resources.some(isUser));
-  const isLastUnknown = unknown.includes(history.hashes.at(-1) ?? "");
   if (role === undefined) {
     if (!isLastUnknown || (await isRemoved(history, observed, run))) return null;
     return `${holding(reference)} (once it is gone from ${subject ?? resource}, delete ${file} on the node)`;

@@ -10,6 +10,8 @@ export interface EarlierSecrets {
 export interface UnknownValues {
   /** Why the node may still hold one of them, as a clause; null if all were replaced. */
   readonly whyHeld: string | null;
+  /** One of them is the last value that a resource was given, so the node certainly holds it. */
+  readonly isInUse: boolean;
   /** The node's short hashes of the values, by their salt. */
   readonly hashes: ReadonlyMap<string, ReadonlySet<string>>;
 }

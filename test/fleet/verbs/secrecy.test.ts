@@ -131,8 +131,15 @@ describe("other output while a rotation waits", () => {
     expect(checked).not.toContain(btoa("pw=zq-env-3"));
     await rollcall("audit");
     await host.sh("touch /srv/done");
-    environment.T = "zq-env-3";
     expect(await reconcile("env:T", [config("/srv/waiting"), copy])).toMatch(/^0/);
+  });
+
+  it("diffs return after the rotation, except for a file with the replaced value", async () => {
+    await host.sh("echo edited >/srv/copy");
+    expect(await rollcall("check", "--diff")).toContain("-edited");
+    await host.sh("echo pw=zq-env-3 >/srv/copy");
+    expect(await rollcall("check", "--diff")).toContain("not shown: it may contain a value of a secret");
+    await host.sh("echo none >/srv/copy");
   });
 });
 
