@@ -108,8 +108,17 @@ export interface CompareContext {
   readonly declaredPaths?: () => readonly string[];
   /** The node has this version of the role already, so a rule of a newer rollcall may only warn. Absent: not known. */
   readonly isApplied?: boolean | undefined;
+  /** What those that are declared present need. */
+  readonly needs?: () => readonly Need[];
   /** Resources of the same role, in order. */
   readonly siblings: readonly Declared[];
+}
+
+/** Something on a node that a resource declares or depends on, so that no removal may take it. */
+export interface Need {
+  readonly kind: "path" | "account" | "group";
+  readonly name: string;
+  readonly by: Declared;
 }
 
 /** What a change does to what serves on the node: it is away for a moment, or until something else brings it back. */
@@ -213,6 +222,13 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   runs?(record: R): readonly RunText[];
   /** What the record owns on a node, `path:/etc/x`, `unit:caddy.service`, `package:caddy`: two roles must not differ there. */
   claims(record: R): readonly string[];
+  /** What it depends on besides its claims and its `path`, `owner` and `group`. */
+  needs?(
+    record: R,
+    facts: NodeFacts,
+  ): Partial<Record<"paths" | "accounts" | "groups", readonly (string | undefined)[]>>;
+  /** Its removal leaves what other resources need in its directory, so it is not refused because of them. */
+  sparesNeeded?(record: R): boolean;
   /** Whether two roles of a node may declare these different records with the same claim. */
   agrees?(one: R, other: R): boolean;
   /** The resources that it stands for; null if it stands for itself. `list` names the files of a shipped directory. */

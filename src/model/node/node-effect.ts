@@ -69,7 +69,7 @@ export type NodeEffect =
       /** Neither value matches any password, but sshd without PAM refuses even keys for `!`. */
       readonly password?: "*" | "!";
     }
-  | { readonly do: "remove-account"; readonly name: string }
+  | { readonly do: "remove-account"; readonly name: string; readonly keepsHomeOpen?: true; readonly keepsGroup?: true }
   | { readonly do: "reload-daemon"; readonly user: string | null }
   /** `anew`: with the links of its [Install] and no others; else links that people made, such as another name, stay. */
   | { readonly do: "enable-unit"; readonly unit: UnitName; readonly anew?: boolean }

@@ -8,6 +8,7 @@ import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-
 import { noticeClaims } from "../../resources/unit-notices.ts";
 import type { Conduct } from "../../units/contract.ts";
 import { driftItem } from "./drift-item.ts";
+import { needsOf, unlessInUse } from "./resource-needs.ts";
 import { withSecretHistory } from "./secret-history.ts";
 
 /** One resource that is not as declared: what the plan acts on, and the item that reports carry. */
@@ -61,6 +62,7 @@ export function compareNode(
     everyRole.some(({ resources }) => resources.some((one) => isDeclaredPresent(one) && declaredPath(one) === path));
   const everyResource = everyRole.flatMap(({ resources }) => resources);
   const declaredPaths = (): readonly string[] => everyResource.flatMap(pathsOf);
+  const needs = needsOf(everyResource, facts);
   const entries: DriftEntry[] = [];
   const discovered = at.toISOString();
   const changing = new Set(before.changing);
@@ -77,10 +79,12 @@ export function compareNode(
         everyResource,
         declaredPaths,
         isApplied: appliedRoles?.has(role.name),
+        needs,
         siblings: role.resources,
       };
       const finding =
-        absentSecrets(resource) ?? withSecretHistory(type.compare(resource, facts, context), resource, facts);
+        absentSecrets(resource) ??
+        withSecretHistory(unlessInUse(type.compare(resource, facts, context), resource, facts, needs), resource, facts);
       if (finding === null) continue;
       const observed = type.observe(resource, facts);
       entries.push({

@@ -1,6 +1,7 @@
 import { folderOf } from "../../kit/paths.ts";
 import type { Declared, ResourceRecord } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
+import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 
@@ -63,8 +64,6 @@ function unitFileOf({ record }: Declared): readonly string[] {
  */
 function meetingPoint(claim: string): string {
   return claim
-    .replace(/^created:/, "path:")
-    .replace(/^path:(?=\/(?:bin|sbin|lib|lib32|lib64|libx32)(?:\/|$))/, "path:/usr")
-    .replace(/^path:\/var\/run(?=\/|$)/, "path:/run")
+    .replace(/^(?:path|created):(.*)/s, (_claim, path: string) => `path:${canonicalPath(path)}`)
     .replace(/^(package:[^:]+):.*$/, "$1");
 }

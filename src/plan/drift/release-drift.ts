@@ -9,6 +9,7 @@ import type { DriftEntry } from "./drift.ts";
 import { driftItem } from "./drift-item.ts";
 import { claimsOf } from "./ownership.ts";
 import { isDeclaredUnderOtherName, type OwnedEntry } from "./released.ts";
+import { needsOf, unlessInUse } from "./resource-needs.ts";
 
 /** What is to be known of a fleet to judge what a node's roles have released. */
 export interface ReleaseScope {
@@ -136,14 +137,18 @@ function difference(
   changing: ReadonlySet<string>,
 ): Finding | null {
   if (isDeclaredUnderOtherName(gone, roles, facts)) return null;
+  const everyResource = roles.flatMap(({ resources }) => resources);
+  const needs = needsOf(everyResource, facts);
   const context: CompareContext = {
     changing,
     changingIds: new Set(),
     earlierDrift: false,
     isDeclared: () => false,
+    everyResource,
+    needs,
     siblings: [],
   };
-  return resourceType(gone.record.type).compare(gone, facts, context);
+  return unlessInUse(resourceType(gone.record.type).compare(gone, facts, context), gone, facts, needs);
 }
 
 /** A directory that this run empties is judged again once it is empty: it may hold what is not ours. */

@@ -96,6 +96,8 @@ export const command: ResourceType<CommandRecord> = {
   runs,
   auditChecks: ({ unless, env }) =>
     unless === undefined ? {} : { unless: scriptText(unless, { env }, () => "hidden") },
+  // Only a check keeps running after the command has done its work.
+  needs: ({ unless, cwd, user }) => (unless === undefined ? {} : { paths: [cwd], accounts: [user] }),
   claims: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
   stands: (resource, facts) => hasRun(resource, facts) === true,
   removal: () => "stays",

@@ -123,6 +123,7 @@ export const cron: ResourceType<CronRecord> = {
   },
   schema,
   problems: ({ record }) => problems(record),
+  needs: ({ user }) => ({ accounts: [user] }),
   claims: (record) => [`path:${fileOf(record).path}`],
   stands: ({ record }, facts) => standsAt(fileOf(record).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),

@@ -6,6 +6,7 @@ import { answerTo } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 import type { CompareContext, Declared, Finding } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
+import { pathInside } from "../paths/canonical-path.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { ownsFile, resourcesBelow } from "../paths/filled-directory.ts";
 import type { StatedAttributes } from "../paths/path-comparison.ts";
@@ -90,8 +91,10 @@ function contradicts({ record }: Declared, outer: DirectoryContent): boolean {
 }
 
 function undeclaredNames(path: string, names: readonly string[], context: CompareContext): readonly string[] {
-  const below = (context.declaredPaths?.() ?? []).filter((other) => other.startsWith(`${path}/`));
-  const kept = new Set(["lost+found", ...below.map((other) => other.slice(path.length + 1).split("/")[0])]);
+  if (names.length === 0) return [];
+  const needed = (context.needs?.() ?? []).flatMap(({ kind, name }) => (kind === "path" ? name : []));
+  const below = [...(context.declaredPaths?.() ?? []), ...needed].flatMap((other) => pathInside(path, other) ?? []);
+  const kept = new Set(["lost+found", ...below.map((other) => other.split("/")[0])]);
   return names
     .filter((name) => !kept.has(name))
     .sort()

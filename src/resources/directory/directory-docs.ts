@@ -1,6 +1,7 @@
 import {
   ATTRIBUTE_REASONS,
   ATTRIBUTE_VERBS,
+  IN_USE,
   MISSING_REASON,
   NOT_OBSERVED,
   OWNED_PARAMS,
@@ -44,6 +45,7 @@ export const DIRECTORY_DOCS: ResourceDocs = {
       means: "its entries could not be listed, or a name contains a control character or is not UTF-8",
     },
     ...PATH_OBSTACLES,
+    IN_USE,
     NOT_OBSERVED,
   ],
 };

@@ -62,7 +62,7 @@ const schema = z
     purge: boolean
       .optional()
       .describe(
-        "true: remove everything in it that no role of the node declares. With `state: absent`, remove it with its content.",
+        "true: remove everything in it that no role of the node declares or needs, such as a home or the target of a link. With `state: absent`, remove it with its content.",
       ),
     force: boolean
       .optional()

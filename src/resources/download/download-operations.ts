@@ -31,6 +31,18 @@ interface Unpacking extends Unpacked {
   readonly kept: readonly string[];
 }
 
+/** What stays when the files of an archive are removed, although it lists them. */
+export interface Sharing {
+  /** Paths such as `./logs` that other resources need. */
+  readonly spared: readonly string[];
+  /** The {@link unpackedKey} of each archive that may list the same paths. */
+  readonly neighbours: readonly string[];
+}
+
+function findShared({ path, spared, neighbours }: Unpacked & Sharing): string {
+  return `rc_my_find_shared ${words(path, spared.join("\n"), ...neighbours)}`;
+}
+
 /**
  * Answers with the unpacked version, then `created` if rollcall made the directory. Then follow `unreadable`, or each
  * modified `./path` and a `mode ./path` for each file that is no longer executable.
@@ -68,19 +80,20 @@ export const stageArchive = defineOperation<
   runsProgram: true,
 });
 
-export const unpackArchive = defineOperation<Unpacking & { readonly version: string; readonly created: boolean }>(
-  "unpack-archive",
-  {
-    shell: ({ path, key, kept, created }) => `rc_my_unpack ${words(path, key, kept.join("\n"), created ? "yes" : "")}`,
-    functions,
-    simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
-    inverse: (input, facts) => [restoration(input, facts)],
-    writes: ({ path }) => [`${path}/`],
-  },
-);
+export const unpackArchive = defineOperation<
+  Unpacking & Sharing & { readonly version: string; readonly created: boolean }
+>("unpack-archive", {
+  shell: (input) => `${findShared(input)}
+rc_my_unpack ${words(input.path, input.key, input.kept.join("\n"), input.created ? "yes" : "")}`,
+  functions,
+  simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
+  inverse: (input, facts) => [restoration(input, facts)],
+  writes: ({ path }) => [`${path}/`],
+});
 
-export const removeUnpacked = defineOperation<Unpacking>("remove-unpacked", {
-  shell: ({ path, key, kept }) => `rc_my_remove_unpacked ${words(path, key, kept.join("\n"))}`,
+export const removeUnpacked = defineOperation<Unpacking & Sharing>("remove-unpacked", {
+  shell: (input) => `${findShared(input)}
+rc_my_remove_unpacked ${words(input.path, input.key, input.kept.join("\n"))}`,
   functions,
   simulate: (node, input) => {
     // Directories that were assumed to come with the archive go with it, innermost first.

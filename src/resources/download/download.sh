@@ -1,5 +1,6 @@
 # $rc_state/downloads/KEY describes an unpacked archive: `version`, the lists `files` (with links) and `directories`,
-# and `sums`, `links` and `executables` for drift detection. Files that are not listed belong to someone else and are never touched.
+# `made` for the directories that did not exist before it, and `sums`, `links` and `executables` for drift detection.
+# Files that are not listed belong to someone else and are never touched.
 
 # URL SHA256: fetches into $rc_my_work/file, where only root can reach it.
 rc_my_fetch() {
@@ -94,11 +95,64 @@ rc_my_existing() {
   done
 }
 
-# RECORD: removes its files from the working directory, and its directories that become empty.
-rc_my_clear() {
-  rc_my_existing "$1/files" | rc_my_as_owner xargs -0 -r rm -f -- || return 1
-  rc_my_existing "$1/directories" | sort -rz | rc_my_as_owner xargs -0 -r rmdir -- 2>/dev/null
+# PATH SPARED NEIGHBOUR...: sets rc_my_spared to SPARED and what other archives list below PATH. A NEIGHBOUR is "KEY PATH".
+rc_my_find_shared() {
+  rc_my_root=$1 rc_my_spared=$2
+  shift 2
+  for rc_my_other; do
+    rc_my_spared="$rc_my_spared
+$(cat -- "$rc_state/downloads/${rc_my_other%% *}/files" "$rc_state/downloads/${rc_my_other%% *}/directories" 2>/dev/null |
+      own=$(readlink -m -- "$rc_my_root")/ other=$(readlink -m -- "${rc_my_other#* }") awk '
+        { path = ENVIRON["other"] substr($0, 2) }
+        index(path, ENVIRON["own"]) == 1 { print "./" substr(path, length(ENVIRON["own"]) + 1) }')"
+  done
+}
+
+# Prints the lines of its input that are not in $rc_my_spared.
+rc_my_unshared() {
+  { printf '%s\n/\n' "$rc_my_spared"; cat; } | awk '!listing { spared[$0] = 1; listing = $0 == "/"; next } !($0 in spared)'
+}
+
+# RECORD: prints the directories that the archive created. Releases before 0.3.0 did not record them, so they are known
+# only where rollcall also created the directory around them.
+rc_my_made() {
+  if [ -e "$1/made" ]; then
+    cat -- "$1/made"
+  elif [ -e "$1/created" ]; then
+    cat -- "$1/directories"
+  fi
+}
+
+# Completes the new record with the directories that are the archive's own: those of the old version, and missing ones.
+rc_my_note_made() {
+  rc_my_made "$rc_my_record" >"$rc_my_work/made" || return 1
+  {
+    grep -xFf "$rc_my_work/made" "$rc_my_work/directories"
+    while IFS= read -r rc_my_entry; do
+      [ -d "$rc_my_entry" ] && [ ! -L "$rc_my_entry" ] || printf '%s\n' "$rc_my_entry"
+    done <"$rc_my_work/directories"
+  } | sort -u >"$rc_my_work/record/made"
+}
+
+# Removes the directories on its input that are empty, innermost first.
+rc_my_remove_empty() {
+  rc_my_existing - | sort -rz | rc_my_as_owner xargs -0 -r rmdir -- 2>/dev/null
   return 0
+}
+
+# RECORD: removes its files from the working directory, and the directories that it created if they become empty.
+rc_my_clear() {
+  cat -- "$1/files" 2>/dev/null | rc_my_unshared | rc_my_existing - | rc_my_as_owner xargs -0 -r rm -f -- || return 1
+  rc_my_made "$1" | rc_my_unshared | rc_my_remove_empty
+}
+
+# Removes the old version's directories at and below paths where the new version has a file.
+rc_my_make_room() {
+  [ -e "$rc_my_record/directories" ] && [ -s "$rc_my_work/files" ] || return 0
+  awk '
+    NR == FNR { files[$0] = 1; next }
+    { for (path = $0; path ~ /\//; sub(/\/[^\/]*$/, "", path)) if (path in files) print }
+  ' "$rc_my_work/files" "$rc_my_record/directories" | rc_my_remove_empty
 }
 
 # PATH: refuses what someone else has put where the new archive needs something of another kind.
@@ -110,9 +164,11 @@ rc_my_check_targets() {
     grep -qsxF -- "$rc_my_entry" "$rc_my_record/files" ||
       rc_fail special-in-the-way "$1${rc_my_entry#.} is a link or a file, and the archive has a directory there" || return 1
   done <"$rc_my_work/directories"
+  rc_my_replaceable=$rc_my_record/made
+  [ -e "$rc_my_replaceable" ] || rc_my_replaceable=$rc_my_record/directories
   while IFS= read -r rc_my_entry; do
     [ -d "$rc_my_entry" ] && [ ! -L "$rc_my_entry" ] || continue
-    grep -qsxF -- "$rc_my_entry" "$rc_my_record/directories" ||
+    grep -qsxF -- "$rc_my_entry" "$rc_my_replaceable" ||
       rc_fail directory-in-the-way "$1${rc_my_entry#.} is a directory, and the archive has a file there" || return 1
   done <"$rc_my_work/files"
 }
@@ -154,9 +210,9 @@ rc_my_unpack() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
   rc_my_enter "$1" && rc_my_check_targets "$1" || return 1
   rc_my_check_access "$1" "$rc_my_work/directories" "$rc_my_work/files" "$rc_my_record/files" || return 1
-  rc_my_save_unpacked "$2" "$rc_my_work/record" || return 1
+  rc_my_note_made && rc_my_save_unpacked "$2" "$rc_my_work/record" || return 1
   [ -z "$4" ] || : >"$rc_my_work/record/created"
-  rc_my_clear "$rc_my_record" || return 1
+  rc_my_clear "$rc_my_record" && rc_my_make_room || return 1
   # The record comes first, so that an interrupted run shows as drift and leaves no unlisted file.
   mkdir -p -- "${rc_my_record%/*}" && rm -rf -- "$rc_my_record" && mv -- "$rc_my_work/record" "$rc_my_record" || return 1
   cat "$rc_my_work/directories" "$rc_my_work/files" | tr '\n' '\0' |
@@ -169,7 +225,7 @@ rc_my_remove_unpacked() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
   if [ -d "$1" ]; then
     rc_my_enter "$1" && rc_my_check_access "$1" "$rc_my_record/files" && rc_my_save_unpacked "$2" '' && rc_my_clear "$rc_my_record" || return 1
-    [ ! -e "$rc_my_record/created" ] || rmdir -- "../${1##*/}" 2>/dev/null
+    [ ! -e "$rc_my_record/created" ] || [ -z "$(echo . | rc_my_unshared)" ] || rmdir -- "../${1##*/}" 2>/dev/null
     cd / || return 1
   fi
   rm -rf -- "$rc_my_record"
@@ -177,7 +233,7 @@ rc_my_remove_unpacked() {
 
 # PATH KEY KEPT
 rc_my_restore_unpacked() {
-  rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3 rc_my_saved=$rc_attempt/download-$2
+  rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3 rc_my_spared='' rc_my_saved=$rc_attempt/download-$2
   [ -e "$rc_my_saved/files.tar" ] && [ -d "$1" ] || return 0
   rc_my_enter "$1" && rc_my_clear "$rc_my_saved/new" && rc_my_as_owner tar -xp -f - <"$rc_my_saved/files.tar" || return 1
   cd / && rm -rf -- "$rc_my_record" || return 1

@@ -10,6 +10,8 @@ import { commonKeys, presence, publicUrl, relativePaths, withDefaultId } from ".
 import type { CompareContext, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { requiredWhenPresent } from "../key-problems.ts";
+import { pathInside } from "../paths/canonical-path.ts";
+import { isDeclaredPresent } from "../paths/declared-path.ts";
 import {
   describeStated,
   directoryObstacle,
@@ -21,12 +23,13 @@ import {
 } from "../paths/filled-directory.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { differingStated, standsAt } from "../paths/path-comparison.ts";
+import { IN_USE } from "../paths/path-docs.ts";
 import { error, pathProblems } from "../paths/path-problems.ts";
 import { compareRegularFile, observePath, pathQueries, REGULAR_FILE_REASONS } from "../paths/regular-file.ts";
 import { onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
-import type { Unpacked } from "./download-operations.ts";
+import type { Sharing, Unpacked } from "./download-operations.ts";
 import {
   downloadFile,
   removeUnpacked,
@@ -35,6 +38,7 @@ import {
   unpackArchive,
   unpackedKey,
 } from "./download-operations.ts";
+import { neededPaths } from "./shared-paths.ts";
 
 const schema = z
   .strictObject({
@@ -77,6 +81,11 @@ const schema = z
 
 type DownloadRecord = z.output<typeof schema>;
 
+const SHARING_PARAMS = {
+  spared: "the paths that other resources need, which are not removed",
+  neighbours: "other archives in, above or below its directory, whose files are not removed",
+} as const;
+
 export const download: ResourceType<DownloadRecord> = {
   type: "download",
   summary: "A file or an unpacked archive from a URL, pinned by its checksum.",
@@ -92,9 +101,13 @@ export const download: ResourceType<DownloadRecord> = {
       {
         verb: "write",
         does: "fetches, checks and extracts it in a private directory, then puts it in place",
-        params: FILLING_PARAMS,
+        params: { ...FILLING_PARAMS, ...SHARING_PARAMS },
       },
-      { verb: "remove", does: "removes the file, or the files that the archive brought", params: {} },
+      {
+        verb: "remove",
+        does: "removes the file, or the files that the archive brought and the directories that it created",
+        params: { kept: FILLING_PARAMS.kept, ...SHARING_PARAMS },
+      },
     ],
     reasons: [
       {
@@ -102,12 +115,14 @@ export const download: ResourceType<DownloadRecord> = {
         severity: "drift",
         means: "files that it brought were changed, deleted or made non-executable on the node",
       },
+      IN_USE,
       ...REGULAR_FILE_REASONS,
     ],
   },
   schema,
   hasSideEffects: true,
   fillsPath: ({ unpack }) => unpack,
+  sparesNeeded: ({ unpack }) => unpack,
 
   problems: ({ record }) => [
     ...pathProblems(record.path),
@@ -127,11 +142,11 @@ export const download: ResourceType<DownloadRecord> = {
   compare: ({ record }, facts, context) => {
     const content = record.state === "absent" ? null : { sha256: record.sha256 ?? "" };
     const finding = record.unpack
-      ? withKeptFiles(compareArchive(record, facts, context), record.path, facts, context)
+      ? withSharing(withKeptFiles(compareArchive(record, facts, context), record.path, facts, context), record, context)
       : compareRegularFile({ ...fileOf(record), content }, facts, context);
     return onSafePath(record.path, facts, context, finding);
   },
-  actions: ({ record }, finding, facts) => singleAction(finding.verb, operations(record, keptFiles(finding), facts)),
+  actions: ({ record }, finding, facts) => singleAction(finding.verb, operations(record, finding, facts)),
   describe: (record, { verb }) =>
     verb === "write" ? `${record.url} sha256:${record.sha256}${describeStated(record)}` : "",
   seed: (node, record, isLeaving) => {
@@ -178,9 +193,38 @@ function compareArchive(record: DownloadRecord, facts: NodeFacts, context: Compa
   return reasons.length === 0 ? null : drifted("write", reasons);
 }
 
-function operations(record: DownloadRecord, kept: readonly string[], facts: NodeFacts): readonly NodeEffect[] {
+/** Adds what must survive when the files of the unpacked archive are removed. */
+function withSharing(finding: Finding | null, record: DownloadRecord, context: CompareContext): Finding | null {
+  if (finding === null || finding.verb === "noop") return finding;
+  const needed = neededPaths(record.path, record.id, context);
+  const neighbours = overlappingArchives(record, context);
+  // A new version brings the targets of links again, but a removal would leave the links dangling.
+  const targets = finding.verb === "remove" ? needed.filter(({ isLinkTarget }) => isLinkTarget) : [];
+  const whole = targets.find(({ name }) => name === ".");
+  if (whole !== undefined && !neighbours.some(({ path }) => path === record.path))
+    return unsatisfiable("in-use", whole.id);
+  const lists = {
+    kept: [...keptFiles(finding), ...targets.map(({ name }) => name).filter((name) => name !== ".")],
+    spared: [...new Set(needed.filter(({ isLinkTarget }) => !isLinkTarget).map(({ name }) => name))],
+    neighbours: neighbours.map((other) => unpackedKey(placeOf(other))),
+  };
+  const stated = Object.entries(lists).filter(([, list]) => list.length > 0);
+  return { ...finding, params: { ...finding.params, ...Object.fromEntries(stated) } };
+}
+
+function overlappingArchives(own: DownloadRecord, { everyResource = [] }: CompareContext): readonly DownloadRecord[] {
+  return everyResource
+    .filter((one) => one.record.type === own.type && isDeclaredPresent(one))
+    .map((one) => one.record as DownloadRecord)
+    .filter(({ unpack, path, id }) => unpack && (path !== own.path || id !== own.id))
+    .filter(({ path }) => (pathInside(path, own.path) ?? pathInside(own.path, path)) !== null);
+}
+
+function operations(record: DownloadRecord, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
   const { path, unpack, state } = record;
-  if (state === "absent") return [unpack ? removeUnpacked({ ...placeOf(record), kept }) : { do: "remove-file", path }];
+  const { spared = [], neighbours = [] } = finding.params as Partial<Sharing>;
+  const place = { ...placeOf(record), kept: keptFiles(finding), spared, neighbours };
+  if (state === "absent") return [unpack ? removeUnpacked(place) : { do: "remove-file", path }];
   const remote = { url: record.url ?? "", sha256: record.sha256 ?? "" };
   if (!unpack) return [downloadFile({ ...remote, ...fileOf(record) })];
   const version = versionOf(record);
@@ -188,6 +232,6 @@ function operations(record: DownloadRecord, kept: readonly string[], facts: Node
   return [
     stageArchive({ ...remote, strip: record.strip_components ?? 0, exclude: record.exclude ?? [], version }),
     ...prepareDirectory(record, created, facts),
-    unpackArchive({ ...placeOf(record), kept, version, created }),
+    unpackArchive({ ...place, version, created }),
   ];
 }

@@ -4,6 +4,7 @@ import {
   DIRECTORY_IN_THE_WAY,
   FILE_MISSING,
   FILE_REMOVAL_REASONS,
+  IN_USE,
   MISSING_REASON,
   NOT_OBSERVED,
   OWNED_PARAMS,
@@ -36,6 +37,7 @@ export const FILE_DOCS: ResourceDocs = {
     ...PATH_OBSTACLES,
     DIRECTORY_IN_THE_WAY,
     { codes: ["unreadable"], severity: "error", means: "the content could not be read" },
+    IN_USE,
     NOT_OBSERVED,
   ],
 };

@@ -28,7 +28,7 @@ import {
   withKeptFiles,
 } from "../paths/filled-directory.ts";
 import { differingStated } from "../paths/path-comparison.ts";
-import { EXISTS_REASON, MISSING_REASON, NOT_OBSERVED, PATH_OBSTACLES } from "../paths/path-docs.ts";
+import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED, PATH_OBSTACLES } from "../paths/path-docs.ts";
 import { pathOwner } from "../paths/path-owner.ts";
 import { pathProblems } from "../paths/path-problems.ts";
 import { observePath, pathQueries } from "../paths/regular-file.ts";
@@ -172,6 +172,7 @@ export const git: ResourceType<GitRecord> = {
         means: "the checkout has changed, untracked or ignored files, which a removal would lose",
       },
       ...PATH_OBSTACLES,
+      IN_USE,
       NOT_OBSERVED,
     ],
   },

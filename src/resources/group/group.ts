@@ -9,7 +9,7 @@ import { commonKeys, presence, withDefaultId } from "../common-keys.ts";
 import type { ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { agreeExceptFor } from "../key-problems.ts";
-import { EXISTS_REASON, MISSING_REASON, NOT_OBSERVED } from "../paths/path-docs.ts";
+import { EXISTS_REASON, IN_USE, MISSING_REASON, NOT_OBSERVED } from "../paths/path-docs.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
@@ -92,6 +92,7 @@ export const group: ResourceType<GroupRecord> = {
       MISSING_REASON,
       { codes: ["gid"], severity: "drift", means: "its id differs" },
       EXISTS_REASON,
+      IN_USE,
       NOT_OBSERVED,
     ],
   },

@@ -6,6 +6,7 @@ import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation, restoreFile } from "../../shell/operations/contract.ts";
 import { words } from "../../shell/text.ts";
 import { putDirectories, putLink } from "../../simulation/files/file-operations.ts";
+import { linkTarget } from "../../simulation/files/file-tree.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, presence, singleLine, withDefaultId } from "../common-keys.ts";
 import type { CompareContext, Finding, ResourceType } from "../contract.ts";
@@ -15,6 +16,7 @@ import { missingFolder, notRegular } from "../paths/path-comparison.ts";
 import {
   DIRECTORY_IN_THE_WAY,
   EXISTS_REASON,
+  IN_USE,
   MISSING_REASON,
   NOT_OBSERVED,
   PATH_OBSTACLES,
@@ -72,12 +74,14 @@ export const link: ResourceType<LinkRecord> = {
       { codes: ["file-in-the-way"], severity: "error", means: "the path is a regular file; `force: true` replaces it" },
       DIRECTORY_IN_THE_WAY,
       ...PATH_OBSTACLES.filter(({ codes }) => !codes.includes("link-in-the-way")),
+      IN_USE,
       NOT_OBSERVED,
     ],
   },
   schema,
   problems: ({ record }) => [...pathProblems(record.path), ...requiredWhenPresent(record, "target")],
   ...pathOwner,
+  needs: ({ path, target = "" }) => ({ paths: [linkTarget(path, target)] }),
   agrees: (one, other) => agreeExceptFor(one, other, "force"),
   questions: ({ path }) => pathQueries(path),
   observe: ({ record }, facts) => observePath(record.path, facts),

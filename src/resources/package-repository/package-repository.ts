@@ -187,6 +187,7 @@ export const packageRepository: ResourceType<RepositoryRecord> = {
     ...((record.components ?? record.architectures) === undefined ? [] : requiredWhenPresent(record, "suites")),
     ...exclusiveKeys({ key: record.key, source: record.source, trusted: record.trusted || undefined }),
   ],
+  needs: (record) => ({ paths: Object.values(pathsOf(record)) }),
   claims: (record) => [`repository:${record.name}`, `path:${definitionPath(record)}`],
   stands: ({ record }, facts) => standsAt(definitionPath(record), facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),

@@ -79,3 +79,9 @@ export const FILE_MISSING: ReasonDoc = {
   severity: "error",
   means: "the file does not exist, and this resource does not create it",
 };
+
+export const IN_USE: ReasonDoc = {
+  codes: ["in-use"],
+  severity: "error",
+  means: "the removal would take something that the named resource declares or needs; change or remove that one too",
+};

@@ -46,6 +46,7 @@ export const session: ResourceType<SessionRecord> = {
   guards: true,
   problems: () => [],
   runs: ({ command, user }) => (command === "" ? [] : [{ step: "apply", text: command, as: user }]),
+  needs: ({ state, user }) => (state === "started" ? { accounts: [user] } : {}),
   claims: ({ name }) => [`session:${name}`],
   stands: () => false,
   removal: ({ name, state }) => (state === "started" && name !== HOLDER ? { name, state: "stopped" } : null),

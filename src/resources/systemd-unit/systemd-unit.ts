@@ -79,6 +79,7 @@ export const systemdUnit: ResourceType<UnitRecord> = {
   docs: UNIT_DOCS,
   schema,
   problems: (resource, siblings) => unitProblems(resource, siblings),
+  needs: ({ unit_file, user }) => ({ paths: [unit_file], accounts: [user] }),
   claims: (record) => [`unit:${unitKey(unitName(record))}`],
   stands: ({ record }, facts) => stands(unitFact(record, facts), facts),
   removal,

@@ -21,6 +21,7 @@ export const upgrade: ResourceType<UpgradeRecord> = {
   // Made from a parcel and a profile, never read from a role's manifest.
   schema: z.custom<UpgradeRecord>(() => false),
   problems: () => [],
+  needs: ({ program, kept }) => ({ paths: [program, ...kept] }),
   claims: (record) => runtimeOf(record.runtime).claims(record),
   stands: () => true,
   removal: () => null,

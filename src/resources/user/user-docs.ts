@@ -1,4 +1,4 @@
-import { NOT_OBSERVED } from "../paths/path-docs.ts";
+import { IN_USE, NOT_OBSERVED } from "../paths/path-docs.ts";
 import type { ResourceDocs } from "../resource-docs.ts";
 
 const PARAMS = {
@@ -23,7 +23,7 @@ export const USER_DOCS: ResourceDocs = {
     {
       verb: "remove",
       does: "closes the login, then removes the account and its keys, even while it has processes; its directory in /home is kept for root alone",
-      params: {},
+      params: { kept: "what stays as it is because other resources need it: `home`, `group` or a key file" },
     },
   ],
   reasons: [
@@ -83,6 +83,7 @@ export const USER_DOCS: ResourceDocs = {
       severity: "error",
       means: "authorized_keys is declared without home, and its home is not the usual one; declare home",
     },
+    IN_USE,
     NOT_OBSERVED,
   ],
 };

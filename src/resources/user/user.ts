@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { folderOf } from "../../kit/paths.ts";
 import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
-import { ACCOUNT_FILES, type Account, accountOf, sharesHome } from "../../model/node/accounts.ts";
+import { ACCOUNT_FILES, type Account, accountOf } from "../../model/node/accounts.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeQuestions } from "../../model/node/node-question.ts";
@@ -12,6 +12,7 @@ import type { CompareContext, Declared, Finding, Observed, Problem, ResourceType
 import { agreeExceptFor } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
+import { keptParts, removalOperations } from "./account-removal.ts";
 import { differingKeyFiles, isSameSet, keyObstacle, keyOperations } from "./authorized-keys.ts";
 import type { Login } from "./login.ts";
 import { defaultHome, defaultKeyFile, loginOf, loginQuery, otherCredentials, refusals } from "./login.ts";
@@ -100,6 +101,14 @@ export const user: ResourceType<UserRecord> = {
   docs: USER_DOCS,
   schema,
   problems,
+  needs: (record, facts) => ({
+    paths: [
+      record.home ?? accountOf(record.name, facts)?.home ?? defaultHome(record),
+      record.shell,
+      ...(record.authorized_keys === undefined ? [] : loginOf(record, facts).own.map(({ path }) => path)),
+    ],
+    groups: record.groups ?? [],
+  }),
   claims: (record) => [
     `user:${record.name}`,
     ...(record.authorized_keys === undefined ? [] : [`path:${defaultKeyFile(record)}`]),
@@ -193,7 +202,7 @@ function compare({ record }: Declared<UserRecord>, facts: NodeFacts, context: Co
   const found = accountOf(record.name, facts);
   if (found === undefined) return unsatisfiable("not-observed");
   const login = loginOf(record, facts);
-  if (record.state === "absent") return compareAbsent(found, login);
+  if (record.state === "absent") return compareAbsent(record.name, found, login, context);
   const obstacle = keyObstacle(record, login);
   if (obstacle !== null) return obstacle;
   const { uid, group, comment, home, shell, groups, authorized_keys } = record;
@@ -209,9 +218,10 @@ function compare({ record }: Declared<UserRecord>, facts: NodeFacts, context: Co
   );
 }
 
-function compareAbsent(found: Account | null, login: Login): Finding | null {
+function compareAbsent(name: string, found: Account | null, login: Login, context: CompareContext): Finding | null {
   if (found !== null && login.is("controller", "yes")) return unsatisfiable("own-account");
-  if (found !== null) return { verb: "remove", severity: "drift", reasons: ["exists"], params: {} };
+  if (found !== null)
+    return { verb: "remove", severity: "drift", reasons: ["exists"], params: keptParts(name, found, login, context) };
   const [uid] = login.values("processes");
   if (uid === undefined) return null;
   const text = `removed, but its processes still run; end them on the node with: pkill -KILL -U ${Number(uid)}`;
@@ -264,7 +274,7 @@ function effects({ record }: Declared<UserRecord>, finding: Finding, facts: Node
   const { name, system, uid, group, comment, home = null, shell = null, append, authorized_keys } = record;
   const groups = (finding.params.groups as readonly string[] | undefined) ?? null;
   const login = loginOf(record, facts);
-  if (finding.verb === "remove") return [{ do: "remove-account", name }, ...keyRemovals(name, login, facts)];
+  if (finding.verb === "remove") return removalOperations(name, finding, login, facts);
   const setAccount: NodeEffect = {
     do: "set-account",
     name,
@@ -283,13 +293,4 @@ function effects({ record }: Declared<UserRecord>, finding: Finding, facts: Node
     ...(finding.reasons.some((reason) => ACCOUNT_REASONS.includes(reason)) ? [setAccount] : []),
     ...keyOperations(record, accountOf(name, facts) ?? null, login, facts),
   ];
-}
-
-/** Old keys must not open a later account of the same name. Files that another account may use are kept. */
-function keyRemovals(name: string, login: Login, facts: NodeFacts): readonly NodeEffect[] {
-  if (sharesHome(name, facts)) return [];
-  return login.own
-    .filter(({ found }) => found?.type === "file" || found?.type === "link")
-    .filter(({ path }) => facts.paths.get(folderOf(path))?.found?.type === "directory")
-    .map(({ path }) => ({ do: "remove-file", path }));
 }

@@ -78,12 +78,13 @@ rc_my_reopen_home() {
   rm -f -- "$rc_state/accounts/$1"
 }
 
+# NAME KEEPS_HOME_OPEN KEEPS_GROUP
 rc_my_remove_account() {
   rc_my_account "$1" || return 0
   # An expired account cannot log in by any method, whatever fails below.
   rc_timed usermod --expiredate 1 -- "$1" || return 1
   rc_my_mode=-
-  if [ "$rc_my_home" = "/home/$1" ] && [ ! -L "$rc_my_home" ] && [ "$(grep -cF ":$rc_my_home:" /etc/passwd)" = 1 ]; then
+  if [ -z "$2" ] && [ "$rc_my_home" = "/home/$1" ] && [ ! -L "$rc_my_home" ] && [ "$(grep -cF ":$rc_my_home:" /etc/passwd)" = 1 ]; then
     rc_my_mode=$(stat -c %a -- "$rc_my_home" 2>/dev/null) || rc_my_mode=-
   fi
   if [ "$(grep -c "^[^:]*:[^:]*:$rc_my_uid:" /etc/passwd)" = 1 ]; then
@@ -94,7 +95,7 @@ rc_my_remove_account() {
   # --force ignores running processes. It also deletes the account's group, which others may still need.
   rc_timed userdel --force -- "$1" || return 1
   if ! getent group "$rc_my_gid" >/dev/null &&
-    { [ "$rc_my_gid" -lt 100 ] || grep -q "^[^:]*:[^:]*:[^:]*:$rc_my_gid:" /etc/passwd; }; then
+    { [ -n "$3" ] || [ "$rc_my_gid" -lt 100 ] || grep -q "^[^:]*:[^:]*:[^:]*:$rc_my_gid:" /etc/passwd; }; then
     rc_timed groupadd --gid "$rc_my_gid" -- "$1"
   fi
 }

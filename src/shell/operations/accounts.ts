@@ -39,7 +39,8 @@ fi && rc_my_reopen_home ${quote(name)}`;
 };
 
 /** The home directory is kept, because it may hold the only copy of something. */
-const removeAccount: EffectBlock<"remove-account"> = ({ name }) => `rc_my_remove_account ${quote(name)}`;
+const removeAccount: EffectBlock<"remove-account"> = ({ name, keepsHomeOpen, keepsGroup }) =>
+  `rc_my_remove_account ${words(name, keepsHomeOpen ? "yes" : "", keepsGroup ? "yes" : "")}`;
 
 function accountBefore(
   { name, uid, group, comment, password }: Extract<NodeEffect, { do: "set-account" }>,

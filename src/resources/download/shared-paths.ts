@@ -1,0 +1,23 @@
+import type { CompareContext } from "../contract.ts";
+import { pathInside } from "../paths/canonical-path.ts";
+import { declaredPath } from "../paths/declared-path.ts";
+
+interface NeededPath {
+  /** Relative to the archive's directory, in the form of its record: `.` or `./bin`. */
+  readonly name: string;
+  readonly isLinkTarget: boolean;
+  readonly id: string;
+}
+
+/** What other resources declare or need in the directory of an archive. */
+export function neededPaths(directory: string, id: string, context: CompareContext): readonly NeededPath[] {
+  return (context.needs?.() ?? []).flatMap(({ kind, name, by }) => {
+    const inside = kind === "path" ? pathInside(directory, name) : null;
+    if (inside === null || (by.record.id === id && declaredPath(by) === directory)) return [];
+    return {
+      name: inside === "" ? "." : `./${inside}`,
+      isLinkTarget: "target" in by.record && declaredPath(by) !== name,
+      id: `${by.record.id} of ${by.role}`,
+    };
+  });
+}

@@ -1,0 +1,12 @@
+/** Debian has some directories under two names. This returns the one that is not a link. */
+export function canonicalPath(path: string): string {
+  return path
+    .replace(/^(?=\/(?:bin|sbin|lib|lib32|lib64|libx32)(?:\/|$))/, "/usr")
+    .replace(/^\/var\/run(?=\/|$)/, "/run");
+}
+
+/** Returns `path` relative to `directory`: empty for the directory itself, and null if it is outside. */
+export function pathInside(directory: string, path: string): string | null {
+  const [outer, inner] = [`${canonicalPath(directory)}/`, `${canonicalPath(path)}/`];
+  return inner.startsWith(outer) ? inner.slice(outer.length, -1) : null;
+}

@@ -1,0 +1,41 @@
+import { folderOf } from "../../kit/paths.ts";
+import { type Account, sharesHome } from "../../model/node/accounts.ts";
+import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { CompareContext, Finding } from "../contract.ts";
+import { pathInside } from "../paths/canonical-path.ts";
+import type { Login } from "./login.ts";
+
+/** Names the parts of an account that other resources declare or need: `home`, `group`, and key files by their path. */
+export function keptParts(name: string, account: Account, login: Login, context: CompareContext): Finding["params"] {
+  const needs = context.needs?.() ?? [];
+  const isNeeded = (path: string): boolean =>
+    needs.some((need) => need.kind === "path" && pathInside(path, need.name) !== null);
+  const kept = [
+    ...(isNeeded(account.home) ? ["home"] : []),
+    ...(account.group === name && needs.some((need) => need.kind === "group" && need.name === name) ? ["group"] : []),
+    ...login.own.map(({ path }) => path).filter(isNeeded),
+  ];
+  return kept.length === 0 ? {} : { kept };
+}
+
+export function removalOperations(
+  name: string,
+  { params }: Finding,
+  login: Login,
+  facts: NodeFacts,
+): readonly NodeEffect[] {
+  const kept = (params.kept as readonly string[] | undefined) ?? [];
+  const removal: NodeEffect = {
+    do: "remove-account",
+    name,
+    ...(kept.includes("home") ? { keepsHomeOpen: true } : {}),
+    ...(kept.includes("group") ? { keepsGroup: true } : {}),
+  };
+  if (sharesHome(name, facts)) return [removal];
+  // Old keys must not open a later account of the same name.
+  const keyFiles = login.own
+    .filter(({ path, found }) => (found?.type === "file" || found?.type === "link") && !kept.includes(path))
+    .filter(({ path }) => facts.paths.get(folderOf(path))?.found?.type === "directory");
+  return [removal, ...keyFiles.map(({ path }): NodeEffect => ({ do: "remove-file", path }))];
+}
