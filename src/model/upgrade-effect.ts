@@ -20,7 +20,7 @@ export interface Artifact {
 export const UNWATCHED = "unwatched";
 
 /** The file in the state directory that holds the checksum of the binary that a node unpacked from this archive. */
-export function unpackedSumFile({ sha256, member = "" }: Artifact): string {
+export function unpackedSumFile({ sha256, member = "" }: InstalledFile): string {
   return `unpacked/${sha256}-${sha256Hex(member).slice(0, 12)}`;
 }
 
@@ -76,8 +76,10 @@ export type UpgradeEffect =
       readonly paths: readonly string[];
       /** Paths that a backup made by an earlier release may not list. They are left alone then. */
       readonly optional?: readonly string[];
-      /** Fails unless each of these files is as in the backup, or has the checksum that the upgrade gave it. */
-      readonly unedited?: readonly { readonly path: string; readonly sha256: string | null }[];
+      /** Fails unless each of these files is as in the backup, or is one of those that the upgrade may have put there. */
+      readonly unedited?: readonly { readonly path: string; readonly installed: readonly InstalledFile[] }[];
+      /** Saves a copy of each edited file instead of failing. */
+      readonly overwritesEdits?: true;
     }
   | {
       /** The staged program has these bytes, is made for this machine, and starts. */
@@ -98,3 +100,6 @@ export type UpgradeEffect =
   /** The old version must last as long. */
   | { readonly do: "undo-stop"; readonly unit: UnitName; readonly backup: string; readonly waitMs: number }
   | { readonly do: "undo-files"; readonly backup: string; readonly paths: readonly string[] };
+
+/** A file by its checksum, or a member of the archive with that checksum. */
+export type InstalledFile = Pick<Artifact, "sha256" | "member">;

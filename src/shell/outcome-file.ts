@@ -6,6 +6,8 @@ import {
   type RunRecord,
   type StepResult,
 } from "../model/node/node-facts.ts";
+import type { SavedCopy } from "../model/node/saved-copy.ts";
+import { RUN_ID, STATE_FOLDER } from "../model/node/state-folder.ts";
 import { UNDO_RESULTS, type Undone } from "../model/node/undone.ts";
 import { parseFence } from "./fence.ts";
 import { textOf } from "./text.ts";
@@ -14,6 +16,7 @@ import { textOf } from "./text.ts";
  * What a run leaves on the node and prints, one line a fact; written by runner.ts:
  *
  *     run EPOCH RUN_ID
+ *     saved edit|unknown RESULT PATH      RESULT numbers the copy, or says why there is none
  *     start INDEX
  *     end INDEX done
  *     end INDEX failed STATUS CODE        CODE is - when the step named none
@@ -35,6 +38,7 @@ export interface RunOutcome {
   readonly undo: Undone | null;
   /** Of the steps that were begun or left out, in order of their index. */
   readonly steps: readonly StepResult[];
+  readonly saved?: readonly SavedCopy[];
 }
 
 export function parseOutcome(latin1: string): RunOutcome {
@@ -62,7 +66,28 @@ export function parseOutcome(latin1: string): RunOutcome {
   }
 
   const complete = [...steps.values()].map((step) => withWords(step, words.get(step.index) ?? []));
-  return { run, ended, fenced, fencedBy, undo: undoneOf(latin1), steps: complete.sort((a, b) => a.index - b.index) };
+  const saved = run === null ? [] : savedCopies(latin1, run.runId);
+  return {
+    run,
+    ended,
+    fenced,
+    fencedBy,
+    undo: undoneOf(latin1),
+    steps: complete.sort((a, b) => a.index - b.index),
+    ...(saved.length === 0 ? {} : { saved }),
+  };
+}
+
+function savedCopies(latin1: string, runId: string): readonly SavedCopy[] {
+  if (!RUN_ID.test(runId)) return [];
+  const lines = latin1.matchAll(/^saved (edit|unknown) (\d{1,4}|too-large|run-limit) (\/.{1,4096})\n/gm);
+  return [...lines].map(([, origin, result, name = ""]): SavedCopy => {
+    const path = printable(textOf(name));
+    const isEdit = origin === "edit";
+    if (result === "too-large" || result === "run-limit") return { path, isEdit, copy: null, skipped: result };
+    const copy = `${STATE_FOLDER}/saved/${runId}${path}${result === "0" ? "" : `.${result}`}`;
+    return { path, isEdit, copy, skipped: null };
+  });
 }
 
 function undoneOf(latin1: string): Undone | null {
@@ -74,7 +99,8 @@ function undoneOf(latin1: string): Undone | null {
 /** The record that the next connection reads; null when there is none, or it is not ours. */
 export function runRecord(outcome: RunOutcome): RunRecord | null {
   if (outcome.run === null) return null;
-  return { ...outcome.run, ended: outcome.ended, steps: outcome.steps };
+  const { ended, steps, saved } = outcome;
+  return { ...outcome.run, ended, steps, ...(saved === undefined ? {} : { saved }) };
 }
 
 /**

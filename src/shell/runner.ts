@@ -1,8 +1,9 @@
 import type { ChangeRequest, NodeEffect, Step } from "../model/node/node-effect.ts";
 import { NO_HEALTH_DATA } from "../model/node/node-facts.ts";
 import { SWEEP } from "./functions/folders.ts";
+import { overwriteFunctions } from "./functions/saved-copies.ts";
 import { KILL_AFTER_SECONDS, WORDS_KEPT } from "./library.ts";
-import { renderOperation } from "./operations/index.ts";
+import { overwritesOf, renderOperation } from "./operations/index.ts";
 import { ownedFunctions } from "./owned-record.ts";
 import runDirectoryScript from "./run-directory.sh";
 import stepScript from "./runner-step.sh";
@@ -37,6 +38,7 @@ ${runDirectoryScript}
 ${SWEEP}
 ${ownedFunctions(request.owned, request.fence.authority?.fleet)}
 ${undoFunctions(request)}
+${overwriteFunctions(request.overwrites ?? overwritesOf(request.steps))}
 ${request.steps.map((step, index) => stepFunctions(step, index)).join("\n")}
 ${functions}
 rc_perform() {
@@ -44,7 +46,8 @@ trap : HUP PIPE
 rc_begin_run
 rc_prune ${RUNS_AT_MOST} ${RUNS_KEPT}
 rc_sweep
-if rc_prepare_undo; then
+rc_detail=''
+if rc_save_overwritten && rc_prepare_undo; then
 rc_own_before
 ${calls}
 [ -z "$rc_folders" ] || rc_flush $rc_folders
@@ -61,17 +64,17 @@ printf '' >"$rc_state/at-work"
 }`;
 }
 
-/** Nothing is begun that could not be taken back: the first step of each role has failed. */
+/** No step begins unless manual edits and the rollback were saved, so the first step of each role fails. */
 function noWayBack(steps: readonly Step[]): string {
   const first = new Map([...steps.entries()].reverse().map(([index, { role }]) => [role, index]));
   const failed = [...first.values()]
     .reverse()
     .flatMap((index) => [
-      `start ${index}`,
-      `end ${index} failed 1 write-failed`,
-      "log the rollback could not be written to the node",
+      quote(`start ${index}`),
+      quote(`end ${index} failed 1 write-failed`),
+      `"log \${rc_detail:-the rollback could not be written to the node}"`,
     ]);
-  return failed.map((line) => `rc_record ${quote(line)}`).join("\n");
+  return failed.map((line) => `rc_record ${line}`).join("\n");
 }
 
 /** Only each so many-th step is told of while the steps run. */

@@ -39,6 +39,7 @@ function facts(said: string, { sha256 = "1".repeat(64), stopTimeoutMs = 90_000 }
   const unit = { ...UNKNOWN_UNIT, reachable: true, loadState: "loaded", activeState: "active", stopTimeoutMs };
   return {
     paths: new Map([["/usr/local/bin/api", { found }]]),
+    texts: new Map(),
     units: new Map([["api.service", unit]]),
     checks: new Map([["version:api", { kind: "ran", exit: 0, output: said }]]),
   } as unknown as NodeFacts;
@@ -142,5 +143,33 @@ describe("the version in what a program prints", () => {
     expect(versionIn("usage: api [options]")).toBeNull();
     expect(versionIn(`api 1.${"0".repeat(390)}`)).toBeNull();
     expect(versionIn("go version go1.22 api/v2.0.1-beta.3")).toBe("v2.0.1-beta.3");
+  });
+});
+
+describe("a program that was replaced after the upgrade", () => {
+  const back = { ...RECORD, direction: "back" } as const;
+  const manifest = new TextEncoder().encode(JSON.stringify({ [RECORD.program]: "1".repeat(64) }));
+  const withProgram = (digit: string): NodeFacts => ({
+    ...facts("current \nv9.0.0", { sha256: digit.repeat(64) }),
+    texts: new Map([["/var/lib/rollcall/upgrade-backup/v2/forward/manifest.json", manifest]]),
+    probes: new Map([[`owningpackage ${RECORD.program}`, ["other-api"]]]),
+  });
+
+  it("does not count as rolled back, unlike the program of the backup", () => {
+    expect(systemd.standing(back, withProgram("9")).differs).toEqual(["upgraded"]);
+    expect(systemd.standing(back, withProgram("1")).differs).toEqual([]);
+  });
+
+  it("is compared with the upgrade's artifacts before a rollback replaces it", () => {
+    expect(systemd.acquire(back)).toMatchObject([
+      { unedited: [{ path: RECORD.program, installed: RECORD.artifacts }] },
+    ]);
+  });
+
+  it("is reported with its version and its package", () => {
+    expect(systemd.standing(RECORD, withProgram("9"))).toMatchObject({
+      version: "v9.0.0",
+      notes: ["/usr/local/bin/api belongs to the package other-api"],
+    });
   });
 });

@@ -52,7 +52,8 @@ export function reportJson(report: DriftReport): JsonObject {
 }
 
 export function outcomeJson(outcome: NodeOutcome): JsonObject {
-  return fields(outcome, "node", "outcome", "message");
+  const saved = outcome.saved?.map(({ path, isEdit, copy, skipped }) => ({ path, manual_edit: isEdit, copy, skipped }));
+  return { ...fields(outcome, "node", "outcome", "message"), ...(saved === undefined ? {} : { saved }) };
 }
 
 export function asideJson(finding: AsideFinding): JsonObject {

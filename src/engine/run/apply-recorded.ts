@@ -1,6 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
+import { describeCopies } from "../../model/node/saved-copy.ts";
 import type { FleetPlan, PlanOptions } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
@@ -10,6 +11,7 @@ import type { SecretValues } from "../../resources/contract.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { missingSecrets } from "../node/secret-values.ts";
 import type { NodeLook } from "../visit/node-look.ts";
+import { withCopies } from "../visit/reported-copies.ts";
 import { Visits } from "../visit/visits.ts";
 import { type HeldUnit, heldUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
 import { type ReconcileResult, reconcile } from "./reconcile.ts";
@@ -158,9 +160,15 @@ function outcomeOf(name: string, { result, before, held, down, state }: Applied)
   const failed = result.outcomes.find(({ node, outcome }) => node === name && !OUTCOMES[outcome].good);
   const behind = held.filter(({ node, unit }) => node === name && unit !== failed?.unit);
   const waits = behind.map(({ unit, why }) => `${unit} waits: ${why}`);
-  if (failed !== undefined) {
-    const message = [`${failed.unit}: ${failed.message}`, ...waits].join("; ");
-    return { node: name, outcome: failed.outcome, message };
-  }
-  return { node: name, outcome: waits.length > 0 ? "not-converged" : "converged", message: waits.join("; ") };
+  const own = result.outcomes.filter(({ node }) => node === name);
+  const saved = own.flatMap((one) => one.saved ?? []);
+  if (failed === undefined)
+    return withCopies(
+      { node: name, outcome: waits.length > 0 ? "not-converged" : "converged", message: waits.join("; ") },
+      saved,
+    );
+  // The message of the failed unit already describes its own copies.
+  const others = describeCopies(own.flatMap((one) => (one === failed ? [] : (one.saved ?? []))));
+  const message = [`${failed.unit}: ${failed.message}`, ...waits, others].filter(Boolean).join("; ");
+  return { node: name, outcome: failed.outcome, message, ...(saved.length === 0 ? {} : { saved }) };
 }

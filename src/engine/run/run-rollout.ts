@@ -12,8 +12,10 @@ import { rotatedSecrets, secretChange } from "../../record/recorded-items.ts";
 import type { Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
+import { withoutSecrets } from "../node/masked.ts";
 import { type Attempt, begunMarker, type CarriedOut, startedEvent } from "../visit/markers.ts";
 import type { NodeLook } from "../visit/node-look.ts";
+import { copiesEvent, withCopies } from "../visit/reported-copies.ts";
 import type { Applied } from "../visit/visits.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
 import { drain, restore } from "./drains.ts";
@@ -243,8 +245,8 @@ export class RunningWave {
     for (const one of await visits.differing(this.unit, earlier, run, alreadyRead)) this.#settle(one.outcome.node, one);
   }
 
-  #settle(node: string, { outcome, marker, look, drift }: CarriedOut): void {
-    const { ledger, onNode } = this.#context;
+  #settle(node: string, { outcome, marker, look, drift, saved = [] }: CarriedOut): void {
+    const { ledger, onNode, run } = this.#context;
     const { unit } = this.#plan;
     if (marker !== null) ledger.mark(node, marker, marker.machine_id);
     else if (!OUTCOMES[outcome.outcome].open) this.#unbegin(node);
@@ -260,11 +262,13 @@ export class RunningWave {
         items: rotated.map((one) => secretChange(one).slice(0, 200)),
         more: 0,
       });
+    const copies = withoutSecrets(saved, (text) => run.secrets.redact(text));
+    if (copies.length > 0) this.#append(copiesEvent(node, copies));
     if (isApplied) this.#append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.#append({ event: "node-failed", node, outcome: outcome.outcome, message: outcome.message });
     this.hasFailed ||= !isApplied;
     this.#count(node, isApplied, outcome.outcome);
-    onNode({ unit: unit.id, outcome, reports: drift });
+    onNode({ unit: unit.id, outcome: withCopies(outcome, copies), reports: drift });
   }
 
   /** No step can have reached it: it was read and differs (DESIGN §3.4). */

@@ -89,7 +89,7 @@ class Claims {
   }
 
   append(body: RolloutEventBody): void {
-    if (body.event !== "node-succeeded" && body.event !== "node-failed" && body.event !== "node-postponed") return;
+    if (!("node" in body) || body.event === "node-started") return;
     this.#set(body.node, { ends: [...this.of(body.node).ends, recordedWords(body, this.#secrets)] });
   }
 

@@ -1,4 +1,6 @@
 import { some } from "../../kit/text.ts";
+import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
 import type { NodeClaim, ShardClaim } from "../../model/record/shard-claim.ts";
 import type { Visit } from "../run/rollout-run.ts";
 import type { Ledger } from "../run/run-record.ts";
@@ -40,7 +42,8 @@ export function collect(
     const told = claim === null || why !== null ? [] : claim.nodes;
     for (const one of told) {
       replay(one, handed, ledger);
-      if (one.outcome !== null) visits.push({ unit: handed.unit, outcome: one.outcome, reports: [] });
+      if (one.outcome !== null)
+        visits.push({ unit: handed.unit, outcome: withReportedCopies(one.outcome, one), reports: [] });
     }
     const known = new Set(told.map(({ node }) => node));
     const missing = nodes.filter((node) => !known.has(node));
@@ -48,6 +51,12 @@ export function collect(
     if (missing.length > 0) refused.push(`shard ${index + 1}: ${why ?? `its result lacks ${some(missing)}`}`);
   }
   return { visits, unknown: unknown.sort(), refused };
+}
+
+function withReportedCopies(outcome: NodeOutcome, { ends }: NodeClaim): NodeOutcome {
+  const texts = ends.flatMap((end) => (end.event === "drift-found" ? end.items.join("") : []));
+  const copies = texts.filter((text) => text.startsWith(COPIES_PREFIX));
+  return { ...outcome, message: [outcome.message, ...copies].filter(Boolean).join("; ") };
 }
 
 function objection(claim: ShardClaim | null, nodes: readonly string[], handed: HandedNodes): string | null {

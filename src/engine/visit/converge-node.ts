@@ -3,6 +3,7 @@ import { type ChangeRequest, type Step, stepName, type WayBack } from "../../mod
 import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
+import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Undone } from "../../model/node/undone.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { ownedChange } from "../../plan/drift/owned-change.ts";
@@ -18,7 +19,8 @@ import type { RunContext } from "../node/run-context.ts";
 import { FencingToken } from "./fencing-token.ts";
 import { type Done, verdict, verdictAsRead } from "./node-verdict.ts";
 import type { EarlierPasses, RollbackPlanner } from "./passes.ts";
-import { isDeferred, nextPass, rollbacksOf, withPass } from "./passes.ts";
+import { isDeferred, nextPass, overwritesOfPass, rollbacksOf, withPass } from "./passes.ts";
+import { copiesOfRun } from "./reported-copies.ts";
 import { withPrograms } from "./shipped-programs.ts";
 import { waitAfterPass, waitForHealth } from "./waits.ts";
 
@@ -39,6 +41,8 @@ export interface Convergence {
   readonly waysBack: readonly WayBack[];
   /** null: nothing was taken back. */
   readonly undo: Undone | null;
+  /** What the node copied before it overwrote it. */
+  readonly saved?: readonly SavedCopy[];
   /** What the node said of the steps; left out: it said nothing. */
   readonly done?: Pick<Done, "steps" | "results" | "recorded">;
 }
@@ -63,7 +67,7 @@ export async function convergeNode(
       ({ release }) => release !== undefined,
       () => [],
     );
-    round = { ...next, acted: true, waysBack: round.waysBack };
+    round = { ...next, acted: true, waysBack: round.waysBack, saved: [...(round.saved ?? []), ...(next.saved ?? [])] };
     if (next.after === null) return round;
   }
   return round;
@@ -103,7 +107,13 @@ async function convergeOnce(
     const passes = withPass(earlier, { facts: current.facts, steps, waysBack });
     const sent = { acted: passes.steps.length > 0, waysBack, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
-    const result = await change(current, { steps, owned, epoch, waysBack, ...wait }, run, earlier?.steps.length);
+    const overwrites = overwritesOfPass(pass, earlier);
+    const result = await change(
+      current,
+      { steps, owned, epoch, waysBack, overwrites, ...wait },
+      run,
+      earlier?.steps.length,
+    );
     if (result.kind === "failure") return { outcome: outcomeOf(before.work, result), after: null, ...sent };
     // Nothing was done where it changed hands meanwhile, maybe to another fleet.
     const answer = result.kind === "stale" ? accepted(before.work, { kind: "observed", facts: result.facts }) : result;
@@ -119,8 +129,17 @@ async function convergeOnce(
       current = after;
       continue;
     }
-    if (pass.deferred.length > 0 && result.steps.every(({ state }) => state === "done"))
-      return convergeOnce(after, run, (entry) => isDeferred(entry, pass.deferred, after.work), planWaysBack, passes);
+    const saved = copiesOfRun(result.facts, run.runId);
+    if (pass.deferred.length > 0 && result.steps.every(({ state }) => state === "done")) {
+      const rest = await convergeOnce(
+        after,
+        run,
+        (entry) => isDeferred(entry, pass.deferred, after.work),
+        planWaysBack,
+        passes,
+      );
+      return { ...rest, saved: [...saved, ...(rest.saved ?? [])] };
+    }
     const recorded = isRecorded(owned, result.steps, after);
     const outcome = verdict({ before: current, after, steps, results: result.steps, earlier, recorded, redact });
     return {
@@ -128,6 +147,7 @@ async function convergeOnce(
       after,
       ...sent,
       undo: showableUndo(after.work, result.undo),
+      saved,
       done: { steps, results: result.steps, recorded },
     };
   }
@@ -204,7 +224,7 @@ function isRecorded(owned: OwnedChange, results: readonly StepResult[], { facts 
   return expected.length === resources.length && expected.every(isSame);
 }
 
-interface Change extends Pick<ChangeRequest, "steps" | "waysBack" | "takeBack" | "healthWait"> {
+interface Change extends Pick<ChangeRequest, "steps" | "waysBack" | "overwrites" | "takeBack" | "healthWait"> {
   readonly owned: OwnedChange;
   readonly epoch: number;
 }

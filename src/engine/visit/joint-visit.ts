@@ -2,6 +2,7 @@ import type { NodeEffect, Step, WayBack } from "../../model/node/node-effect.ts"
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-question.ts";
+import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { RolloutTarget } from "../../model/record/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
@@ -9,6 +10,7 @@ import { planRollback } from "../../plan/drift/rollback.ts";
 import { stepsFor } from "../../plan/drift/steps.ts";
 import type { NewReport } from "../../record/merge-report.ts";
 import { resourceType } from "../../resources/index.ts";
+import { overwritesOf } from "../../shell/operations/index.ts";
 import type { Assignment, Unit } from "../../units/contract.ts";
 import { rolesAtWork } from "../node/node-work.ts";
 import { driftReport, type ObservedNode, observedNode } from "../node/observe-node.ts";
@@ -75,7 +77,8 @@ export async function jointVisit(before: ObservedNode, parts: readonly Part[], r
   const othersFollow = parts.some(({ attempt }) => attempt.othersFollow);
   const ended = await settledVisit(before, { ...made, waysBack: [] }, joint, othersFollow, run);
   const { after: met } = ended;
-  if (met === null) return { after: null, ends: parts.map((part) => ({ ...ended, part })) };
+  if (met === null)
+    return { after: null, ends: parts.map((part) => ({ ...ended, part, saved: copiesFor(part.unit, made) })) };
   const ends: UnitEnd[] = [];
   let latest = met;
   for (const part of parts) {
@@ -86,11 +89,16 @@ export async function jointVisit(before: ObservedNode, parts: readonly Part[], r
     const after = ofUnit(latest, unit);
     const alone = { ...ended, outcome: outcomeFor(unit, before, { ...ended, after: met }, run), after, waysBack };
     const end = await settledVisit(ofUnit(before, unit), alone, unit, false, run);
-    ends.push({ ...end, part });
+    ends.push({ ...end, part, saved: copiesFor(unit, made) });
     if (end.after !== null && end.after !== after)
       latest = observedNode(before.work, end.after.facts, end.after.startedAt, end.after.finishedAt);
   }
   return { after: latest, ends };
+}
+
+function copiesFor(unit: Unit, { saved = [], done }: Convergence): readonly SavedCopy[] {
+  const own = overwritesOf(done?.steps.filter(({ role }) => role === ownerOf(unit.id)) ?? []);
+  return saved.filter((copy) => own.some(({ path }) => path === copy.path));
 }
 
 /** What was not there before needs no way back, unless it is to go where it fails. The run itself goes none: others are at work beside it. */
@@ -121,19 +129,20 @@ function outcomeFor(
 
 /** `look`: what was read last. */
 export function carriedOut(
-  { part: { unit, target, attempt }, outcome, after, waysBack }: UnitEnd,
+  { part: { unit, target, attempt }, outcome, after, waysBack, saved = [] }: UnitEnd,
   { before: whole, look }: { readonly before: ObservedNode; readonly look: NewReport | null },
   run: RunContext,
 ): CarriedOut {
   const before = ofUnit(whole, unit);
   const first = driftReport(before, run, { dryRun: false, stage: "before" });
-  if (after === null) return { outcome, marker: null, look, drift: [first] };
+  if (after === null) return { outcome, marker: null, look, saved, drift: [first] };
   const grade = gradeOf(before, target, attempt);
   return {
     outcome,
     marker: OUTCOMES[outcome.outcome].open ? null : markerOf({ unit, target, attempt, grade, after, outcome, run }),
     look,
     wayBack: waysBack[0] ?? null,
+    saved,
     drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
   };
 }

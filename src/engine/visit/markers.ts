@@ -5,6 +5,7 @@ import type { DriftReport } from "../../model/node/drift-report.ts";
 import { isConverged } from "../../model/node/drift-report.ts";
 import type { WayBack } from "../../model/node/node-effect.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
+import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Grade, Marker, Proof } from "../../model/record/marker.ts";
 import type { RolloutEventBody, RolloutTarget } from "../../model/record/rollout-event.ts";
 import { ownedResource } from "../../plan/drift/released.ts";
@@ -39,6 +40,8 @@ export interface CarriedOut {
   readonly wayBack?: WayBack | null;
   /** A health check of the unit fails there, so the node proves nothing as a canary. */
   readonly isUnhealthy?: boolean;
+  /** What the node copied before it overwrote it. */
+  readonly saved?: readonly SavedCopy[];
   /** Full reports of this visit, before and after (host-state §4). */
   readonly drift: readonly DriftReport[];
 }

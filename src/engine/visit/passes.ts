@@ -1,12 +1,14 @@
 import type { Step, WayBack } from "../../model/node/node-effect.ts";
 import { EARLIER_PASS } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { Overwrite } from "../../model/node/saved-copy.ts";
 import { afterCheckpoint } from "../../plan/drift/checkpoint.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
 import { stepsFor } from "../../plan/drift/steps.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
+import { overwritesOf } from "../../shell/operations/index.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { rolesAtWork } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
@@ -95,4 +97,13 @@ export function rollbacksOf(
       },
     ];
   });
+}
+
+/**
+ * The first pass saves manual edits for the whole change. What differs in a later pass is the work of a package, a
+ * command or a checkout of an earlier one.
+ */
+export function overwritesOfPass({ steps, expected }: Pass, earlier: EarlierPasses | null): readonly Overwrite[] {
+  if (earlier === null) return overwritesOf(expected);
+  return overwritesOf(steps).map((one) => (one.saves === "preserved" ? one : { ...one, saves: "never" }));
 }

@@ -34,6 +34,7 @@ import { type Attempt, type CarriedOut, gradeOf, markerOf, visitKind } from "./m
 import { afterNeededReboot } from "./needed-reboot.ts";
 import { type NodeLook, noLook } from "./node-look.ts";
 import { outputFilter, verdictAsRead } from "./node-verdict.ts";
+import { copiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { errorSummary } from "./service-failures.ts";
 import { withPayloads } from "./shipped-payloads.ts";
 import { withConflicts } from "./unit-conflicts.ts";
@@ -144,11 +145,18 @@ export class Visits {
       return { outcome: look?.outcome ?? noLook(target.node).outcome, marker: null, look: null, drift: [] };
     const whole = this.#looks.get(target.node)?.observation;
     const { earlier, othersFollow } = attempt;
+    const unreported = unreportedCopies(before.facts, earlier);
     const alone = undoneAlone(unit, target.digest, before, earlier, run);
     if (alone !== null) {
       const ended = { unit, target, attempt, grade: "transition", after: before, outcome: alone, run } as const;
       const marker = OUTCOMES[alone.outcome].open ? null : markerOf(ended);
-      return { outcome: alone, marker, look: look.look, drift: [driftReport(before, run, { dryRun: false })] };
+      return {
+        outcome: alone,
+        marker,
+        look: look.look,
+        saved: unreported,
+        drift: [driftReport(before, run, { dryRun: false })],
+      };
     }
     const policy = { unit, digest: target.digest, earlier };
     const visited = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
@@ -164,6 +172,11 @@ export class Visits {
         );
     const { outcome, after, waysBack, isSilent } = await settledVisit(before, fought, unit, othersFollow, run);
     const [wayBack = null] = waysBack;
+    // A node whose answer was lost may have been read again since.
+    const saved = [
+      ...unreported,
+      ...(visited.saved ?? (after === null || !visited.acted ? [] : copiesOfRun(after.facts, run.runId))),
+    ];
     this.#looks.delete(target.node);
     run.progress.event({ kind: "finished", node: target.node, outcome: outcome.outcome });
     const first = driftReport(before, run, { dryRun: false, stage: "before" });
@@ -171,7 +184,7 @@ export class Visits {
     if (after === null) {
       const holdsOthers = attempt.othersFollow && OUTCOMES[outcome.outcome].open;
       const end = holdsOthers ? withoutEnd(outcome, attempt.marker, before, { unit, target, run }) : null;
-      return { outcome, marker: null, look: look.look, drift: [first], ...end };
+      return { outcome, marker: null, look: look.look, saved, drift: [first], ...end };
     }
     const last = this.#whole(after);
     if (!isSilent) this.#keep(target.node, last, run);
@@ -186,6 +199,7 @@ export class Visits {
       marker,
       look: newReport(last.observed, run.secrets),
       wayBack,
+      saved,
       drift: [first, second],
       isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.record)),
     };

@@ -4,6 +4,7 @@ import type { UpgradeEffect } from "../upgrade-effect.ts";
 import type { NodeAuthority, NodeFence, RunRecord } from "./node-facts.ts";
 import type { NodeQuestions, UnitName } from "./node-question.ts";
 import type { OwnedChange } from "./owned-resource.ts";
+import type { Overwrite } from "./saved-copy.ts";
 import type { StepText } from "./step.ts";
 
 /**
@@ -27,6 +28,8 @@ export type NodeEffect =
   | { readonly do: "change-packages"; readonly changes: readonly PackageChange[]; readonly reverts: boolean }
   | {
       readonly do: "write-file";
+      /** The new content has all lines of the old one. */
+      readonly onlyAdds?: true;
       readonly path: string;
       readonly content: FileContent;
       readonly mode: string;
@@ -156,6 +159,8 @@ export interface ChangeRequest {
     readonly authority?: NodeAuthority;
   };
   readonly steps: readonly Step[];
+  /** The files that are checked for manual edits before the first step; left out: those that the steps overwrite. */
+  readonly overwrites?: readonly Overwrite[];
   /** What becomes of the record of what is rollcall's; left out: it stays as it is. */
   readonly owned?: OwnedChange;
   /** Secrets of the node are known to its steps: what they print is recorded nowhere on it. */

@@ -1,6 +1,7 @@
 import type { MachineSurvey } from "./machine-survey.ts";
 import type { OwnedFact } from "./owned-resource.ts";
 import type { ProbeAnswers } from "./probe.ts";
+import type { SavedCopy } from "./saved-copy.ts";
 import type { Terminals } from "./terminals.ts";
 import type { UndoRecord } from "./undone.ts";
 
@@ -208,6 +209,7 @@ export interface RunRecord {
   /** False: it was cut off or is still at work (see `busy`). */
   readonly ended: boolean;
   readonly steps: readonly StepResult[];
+  readonly saved?: readonly SavedCopy[];
 }
 
 /** What became of one step on the node. */

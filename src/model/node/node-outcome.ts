@@ -1,3 +1,5 @@
+import type { SavedCopy } from "./saved-copy.ts";
+
 /**
  * What became of one node in one run: values, never exceptions. The codes are stable and closed. `observed`: it answered.
  * `open`: no run knows what became of the steps that it was sent.
@@ -66,4 +68,6 @@ export interface NodeOutcome {
   readonly outcome: OutcomeCode;
   /** One line: what happened and what to do next. Empty when there is nothing to add. */
   readonly message: string;
+  /** What was copied on the node before it was overwritten. Only results have this, never observed state. */
+  readonly saved?: readonly SavedCopy[];
 }

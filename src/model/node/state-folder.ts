@@ -13,6 +13,8 @@
  *     uploads/<sha256>  large files on their way to their place (upload.ts)
  *     owned             what rollcall created here, a resource a line (owned-record.ts)
  *     owned.unreadable  earlier contents of `owned` that had corrupt lines
+ *     written           checksums of the files that rollcall wrote (functions/written-files.sh)
+ *     saved/<run>/      copies of manual edits that a run overwrote, under their own paths
  *     undo/<unit>/      how the last visit for a unit is taken back (undo/undo-folder.ts)
  *     pending/<unit>    restarts and reloads that are due (pending-record.ts)
  */

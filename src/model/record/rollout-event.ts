@@ -65,7 +65,15 @@ const ENDS = [
   z.strictObject({ event: z.literal("node-succeeded"), node: name, grade: z.enum(GRADES) }),
   z.strictObject({ event: z.literal("node-failed"), node: name, outcome: z.enum(outcomes), message: words }),
 ] as const;
-export const nodeEndSchema = z.discriminatedUnion("event", ENDS);
+
+/**
+ * A look found that other things are changed on the node than the look before it did: all that is not as this rollout applied it.
+ * None: it is as applied again. For people; nothing is decided by it.
+ */
+const DRIFT_FOUND = z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count });
+
+/** What a visit adds to the log. */
+export const nodeEndSchema = z.discriminatedUnion("event", [...ENDS, DRIFT_FOUND]);
 
 /** Every kind of event, without what all share. */
 const BODIES = [
@@ -104,11 +112,7 @@ const BODIES = [
       .nullable(),
   }),
   ...ENDS,
-  /**
-   * A look found that other things are changed on the node than the look before it did: all that is not as this rollout applied it.
-   * None: it is as applied again. For people; nothing is decided by it.
-   */
-  z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count }),
+  DRIFT_FOUND,
   /** Every target is applied: what `revert` goes back to. */
   z.strictObject({ event: z.literal("completed") }),
   /** An operator opened a stage for the results with this digest, and for the nodes that release the unit. */

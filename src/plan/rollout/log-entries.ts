@@ -1,4 +1,5 @@
 import { some } from "../../kit/text.ts";
+import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
 import type { RolloutEvent } from "../../model/record/rollout-event.ts";
 import { SECRET_CHANGE } from "../../record/recorded-items.ts";
 import { isKept } from "../../units/kinds.ts";
@@ -98,6 +99,7 @@ function reviewWords({
 }
 
 function foundWords(items: readonly string[], more: number): string {
+  if (items[0]?.startsWith(COPIES_PREFIX)) return items.join("");
   const names = [...items, ...(more === 0 ? [] : [`${more} more`])].join(", ");
   if (names === "") return "as applied again";
   return names.startsWith(SECRET_CHANGE) ? names : `found changed on the node: ${names}`;

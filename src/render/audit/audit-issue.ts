@@ -7,6 +7,7 @@ import { awayNodes, silentWords } from "../board/board-view.ts";
 import { cut } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { shownMoment } from "../text/moment.ts";
+import { reasonList } from "../text/reason-list.ts";
 import { type AuditView, nextCommands } from "./audit.ts";
 
 /** The first line of the audit's one issue (DESIGN §6). */
@@ -161,8 +162,8 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
 
   function finding({ node, unit, item }: Finding): string {
     const { action_to_apply: action, discovered_at: since } = item;
-    const codes = action.params?.reasons;
-    const reasons = Array.isArray(codes) ? ` (${text(codes.join(", "))})` : "";
+    const codes = reasonList(item);
+    const reasons = codes.length > 0 ? ` (${text(codes.join(", "))})` : "";
     const seen = since === undefined ? "" : `, since ${shownMoment(since)}`;
     return `${markdownCode(node)} ${markdownCode(unit)} ${markdownCode(cut(itemName(item), detail.characters))}: ${action.verb}${reasons}${seen}`;
   }

@@ -3,6 +3,7 @@ import { itemName } from "../../model/node/resource-name.ts";
 import { firstSeen } from "../../plan/status/item-words.ts";
 import { unitOfItem } from "../../record/recorded-items.ts";
 import { nodeNames } from "../text/node-names.ts";
+import { reasonList } from "../text/reason-list.ts";
 import { type Html, html, NOTHING } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { number, when } from "./words.ts";
@@ -13,8 +14,7 @@ const MOST_ROWS = 60;
 export function differences({ nodes, asideReason }: PageView): Html {
   const items = nodes.flatMap(({ node, items: own }) =>
     own.map((item) => {
-      const reasons = item.action_to_apply.params?.reasons;
-      const why = Array.isArray(reasons) ? reasons.join(", ") : "";
+      const why = reasonList(item).join(", ");
       const unit = unitOfItem(item);
       const aside = asideReason({ node, unit, item });
       const verb = aside === null ? item.action_to_apply.verb : `nothing (${aside})`;

@@ -11,6 +11,7 @@ import { columns } from "../text/columns.ts";
 import { contentLines } from "../text/content-diff.ts";
 import { blockLines, type NodeBlock } from "../text/node-blocks.ts";
 import { visible } from "../text/printable.ts";
+import { reasonList } from "../text/reason-list.ts";
 import { asideLines } from "./set-aside.ts";
 
 export interface FleetResult {
@@ -135,8 +136,8 @@ function verb(item: DriftItem): string {
 }
 
 function reasons(item: DriftItem): string {
-  const { reasons: codes, reason } = item.action_to_apply.params;
-  const all = Array.isArray(codes) ? codes.join(", ") : "";
+  const { reason } = item.action_to_apply.params;
+  const all = reasonList(item).join(", ");
   return typeof reason === "string" ? `${all}: ${reason}` : all;
 }
 

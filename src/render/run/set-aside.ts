@@ -6,6 +6,7 @@ import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
 import { contentLines } from "../text/content-diff.ts";
 import { visible } from "../text/printable.ts";
+import { reasonList } from "../text/reason-list.ts";
 
 /** What differs and is no drift, each with why (DESIGN §3.3), and with its content where that was compared. */
 export function asideLines(
@@ -30,8 +31,7 @@ export function asideLines(
 
 export function findingCells({ node, unit, item }: Finding): string[] {
   const { action_to_apply: action, resource, discovered_at: since } = item;
-  const codes = action.params?.reasons;
-  const reasons = Array.isArray(codes) ? codes.join(", ") : "";
+  const reasons = reasonList(item).join(", ");
   return [
     node,
     unit,

@@ -2,6 +2,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { textContent } from "../../model/text-content.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
+import { COPY_FUNCTIONS } from "../../shell/functions/saved-copies.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { defineOperation, restoreDirectory, restoreFile } from "../../shell/operations/contract.ts";
 import { words } from "../../shell/text.ts";
@@ -13,7 +14,7 @@ import { foldersAbove } from "../paths/unsafe-path.ts";
 import script from "./download.sh";
 import probeScript from "./unpacked.sh";
 
-const functions = [FILE_FUNCTIONS, asOwner, script];
+const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, script];
 
 interface Remote {
   readonly url: string;
@@ -66,6 +67,7 @@ rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${words(path, owne
     writeFile(node, { do: "write-file", path, owner, group, mode, content: { ...textContent("\0"), sha256 } }),
   inverse: ({ path }) => [restoreFile(path)],
   writes: ({ path }) => [path],
+  overwrites: ({ path, sha256 }) => ({ path, sums: [sha256], saves: "foreign" }),
   runsProgram: true,
 });
 

@@ -205,12 +205,36 @@ rc_my_save_unpacked() {
     sync "$rc_my_saved/partial" && mv -- "$rc_my_saved/partial" "$rc_my_saved/files.tar"
 }
 
+# edit|unknown PATH: saves the files on its input whose content neither the old nor the new version has.
+rc_my_save_foreign() {
+  # shellcheck disable=SC2016
+  rc_my_existing - | xargs -0 -r sh -c 'find "$@" -maxdepth 0 -type f -exec sha256sum {} +' sh | awk -v old="$rc_my_record/sums" -v new="$rc_my_new_sums" '
+    BEGIN {
+      while ((getline line <old) > 0) shipped[line] = 1
+      while (new != "" && (getline line <new) > 0) shipped[line] = 1
+    }
+    !($0 in shipped)' | rc_save_listed "$1" "$2" ||
+    rc_fail write-failed "no copy of the changed files in $2 could be saved in $rc_state/saved, so none was overwritten"
+}
+
+# PATH: saves edits of the old version's files, and files of someone else that the new version overwrites.
+rc_my_save_replaced() {
+  rc_my_new_sums=$rc_my_work/record/sums
+  if [ -e "$rc_my_record/files" ]; then
+    rc_my_save_foreign edit "$1" <"$rc_my_record/files" || return 1
+    grep -vxFf "$rc_my_record/files" "$rc_my_work/files" >"$rc_my_work/added"
+  else
+    cp -- "$rc_my_work/files" "$rc_my_work/added"
+  fi
+  rc_my_save_foreign unknown "$1" <"$rc_my_work/added"
+}
+
 # PATH KEY KEPT CREATED
 rc_my_unpack() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
   rc_my_enter "$1" && rc_my_check_targets "$1" || return 1
   rc_my_check_access "$1" "$rc_my_work/directories" "$rc_my_work/files" "$rc_my_record/files" || return 1
-  rc_my_note_made && rc_my_save_unpacked "$2" "$rc_my_work/record" || return 1
+  rc_my_save_replaced "$1" && rc_my_note_made && rc_my_save_unpacked "$2" "$rc_my_work/record" || return 1
   [ -z "$4" ] || : >"$rc_my_work/record/created"
   rc_my_clear "$rc_my_record" && rc_my_make_room || return 1
   # The record comes first, so that an interrupted run shows as drift and leaves no unlisted file.
@@ -224,7 +248,10 @@ rc_my_unpack() {
 rc_my_remove_unpacked() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
   if [ -d "$1" ]; then
-    rc_my_enter "$1" && rc_my_check_access "$1" "$rc_my_record/files" && rc_my_save_unpacked "$2" '' && rc_my_clear "$rc_my_record" || return 1
+    rc_my_new_sums=''
+    rc_my_enter "$1" && rc_my_check_access "$1" "$rc_my_record/files" || return 1
+    [ ! -e "$rc_my_record/files" ] || rc_my_save_foreign edit "$1" <"$rc_my_record/files" || return 1
+    rc_my_save_unpacked "$2" '' && rc_my_clear "$rc_my_record" || return 1
     [ ! -e "$rc_my_record/created" ] || [ -z "$(echo . | rc_my_unshared)" ] || rmdir -- "../${1##*/}" 2>/dev/null
     cd / || return 1
   fi

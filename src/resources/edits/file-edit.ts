@@ -310,6 +310,7 @@ function editOperations(
       mode: narrowedMode(mode, finding),
       owner,
       group,
+      ...(edit.every(({ count }) => count === 0) ? { onlyAdds: true } : {}),
       ...(acl === undefined ? {} : { keepsAcl: true }),
       ...(validate === undefined ? {} : { validate }),
     },

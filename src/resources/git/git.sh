@@ -58,6 +58,16 @@ rc_my_fetch_commit() {
   rc_my_git cat-file -e "$2^{commit}" 2>/dev/null || rc_fail fetch-failed "$1 has no commit $2"
 }
 
+# PATH KEPT: saves the tracked files that were edited on the node.
+rc_my_save_edits() {
+  rc_my_git rev-parse -q --verify HEAD >/dev/null || return 0
+  rc_my_git update-index -q --refresh
+  # shellcheck disable=SC2016
+  rc_my_git diff-index --name-only -z HEAD -- | grep -zv '[[:cntrl:]]' | sed -z 's|^|./|' | grep -zvxF -- "${2:-/}" |
+    xargs -0 -r sh -c 'find "$@" -maxdepth 0 -type f -exec sha256sum {} +' sh | rc_save_listed edit "$1" ||
+    rc_fail write-failed "no copy of the changed files in $1 could be saved in $rc_state/saved, so none was overwritten"
+}
+
 # PATH JOURNAL REPO COMMIT KEPT SECRET_FILES
 rc_my_check_out() {
   command -v git >/dev/null || rc_fail command-failed "the node has no git; declare that package above" || return 1
@@ -70,6 +80,7 @@ rc_my_check_out() {
   rc_my_fetch_commit "$3" "$4" || return 1
   rc_my_commit=$(rc_my_git rev-parse "$4^{commit}")
   [ "$rc_my_commit" = "$4" ] || rc_fail fetch-failed "$4 is a tag; declare its commit, $rc_my_commit" || return 1
+  rc_my_save_edits "$1" "$5" || return 1
   rc_my_sparing "$5" "$4" rc_my_switch "$3" "$4"
 }
 

@@ -5,6 +5,7 @@ import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { absolutePath, account } from "../../model/scalar.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
+import { COPY_FUNCTIONS } from "../../shell/functions/saved-copies.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { words } from "../../shell/text.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
@@ -107,7 +108,7 @@ function unquoted(name: string): string {
   return name.startsWith('"') ? name.slice(1, -1).replace(/\\(["\\])/g, "$1") : name;
 }
 
-const functions = [FILE_FUNCTIONS, asOwner, secretEdits, script];
+const functions = [FILE_FUNCTIONS, COPY_FUNCTIONS, asOwner, secretEdits, script];
 const journalOf = (path: string): string => `git-${sha256Hex(path).slice(0, 16)}`;
 
 const checkOut = defineOperation<{

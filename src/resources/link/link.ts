@@ -55,6 +55,7 @@ const setLink = defineOperation<{ readonly path: string; readonly target: string
   },
   inverse: ({ path }) => [restoreFile(path)],
   writes: ({ path }) => [path],
+  overwrites: ({ path }) => ({ path, sums: [], saves: "foreign" }),
 });
 
 export const link: ResourceType<LinkRecord> = {

@@ -38,16 +38,20 @@ export function backupEffect(upgrade: UpgradeRecord, paths: readonly string[]): 
 
 /** Stages the backup for `rollout rollback`, which may come long after the upgrade. */
 export function restoreEffect(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeEffect {
-  const { parcel, configs, overwritesEdits } = upgrade;
-  const unedited = configPaths(upgrade).map((path) => ({
+  const { parcel, program, configs, overwritesEdits } = upgrade;
+  const unedited = paths.map((path) => ({
     path,
-    sha256: configs.find((one) => one.path === path)?.content.sha256 ?? null,
+    installed:
+      path === program
+        ? expectedArtifacts(upgrade)
+        : configs.flatMap((one) => (one.path === path ? { sha256: one.content.sha256 } : [])),
   }));
   return {
     do: "stage-backup",
     backup: `${parcel}/forward`,
     paths,
     optional: configs.filter(({ inheritedFrom }) => inheritedFrom !== undefined).map(({ path }) => path),
-    unedited: overwritesEdits === true ? [] : unedited,
+    unedited,
+    ...(overwritesEdits === true ? { overwritesEdits } : {}),
   };
 }

@@ -9,6 +9,8 @@ import { namesVersion, versionIn } from "./version-text.ts";
 interface ServiceSeen {
   /** It has the program or the image that the upgrade brings. */
   readonly isReplaced: boolean;
+  /** Its program is neither that one nor the one in the backup, so a rollback has not happened either. */
+  readonly isForeign?: boolean;
   readonly isRunning: boolean;
   readonly said: VersionSaid | null;
 }
@@ -24,7 +26,8 @@ export function serviceStanding(upgrade: UpgradeRecord, seen: ServiceSeen, facts
   const isConfigOnly = upgrade.artifacts.length === 0;
   if (upgrade.direction === "back") {
     const isUpgraded =
-      (isReplaced && !isConfigOnly) || written.some(({ inheritedFrom }) => inheritedFrom === undefined);
+      ((isReplaced || seen.isForeign === true) && !isConfigOnly) ||
+      written.some(({ inheritedFrom }) => inheritedFrom === undefined);
     return of(null, isUpgraded ? ["upgraded"] : []);
   }
   const isInstalled = isConfigOnly || isReplaced;

@@ -12,7 +12,7 @@ export const UPGRADE_DOCS: ResourceDocs = {
         to: "the declared version",
         program: "the file or the container that is replaced",
         service: "what is stopped and started for it",
-        reason: "of a container: what should be known before it is replaced",
+        reason: "what should be known before it is replaced, such as a package that owns the program",
       },
     },
     {

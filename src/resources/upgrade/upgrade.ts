@@ -58,7 +58,8 @@ function standingOf(record: UpgradeRecord, facts: NodeFacts): Standing {
 
 function compare(record: UpgradeRecord, facts: NodeFacts): Finding | null {
   const { obstacle, differs, version, notes = [] } = standingOf(record, facts);
-  if (obstacle !== null) return { ...unsatisfiable(obstacle), params: { version } };
+  const reason = notes.length === 0 ? {} : { reason: notes.join("; ") };
+  if (obstacle !== null) return { ...unsatisfiable(obstacle), params: { version, ...reason } };
   if (differs.length === 0)
     return record.direction === "forward" && isServiceUnhealthy(record, facts) ? unsatisfiable("unhealthy") : null;
   if (differs.every((reason) => reason === UNSEEN))
@@ -67,7 +68,7 @@ function compare(record: UpgradeRecord, facts: NodeFacts): Finding | null {
   const [service = ""] = runtimeOf(record.runtime).claims(record);
   const params = {
     ...{ from: version, to, program: record.program, service: service.slice(service.indexOf(":") + 1) },
-    ...(notes.length === 0 ? {} : { reason: notes.join("; ") }),
+    ...reason,
   };
   return { verb: "upgrade", severity: "drift", reasons: differs, params };
 }

@@ -60,8 +60,8 @@ rc_up_fetch() {
 
 rc_up_check() {
   rc_up_at "$1"
-  if rc_up_said=$(dpkg-query -S "$rc_up_real" 2>/dev/null); then
-    rc_fail package-owned "$rc_up_real belongs to the package ${rc_up_said%%:*}, whose next version would replace it again"
+  if rc_up_said=$(rc_package_of "$rc_up_real"); then
+    rc_fail package-owned "$rc_up_real belongs to the package $rc_up_said, whose next version would replace it again"
     return 1
   fi
   rc_up_machine

@@ -100,10 +100,21 @@ rc_up_drop() {
   rm -f -- "$rc_up_new" "$rc_up_new.part" "$rc_up_gone"
 }
 
+# PATH MANIFEST_LINE SHA256...: whether the file is as in the backup, or has one of these checksums.
 rc_up_unedited() {
   rc_up_recorded "$2" && [ -e "$1" ] || return 0
   rc_up_wanted=$rc_up_said
-  rc_up_sum "$1" && { [ "$rc_up_said" = "$rc_up_wanted" ] || [ "$rc_up_said" = "$3" ]; } || rc_up_edited="$rc_up_edited $1"
+  rc_up_sum "$1" || return 1
+  shift 2
+  case " $rc_up_wanted $* " in *" $rc_up_said "*) return 0 ;; esac
+  return 1
+}
+
+rc_up_note_edited() {
+  rc_up_at "$1"
+  rc_up_edited="$rc_up_edited $1"
+  rc_up_said=$(rc_package_of "$rc_up_real") || return 0
+  rc_up_edited="$rc_up_edited (of the package $rc_up_said)"
 }
 
 rc_up_kind() {

@@ -1,5 +1,6 @@
 import dependentUnits from "./dependent-units.sh";
 import { FOLDER_FUNCTIONS } from "./folders.ts";
+import packageOf from "./package-of.sh";
 import programFunctionsScript from "./program-functions.sh";
 import unpackBinary from "./unpack-binary.sh";
 import upgradeFunctionsScript from "./upgrade-functions.sh";
@@ -15,6 +16,7 @@ import upgradeFunctionsScript from "./upgrade-functions.sh";
  */
 export const UPGRADE_FUNCTIONS = `${FOLDER_FUNCTIONS}
 ${dependentUnits}
+${packageOf}
 ${upgradeFunctionsScript}`;
 
 /** Fetching, and what can be told of a program before the service stops for it. */

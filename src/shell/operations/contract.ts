@@ -1,5 +1,6 @@
 import type { NodeEffect, UndoEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { Overwrite } from "../../model/node/saved-copy.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 
 /**
@@ -41,6 +42,8 @@ export interface Operation<Input> {
   readonly inverse: (input: Input, facts: NodeFacts) => Inverse;
   /** The files that it replaces or removes. systemd, sshd and firewalls are reloaded when theirs are among them. */
   readonly writes?: (input: Input) => readonly string[];
+  /** The file whose content it replaces or removes, so that a manual edit is saved first. */
+  readonly overwrites?: (input: Input) => Overwrite;
   /** It starts a program that the step's timeout applies to. */
   readonly runsProgram?: true;
   /** Services are watched for `health_wait` afterwards. */

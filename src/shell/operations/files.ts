@@ -30,6 +30,11 @@ export const FILE_OPERATIONS = {
       simulatedCommands.validate(node, effect.validate) ?? simulatedFiles.writeFile(node, effect),
     inverse: ({ path }) => [restoreFile(path)],
     writes: ({ path }) => [path],
+    overwrites: ({ path, content, onlyNew, onlyAdds }) => ({
+      path,
+      sums: [content.sha256],
+      saves: onlyNew || onlyAdds ? "preserved" : "foreign",
+    }),
   },
   "make-directory": {
     shell: makeDirectory,
@@ -43,6 +48,8 @@ export const FILE_OPERATIONS = {
     simulate: (node, { path }) => simulatedFiles.removeFile(node, path),
     inverse: ({ path }) => [restoreFile(path)],
     writes: ({ path }) => [path],
+    // A file that rollcall never wrote may be declared absent to destroy it, such as a leaked key.
+    overwrites: ({ path }) => ({ path, sums: [], saves: "edited" }),
   },
   "remove-directory": {
     shell: removeDirectory,

@@ -1,5 +1,7 @@
-import type { NodeEffect } from "../../model/node/node-effect.ts";
+import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { Overwrite } from "../../model/node/saved-copy.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 import { contentFunctions } from "../functions/write-file.ts";
 import { ACCESS_CONFIG_OPERATIONS } from "./access-config.ts";
@@ -55,6 +57,13 @@ export function inverse(effect: NodeEffect, facts: NodeFacts): Inverse {
 
 export function writtenPaths(effect: NodeEffect): readonly string[] {
   return operationOf(effect).writes?.(inputOf(effect)) ?? [];
+}
+
+/** The files whose content these steps replace or remove, apart from rollcall's own state. */
+export function overwritesOf(steps: readonly Step[]): readonly Overwrite[] {
+  return steps
+    .flatMap(({ effects }) => effects.flatMap((effect) => operationOf(effect).overwrites?.(inputOf(effect)) ?? []))
+    .filter(({ path }) => !path.startsWith(`${STATE_FOLDER}/`));
 }
 
 export function runsProgram(effect: NodeEffect): boolean {

@@ -2,6 +2,7 @@ import * as simulatedContainers from "../../simulation/upgrades/containers.ts";
 import * as simulatedBinaries from "../../simulation/upgrades/programs.ts";
 import { DEFINITION_FUNCTIONS } from "../functions/container-definition.ts";
 import { CONTAINER_FUNCTIONS, REPLACE_FUNCTIONS } from "../functions/containers.ts";
+import { COPY_FUNCTIONS } from "../functions/saved-copies.ts";
 import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { PROGRAM_FUNCTIONS, UPGRADE_FUNCTIONS } from "../functions/upgrades.ts";
 import {
@@ -49,6 +50,7 @@ export const UPGRADE_OPERATIONS = {
     shell: fetchProgram,
     functions: [UPGRADE_FUNCTIONS, PROGRAM_FUNCTIONS],
     simulate: simulatedBinaries.fetchProgram,
+    overwrites: ({ path, artifacts }) => ({ path, sums: artifacts.map(({ sha256 }) => sha256), saves: "edited" }),
     inverse: undeclaredRollback,
     runsProgram: true,
   },
@@ -56,11 +58,13 @@ export const UPGRADE_OPERATIONS = {
     shell: stageFile,
     functions: [UPGRADE_FUNCTIONS],
     simulate: simulatedBinaries.stageFile,
+    // The upgrade's backup has the content that was there first.
+    overwrites: ({ path, content }) => ({ path, sums: [content.sha256], saves: "edited" }),
     inverse: undeclaredRollback,
   },
   "stage-backup": {
     shell: stageBackup,
-    functions: [UPGRADE_FUNCTIONS],
+    functions: [UPGRADE_FUNCTIONS, COPY_FUNCTIONS],
     simulate: simulatedBinaries.stageBackup,
     inverse: undeclaredRollback,
   },

@@ -120,10 +120,22 @@ export const stageBackup: EffectBlock<"stage-backup"> = ({
   paths,
   optional,
   unedited = [],
-}) => `${fromBackup(backup, paths, optional)}
+  overwritesEdits,
+}) => {
+  const checks = unedited.map(({ path, installed }) => {
+    const sums = installed.map((one) =>
+      one.member === undefined ? one.sha256 : `"$(cat "$rc_state/${unpackedSumFile(one)}" 2>/dev/null)"`,
+    );
+    const otherwise = overwritesEdits
+      ? `rc_save_copy edit ${quote(path)} || return 1`
+      : `rc_up_note_edited ${quote(path)}`;
+    return `rc_up_unedited ${[quote(path), quote(lineOf(path)), ...sums].join(" ")} || ${otherwise}`;
+  });
+  return `${fromBackup(backup, paths, optional)}
 rc_up_edited=''
-${unedited.map(({ path, sha256 }) => `rc_up_unedited ${quote(path)} ${quote(lineOf(path))} ${sha256 ?? "-"}`).join("\n")}
+${checks.join("\n")}
 [ -z "$rc_up_edited" ] || rc_fail edited-since "changed after the upgrade:$rc_up_edited; nothing was replaced; rollout force overwrites them"`;
+};
 
 export const placeStaged: EffectBlock<"place-staged"> = ({ paths }) =>
   [...paths.map((path) => `rc_up_place ${quote(path)} || { rc_fail write-failed; return 1; }`), "true"].join("\n");

@@ -33,15 +33,18 @@ export function stageFile(node: MemoryNode, { path, content }: OperationOf<"stag
 
 export function stageBackup(
   node: MemoryNode,
-  { backup, paths, unedited = [] }: OperationOf<"stage-backup">,
+  { backup, paths, unedited = [], overwritesEdits }: OperationOf<"stage-backup">,
 ): OperationResult {
   const kept = node.backups.get(backup);
   if (kept === undefined) return { code: "backup-missing", detail: `there is no backup ${backup}` };
   const sumOf = (entry: Entry | undefined): string | null => (entry?.type === "file" ? entry.content.sha256 : null);
   const edited = unedited.filter(
-    ({ path, sha256 }) => ![null, sha256, sumOf(kept.files.get(path))].includes(sumOf(node.files.get(path))),
+    ({ path, installed }) =>
+      ![null, ...installed.map(({ sha256 }) => sha256), sumOf(kept.files.get(path))].includes(
+        sumOf(node.files.get(path)),
+      ),
   );
-  if (edited.length > 0)
+  if (edited.length > 0 && !overwritesEdits)
     return { code: "edited-since", detail: `changed after the upgrade: ${edited.map(({ path }) => path).join(" ")}` };
   for (const path of paths) node.staged.set(path, kept.files.get(path) ?? null);
   return null;

@@ -11,6 +11,7 @@ beforeAll(async () => {
   fleet = await ParcelFleet.start("upgrade-safety", 1);
   await bringService(fleet, {
     "2.0.0": program("2.0.0"),
+    "2.1.0": program("2.1.0"),
     "3.0.0": program("3.0.0", "sleep 999;"),
     "4.0.0": program("4.0.0"),
   });
@@ -66,6 +67,27 @@ it("keeps an edited config until the rollback is forced", async () => {
   await fleet.run("rollout", "force", "parcel:2.0.0", "--reason", "saved");
   await fleet.run("reconcile");
   expect(await state()).toBe("1.0.0 hello active active inactive");
+});
+
+it("keeps a program that a package replaced after the upgrade until the rollback is forced", async () => {
+  await upgrade("2.1.0");
+  await ask(`mkdir -p /tmp/deb/DEBIAN /tmp/deb/usr/local/bin; cd /tmp; install /srv/releases/4.0.0 deb/usr/local/bin/api
+printf 'Package: other-api\\nVersion: 1\\nArchitecture: all\\nMaintainer: t\\nDescription: t\\n' >deb/DEBIAN/control
+dpkg-deb -b deb other.deb && dpkg -i other.deb && systemctl restart api`);
+  expect(await fleet.run("audit")).toMatchObject({ code: 1, text: expect.stringContaining("runs 4.0.0") });
+  await fleet.run("rollout", "rollback", "parcel:2.1.0");
+  expect((await fleet.run("plan", "--live")).text).toContain("belongs to the package other-api");
+  expect((await fleet.run("reconcile")).text.replace(/\s+/g, " ")).toContain(
+    "edited-since: changed after the upgrade: /usr/local/bin/api (of the package other-api)",
+  );
+  expect(await ask("cmp /usr/local/bin/api /srv/releases/4.0.0 && echo same")).toBe("same");
+  await fleet.run("rollout", "force", "parcel:2.1.0", "--reason", "not wanted");
+  const [copy] = /\/var\/lib\/rollcall\/saved\/\S+\/api\b/.exec((await fleet.run("reconcile")).text) ?? [];
+  expect(await ask(`cmp ${copy} /srv/releases/4.0.0 && echo same`)).toBe("same");
+  expect(await state()).toBe("1.0.0 hello active active inactive");
+  await ask(
+    "cp -a /usr/local/bin/api /tmp/api; dpkg -P other-api; mkdir -p /usr/local/bin; mv /tmp/api /usr/local/bin; systemctl restart api",
+  );
 });
 
 it("rolls back a version that runs without opening its port", async () => {

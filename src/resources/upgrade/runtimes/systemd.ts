@@ -8,6 +8,7 @@ import { unpackedSumFile } from "../../../model/upgrade-effect.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import { isArchive } from "../artifact.ts";
 import { backupEffect, backupOf, configPaths, expectedArtifacts, restoreEffect, unwatchedPath } from "../kept-files.ts";
+import { backupManifest, checksumBefore, packageNotes, packageQuery } from "../program-origin.ts";
 import { versionCheck, versionSaid } from "../running-version.ts";
 import { serviceStanding } from "../service-standing.ts";
 import { GLANCE_MS, type RuntimeSettings, type UpgradeRecord } from "../upgrade-record.ts";
@@ -40,6 +41,8 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
       })),
       { path: unwatchedPath(upgrade), hash: false, entries: false },
     ],
+    texts: [backupManifest(upgrade)],
+    probes: [packageQuery(upgrade)],
     units: [unitOf(upgrade)],
     checks: [versionCheck(upgrade, unitOf(upgrade).name)],
   }),
@@ -132,7 +135,10 @@ function standing(upgrade: UpgradeRecord, facts: NodeFacts): Standing {
   const isReplaced =
     expectedArtifacts(upgrade).some(({ sha256 }) => sha256 === sum) ||
     unpackedSums(upgrade).some((path) => facts.paths.get(path)?.found?.sha256 === sha256Hex(`${sum}\n`));
-  return serviceStanding(upgrade, { isReplaced, isRunning: RUNNING.has(unit.activeState), said }, facts);
+  const isForeign = !isReplaced && (checksumBefore(upgrade, facts) ?? sum) !== sum;
+  const seen = { isReplaced, isForeign, isRunning: RUNNING.has(unit.activeState), said };
+  const notes = isReplaced || upgrade.artifacts.length === 0 ? [] : packageNotes(upgrade, facts);
+  return { ...serviceStanding(upgrade, seen, facts), ...(notes.length === 0 ? {} : { notes }) };
 }
 
 const ADDRESS = /^https?:\/\/([^/?#\s'"\\]+)([^?#\s'"\\]*)[^\s'"\\]*$/;

@@ -1,0 +1,14 @@
+import type { RecordedItem } from "../../record/recorded-items.ts";
+
+const OTHER_PROGRAM: ReadonlySet<string> = new Set(["program", "version", "other-version"]);
+
+/** The reasons of a difference. Where a service has another program than its upgrade declares, the version follows. */
+export function reasonList({
+  resource,
+  action_to_apply,
+}: Pick<RecordedItem, "resource" | "action_to_apply">): readonly string[] {
+  const { reasons, from, version = from } = action_to_apply.params ?? {};
+  const codes = Array.isArray(reasons) ? reasons.map(String) : [];
+  const isOther = resource.type === "upgrade" && codes.some((code) => OTHER_PROGRAM.has(code));
+  return isOther && typeof version === "string" ? [...codes, `runs ${version}`] : codes;
+}

@@ -1,0 +1,42 @@
+import { parseJson } from "../../kit/parse-json.ts";
+import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ProbeQuery } from "../../model/node/probe.ts";
+import { answerTo } from "../../model/node/probe.ts";
+import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import packageOf from "../../shell/functions/package-of.sh";
+import { defineProbe } from "../../simulation/assumptions.ts";
+import type { UpgradeRecord } from "./upgrade-record.ts";
+
+const OWNING_PACKAGE = defineProbe({
+  name: "owningpackage",
+  script: `${packageOf}
+for rc_key; do
+  if rc_name=$(rc_package_of "$(readlink -f -- "$rc_key")"); then rc_answer "$rc_key" "$rc_name"; fi
+done`,
+  simulate: () => [],
+});
+
+export function packageQuery({ program }: UpgradeRecord): ProbeQuery {
+  return { probe: OWNING_PACKAGE, key: program };
+}
+
+/** One line if a package owns the program, because an upgrade refuses to replace such a file. */
+export function packageNotes(upgrade: UpgradeRecord, facts: NodeFacts): readonly string[] {
+  return answerTo(packageQuery(upgrade), facts)
+    .filter((name) => /^[\w.+-]{1,100}$/.test(name))
+    .slice(0, 1)
+    .map((name) => `${upgrade.program} belongs to the package ${name}`);
+}
+
+export function backupManifest({ parcel }: UpgradeRecord): string {
+  return `${STATE_FOLDER}/upgrade-backup/${parcel}/forward/manifest.json`;
+}
+
+/** The checksum that the program had before the upgrade; null if the node has no backup. */
+export function checksumBefore(upgrade: UpgradeRecord, facts: NodeFacts): string | null {
+  const bytes = facts.texts.get(backupManifest(upgrade));
+  const manifest = bytes ? parseJson(new TextDecoder().decode(bytes)) : null;
+  const sum: unknown =
+    typeof manifest === "object" && manifest !== null ? Reflect.get(manifest, upgrade.program) : null;
+  return typeof sum === "string" ? sum : null;
+}
