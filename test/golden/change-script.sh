@@ -287,6 +287,7 @@ rc_own_before() { :; }
 rc_own_after() { :; }
 rc_prepare_undo() { :; }
 rc_settle_undo() { return 1; }
+rc_save_overwritten() { :; }
 rc_effect_0_0() {
 rc_timed /bin/sh -c "$rc_my_reader" 5<<'RC_3d65daa0b670f366'
 echo it's
@@ -305,7 +306,8 @@ trap : HUP PIPE
 rc_begin_run
 rc_prune 12 4
 rc_sweep
-if rc_prepare_undo; then
+rc_detail=''
+if rc_save_overwritten && rc_prepare_undo; then
 rc_own_before
 rc_step 0 0 yes 0
 rc_step 1 1 yes 1 0
@@ -316,10 +318,10 @@ fi
 else :
 rc_record 'start 0'
 rc_record 'end 0 failed 1 write-failed'
-rc_record 'log the rollback could not be written to the node'
+rc_record "log ${rc_detail:-the rollback could not be written to the node}"
 rc_record 'start 1'
 rc_record 'end 1 failed 1 write-failed'
-rc_record 'log the rollback could not be written to the node'
+rc_record "log ${rc_detail:-the rollback could not be written to the node}"
 fi
 rc_record ended
 printf '' >"$rc_log"
