@@ -180,7 +180,7 @@ function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefo
   const { params, verb } = finding;
   if (typeof params.login === "string") return params.login;
   if (release !== undefined) return releasedWhy(finding);
-  if (resource.record.type === "upgrade" && typeof params.reason === "string") return params.reason;
+  if (resourceType(resource.record.type).appliesOnce && typeof params.reason === "string") return params.reason;
   if (verb === "noop") return "cannot be applied as declared";
   const because = Array.isArray(params.because) ? params.because.map(String).join(", ") : "";
   if (because !== "" && isOnlyRestart(finding)) return `because of ${because}`;

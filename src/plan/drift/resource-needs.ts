@@ -57,11 +57,13 @@ function isTaken({ kind, name, by }: Need, removed: Declared, facts: NodeFacts):
   const inside = path === null ? null : pathInside(path, name);
   if (path === null || inside === null || resourceType(record.type).editsPath) return false;
   // A file may be removed so that a command or an edit creates it again.
-  if (facts.paths.get(path)?.found?.type !== "directory") return inside === "" && isLinkTo(name, by);
+  if (facts.paths.get(path)?.found?.type !== "directory") return inside === "" && pointsTo(name, by);
   // An archive removes only its own files, and spares those that are needed.
   return resourceType(record.type).sparesNeeded?.(record) !== true;
 }
 
-function isLinkTo(path: string, resource: Declared): boolean {
-  return "target" in resource.record && declaredPath(resource) !== path;
+/** Whether the path is the target of a link or the shell of an account. */
+function pointsTo(path: string, resource: Declared): boolean {
+  const { record } = resource;
+  return "target" in record ? declaredPath(resource) !== path : Reflect.get(record, "shell") === path;
 }

@@ -1,4 +1,5 @@
 import type { RecordedItem } from "../../record/recorded-items.ts";
+import { resourceType } from "../../resources/index.ts";
 
 const OTHER_PROGRAM: ReadonlySet<string> = new Set(["program", "version", "other-version"]);
 
@@ -9,6 +10,6 @@ export function reasonList({
 }: Pick<RecordedItem, "resource" | "action_to_apply">): readonly string[] {
   const { reasons, from, version = from } = action_to_apply.params ?? {};
   const codes = Array.isArray(reasons) ? reasons.map(String) : [];
-  const isOther = resource.type === "upgrade" && codes.some((code) => OTHER_PROGRAM.has(code));
+  const isOther = resourceType(resource.type).appliesOnce && codes.some((code) => OTHER_PROGRAM.has(code));
   return isOther && typeof version === "string" ? [...codes, `runs ${version}`] : codes;
 }

@@ -42,3 +42,12 @@ it.each([
 ])("with %j, an account that is declared absent stays: %s", async (other, stays) => {
   expect((await applied({ type: "user", name: "app", state: "absent" }, other)).users.has("app")).toBe(stays);
 });
+
+it.each([
+  [{ type: "link", path: "/usr/lib/current", target: "x/kept/data" }, true],
+  [{ type: "user", name: "shop", shell: "/usr/lib/x/kept/data" }, true],
+  [UNRELATED, false],
+])("with %j, a file that is declared absent stays: %s", async (other, stays) => {
+  const node = await applied({ type: "file", path: "/usr/lib/x/kept/data", state: "absent" }, other);
+  expect(node.files.get("/usr/lib/x/kept/data") !== undefined).toBe(stays);
+});
