@@ -5,7 +5,9 @@ import { fileURLToPath } from "node:url";
 import type { Board } from "../../../src/model/document/board.ts";
 import type { Fleet } from "../../fleet/fleet.ts";
 
-export const RELEASES = ["6bb5089", "c8a4ab4a"] as const;
+/** The releases that ran the scenario of `write-fixture.ts`. `../format-2/` has that of the next one. */
+export const EARLY_RELEASES = ["6bb5089", "c8a4ab4a"] as const;
+const RELEASES = [...EARLY_RELEASES, "be11443d"] as const;
 export type Release = (typeof RELEASES)[number];
 
 export const SECRETS = { APP_KEY: "a-value-for-tests" };

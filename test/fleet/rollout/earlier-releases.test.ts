@@ -2,12 +2,12 @@ import { readFileSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   cellsOf,
+  EARLY_RELEASES,
   type FixedAddresses,
   fixturePath,
   forwardTo,
   printedBy,
   printedFields,
-  RELEASES,
   SECRETS,
 } from "../../compatibility/releases/fixture.ts";
 import { FleetRepository } from "../command-line.ts";
@@ -15,7 +15,7 @@ import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { compareSnapshots, snapshot } from "../snapshot.ts";
 
-describe.each(RELEASES)("a fleet that %s ran", (release) => {
+describe.each(EARLY_RELEASES)("a fleet that %s ran", (release) => {
   const printed = printedBy(release);
   let fleet: Fleet;
   let forwarded: FixedAddresses;

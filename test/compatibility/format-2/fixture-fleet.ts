@@ -1,0 +1,98 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { FleetRepository } from "../../fleet/command-line.ts";
+import { type Fleet, startFleet } from "../../fleet/fleet.ts";
+import { type FixedAddresses, fixturePath, forwardTo, SECRETS } from "../releases/fixture.ts";
+
+export const RELEASE = "be11443d";
+
+/** Three real nodes at the fixture's addresses, and a repository with a new signing key. n1 is staging. */
+export class FixtureFleet {
+  readonly nodes: Fleet["nodes"];
+  readonly repository: FleetRepository;
+  readonly forwarded: FixedAddresses;
+  readonly scratch = mkdtempSync(join(tmpdir(), "rollcall-format-2-"));
+  readonly environment: Record<string, string> = {
+    ...SECRETS,
+    GITHUB_ACTOR: "operator",
+    ROLLCALL_AGE_KEY_FILE: fixturePath(RELEASE, "age-key.txt"),
+    ROLLCALL_SIGNING_KEY_FILE: join(this.scratch, "signer"),
+  };
+  readonly #fleet: Fleet;
+
+  private constructor(fleet: Fleet, forwarded: FixedAddresses) {
+    this.#fleet = fleet;
+    this.nodes = fleet.nodes;
+    this.forwarded = forwarded;
+    this.repository = new FleetRepository(fleet, this.environment);
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", join(this.scratch, "signer")]);
+  }
+
+  static async start(): Promise<FixtureFleet> {
+    const fleet = await startFleet({ id: "format-2", nodes: 3, extraPackages: ["git", "cron", "unzip", "zip"] });
+    return new FixtureFleet(fleet, await forwardTo(fleet, RELEASE));
+  }
+
+  get keyFile(): string {
+    return this.#fleet.keyFile;
+  }
+
+  /** The lines of `roster/allowed_signers` that let this key sign parcels and observed state. */
+  get signerLines(): string {
+    const key = readFileSync(join(this.scratch, "signer.pub"), "utf8").trim();
+    return `operator namespaces="git,rollcall-parcel" ${key}\n`;
+  }
+
+  /** Runs a script on every node, and throws if it fails. */
+  async everywhere(script: string): Promise<string[]> {
+    const results = await Promise.all(this.nodes.map((node) => node.exec(script)));
+    for (const { code, stderr } of results) if (code !== 0) throw new Error(`${script}: ${stderr}`);
+    return results.map(({ stdout }) => stdout.trim());
+  }
+
+  async json(...words: string[]) {
+    return JSON.parse((await this.repository.rollcall(...words, "--json")).stdout);
+  }
+
+  async succeeds(...words: string[]): Promise<void> {
+    const { code, stdout, stderr } = await this.repository.rollcall(...words);
+    if (code !== 0) throw new Error(`${words.join(" ")} exited ${code}:\n${stdout}${stderr}`);
+  }
+
+  async merge(files: Readonly<Record<string, string>> = {}): Promise<void> {
+    this.repository.write(files);
+    await this.succeeds("generation", "bump");
+    this.repository.commit();
+  }
+
+  /** Puts the nodes and the repository into the saved state. Only this fleet's host keys and signer are added. */
+  async restore(): Promise<void> {
+    const { repository } = this;
+    await this.everywhere(`set -e
+cp -r /srv/apt /srv/vendor; apt-get install -qy demo-tool; apt-get upgrade -qy
+groupadd -g 4000 shop; useradd -u 4000 -g shop -c 'The shop' -M shop`);
+    for (const node of this.nodes) {
+      const stdin = readFileSync(fixturePath(RELEASE, `${node.name}.tar.gz`));
+      const { code, stderr } = await node.exec("tar -xzC / --overwrite --xattrs --xattrs-include='*'", { stdin });
+      if (code !== 0) throw new Error(stderr);
+    }
+    await this.everywhere(`set -e
+apt-get update -q; sysctl -p /etc/sysctl.d/zz-*; systemctl daemon-reload; systemctl start app api releases`);
+    await this.nodes[0]?.exec("cd /etc/systemd/system && systemctl start rollcall-agent*.service");
+    repository.git("fetch", "-q", "--update-head-ok", fixturePath(RELEASE, "repository.bundle"), "refs/*:refs/*");
+    repository.git("reset", "-q", "--hard");
+    await this.merge({
+      "roster/known_hosts": repository.read("roster/known_hosts") + this.forwarded.knownHosts,
+      "roster/allowed_signers": repository.read("roster/allowed_signers") + this.signerLines,
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.forwarded.close();
+    this.repository.remove();
+    rmSync(this.scratch, { recursive: true });
+    await this.#fleet.stop();
+  }
+}

@@ -1,0 +1,35 @@
+/**
+ * Calls of every command, in the order in which they run on the restored fleet. The commands of one group share their edits, and the
+ * working tree is reset after each group. `$T` is a scratch directory, `$KEY` the fleet's SSH key, `$ACTION` a pinned action, and `$N3` the address and port of n3.
+ * An underscore is a space within one argument.
+ */
+export const JSON_COMMANDS: readonly (readonly string[])[] = [
+  ["validate", "render n2", "vars n2", "secret list", "schemas", "docs", "explain locked-out", "completion bash"],
+  ["board", "node list", "node show n2", "log", "log --events", "metrics", "proof true", "migrate --dry-run"],
+  ["rollout list --all", "rollout get role:drained", "rollout nodes role:drained", "rollout status role:drained"],
+  ["check --diff", "apply --dry-run --diff", "audit", "ask file:/srv/edited", "node facts", "node facts --write"],
+  ["status", "doctor", "verify", "agent logs n1/scribe", "agent attach n1/scribe"],
+  ["init $T/new", "workflows --action $ACTION", "fleet identity --new"],
+  ["secret keygen --output $T/age", "secret set other", "secret rekey"],
+  ["node add n9 --class server --address 127.0.0.9", "bootstrap n9 --public-key $T/signer.pub", "node remove n9"],
+  ["node rename n2 n7", "node adopt n7 --reason ours", "node claim n7 role:edited --note done"],
+  ["node decline n2 role:edited --reason no", "check n2", "node down n2 --reason off", "node up n2"],
+  ["node set n2 roles+=no-such-role", "node show no-such-node", "generation bump --generation 1"],
+  ["node set n2 vars.tier=other", "generation bump", "plan", "plan --live --diff", "plan --simulate n2_unreachable"],
+  ["node agent add n2 a class=writer launch.command=cat", "node agent set n2 a class=reader", "node agent stop n2 a"],
+  ["node agent start n1 scribe", "node agent disable n1 scribe", "node agent enable n1 scribe"],
+  ["node agent remove n1 scribe", "parcel withdraw notice --reason done"],
+  ["parcel new later --kind patch", "register later", "parcel new unfinished", "register unfinished"],
+  ["revert role:waiting"],
+  ["import ansible $T/site.yml -i $T/hosts"],
+  ["node import --ansible $T/hosts"],
+  ["node remove n3", "git checkout -q roster/known_hosts", "node import $N3 --name n8 --class server --user ops"],
+  ["rollout retry role:drained", "rollout resume role:paused", "rollout pause role:paused --reason wait"],
+  ["rollout cancel role:paused --reason no", "rollout start role:paused", "rollout promote role:waiting"],
+  ["rollout force parcel:notice --reason go", "rollout skip parcel:notice n2 --reason go"],
+  ["rollout approve-canary parcel:notice", "rollout rollback parcel:api-2 --reason back"],
+  ["reconcile", "apply n2 --role edited", "observed compact --keep 1s"],
+  ["github setup --ssh-key $KEY", "doctor --repo", "ci pull-request", "ci comment", "ci audit", "ci reconcile"],
+  ["key rotate $T/signer"],
+  ["node remove n3", "git commit -qam merge", "node leave n3"],
+];

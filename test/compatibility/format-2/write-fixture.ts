@@ -1,0 +1,111 @@
+// Has release 0.2.0 run a fleet on real nodes, and saves its repository, the nodes' files and its output:
+//   ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/loader/register.mjs THIS_FILE
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import { bringService, program } from "../../fleet/parcels/upgrade-fleet.ts";
+import { addressOf, fixturePath, PORT } from "../releases/fixture.ts";
+import { baseRole, drainedRole, fileRole, PARCELS, PUBLISH, SETTINGS, UPGRADE } from "./declared-fleet.ts";
+import { FixtureFleet, RELEASE } from "./fixture-fleet.ts";
+
+const SAVED = `etc/machine-id etc/api.conf etc/cron.d/rollcall-* etc/sysctl.d/zz-* etc/apt/sources.list.d/vendor.sources
+etc/rollcall* etc/systemd/system/*.service etc/systemd/system/multi-user.target.wants usr/local/bin/api srv var/lib/api var/lib/rollcall`;
+
+rmSync(fixturePath(RELEASE, ""), { recursive: true, force: true });
+mkdirSync(fixturePath(RELEASE, ""));
+const fleet = await FixtureFleet.start();
+const { repository } = fleet;
+
+async function rollcall(...words: string[]): Promise<void> {
+  const { code, stdout } = await repository.rollcall(...words);
+  process.stdout.write(`$ rollcall ${words.join(" ")}  (exit ${code})\n${stdout}`);
+}
+
+async function rollOut(...units: string[]): Promise<void> {
+  await rollcall("reconcile");
+  await delay(1500);
+  for (const unit of units) await rollcall("rollout", "promote", unit);
+  await rollcall("reconcile");
+}
+
+async function declareFleet(): Promise<void> {
+  const [published = ""] = await fleet.everywhere(`cp -r /srv/apt /srv/vendor\n${PUBLISH}`);
+  const [sha256 = "", commit = ""] = published.split("\n");
+  repository.write({
+    "roster/fleet.yaml": `version: 2\ngeneration: 1\n${SETTINGS}`,
+    "roster/known_hosts": fleet.forwarded.knownHosts,
+    "roster/allowed_signers": fleet.signerLines,
+    "roster/groups/staging.yaml": 'match: ["label:env=staging"]\nvars: { tier: staging }\n',
+    "roster/groups/production.yaml": 'match: ["label:env=production"]\nvars: { tier: production }\n',
+    "host-roles/base.yaml": baseRole(sha256, commit),
+    "host-roles/base/files/tree/sub/leaf": "leaf\n",
+    "host-roles/drained.yaml": drainedRole(1),
+    ...Object.fromEntries(
+      ["waiting", "paused", "edited"].map((name) => [`host-roles/${name}.yaml`, fileRole(name, 1)]),
+    ),
+  });
+  const agents = "agents: [{ name: scribe, class: writer, launch: { command: exec sleep infinity } }]\n";
+  for (const [index, { name }] of fleet.nodes.entries())
+    repository.write({
+      [`roster/nodes/${name}.yaml`]: `name: ${name}
+class: server
+address: ${addressOf(RELEASE, index)}
+port: ${PORT}
+facts: { os_family: debian }
+roles: [base, waiting, paused, edited${index === 2 ? ", drained" : ""}]
+labels: { env: ${index === 0 ? "staging" : "production"} }
+${index === 0 ? agents : ""}`,
+    });
+  await bringService(fleet, { "2.0.0": program("2.0.0") });
+  await fleet.succeeds("fleet", "identity", "--new");
+  await fleet.succeeds("secret", "keygen", "--output", fixturePath(RELEASE, "age-key.txt"));
+  await fleet.succeeds("workflows", "--write", "--action", `acme/rollcall@${"a".repeat(40)}`);
+  repository.pipe("the-first-password", "secret", "set", "password");
+  repository.commit();
+}
+
+async function save(): Promise<void> {
+  repository.git("bundle", "create", "-q", fixturePath(RELEASE, "repository.bundle"), "--all");
+  for (const node of fleet.nodes) {
+    const paths = `$(ls -d ${SAVED.replace("\n", " ")} 2>/dev/null)`;
+    const { stdout } = await node.exec(
+      `cd / && tar -cz --xattrs --exclude=srv/apt --exclude=srv/vendor ${paths} | base64`,
+    );
+    writeFileSync(fixturePath(RELEASE, `${node.name}.tar.gz`), Buffer.from(stdout, "base64"));
+  }
+  const printed = {
+    board: await fleet.json("board"),
+    rollouts: await fleet.json("rollout", "list", "--all"),
+    log: await fleet.json("log", "--most", "1000"),
+  };
+  writeFileSync(fixturePath(RELEASE, "printed.json"), `${JSON.stringify(printed)}\n`);
+}
+
+try {
+  await declareFleet();
+  await fleet.succeeds("validate");
+  await rollOut("role:base", "role:waiting", "role:paused", "role:edited", "role:drained");
+
+  repository.write({ ...PARCELS, "parcels/api-2/parcel.yaml": UPGRADE });
+  for (const id of ["notice", "patches", "api-2"]) await fleet.succeeds("register", id);
+  repository.commit();
+  await rollOut("parcel:notice", "parcel:patches", "parcel:api-2");
+
+  repository.pipe("the-second-password", "secret", "set", "password");
+  repository.commit();
+  await rollOut("role:base");
+
+  await fleet.merge({
+    "host-roles/waiting.yaml": fileRole("waiting", 2),
+    "host-roles/paused.yaml": fileRole("paused", 2),
+    "host-roles/drained.yaml": drainedRole(2),
+  });
+  await rollOut("role:drained");
+  await fleet.succeeds("rollout", "pause", "role:paused", "--reason", "looks wrong");
+  await fleet.nodes[1]?.exec("printf 'by hand' >/srv/edited");
+  await rollcall("audit");
+  await rollcall("board");
+  await save();
+} finally {
+  await fleet.stop();
+}
+process.exit(0);

@@ -1,0 +1,94 @@
+// Release 0.2.0 wrote the fixture. If a test here fails, fix the code and never the fixture.
+import { readFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { FixtureFleet, RELEASE } from "../../compatibility/format-2/fixture-fleet.ts";
+import { printedJsonFields } from "../../compatibility/format-2/json-fields.ts";
+import { cellsOf, fixturePath, printedBy } from "../../compatibility/releases/fixture.ts";
+import { compareSnapshots, snapshot } from "../snapshot.ts";
+
+const printed = printedBy(RELEASE);
+let fleet: FixtureFleet;
+
+function useRestoredFleet(): void {
+  beforeAll(async () => {
+    fleet = await FixtureFleet.start();
+    await fleet.restore();
+  });
+  afterAll(() => fleet?.stop());
+}
+
+describe("a fleet that 0.2.0 ran with all its features", () => {
+  useRestoredFleet();
+
+  test("has the same board and history, without contacting a node", async () => {
+    const board = await fleet.json("board");
+    const summary = ({ units }) =>
+      units.map(({ unit, digest, standing, applied }) => ({ unit, digest, standing, applied }));
+    expect(summary(board)).toEqual(summary(printed.board));
+    expect(cellsOf(board)).toEqual(cellsOf(printed.board));
+    expect(board.damaged).toEqual([]);
+    expect(await fleet.json("log", "--most", "1000")).toMatchObject(printed.log as object);
+    expect(await fleet.json("rollout", "list", "--all")).toMatchObject(printed.rollouts);
+    expect(fleet.forwarded.contacted).toEqual([]);
+  });
+
+  test("is not changed by reconcile or audit", async () => {
+    const before = await Promise.all(fleet.nodes.map((node) => snapshot(node)));
+    const processes = await fleet.everywhere("systemctl show -p MainPID app api");
+    for (const command of ["reconcile", "audit", "reconcile"]) {
+      const { code, stdout } = await fleet.repository.rollcall(command);
+      expect(code, stdout).toBe(1);
+    }
+    for (const [index, node] of fleet.nodes.entries()) {
+      const changes = compareSnapshots(before[index], await snapshot(node));
+      // Health checks write their output to a temporary file.
+      expect(changes.filter((line) => !line.startsWith("changed /tmp: mtime"))).toEqual([]);
+    }
+    expect(await fleet.everywhere("systemctl show -p MainPID app api")).toEqual(processes);
+    expect(cellsOf(await fleet.json("board"))).toEqual(cellsOf(printed.board));
+  });
+
+  test("puts the drained node back once it is healthy", async () => {
+    expect(await fleet.everywhere("ls /srv/out 2>/dev/null || true")).toEqual(["", "", "/srv/out"]);
+    await fleet.everywhere("rm -f /srv/sick");
+    await fleet.succeeds("rollout", "retry", "role:drained");
+    await fleet.repository.rollcall("reconcile");
+    expect(await fleet.everywhere("ls /srv/out 2>/dev/null || true")).toEqual(["", "", ""]);
+  });
+
+  test("continues the change that waited for promotion, and not the paused one", async () => {
+    await fleet.succeeds("rollout", "promote", "role:waiting");
+    await fleet.repository.rollcall("reconcile");
+    expect(await fleet.everywhere("cat /srv/waiting /srv/paused")).toEqual(["22", "21", "21"]);
+  });
+
+  test("rolls the upgrade back from the backups on the nodes", async () => {
+    await fleet.succeeds("rollout", "rollback", "parcel:api-2", "--reason", "too slow");
+    await fleet.repository.rollcall("reconcile");
+    expect(await fleet.everywhere("busybox wget -qO- http://127.0.0.1:8000/")).toEqual(Array(3).fill("1.0.0 hello"));
+  });
+
+  test("removes what the release created when a role leaves a node", async () => {
+    await fleet.succeeds("node", "set", "n1", "roles-=base");
+    fleet.repository.commit();
+    await fleet.repository.rollcall("reconcile");
+    const left = await fleet.nodes[0].exec(`cd /srv; cat shared.conf; getent passwd shop
+ls -d base/release/bin base/checkout base/current base/sites/a /etc/cron.d/rollcall-tick /etc/sysctl.d/zz-* /etc/apt/sources.list.d/vendor.sources`);
+    expect(left.stdout).toBe("first\nlevel=debug\n");
+  });
+
+  test("stays in format 2", () => {
+    const stored = fleet.repository.git("grep", "-hoE", '"v": ?[0-9]+', "observed", "observed-live");
+    expect(Math.max(...(stored.match(/\d+/g) ?? []).map(Number))).toBe(2);
+  });
+});
+
+describe("--json", () => {
+  useRestoredFleet();
+
+  test("every command keeps the exit code, fields and types that 0.2.0 printed", async () => {
+    const released = readFileSync(fixturePath(RELEASE, "json-fields.txt"), "utf8").trimEnd().split("\n");
+    const current = new Set(await printedJsonFields(fleet));
+    expect(released.filter((line) => !current.has(line))).toEqual([]);
+  }, 900_000);
+});
