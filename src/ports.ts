@@ -10,7 +10,6 @@ import type { ConfirmedVisit, Undone } from "./model/node/undone.ts";
 import type { ProgressEvent } from "./model/progress-event.ts";
 import type { ForeignCommit } from "./model/record/foreign-commit.ts";
 import type { LockHolder } from "./model/record/lock-record.ts";
-import type { RecordCommits } from "./ports/earlier-runs.ts";
 import type { MemoryNode } from "./simulation/memory-node.ts";
 
 /**
@@ -225,13 +224,9 @@ export type ObservedWrites = ReadonlyMap<string, string | null>;
 export interface ObservedStore {
   /**
    * Both branches, newest; or the record as it was then. `holder`: the run that holds the fleet's lock, or died with it. `isOpen`: no
-   * signature is asked for. `begins`: the record of then is not kept, its history starts here (RFC 3339). `changed`: paths of both branches
-   * that are not as they were in `known`, where that can still be told; then no files are there but those that are read with these (`readWith`).
+   * signature is asked for. `begins`: the record of then is not kept, its history starts here (RFC 3339).
    */
-  read(
-    then?: Date,
-    known?: RecordCommits,
-  ): Promise<{
+  read(then?: Date): Promise<{
     readonly observed: ObservedFiles;
     readonly live: ObservedFiles;
     readonly holder?: LockHolder | null;
@@ -239,7 +234,6 @@ export interface ObservedStore {
     /** A signing key is set but the newest commit is unsigned. It must be signed before main requires signatures, or it would be ignored. */
     readonly needsSignature?: boolean;
     readonly begins?: string;
-    readonly changed?: readonly string[];
   }>;
   /**
    * One commit on `observed`; none when `edit` changes nothing. With `lock`, only while that is still held: it is renewed

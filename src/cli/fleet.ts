@@ -1,12 +1,9 @@
 import { desiredEditor } from "../adapters/files/desired-editor.ts";
 import { fleetFolder } from "../adapters/files/fleet-folder.ts";
-import { KeptRecordFile } from "../adapters/files/kept-record.ts";
 import { actorName } from "../adapters/git/actor.ts";
 import { branchEditor } from "../adapters/git/branch-editor.ts";
-import { gitFolderOf } from "../adapters/git/git-folder.ts";
 import { gitHistory } from "../adapters/git/git-history.ts";
 import { fileOfMain, gitRepository } from "../adapters/git/git-repository.ts";
-import { KeptCommit } from "../adapters/git/kept-commit.ts";
 import { gitObservedStore } from "../adapters/record/git-store.ts";
 import { remoteCommits } from "../adapters/record/remote-commits.ts";
 import { lockStands } from "../adapters/record/remote-refs.ts";
@@ -21,7 +18,6 @@ import { networkRecheck } from "../adapters/system/recheck.ts";
 import { newRunId, systemClock } from "../adapters/system/system-clock.ts";
 import type { OpenRun } from "../commands/ports.ts";
 import type { CommandResult } from "../commands/result.ts";
-import { checkedFiles } from "../desired/checked-files.ts";
 import { fleetIdIn } from "../desired/fleet-id.ts";
 import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
 import { recordSigners } from "../desired/record-signers.ts";
@@ -44,17 +40,15 @@ type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
  * The real adapters for the fleet repository in `folder`. Nothing is read before a command asks; SSH is not even loaded.
  * `heard` is told each secret that a run over nodes looks up.
  */
-export function fleetAt(folder: string, heard: (secret: string) => void = () => {}, build: string | null = null) {
+export function fleetAt(folder: string, heard: (secret: string) => void = () => {}) {
   const runId = newRunId(systemClock.now());
   const signing = recordSigning(
     (path) => fileOfMain(folder, path),
     givenEnvironment,
     async () => (await repository.workingTree()).read(FLEET_FILE),
   );
-  const kept = new KeptCommit(folder, checkedFiles);
 
-  const keptRecord = new KeptRecordFile();
-  const repository = withConvertedCommits(gitRepository(folder, kept), folder);
+  const repository = withConvertedCommits(gitRepository(folder), folder);
   const history = gitHistory(folder);
   /** As a verb was told; null: none asked. */
   let main: Awaited<ReturnType<Repository["main"]>> = null;
@@ -96,25 +90,9 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
       },
     } satisfies Repository,
     history,
-    /** For verbs that only show how things are: files that were checked in an earlier run are not read again (docs/decisions/035). */
-    async recallChecks(): Promise<void> {
-      const head = build === null || gitFolderOf(folder) === null ? undefined : await history.commit("HEAD");
-      if (build === null || head === undefined) return;
-      kept.open(build, head.id);
-    },
-    /** The same for the record: of one that was read before only that is read which has changed since. */
-    recallRecord(): KeptRecordFile {
-      if (build !== null) keptRecord.open(folder, build);
-      return keptRecord;
-    },
     async openCipher(): Promise<SecretCipher> {
       const { ageCipher } = await import("../adapters/secrets/age-cipher.ts");
       return ageCipher({ root: folder, environment: givenEnvironment() });
-    },
-    keepForNextRun() {
-      kept.save();
-
-      keptRecord.save();
     },
     /** What a verb that has read main does not know: commits here that are not there yet. null: there are none. */
     async unpushedNote(): Promise<string | null> {
@@ -157,8 +135,8 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
 }
 
 /** The same for the repository that `folder` is in. */
-export function fleetAround(folder: string, build?: string): Fleet {
-  return fleetAt(fleetFolder(folder), undefined, build);
+export function fleetAround(folder: string): Fleet {
+  return fleetAt(fleetFolder(folder));
 }
 
 /** Nobody has looked through the cause for secrets. */

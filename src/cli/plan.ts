@@ -31,12 +31,8 @@ export function addPlanVerbs(program: Command, run: Run): void {
         const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
         const ports = { ...fleet, simulator, open: null };
         const wish = { base: options.base ?? null, scheduleMs: null };
-        if (!options.live) await fleet.recallChecks();
         if (options.simulate !== undefined) return runSimulation(ports, wish, options.simulate);
-        if (!options.live) {
-          const known = { keptRecord: fleet.recallRecord() };
-          return runPlan({ ...ports, ...known }, wish, options);
-        }
+        if (!options.live) return runPlan(ports, wish, options);
         return fleet.overNodes((open) => runPlan({ ...ports, open }, wish, options));
       }),
     );
@@ -49,14 +45,12 @@ export function addPlanVerbs(program: Command, run: Run): void {
     .option("--html <file>", "also write it as one HTML page; - prints the page instead")
     .action(
       run(async (fleet, { unit, markdown, html, at }: BoardFlags) => {
-        await fleet.recallChecks();
         const ports = await asOf(fleet, at);
         if ("exitCode" in ports) return ports;
         const { runBoard } = await import("../commands/plan/board.ts");
         const { writeWhole } = await import("../adapters/files/atomic-write.ts");
         const keep = html === undefined ? null : (page: string) => writeWhole(html, page);
-        const record = at === undefined ? { keptRecord: fleet.recallRecord() } : {};
-        return runBoard({ ...ports, ...record }, { unit: unit ?? null, markdown, page: html === "-" ? "text" : keep });
+        return runBoard(ports, { unit: unit ?? null, markdown, page: html === "-" ? "text" : keep });
       }),
     );
 }

@@ -26,11 +26,8 @@ interface GlobalOptions {
   readonly json: boolean;
 }
 
-/**
- * argv → command → exit code. Everything a verb needs is loaded by the verb (ssh2, zod and yaml are slow to load). `build`: tells this
- * program from every other; left out: it is run from its sources.
- */
-export async function runProgram(argv: readonly string[], version: string, build?: string): Promise<void> {
+/** Runs one command and sets the exit code. Each command imports what it needs, because ssh2, zod and yaml are slow to load. */
+export async function runProgram(argv: readonly string[], version: string): Promise<void> {
   takeEnvironment();
   const json = argv.includes("--json");
   const run: Run =
@@ -39,11 +36,10 @@ export async function runProgram(argv: readonly string[], version: string, build
       const command = given.at(-1) as Command;
       const options = command.optsWithGlobals<GlobalOptions>();
       const { fleetAround } = await import("./fleet.ts");
-      const fleet = fleetAround(resolve(options.C), build);
+      const fleet = fleetAround(resolve(options.C));
       answer(await advisingMigration(await verb(fleet, ...given), command, fleet), options.json);
       const note = await fleet.unpushedNote();
       if (note !== null) process.stderr.write(`note: ${note}\n`);
-      fleet.keepForNextRun();
     };
   process.stdout.on("error", endQuietlyWhenReaderLeft);
   const program = commandLine(version, run);

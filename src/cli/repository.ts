@@ -47,7 +47,6 @@ export function addValidate(program: Command, run: Run): void {
     .action(
       run(async (fleet, { base = null }: { base?: string | null }) => {
         const { runValidate } = await import("../commands/repository/validate.ts");
-        await fleet.recallChecks();
         return runValidate(fleet, { base });
       }),
     );

@@ -1,7 +1,6 @@
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import type { DesiredFiles } from "../ports.ts";
-import { checkedFiles } from "./checked-files.ts";
 import type { Fleet } from "./desired-state.ts";
 import { FLEET_FILE, fileKind, roleManifest } from "./layout.ts";
 import { withGroups } from "./node-groups.ts";
@@ -137,6 +136,9 @@ interface Read<Value> {
   readonly value: Entry<Value> | null;
   readonly diagnostics: readonly Diagnostic[];
 }
+
+/** The values of files that had no diagnostic, so that a file which several commits share is parsed once. */
+const checkedFiles = new WeakMap<FileContent, { readonly path: string; readonly value: object }>();
 
 /** A file whose value follows from its text alone: where that had no finding before, it is not read again. */
 function readOnce<Value extends object>(

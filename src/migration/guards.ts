@@ -45,8 +45,8 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
     };
   const { reroot } = store;
   const guarded: Partial<ObservedStore & ObservedCompaction> = {
-    async read(then, known) {
-      const answer = await store.read(then, known);
+    async read(then) {
+      const answer = await store.read(then);
       if (then !== undefined && isLegacyState(answer.observed) && migratedFleetFile(folder) !== null)
         return {
           ...answer,

@@ -1,6 +1,6 @@
-// What large fleets cost the controller without any cache, as on a CI runner. docs/benchmarks.md has the method.
+// What large fleets cost the controller. docs/benchmarks.md has the method.
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -44,8 +44,6 @@ function repositoryOf(files) {
 
 function measure(name, folder, command) {
   const inGit = (file) => join(folder, ".git", file);
-  for (const file of readdirSync(inGit(".")))
-    if (file.startsWith("rollcall-")) rmSync(inGit(file), { recursive: true });
   writeFileSync(inGit("hook.cjs"), REPORT);
   const env = { ...process.env, NODE_OPTIONS: `--require ${inGit("hook.cjs")}`, BENCH_REPORT: inGit("report") };
   const start = performance.now();

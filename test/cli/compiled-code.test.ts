@@ -55,21 +55,3 @@ test("what was compiled of another program of the same length is not run, and no
     rmSync(folder, { recursive: true, force: true });
   }
 });
-
-test("validate, plan and board keep what they checked; what changes anything keeps and believes nothing", () => {
-  const fleet = gitFleet();
-  const kept = (...words: string[]) => {
-    rmSync(join(fleet.root, ".git/rollcall-checked"), { force: true });
-    const { status, stderr } = spawnSync(process.execPath, [`${ROOT}dist/main.js`, "-C", fleet.root, ...words], {
-      encoding: "utf8",
-    });
-    expect([words, [0, 1].includes(status ?? -1), stderr]).toEqual([words, true, ""]);
-    return readdirSync(join(fleet.root, ".git")).filter((name) => /^rollcall-checked$/.test(name));
-  };
-  fleet.commit({ "roster/fleet.yaml": FLEET, "roster/nodes/a.yaml": node("a"), "host-roles/host.yaml": role("host") });
-  expect(kept("validate")).toEqual(["rollcall-checked"]);
-  expect(kept("plan")).toEqual(["rollcall-checked"]);
-  expect(kept("board")).toEqual(["rollcall-checked"]);
-  expect(kept("node", "show", "a")).toEqual([]);
-  expect(kept("generation", "bump", "--generation", "42")).toEqual([]);
-});

@@ -19,7 +19,7 @@ process.on("message", ({ words, env }) => {
     Object.defineProperty(process, name, { value: kept(name), configurable: true });
   const module = { exports: {} };
   load(module.exports, createRequire(file), module, file, dirname(file));
-  void module.exports.runProgram([process.execPath, file, ...words], "0.0.0", "tests");
+  void module.exports.runProgram([process.execPath, file, ...words], "0.0.0");
 });
 process.on("beforeExit", (code) => {
   if (!process.connected) return;

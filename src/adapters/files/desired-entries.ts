@@ -17,7 +17,7 @@ export interface ResolvedEntries {
 const MAX_LINKS = 8;
 
 /** Such a file is listed under its `.yaml` name, so that the rest of the program knows one name for each manifest. */
-export function isYmlManifest(name: string): boolean {
+function isYmlManifest(name: string): boolean {
   return /^(roster\/fleet|(roster\/(nodes|groups|profiles)|host-roles)\/[^/]+)\.yml$/.test(name);
 }
 

@@ -116,7 +116,7 @@ async function filteredPaths(root: string, paths: readonly string[]): Promise<re
 }
 
 /** Whether git may store one of these in another form. */
-export function hasFilters(root: string, paths: readonly string[]): boolean {
+function hasFilters(root: string, paths: readonly string[]): boolean {
   const own = paths.filter((path) => path.endsWith(".gitattributes") && basename(path) === ".gitattributes");
   return [".gitattributes", ".git/info/attributes", ...own].some((path) => namesFilter(join(root, path)));
 }

@@ -1,15 +1,13 @@
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports.ts";
-import { type DesiredEntry, isYmlManifest, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
+import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
 import type { WorkingTree } from "../files/desired-files.ts";
 import { idOf, readBlobs, treeOf } from "./git-objects.ts";
 
 /** By path the id of its blob, links followed. */
 type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> & {
   readonly ids: ReadonlyMap<string, string>;
-  /** Each is a regular file, listed under its own name. */
-  readonly isPlain: boolean;
 };
 
 /**
@@ -79,18 +77,15 @@ async function list(root: string, commit: string): Promise<Listed> {
   });
   const { files, refused, storedAs } = resolveEntries(new Map(kinds));
   const ids = new Map(entries.map(({ path, id }) => [path, id]));
-  const isPlain =
-    !entries.some(({ path }) => isYmlManifest(path)) && entries.every(({ mode }) => mode.startsWith("100"));
   return {
     refused,
-    isPlain,
     storedAs,
     ids: new Map([...files].map(([path, target]) => [path, ids.get(target) ?? ""])),
   };
 }
 
 /** Asked when it is needed, and then known. */
-export function once<Value>(ask: () => Value): () => Value {
+function once<Value>(ask: () => Value): () => Value {
   let known: { readonly value: Value } | undefined;
   return () => {
     known ??= { value: ask() };

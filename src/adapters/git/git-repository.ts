@@ -12,34 +12,24 @@ import { commitOf, readBlobs, treeOf } from "./git-objects.ts";
 import { askGit, line, runGit } from "./git-process.ts";
 import { hasRemote, REMOTE } from "./git-remote.ts";
 import { settingOf } from "./git-settings.ts";
-import type { KeptCommit } from "./kept-commit.ts";
 import { readOrigin } from "./remote-origin.ts";
 
 /**
  * The git side of a fleet repository, which may be a folder inside a larger one. The working tree is read from the disk;
  * a commit costs no process of its own, however many files it has (but one for every 16 MiB of what does not fit into memory).
  */
-export function gitRepository(folder: string, kept?: KeptCommit): Repository {
+export function gitRepository(folder: string): Repository {
   const root = resolve(folder);
   const commits = new DesiredCommits(root);
   const lineages = new Map<string, Lineage>();
   let tree: WorkingTree | undefined;
   const workingTree = async () => {
-    tree = (await kept?.workingTree()) ?? (await workingTreeFiles(root));
+    tree = await workingTreeFiles(root);
     return tree;
   };
   const at = async (ref: string) => {
     const commit = inGit(root) ? await commitOf(root, ref) : undefined;
-    return commit === undefined ? undefined : ((await kept?.at(commit, ref)) ?? commits.at(commit, ref, tree));
-  };
-  const differing = async (head: string, here: DesiredFiles) => {
-    const known = await kept?.differing(head, here);
-    if (known) return known;
-    const all = await commits.differing(head, here);
-    const { ids, refused, isPlain } = await commits.list(head);
-    if (tree !== undefined && isPlain && refused.length === 0)
-      kept?.compared({ tree, paths: [...ids.keys()], differing: all });
-    return all;
+    return commit === undefined ? undefined : commits.at(commit, ref, tree);
   };
   const origin = async () => (inGit(root) ? readOrigin(root) : null);
   return {
@@ -48,7 +38,7 @@ export function gitRepository(folder: string, kept?: KeptCommit): Repository {
     standing: async (files) => {
       if (!inGit(root)) return OUTSIDE;
       const here = files ?? (await workingTree());
-      return standing(root, here, (head) => differing(head, here));
+      return standing(root, here, (head) => commits.differing(head, here));
     },
     main: async () => (inGit(root) ? fetchedMain(root, () => mainBranchOf(root)) : null),
     remote: async () => (await origin())?.names[0] ?? null,

@@ -2,7 +2,6 @@ import type { FileContent } from "../../model/file-content.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports.ts";
 import { blobId, contentOf, readBlobs, treeOf } from "../git/git-objects.ts";
-import { runGit } from "../git/git-process.ts";
 
 /** Of a byte-order mark nothing is dropped: what differs in bytes must differ as text. */
 const TEXT = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -27,13 +26,6 @@ export class CommitFiles {
     return this.#files.commit === commit ? this.#files : this.#load(commit);
   }
 
-  /** Only what stands at or below these names; it is not kept. */
-  async part(commit: string | null, names: readonly string[]): Promise<ObservedFiles> {
-    if (commit === null || names.length === 0) return { ...NO_FILES, commit };
-    const part = new CommitFiles(this.#folder);
-    return part.#load(commit, names);
-  }
-
   /** Of a commit that was made by `writes` on the one that was read last, or on nothing. */
   advance(from: string | null, commit: string, writes: ObservedWrites): ObservedFiles {
     const ids = new Map(from === null ? [] : this.#ids);
@@ -53,8 +45,8 @@ export class CommitFiles {
     return this.#keep(commit, ids, contents);
   }
 
-  async #load(commit: string, names?: readonly string[]): Promise<ObservedFiles> {
-    const listed = await treeOf(this.#folder, commit, names, "top");
+  async #load(commit: string): Promise<ObservedFiles> {
+    const listed = await treeOf(this.#folder, commit, undefined, "top");
     // Links and submodules are nothing that rollcall writes.
     const files = listed.filter(({ type, mode }) => type === "blob" && mode !== "120000");
     const known = this.#contents;
@@ -80,14 +72,6 @@ export class CommitFiles {
     };
     return this.#files;
   }
-}
-
-/** Paths that two commits do not have alike; null: one of them is not there. */
-export async function changedPaths(folder: string, from: string | null, to: string | null): Promise<string[] | null> {
-  if (from === to) return [];
-  if (from === null || to === null) return null;
-  const { code, out } = await runGit(folder, ["diff-tree", "-r", "-z", "--name-only", "--no-renames", from, to]);
-  return code === 0 ? out.toString("utf8").split("\0").filter(Boolean) : null;
 }
 
 /** What of the wished writes would change anything. */

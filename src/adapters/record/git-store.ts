@@ -1,9 +1,7 @@
 import { Trouble } from "../../kit/expected-error.ts";
 import { branchFormat, newerFileAmong, withBranchFormat } from "../../model/record/format-guard.ts";
 import type { LockRecord } from "../../model/record/lock-record.ts";
-import { readWith } from "../../model/record/observed-layout.ts";
 import { UPDATE_HINT } from "../../model/record/stored-format.ts";
-import type { RecordCommits } from "../../ports/earlier-runs.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
 import type {
@@ -21,7 +19,7 @@ import { parentsOf } from "../git/git-objects.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
 import { readerOf } from "../git/open-reader.ts";
 import { buildCommits, type NewCommit } from "./build-commits.ts";
-import { CommitFiles, changedPaths, newsIn } from "./commit-files.ts";
+import { CommitFiles, newsIn } from "./commit-files.ts";
 import { free, GitHeldLock, type LockPorts } from "./held-lock.ts";
 import { isKnownDead } from "./holder-process.ts";
 import { epochOf, lockCommit, lockHolder, newLock, readLock, type SeenLock } from "./lock-commit.ts";
@@ -65,7 +63,7 @@ export function gitObservedStore(
   const ports: StorePorts = { folder, refs, clock, parts, names, signed, alone: oneAtATime() };
   const write = (wish: Wish) => ports.alone(() => written(ports, wish));
   return {
-    read: (then, known) => ports.alone(() => (then === undefined ? readBoth(ports, known) : readThen(ports, then))),
+    read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readThen(ports, then))),
     record: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: false }),
     publish: (edit, ending = null) =>
       write({ target: "live", edit, message: "observe: signs of life", lock: ending, root: true }),
@@ -83,39 +81,18 @@ interface StorePorts extends LockPorts {
 
 type Branch = "observed" | "live";
 
-async function readBoth(ports: StorePorts, known?: RecordCommits): ReturnType<ObservedStore["read"]> {
+async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
   const fetched = await ports.refs.fetch();
   if (fetched.kind === "failed") throw new Trouble(fetched.message, fetched);
   const { tips } = fetched;
   const lock = await readLock(ports.folder, tips.lock);
   const isOpen = !(await ports.signed.isRequired());
-  const part = known === undefined ? null : await readSince(ports, known, tips);
-  const files = part ?? {
+  const files = {
     observed: await believed(ports, "observed", tips),
     live: await believed(ports, "live", tips),
   };
   const needsSignature = await ports.signed.wantsSignature(tips.observed);
   return { ...files, isOpen, holder: lockHolder(lock), ...(needsSignature && { needsSignature }) };
-}
-
-/** null: nobody can tell any more what has changed, or somebody else has written. */
-async function readSince({ folder, parts, names, signed }: StorePorts, known: RecordCommits, tips: Tips) {
-  const [observed, live] = await Promise.all([
-    signed.believed(tips.observed, names.observed),
-    signed.believed(tips.live, names.live),
-  ]);
-  const lists = await Promise.all([
-    changedPaths(folder, known.observed, observed.commit),
-    changedPaths(folder, known.live, live.commit),
-  ]);
-  const changed = lists.flatMap((list) => list ?? []);
-  if (lists.includes(null) || observed.foreign.length + live.foreign.length > 0) return null;
-  const together = [...new Set(changed.flatMap(readWith))];
-  return {
-    observed: await parts.observed.part(observed.commit, together),
-    live: await parts.live.part(live.commit, together),
-    changed,
-  };
 }
 
 /** Signs of life have no history. */

@@ -16,13 +16,12 @@ import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts"
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
-import type { KeptRecord } from "../../ports/earlier-runs.ts";
 import type { History } from "../../ports/history.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { DesiredFiles, ObservedFiles, ObservedStore, RepositoryStanding } from "../../ports.ts";
-import { readStore } from "../../record/kept/record-since.ts";
 import { NO_RECORD, type ObservedRecord, recordOfNow } from "../../record/observed-record.ts";
+import { readRecord } from "../../record/read-record.ts";
 import { damageHint } from "../../record/record-damage.ts";
 import { againstBase } from "../against-base.ts";
 import { behindMain, comparedBase } from "../compared-base.ts";
@@ -38,8 +37,6 @@ export type PlanPorts = Pick<Ports, "repository" | "simulator" | "clock"> & {
   /** null: whoever planned this before has verified them. */
   readonly signatures: SignatureVerifier | null;
   readonly open: OpenRun | null;
-  /** Left out: all of the record is read. */
-  readonly keptRecord?: KeptRecord;
 };
 
 export interface PlanWish {
@@ -95,10 +92,8 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanWish): Promise<
   const copied = ports.open === null ? null : await copiedFleet(state.fleet, repository);
   if (copied !== null) return { refusal: copied, exitCode: EXIT.refused };
   const store = standing.head === null ? null : ports.store(state.fleet.observedBranch);
-  const { observed, live, record } =
-    store === null
-      ? { observed: NO_FILES, live: NO_FILES, record: NO_RECORD }
-      : await readStore(store, ports.keptRecord);
+  const { observed, live } = store === null ? { observed: NO_FILES, live: NO_FILES } : await store.read();
+  const record = store === null ? NO_RECORD : readRecord(observed, live);
   const damaged = record.damaged.map(({ path, message }) => ({
     code: "damaged-record",
     message: `${path}: ${message}`,

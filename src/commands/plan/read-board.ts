@@ -2,8 +2,8 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Board } from "../../model/document/board.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import type { DesiredFiles, Repository } from "../../ports.ts";
-import { readStore } from "../../record/kept/record-since.ts";
 import { NO_RECORD, type ObservedRecord } from "../../record/observed-record.ts";
+import { readRecord } from "../../record/read-record.ts";
 import { fenced } from "../fenced.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
@@ -11,7 +11,7 @@ import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withTrustedParcels } from "../trusted-parcels.ts";
 import type { PlanPorts } from "./plan-document-of.ts";
 
-export type BoardPorts = Pick<PlanPorts, "repository" | "store" | "keptRecord" | "clock"> &
+export type BoardPorts = Pick<PlanPorts, "repository" | "store" | "clock"> &
   Pick<Ports, "signatures"> & {
     /** Of a moment that is over: when nodes answered is not kept, so that none counts as silent. */
     readonly isPast?: true;
@@ -29,11 +29,9 @@ export async function readBoard(ports: BoardPorts): Promise<FleetAsRecorded | Co
   const loaded = loadState(files);
   if ("exitCode" in loaded) return loaded;
   const store = history ? ports.store(loaded.fleet.observedBranch) : null;
-  const {
-    record: recorded,
-    isOpen,
-    begins,
-  } = store === null ? { record: NO_RECORD } : await readStore(store, ports.keptRecord);
+  const stored = await store?.read();
+  const recorded = stored === undefined ? NO_RECORD : readRecord(stored.observed, stored.live);
+  const { isOpen, begins } = stored ?? {};
   const now = ports.clock.now();
   if (begins !== undefined) return notKept(now, begins);
   const record = ports.isPast ? { ...recorded, heartbeats: lastVisits(loaded, recorded, now) } : recorded;

@@ -43,10 +43,3 @@ export function nodeOfFile(path: string): string | undefined {
   const [, recorded, live] = OF_NODE.exec(path) ?? [];
   return recorded ?? live;
 }
-
-/** Files and folders, of both branches, that have to be read together with the one at `path`: what they say rests on each other. */
-export function readWith(path: string): readonly string[] {
-  const node = nodeOfFile(path);
-  if (node !== undefined) return [nodeStatePath(node), nodeReportPath(node), liveReportPath(node)];
-  return [/^rollouts\/[^/]+\/[^/]+\/[^/]+(?=\/)/.exec(path)?.[0] ?? path];
-}
