@@ -112,6 +112,7 @@ describe("the guard itself", () => {
     ["a catch-all test", { path: "test/plan/helpers.test.ts", text: "" }, 'named "helpers"'],
     ["a default export", { path: "src/plan/a.ts", text: "export default 1;\n" }, "default export"],
     ["a unit id by hand", { path: "src/plan/a.ts", text: 'unit.startsWith("role:")' }, "unit ids are written"],
+    ["a second way to start git", { path: "src/adapters/a.ts", text: 'spawn("git", [])' }, "starts git"],
     ["a default export by name", { path: "src/plan/a.ts", text: "export { a as default };\n" }, "default export"],
   ])("refuses a file: %s", (_what, file, message) => {
     expect(fileViolations([file])).toEqual([expect.stringContaining(message)]);

@@ -6,6 +6,8 @@ const DEFAULT_EXPORT = /^export default\b|^export \{[^}]*\bas default\b/m;
 /** A unit id put together or taken apart by hand: `"role:"`, `` `role:${name}` ``. */
 const UNIT_ID = /["'`](role|parcel|agent):(["'`]|\$\{)/;
 const UNIT_ID_ALLOWED = "src/model/unit.ts";
+const STARTS_GIT = /\b(spawn|execFile)(Sync)?\(\s*"git"|"simple-git"/;
+const GIT_ADAPTER = "src/adapters/git/start-git.ts";
 /** Their tools insist on it. */
 const DEFAULT_EXPORT_ALLOWED = new Set(["vitest.config.ts"]);
 /** A domain word there: the service of an agent. */
@@ -18,6 +20,10 @@ export function fileViolations(files: readonly SourceFile[]): string[] {
     const problems = [
       CATCH_ALLS.test(stem) && !NAME_ALLOWED.has(file.path) && `is named "${stem}"; name it for the one idea in it`,
       DEFAULT_EXPORT.test(file.text) && !DEFAULT_EXPORT_ALLOWED.has(file.path) && "has a default export",
+      file.path.startsWith("src/") &&
+        STARTS_GIT.test(file.text) &&
+        file.path !== GIT_ADAPTER &&
+        `starts git; only ${GIT_ADAPTER} does`,
       file.path.startsWith("src/") &&
         UNIT_ID.test(file.text) &&
         `knows how unit ids are written; ${UNIT_ID_ALLOWED} does`,

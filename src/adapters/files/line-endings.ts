@@ -1,6 +1,5 @@
-import { spawnSync } from "node:child_process";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
-import { gitProcessEnvironment } from "../git/git-environment.ts";
+import { runGitSync } from "../git/start-git.ts";
 
 /** Tells whether git would store a file with LF in place of CRLF. git is asked once, at the first question. */
 export function lineEndConversion(root: string): (path: string) => boolean {
@@ -12,9 +11,8 @@ export function lineEndConversion(root: string): (path: string) => boolean {
 }
 
 function convertedPaths(root: string): ReadonlySet<string> {
-  const options = { cwd: root, env: gitProcessEnvironment(), encoding: "utf8", maxBuffer: Infinity } as const;
   const git = (...words: string[]): string =>
-    spawnSync("git", ["-c", "core.fsmonitor=false", ...words], options).stdout ?? "";
+    runGitSync(root, ["-c", "core.fsmonitor=false", ...words]).out.toString("utf8");
   const isAutomatic = /^(true|yes|on|1|input|)\n$/i.test(git("config", "core.autocrlf"));
   const rows = git("ls-files", "-z", "--eol", "--cached", "--others", "--", ...DESIRED_FOLDERS).split("\0");
   return new Set(

@@ -1,10 +1,10 @@
-import { execFileSync } from "node:child_process";
 import { createHash, type Hash } from "node:crypto";
 import type { FileContent } from "../../model/file-content.ts";
 import { hexDigest } from "../files/read-range.ts";
-import { gitEnvironment } from "./git-environment.ts";
+import { gitTrouble } from "./git-process.ts";
 import { largeBlob } from "./large-blob.ts";
 import { firstAnswer, readerOf } from "./open-reader.ts";
+import { runGitSync } from "./start-git.ts";
 
 /** A file, link or submodule of a commit. */
 export interface TreeEntry {
@@ -155,21 +155,18 @@ function laterBlobs(folder: string, sizes: ReadonlyMap<string, number>): (id: st
   }
   let last: ReadonlyMap<string, Uint8Array> = new Map();
   return (id) => {
-    if (!last.has(id)) last = new Map(together(folder, groups.get(id) ?? [], sizes));
+    if (!last.has(id)) last = new Map(together(folder, groups.get(id) ?? []));
     const found = last.get(id);
     if (found === undefined) throw new Error(`git has no blob ${id}`);
     return found;
   };
 }
 
-function together(folder: string, ids: readonly string[], sizes: ReadonlyMap<string, number>): [string, Uint8Array][] {
-  const room = ids.reduce((sum, id) => sum + (sizes.get(id) ?? 0) + 128, 1024);
-  let rest: Buffer = execFileSync("git", ["--no-replace-objects", "cat-file", "--batch"], {
-    cwd: folder,
-    env: gitEnvironment(process.env),
-    input: `${ids.join("\n")}\n`,
-    maxBuffer: room,
-  });
+function together(folder: string, ids: readonly string[]): [string, Uint8Array][] {
+  const input = `${ids.join("\n")}\n`;
+  const { code, out, err } = runGitSync(folder, ["--no-replace-objects", "cat-file", "--batch"], { input });
+  if (code !== 0) throw gitTrouble(folder, err);
+  let rest = out;
   return ids.flatMap((id) => {
     const answer = firstAnswer(rest, true);
     if (typeof answer === "number") return [];

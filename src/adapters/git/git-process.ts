@@ -1,18 +1,8 @@
-import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import { DISK_FULL, DISK_FULL_HINT } from "../../kit/disk-full.ts";
 import { Trouble } from "../../kit/expected-error.ts";
 import { quote } from "../../shell/text.ts";
-import { gitProcessEnvironment } from "./git-environment.ts";
-
-/** How one git process ended. What it printed is not masked yet. */
-export interface GitAnswer {
-  readonly code: number | null;
-  readonly out: Buffer;
-  readonly err: string;
-  /** It was ended here, because it took too long. */
-  readonly timedOut: boolean;
-}
+import { type GitAnswer, startGit } from "./start-git.ts";
 
 export interface GitProcessOptions {
   readonly input?: string | Buffer;
@@ -27,7 +17,7 @@ export async function runGit(
   words: readonly string[],
   { input }: GitProcessOptions = {},
 ): Promise<GitAnswer> {
-  const child = spawn("git", words, { cwd: folder, env: gitProcessEnvironment() });
+  const child = startGit(folder, words);
   const exit = new Promise<number | null>((resolve, reject) => {
     child.on("error", reject);
     child.on("close", resolve);

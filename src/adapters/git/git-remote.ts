@@ -1,9 +1,10 @@
 import { DISK_FULL } from "../../kit/disk-full.ts";
-import { gitProcessEnvironment } from "./git-environment.ts";
 import { isHere } from "./git-objects.ts";
-import { askGit, type GitAnswer, gitWords } from "./git-process.ts";
+import { askGit, gitWords } from "./git-process.ts";
 import { settingOf } from "./git-settings.ts";
 import { retryOutage } from "./remote-outage.ts";
+import type { GitAnswer } from "./start-git.ts";
+import { runGitWithTimeout } from "./start-git.ts";
 
 /** The one remote that counts (DESIGN §4); without it the refs live in the local repository. */
 export const REMOTE = "origin";
@@ -23,17 +24,6 @@ export interface GitRefusal {
 export async function hasRemote(folder: string): Promise<boolean> {
   return (await settingOf(folder, `remote.${REMOTE}.url`)) !== undefined;
 }
-
-/**
- * simple-git refuses variables that name a program or a setting, of which editors, desktops and runners set many. These are the
- * caller's own, as their gitconfig is; nothing that a repository or a person elsewhere says becomes one.
- */
-const CALLERS_SETTINGS = Object.fromEntries(
-  `Alias AskPass CommandBinaries ConfigEnvCount ConfigPaths CredentialHelper DiffExternal DiffTextConv Editor Filter FsMonitor
-  GitProxy GpgProgram HooksPath Include MergeDriver Pager ProtocolOverride SshCommand Submodule TemplateDir UrlRewrite`
-    .split(/\s+/)
-    .map((what) => [`allowUnsafe${what}`, true]),
-);
 
 interface ConversationOptions {
   /** One that says nothing for so many milliseconds is ended. */
@@ -63,30 +53,12 @@ function outageIn(answer: GitAnswer): string | null {
   return code === "remote-unreachable" ? message : null;
 }
 
-async function converseOnce(
+function converseOnce(
   folder: string,
   words: readonly string[],
   { limit = CONVERSATION_LIMIT, settings = [] }: ConversationOptions,
 ): Promise<GitAnswer> {
-  const { simpleGit } = await import("simple-git");
-  const environment = gitProcessEnvironment();
-  let answer: GitAnswer | undefined;
-  const git = simpleGit({
-    baseDir: folder,
-    allowEnvironment: Object.keys(environment),
-    unsafe: CALLERS_SETTINGS,
-    config: ["http.lowSpeedLimit=1", "http.lowSpeedTime=60", ...settings],
-    timeout: { block: limit },
-    completion: { onClose: true, onExit: false },
-    // Each end is an answer here: what it means is read from all that git said.
-    errors(error, { exitCode, stdOut, stdErr }) {
-      const timedOut = error instanceof Error && /block timeout/.test(error.message);
-      answer = { code: exitCode, out: Buffer.concat(stdOut), err: Buffer.concat(stdErr).toString("utf8"), timedOut };
-      return undefined;
-    },
-  });
-  const said = await git.env(environment as Record<string, string>).raw([...words]);
-  return answer ?? { code: 0, out: Buffer.from(said), err: "", timedOut: false };
+  return runGitWithTimeout(folder, words, ["http.lowSpeedLimit=1", "http.lowSpeedTime=60", ...settings], limit);
 }
 
 /** Fetches without a trace besides the refs that are named: no tags, no FETCH_HEAD, no housekeeping, no submodules. */

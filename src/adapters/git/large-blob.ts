@@ -1,12 +1,11 @@
-import { spawnSync } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
 import { closeSync, openSync, unlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { FileContent } from "../../model/file-content.ts";
 import { hexDigest, readRange } from "../files/read-range.ts";
-import { gitProcessEnvironment } from "./git-environment.ts";
 import { gitTrouble } from "./git-process.ts";
+import { runGitSync } from "./start-git.ts";
 
 /** Without these, git itself loads a packed blob into memory before it prints it. */
 const STREAMING = ["core.bigFileThreshold=1m", "core.packedGitWindowSize=8m", "core.packedGitLimit=32m"];
@@ -42,12 +41,8 @@ function extract(folder: string, id: string): number {
   const descriptor = openSync(path, "wx+", 0o600);
   unlinkSync(path);
   const words = [...STREAMING.flatMap((setting) => ["-c", setting]), "--no-replace-objects", "cat-file", "blob", id];
-  const { status, stderr } = spawnSync("git", words, {
-    cwd: folder,
-    env: gitProcessEnvironment(),
-    stdio: ["ignore", descriptor, "pipe"],
-  });
-  if (status === 0) return descriptor;
+  const { code, err } = runGitSync(folder, words, { output: descriptor });
+  if (code === 0) return descriptor;
   closeSync(descriptor);
-  throw gitTrouble(folder, `cannot extract a large file to ${tmpdir()}: ${stderr}`);
+  throw gitTrouble(folder, `cannot extract a large file to ${tmpdir()}: ${err}`);
 }

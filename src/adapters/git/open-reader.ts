@@ -1,6 +1,6 @@
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { Trouble } from "../../kit/expected-error.ts";
-import { gitProcessEnvironment } from "./git-environment.ts";
+import { startGit } from "./start-git.ts";
 
 /** What git has under a name: `info` leaves `bytes` empty. */
 export interface GitObject {
@@ -51,7 +51,7 @@ class OpenReader {
     this.#closed = closed;
     // Replaced objects are not what was signed or reviewed.
     const words = ["--no-replace-objects", "cat-file", "--batch-command"];
-    this.#child = spawn("git", words, { cwd: folder, env: gitProcessEnvironment() });
+    this.#child = startGit(folder, words);
     this.#child.stdout.on("data", (piece: Buffer) => this.#take(piece));
     this.#child.stderr.setEncoding("utf8").on("data", (text: string) => {
       this.#complaint = `${this.#complaint}${text}`.slice(0, 4000);

@@ -1,5 +1,5 @@
-import type { GitAnswer } from "../git/git-process.ts";
 import { type GitRefusal, refusalOf } from "../git/git-remote.ts";
+import type { GitAnswer } from "../git/start-git.ts";
 import type { Raced } from "./push-retry.ts";
 
 /** The three refs of the record (DESIGN §4). */

@@ -24,7 +24,7 @@ export function fileSource({ environment }: FileSourceOptions): SecretSource {
       const hint = "Put the file itself there.";
       return problem("outside-folder", `${what} is a link that points outside ${folder}`, hint);
     }
-    const forbidden = forbiddenPlace(found.path, what) ?? (await gitProblem(found.path, what, environment));
+    const forbidden = forbiddenPlace(found.path, what) ?? gitProblem(found.path, what, environment);
     if (forbidden !== null) return forbidden;
     const content = await readSmallFile(found.path, what, SECRET_LIMIT);
     return content instanceof Uint8Array ? secretText(content, what) : content;
@@ -38,8 +38,8 @@ function forbiddenPlace(path: string, what: string): SecretProblem | null {
   return problem("forbidden-path", `${what} is in /proc, /sys, /dev or .git; rollcall sends nothing from there`, hint);
 }
 
-async function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv): Promise<SecretProblem | null> {
-  const standing = await gitStanding(path, environment);
+function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv): SecretProblem | null {
+  const standing = gitStanding(path, environment);
   if (standing.kind === "kept-out") return null;
   if (standing.kind === "tracked") {
     const hint = "Rotate the secret, remove the file from git and add it to .gitignore; or encrypt it and use age:.";
