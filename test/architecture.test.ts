@@ -123,6 +123,6 @@ describe("the guard itself", () => {
     expect(
       importViolations([one("src/cli/a.ts", "../adapters/ssh/a.ts", "ssh2", "node:fs", "../commands/b.ts")]),
     ).toEqual([]);
-    expect(importViolations([one("src/adapters/a.ts", "../ports.ts", "../shell/b.ts", "node:net")])).toEqual([]);
+    expect(importViolations([one("src/adapters/a.ts", "../ports/b.ts", "../shell/b.ts", "node:net")])).toEqual([]);
   });
 });

@@ -25,9 +25,9 @@ import { withMaskedFailures, withoutSecrets } from "../engine/node/masked.ts";
 import { Refused, Trouble } from "../kit/expected-error.ts";
 import { withConvertedCommits, withMigrationGuard } from "../migration/guards.ts";
 import type { FileContent } from "../model/file-content.ts";
+import type { Repository } from "../ports/repository.ts";
 import type { SecretCipher } from "../ports/secret-cipher.ts";
 import type { Secrets } from "../ports/secrets.ts";
-import type { Repository } from "../ports.ts";
 
 export type Fleet = ReturnType<typeof fleetAt>;
 

@@ -8,8 +8,9 @@ import { roleVersions } from "../desired/roles/role-versions.ts";
 import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import { parseUnit } from "../model/unit.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
-import type { DesiredFiles, Repository } from "../ports.ts";
+import type { Repository } from "../ports/repository.ts";
 import { allowingSharedGeneration } from "./incremented.ts";
 import { newRegistrations } from "./parcels/new-registrations.ts";
 

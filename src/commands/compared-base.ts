@@ -2,7 +2,8 @@ import { readFleet } from "../desired/draft.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { problemOf } from "../desired/problem-at.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
-import type { DesiredFiles, Repository, RepositoryStanding } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
+import type { Repository, RepositoryStanding } from "../ports/repository.ts";
 import { EXIT, type Refusal } from "./result.ts";
 import { commitOf } from "./way-to-main.ts";
 

@@ -1,6 +1,6 @@
 import type { Fleet } from "../desired/desired-state.ts";
 import { isHome } from "../model/remote-name.ts";
-import type { Repository } from "../ports.ts";
+import type { Repository } from "../ports/repository.ts";
 import type { Refusal } from "./result.ts";
 
 /**

@@ -1,7 +1,8 @@
 import { generationIn, generationOf, STALE_GENERATION } from "../desired/generation-fence.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
-import type { DesiredFiles, Repository } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
+import type { Repository } from "../ports/repository.ts";
 
 /**
  * Whether a commit in `since..head` increments the generation, to at most `generation`. Two branches that both went from 10 to 11 merge

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import { hasErrors } from "../kit/diagnostic.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import { renderDiagnostics } from "../render/text/diagnostics.ts";
 import { diagnosticJson } from "./json/diagnostics.ts";
 import { type CommandResult, EXIT } from "./result.ts";

@@ -1,5 +1,6 @@
 import type { DesiredState } from "../desired/desired-state.ts";
-import type { DesiredFiles, Repository } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
+import type { Repository } from "../ports/repository.ts";
 import { loadState } from "./load-state.ts";
 import { type CommandResult, EXIT, refused } from "./result.ts";
 import { wayToMain } from "./way-to-main.ts";

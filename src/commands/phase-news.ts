@@ -1,6 +1,7 @@
 import type { ProgressEvent } from "../model/progress-event.ts";
 import type { News } from "../plan/rollout/rollout-news.ts";
-import type { Clock, Progress } from "../ports.ts";
+import type { Clock } from "../ports/clock.ts";
+import type { Progress } from "../ports/progress.ts";
 
 const ENDS: Readonly<Partial<Record<string, string>>> = {
   converged: "COMPLETED",

@@ -1,13 +1,17 @@
 import type { RunContext } from "../engine/node/run-context.ts";
 import type { WorkflowEvent } from "../model/github/workflow-event.ts";
+import type { Clock } from "../ports/clock.ts";
+import type { BranchEditor, DesiredEditor } from "../ports/desired-editor.ts";
 import type { Forge } from "../ports/forge.ts";
 import type { History } from "../ports/history.ts";
 import type { LockStanding } from "../ports/lock-standing.ts";
+import type { HeldLock, ObservedStore } from "../ports/observed-store.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { Recheck } from "../ports/recheck.ts";
 import type { RemoteCommits } from "../ports/remote-commits.ts";
+import type { Repository } from "../ports/repository.ts";
+import type { Simulator } from "../ports/simulator.ts";
 import type { WorkflowRun } from "../ports/workflow-run.ts";
-import type { BranchEditor, Clock, DesiredEditor, HeldLock, ObservedStore, Repository, Simulator } from "../ports.ts";
 
 /** All that verbs reach the world through; each takes what it needs: `Pick<Ports, "repository" | "clock">`. */
 export interface Ports {

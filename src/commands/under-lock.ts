@@ -1,4 +1,4 @@
-import type { HeldLock, ObservedStore } from "../ports.ts";
+import type { HeldLock, ObservedStore } from "../ports/observed-store.ts";
 import { type CommandResult, EXIT, refused } from "./result.ts";
 
 /** How long the lock lasts unless it is renewed (DESIGN §4). */

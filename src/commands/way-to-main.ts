@@ -1,4 +1,4 @@
-import type { RepositoryStanding } from "../ports.ts";
+import type { RepositoryStanding } from "../ports/repository.ts";
 
 /** The next step until the desired files of this folder are main's, which alone is applied (DESIGN §3.6); null: they are. */
 export function wayToMain({ dirty, merged, mainBranch, unpushed, behind }: RepositoryStanding): string | null {

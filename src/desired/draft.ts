@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Fleet } from "./desired-state.ts";
 import { FLEET_FILE, fileKind, roleManifest } from "./layout.ts";
 import { withGroups } from "./node-groups.ts";

@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { FileContent } from "../model/file-content.ts";
 import { positiveInteger } from "../model/scalar.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import { FLEET_FILE } from "./layout.ts";
 import { problemAt } from "./problem-at.ts";
 import { readYaml, type YamlSource } from "./yaml/read-yaml.ts";

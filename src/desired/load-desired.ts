@@ -1,6 +1,6 @@
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
 import { SECRETS_FOLDER } from "../model/secret/managed-secret.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DesiredState, Fleet, Node } from "./desired-state.ts";
 import { type Draft, readDraft } from "./draft.ts";
 import type { Expansion } from "./expansion/expand-roles.ts";

@@ -1,4 +1,4 @@
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import { ALLOWED_SIGNERS } from "./layout.ts";
 
 /** A line that names git among the purposes of its key: with the first one the record has to be signed (DESIGN §4). */

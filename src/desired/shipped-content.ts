@@ -1,6 +1,6 @@
 import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { ResourceRecord } from "../resources/contract.ts";
 import { standInProblem } from "./git-pointer.ts";
 import { roleFilesFolder } from "./layout.ts";

@@ -14,7 +14,8 @@ import type { YamlValue } from "../desired/yaml/values.ts";
 import { HOLDER } from "../model/node/terminals.ts";
 import { probe } from "../model/scalar.ts";
 import { parseUnit, unitId } from "../model/unit.ts";
-import type { DesiredFiles, FileWrite } from "../ports.ts";
+import type { FileWrite } from "../ports/desired-editor.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 
 type Path = readonly (string | number)[];
 

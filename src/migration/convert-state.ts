@@ -10,7 +10,8 @@ import { type Heartbeat, type NodeState, nodeStateSchema } from "../model/record
 import { HEARTBEATS, rolloutFolder } from "../model/record/observed-layout.ts";
 import { rolloutId, unitId } from "../model/unit.ts";
 import { planFleet } from "../plan/fleet/planner.ts";
-import type { ObservedFiles, ObservedWrites, Repository } from "../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
+import type { Repository } from "../ports/repository.ts";
 import { overlaid } from "../record/overlaid-files.ts";
 import { readRecord } from "../record/read-record.ts";
 import { rolloutOfSegment } from "../record/read-segments.ts";

@@ -3,7 +3,8 @@ import { CommitFiles } from "../adapters/record/commit-files.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { Refused } from "../kit/expected-error.ts";
 import type { ObservedCompaction } from "../ports/observed-compaction.ts";
-import type { ObservedFiles, ObservedStore, ObservedWrites, Repository } from "../ports.ts";
+import type { ObservedFiles, ObservedStore, ObservedWrites } from "../ports/observed-store.ts";
+import type { Repository } from "../ports/repository.ts";
 import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
 
 /** Every command passes through these wrappers, so they load the converters only for a fleet that needs them. */

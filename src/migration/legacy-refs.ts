@@ -10,7 +10,7 @@ import type { SignedRecord } from "../adapters/record/signed-record.ts";
 import { Refused, Trouble } from "../kit/expected-error.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { withBranchFormat } from "../model/record/format-guard.ts";
-import type { ObservedFiles, ObservedWrites } from "../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import type { Branches } from "./convert-state.ts";
 import { MIGRATION_RECORD } from "./legacy-format.ts";
 

@@ -4,7 +4,7 @@ import { fleetIdIn } from "../desired/fleet-id.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { recordSigners } from "../desired/record-signers.ts";
 import { Refused } from "../kit/expected-error.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 
 /**
  * Signs converted state so that it counts both under main's rules and under those of `files`, which the migration

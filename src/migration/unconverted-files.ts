@@ -7,7 +7,7 @@ import { readFleet } from "../desired/draft.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import { convertFiles, sourceOf } from "./convert-files.ts";
 import { MIGRATION_RECORD } from "./legacy-format.ts";
 

@@ -1,4 +1,4 @@
-import type { ObservedFiles, ObservedWrites, RecordAnswer, RecordOptions } from "../ports.ts";
+import type { ObservedFiles, ObservedWrites, RecordAnswer, RecordOptions } from "./observed-store.ts";
 
 /** What `rollcall observed compact` needs besides (DESIGN §4). */
 export interface ObservedCompaction {

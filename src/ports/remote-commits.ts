@@ -1,4 +1,4 @@
-import type { ObservedFiles } from "../ports.ts";
+import type { ObservedFiles } from "./observed-store.ts";
 
 /** Commits that no branch of this clone need have: of pull requests, and of what people saw before (DESIGN §6). */
 export interface RemoteCommits {

@@ -1,5 +1,5 @@
 import type { NodeTarget } from "../model/node/node.ts";
-import type { NodeFailure } from "../ports.ts";
+import type { NodeFailure } from "./transport.ts";
 
 /** A person in front of one node (DESIGN §5: `agent attach`, `agent logs`). Lines are for the login's shell, and hold no text of others. */
 export interface Terminal {

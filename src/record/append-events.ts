@@ -1,6 +1,6 @@
 import { rolloutFolder, segmentPath } from "../model/record/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEvent } from "../model/record/rollout-event.ts";
-import type { ObservedFiles, ObservedWrites } from "../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { eventLines } from "./record-files.ts";
 
 /**

@@ -4,7 +4,7 @@ import { type Marker, markerId, type Proof } from "../model/record/marker.ts";
 import type { NodeReport } from "../model/record/node-record.ts";
 import { segmentPath } from "../model/record/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEvent } from "../model/record/rollout-event.ts";
-import type { ObservedFiles, ObservedWrites } from "../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { appendEvents } from "./append-events.ts";
 import { isOvertaken } from "./next-heartbeat.ts";
 import { isDrift, isSecretChange, isStaleSecret, itemKey, type RecordedItem, unitOfItem } from "./recorded-items.ts";

@@ -2,7 +2,7 @@ import type { NodeOutcome } from "../model/node/node-outcome.ts";
 import { type Heartbeat, type NodeReport, nodeReportSchema } from "../model/record/node-record.ts";
 import { HEARTBEATS, liveReportPath } from "../model/record/observed-layout.ts";
 import { NO_FILES } from "../ports/no-files.ts";
-import type { ObservedFiles, ObservedWrites } from "../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { isOvertaken, nextHeartbeat } from "./next-heartbeat.ts";
 import { readRecord } from "./read-record.ts";

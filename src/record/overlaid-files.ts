@@ -1,4 +1,4 @@
-import type { ObservedFiles, ObservedWrites } from "../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 
 /** Files as they would be with these writes. */
 export function overlaid(files: ObservedFiles, writes: ObservedWrites): ObservedFiles {

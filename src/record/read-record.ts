@@ -22,7 +22,7 @@ import {
 } from "../model/record/observed-layout.ts";
 import { newerBecause } from "../model/record/stored-format.ts";
 import { name as nodeName } from "../model/scalar.ts";
-import type { ObservedFiles } from "../ports.ts";
+import type { ObservedFiles } from "../ports/observed-store.ts";
 import type { ObservedRecord } from "./observed-record.ts";
 import { madeOf, type ReadBefore } from "./read-cache.ts";
 import { readSegments } from "./read-segments.ts";

@@ -3,7 +3,7 @@ import { type RolloutEvent, rolloutEventSchema } from "../model/record/rollout-e
 import { newerBecause } from "../model/record/stored-format.ts";
 import { unitId } from "../model/scalar.ts";
 import { rolloutId } from "../model/unit.ts";
-import type { ObservedFiles } from "../ports.ts";
+import type { ObservedFiles } from "../ports/observed-store.ts";
 import type { ObservedRecord } from "./observed-record.ts";
 import { madeOf, type ReadBefore } from "./read-cache.ts";
 import { faultOf } from "./schema-fault.ts";

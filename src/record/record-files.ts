@@ -3,7 +3,7 @@ import type { Heartbeat, NodeReport, NodeState, Reconciled } from "../model/reco
 import { nodeOfFile } from "../model/record/observed-layout.ts";
 import type { RolloutEvent } from "../model/record/rollout-event.ts";
 import { formatNeededBy } from "../model/record/stored-format.ts";
-import type { ObservedFiles } from "../ports.ts";
+import type { ObservedFiles } from "../ports/observed-store.ts";
 import { recordedItems } from "./recorded-items.ts";
 
 /**

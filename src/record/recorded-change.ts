@@ -9,7 +9,7 @@ import {
 } from "../model/record/node-record.ts";
 import { FLEET_RECORD, nodeReportPath, nodeStatePath } from "../model/record/observed-layout.ts";
 import type { RolloutEvent } from "../model/record/rollout-event.ts";
-import type { ObservedFiles } from "../ports.ts";
+import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { type ObservedRecord, type Renamed, rename } from "./observed-record.ts";
 import { nodeReportText, nodeStateText, reconciledText } from "./record-files.ts";

@@ -7,7 +7,7 @@ import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { HOLDER } from "../model/node/terminals.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
-import type { DesiredFiles } from "../ports.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import { agentResources, declaredFor, holderResources, type Written } from "./agents/agent-resources.ts";
 import type { Assignment, Conduct, Declaration, Unit, UnitKind, UnitTarget } from "./contract.ts";
 import { KEPT_STATE } from "./kept-state.ts";

@@ -3,7 +3,8 @@ import type { Hours } from "../kit/hours.ts";
 import type { OnRelease } from "../model/node/owned-resource.ts";
 import type { RolloutTarget, StrategyName } from "../model/record/rollout-event.ts";
 import type { KindName, UnitId } from "../model/unit.ts";
-import type { DesiredFiles, FileWrite } from "../ports.ts";
+import type { FileWrite } from "../ports/desired-editor.ts";
+import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Declared } from "../resources/contract.ts";
 import type { WavePolicy } from "../strategies/contract.ts";
 

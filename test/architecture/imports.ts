@@ -153,9 +153,8 @@ function cycleProblems(edges: readonly Edge[]): string[] {
   return problems;
 }
 
-/** `src/model/node/node.ts` → `model`, `src/ports.ts` → `ports`; the other files beside main.ts are parts of it. */
+/** `src/model/node/node.ts` → `model`, and the files beside main.ts are parts of it. */
 function folderOf(file: string): string {
   const [first = "", ...below] = file.slice("src/".length).split("/");
-  if (below.length > 0) return first;
-  return first === "ports.ts" ? "ports" : "main";
+  return below.length > 0 ? first : "main";
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gitObservedStore } from "../../src/adapters/record/git-store.ts";
 import { nodeReportPath, nodeStatePath } from "../../src/model/record/observed-layout.ts";
-import type { ObservedWrites, RecordAnswer } from "../../src/ports.ts";
+import type { ObservedWrites, RecordAnswer } from "../../src/ports/observed-store.ts";
 import {
   liveFiles,
   liveHeartbeats,

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type EditGuard, guardedEdit, type Wish } from "../../src/desired/edit/guarded-edit.ts";
 import { parseNodeChanges } from "../../src/desired/edit/node-change.ts";
 import { addNode, removeNode, renameNode, setNode } from "../../src/desired/edit/node-edits.ts";
-import type { DesiredFiles } from "../../src/ports.ts";
+import type { DesiredFiles } from "../../src/ports/desired-files.ts";
 import { FLEET, node, role, textFiles } from "./text-files.ts";
 
 const FLEET_TEXT = `# The fleet.\n"version" : 2\nfleet: { id: 0123456789abcdef }\n\ngeneration:   '42'   # raised by every change\nobserved_branch: observed\n`;

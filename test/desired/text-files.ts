@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { FileContent } from "../../src/model/file-content.ts";
-import type { DesiredFiles } from "../../src/ports.ts";
+import type { DesiredFiles } from "../../src/ports/desired-files.ts";
 
 /** Desired files from memory; `reads` counts how often each was read. */
 export function textFiles(

@@ -17,7 +17,7 @@ import { type CheckResult, check } from "../../src/engine/run/check.ts";
 import type { DriftItem } from "../../src/model/node/drift-item.ts";
 import type { NodeFacts } from "../../src/model/node/node-facts.ts";
 import type { ProgressEvent } from "../../src/model/progress-event.ts";
-import type { Observation } from "../../src/ports.ts";
+import type { Observation } from "../../src/ports/transport.ts";
 import { applyWorks } from "../engine/run/apply-works.ts";
 import { type EmbeddedFleet, type EmbeddedNodePlan, startEmbeddedFleet } from "./fleet.ts";
 import { copyFleetRepository } from "./fleet-repository.ts";

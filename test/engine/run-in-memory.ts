@@ -4,7 +4,7 @@ import type { DesiredState } from "../../src/desired/desired-state.ts";
 import { nodeWork } from "../../src/engine/node/node-work.ts";
 import type { RunContext } from "../../src/engine/node/run-context.ts";
 import { type CheckResult, check } from "../../src/engine/run/check.ts";
-import type { Transport } from "../../src/ports.ts";
+import type { Transport } from "../../src/ports/transport.ts";
 import { givenSecrets } from "./given-secrets.ts";
 import { applyWorks } from "./run/apply-works.ts";
 

@@ -6,7 +6,7 @@ import { type NodeWork, nodeWork } from "../../src/engine/node/node-work.ts";
 import type { RunContext } from "../../src/engine/node/run-context.ts";
 import { type CheckResult, check } from "../../src/engine/run/check.ts";
 import type { DriftItem } from "../../src/model/node/drift-item.ts";
-import type { Transport } from "../../src/ports.ts";
+import type { Transport } from "../../src/ports/transport.ts";
 import type { SecretValues } from "../../src/resources/contract.ts";
 import { textFiles } from "../desired/text-files.ts";
 import { givenSecrets } from "../engine/given-secrets.ts";

@@ -6,7 +6,7 @@ import type { NodeTarget } from "../../src/model/node/node.ts";
 import type { ChangeRequest, Step } from "../../src/model/node/node-effect.ts";
 import type { NodeFacts } from "../../src/model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../src/model/node/node-question.ts";
-import type { ChangeResult, Observation, Transport } from "../../src/ports.ts";
+import type { ChangeResult, Observation, Transport } from "../../src/ports/transport.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetNode } from "./fleet-node.ts";
 

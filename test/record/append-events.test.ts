@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ObservedFiles } from "../../src/ports.ts";
+import type { ObservedFiles } from "../../src/ports/observed-store.ts";
 import { appendEvents } from "../../src/record/append-events.ts";
 import { readSegments } from "../../src/record/read-segments.ts";
 import { created, DIGEST, fail, UNIT, unplaced, wave } from "../plan/rollout/rollout-log.ts";

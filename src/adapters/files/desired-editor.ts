@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { chmod, mkdir, open, readdir, realpath, rename, rm, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
-import type { DesiredEditor, FileWrite } from "../../ports.ts";
+import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
 import { branchPointFleetFile } from "../git/git-repository.ts";
 import { isStaged, stagedName } from "./atomic-write.ts";
 import { storedWrites } from "./desired-entries.ts";

@@ -1,5 +1,6 @@
 import path from "node:path/posix";
-import type { DesiredFiles, FileWrite, RefusedFile } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles, RefusedFile } from "../../ports/desired-files.ts";
 
 /** What stands at a path, in a working tree or in a commit. */
 export type DesiredEntry =

@@ -3,7 +3,7 @@ import { readdir, readlink } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { gitFolderOf } from "../git/git-folder.ts";
 import { askGit, demandGit } from "../git/git-process.ts";
 import { isStaged } from "./atomic-write.ts";

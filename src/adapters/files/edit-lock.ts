@@ -3,7 +3,7 @@ import { link, mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { EditorBusy } from "../../ports.ts";
+import type { EditorBusy } from "../../ports/desired-editor.ts";
 import { gitFolderOf } from "../git/git-folder.ts";
 import { bootId, isGone, processBegin } from "./process-start.ts";
 

@@ -1,7 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { Trouble } from "../../kit/expected-error.ts";
 import { utf8 } from "../../kit/text.ts";
-import type { BranchEditor, Clock, FileWrite, Repository } from "../../ports.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { BranchEditor, FileWrite } from "../../ports/desired-editor.ts";
+import type { Repository } from "../../ports/repository.ts";
 import { storedWrites } from "../files/desired-entries.ts";
 import { buildCommits } from "../record/build-commits.ts";
 import { prefixOf } from "./git-folder.ts";

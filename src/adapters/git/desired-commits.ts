@@ -1,6 +1,6 @@
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
 import type { WorkingTree } from "../files/desired-files.ts";
 import { idOf, readBlobs, treeOf } from "./git-objects.ts";

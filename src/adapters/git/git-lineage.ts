@@ -1,7 +1,8 @@
 import { Trouble } from "../../kit/expected-error.ts";
 import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { DesiredFiles, FleetFileEdit, Lineage } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+import type { FleetFileEdit, Lineage } from "../../ports/repository.ts";
 import { commitOf, isHere, parentsOf, readBlobs, treeOf } from "./git-objects.ts";
 import { askGit, demandGit } from "./git-process.ts";
 import { converse, fetchRefs, hasRemote, REMOTE, refusalOf } from "./git-remote.ts";

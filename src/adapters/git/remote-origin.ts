@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { remoteNames, type SshTarget, sshTargetOf } from "../../model/remote-name.ts";
-import type { Origin } from "../../ports.ts";
+import type { Origin } from "../../ports/repository.ts";
 import { gitProcessEnvironment } from "./git-environment.ts";
 import { askGit } from "./git-process.ts";
 import { REMOTE } from "./git-remote.ts";

@@ -11,7 +11,7 @@ import type {
   Observation,
   Patience,
   Transport,
-} from "../../ports.ts";
+} from "../../ports/transport.ts";
 import { runsProgram } from "../../shell/operations/index.ts";
 import { progressOf } from "../../shell/outcome-file.ts";
 import { isRunning, servicesToWatch, withReplaced } from "../../shell/services/health-wait.ts";

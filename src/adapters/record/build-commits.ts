@@ -1,4 +1,4 @@
-import type { ObservedWrites } from "../../ports.ts";
+import type { ObservedWrites } from "../../ports/observed-store.ts";
 import { runGit } from "../git/git-process.ts";
 import { type GitRefusal, refusalOf } from "../git/git-remote.ts";
 

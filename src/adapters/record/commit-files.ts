@@ -1,6 +1,6 @@
 import type { FileContent } from "../../model/file-content.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
-import type { ObservedFiles, ObservedWrites } from "../../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 import { blobId, contentOf, readBlobs, treeOf } from "../git/git-objects.ts";
 
 /** Of a byte-order mark nothing is dropped: what differs in bytes must differ as text. */

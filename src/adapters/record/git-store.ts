@@ -2,10 +2,10 @@ import { Trouble } from "../../kit/expected-error.ts";
 import { branchFormat, newerFileAmong, withBranchFormat } from "../../model/record/format-guard.ts";
 import type { LockRecord } from "../../model/record/lock-record.ts";
 import { UPDATE_HINT } from "../../model/record/stored-format.ts";
+import type { Clock } from "../../ports/clock.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
 import type {
-  Clock,
   HeldLock,
   LockAnswer,
   LockRequest,
@@ -13,7 +13,7 @@ import type {
   ObservedStore,
   ObservedWrites,
   RecordAnswer,
-} from "../../ports.ts";
+} from "../../ports/observed-store.ts";
 import { beginningOf, newestBefore } from "../git/git-history.ts";
 import { parentsOf } from "../git/git-objects.ts";
 import type { GitRefusal } from "../git/git-remote.ts";

@@ -1,5 +1,6 @@
 import type { LockRecord } from "../../model/record/lock-record.ts";
-import type { Clock, HeldLock } from "../../ports.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { HeldLock } from "../../ports/observed-store.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
 import { onForcedStop } from "../system/interruption.ts";
 import { buildCommits } from "./build-commits.ts";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import * as z from "zod";
 import { type LockHolder, type LockRecord, lockRecordSchema } from "../../model/record/lock-record.ts";
-import type { LockRequest } from "../../ports.ts";
+import type { LockRequest } from "../../ports/observed-store.ts";
 import { commitText } from "../git/git-objects.ts";
 import type { NewCommit } from "./build-commits.ts";
 import { ownProcess } from "./holder-process.ts";

@@ -1,5 +1,5 @@
 import type { LockRecord } from "../../model/record/lock-record.ts";
-import type { LockAnswer, LockRequest } from "../../ports.ts";
+import type { LockAnswer, LockRequest } from "../../ports/observed-store.ts";
 import { holderOf, type SeenLock } from "./lock-commit.ts";
 
 export type Freedom =

@@ -1,5 +1,5 @@
 import type { LockStanding } from "../../ports/lock-standing.ts";
-import type { HeldLock } from "../../ports.ts";
+import type { HeldLock } from "../../ports/observed-store.ts";
 import { runGit } from "../git/git-process.ts";
 import { converse, fetchRefs, fetchTip, type GitRefusal, hasRemote, REMOTE, refusalOf } from "../git/git-remote.ts";
 import { localRefs, tipsOf } from "./local-refs.ts";

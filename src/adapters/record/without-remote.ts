@@ -1,5 +1,8 @@
+import type { Clock } from "../../ports/clock.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
-import type { Clock, ObservedFiles, ObservedStore, Repository, Simulator } from "../../ports.ts";
+import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
+import type { Repository } from "../../ports/repository.ts";
+import type { Simulator } from "../../ports/simulator.ts";
 import { commitOf } from "../git/git-objects.ts";
 import { REMOTE } from "../git/git-remote.ts";
 import { CommitFiles } from "./commit-files.ts";

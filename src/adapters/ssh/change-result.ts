@@ -1,7 +1,7 @@
 import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../../model/node/node-facts.ts";
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
-import type { ChangeResult, NodeFailure } from "../../ports.ts";
+import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import type { Verdict } from "../../shell/change-script.ts";
 import type { RunOutcome } from "../../shell/outcome-file.ts";
 

@@ -1,6 +1,6 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import { READ_AT_MOST, type Terminal } from "../../ports/terminal.ts";
-import type { NodeFailure } from "../../ports.ts";
+import type { NodeFailure } from "../../ports/transport.ts";
 import { isFailure } from "./connect-failure.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
 import type { Link } from "./link.ts";

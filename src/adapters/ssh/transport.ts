@@ -7,7 +7,14 @@ import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { CHECK_SECONDS, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
 import type { ConfirmedVisit } from "../../model/node/undone.ts";
-import type { ChangeResult, Confirmation, NodeFailure, Observation, Patience, Transport } from "../../ports.ts";
+import type {
+  ChangeResult,
+  Confirmation,
+  NodeFailure,
+  Observation,
+  Patience,
+  Transport,
+} from "../../ports/transport.ts";
 import { BOOT_SECONDS, BOOTING, bootScript } from "../../shell/boot.ts";
 import { parseVerdict } from "../../shell/change-script.ts";
 import { lastWords, loginCommand, type Reply, replyFailure } from "../../shell/reply.ts";

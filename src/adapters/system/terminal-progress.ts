@@ -1,5 +1,5 @@
 import type { ProgressEvent } from "../../model/progress-event.ts";
-import type { Progress } from "../../ports.ts";
+import type { Progress } from "../../ports/progress.ts";
 import { writeText } from "./streams.ts";
 
 /** Lines of nodes at work that a terminal shows at one time. */

@@ -2,7 +2,7 @@ import { nodeTarget } from "../../engine/node/node-work.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { AS_TERMINALS_USER, agentService, TERMINALS_SERVICE, TERMINALS_SOCKET } from "../../model/node/terminals.ts";
 import type { Terminal } from "../../ports/terminal.ts";
-import type { NodeFailure } from "../../ports.ts";
+import type { NodeFailure } from "../../ports/transport.ts";
 import { visible } from "../../render/text/printable.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";

@@ -1,6 +1,6 @@
 import { addTo } from "../../kit/group-by.ts";
 import type { ForgeIssue, NewLabel } from "../../model/github/forge.ts";
-import type { Clock } from "../../ports.ts";
+import type { Clock } from "../../ports/clock.ts";
 import type { Reporter } from "./github-reporter.ts";
 
 /** An issue that is to say how things stand: there is one of each mark, as long as it is open. */

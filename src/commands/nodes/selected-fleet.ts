@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { NodeWork } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetView } from "../../render/run/fleet-result.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { copiedFleet } from "../copied-fleet.ts";

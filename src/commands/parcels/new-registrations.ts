@@ -4,7 +4,7 @@ import { problemOf } from "../../desired/problem-at.ts";
 import { STEP_GATES } from "../../gates/index.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { some } from "../../kit/text.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { gateFacts } from "./gate-facts.ts";
 import { passGates } from "./pass-gates.ts";
 

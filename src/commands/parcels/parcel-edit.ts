@@ -2,7 +2,7 @@ import type { Speaker } from "../../desired/edit/node-statements.ts";
 import { type DraftKind, newParcel, withdrawParcel } from "../../desired/edit/parcel-edits.ts";
 import type { ForeignManifest } from "../../desired/parcels/convert-manifest.ts";
 import { convertManifest } from "../../desired/parcels/convert-manifest.ts";
-import type { DesiredEditor } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { edited, runEdit } from "../roster/edit-result.ts";
 

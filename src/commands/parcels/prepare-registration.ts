@@ -17,7 +17,8 @@ import { type ProblemText, problemAt } from "../../desired/problem-at.ts";
 import { readYaml, type YamlSource } from "../../desired/yaml/read-yaml.ts";
 import type { StepFacts } from "../../gates/contract.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { gateFacts } from "./gate-facts.ts";
 import { passGates } from "./pass-gates.ts";
 

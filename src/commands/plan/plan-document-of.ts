@@ -16,10 +16,12 @@ import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts"
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import { type TrustSource, trustChanges } from "../../plan/trust/trust-changes.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { History } from "../../ports/history.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
+import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
-import type { DesiredFiles, ObservedFiles, ObservedStore, RepositoryStanding } from "../../ports.ts";
+import type { RepositoryStanding } from "../../ports/repository.ts";
 import { NO_RECORD, type ObservedRecord, recordOfNow } from "../../record/observed-record.ts";
 import { readRecord } from "../../record/read-record.ts";
 import { damageHint } from "../../record/record-damage.ts";

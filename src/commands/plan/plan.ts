@@ -4,7 +4,7 @@ import { FLEET_RECORD } from "../../model/record/observed-layout.ts";
 import { FAULT_HINT, parseFaults } from "../../plan/document/simulated-faults.ts";
 import { boardExit, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
-import type { Repository, RepositoryStanding } from "../../ports.ts";
+import type { Repository, RepositoryStanding } from "../../ports/repository.ts";
 import { renderSimulation } from "../../render/board/simulation.ts";
 import { type PlanView, renderPlan } from "../../render/plan/plan.ts";
 import { numberFenced } from "../fenced.ts";

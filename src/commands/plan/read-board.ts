@@ -1,7 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Board } from "../../model/document/board.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
-import type { DesiredFiles, Repository } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+import type { Repository } from "../../ports/repository.ts";
 import { NO_RECORD, type ObservedRecord } from "../../record/observed-record.ts";
 import { readRecord } from "../../record/read-record.ts";
 import { fenced } from "../fenced.ts";

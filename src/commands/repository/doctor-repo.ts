@@ -2,7 +2,7 @@ import { loadDesired } from "../../desired/load-desired.ts";
 import { recordSigners } from "../../desired/record-signers.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
-import type { Repository } from "../../ports.ts";
+import type { Repository } from "../../ports/repository.ts";
 import { renderDoctorRepo } from "../../render/repository/doctor-repo.ts";
 import { fields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";

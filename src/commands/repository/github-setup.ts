@@ -9,8 +9,8 @@ import type {
   RepositorySettings,
 } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
+import type { Repository } from "../../ports/repository.ts";
 import type { RequiredCheck } from "../../ports/repository-admin.ts";
-import type { Repository } from "../../ports.ts";
 import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";

@@ -1,6 +1,7 @@
 import { newFleetFiles } from "../../desired/edit/new-fleet.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
-import type { DesiredEditor, Repository } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
+import type { Repository } from "../../ports/repository.ts";
 import { renderInit } from "../../render/repository/init.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 

@@ -3,7 +3,7 @@ import { STALE_GENERATION } from "../../desired/generation-fence.ts";
 import { judgeDraft } from "../../desired/load-desired.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
-import type { Repository } from "../../ports.ts";
+import type { Repository } from "../../ports/repository.ts";
 import { renderDiagnostics } from "../../render/text/diagnostics.ts";
 import { againstBase } from "../against-base.ts";
 import { behindMain, comparedBase, lastReconciledFiles } from "../compared-base.ts";

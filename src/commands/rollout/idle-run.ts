@@ -1,5 +1,6 @@
 import type { RunContext } from "../../engine/node/run-context.ts";
-import type { HeldLock, ObservedFiles, ObservedStore, ObservedWrites, Transport } from "../../ports.ts";
+import type { HeldLock, ObservedFiles, ObservedStore, ObservedWrites } from "../../ports/observed-store.ts";
+import type { Transport } from "../../ports/transport.ts";
 
 /** What a run reads through that holds no lock: it ends where something is to be recorded, or a node to be asked. */
 export interface ReadingDoors {

@@ -1,7 +1,7 @@
 import { parseUnit } from "../../model/unit.ts";
 import { outlivedRollouts } from "../../plan/rollout/retention.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
-import type { ObservedFiles, ObservedStore } from "../../ports.ts";
+import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import { readSegments } from "../../record/read-segments.ts";
 import { forgotten } from "../../record/record-files.ts";
 import { visible } from "../../render/text/printable.ts";

@@ -2,7 +2,7 @@ import { KNOWN_HOSTS } from "../../desired/layout.ts";
 import type { Reconciled } from "../../model/record/node-record.ts";
 import { contentText } from "../../model/text-content.ts";
 import { rekeyedNodes } from "../../plan/trust/host-keys.ts";
-import type { Repository } from "../../ports.ts";
+import type { Repository } from "../../ports/repository.ts";
 import type { MergedState } from "../merged-state.ts";
 
 /** Where a merge puts another machine than the last one knew: a look tells that nothing of what was applied counts there. */

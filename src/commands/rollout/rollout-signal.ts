@@ -4,7 +4,7 @@ import { signalAnswer } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { holderOf } from "../../plan/rollout/holder.ts";
 import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
-import type { ObservedFiles, ObservedWrites, RecordAnswer } from "../../ports.ts";
+import type { ObservedFiles, ObservedWrites, RecordAnswer } from "../../ports/observed-store.ts";
 import { appendEvents } from "../../record/append-events.ts";
 import { renderSignalled } from "../../render/run/rollout.ts";
 import { isKept } from "../../units/kinds.ts";

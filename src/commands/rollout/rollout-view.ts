@@ -7,7 +7,7 @@ import { standingPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit
 import { type GroupStanding, groupStandings } from "../../plan/groups/group-standing.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
-import type { ObservedFiles, ObservedStore } from "../../ports.ts";
+import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import { readRecord } from "../../record/read-record.ts";
 import { readSegments } from "../../record/read-segments.ts";

@@ -1,5 +1,5 @@
 import { type AgentVerb, editAgent, parseAgentChanges } from "../../desired/agents/agent-edits.ts";
-import type { DesiredEditor } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 

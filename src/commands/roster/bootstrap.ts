@@ -5,7 +5,7 @@ import { type FirstBoot, userData } from "../../desired/import/user-data.ts";
 import { KNOWN_HOSTS, nodeFile } from "../../desired/layout.ts";
 import { hostName, withOnlyKey } from "../../kit/ssh/host-names.ts";
 import { knownHostsLines, writtenLine } from "../../kit/ssh/known-hosts-line.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { bootstrapSteps } from "../../render/repository/bootstrap.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";

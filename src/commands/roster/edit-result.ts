@@ -1,6 +1,7 @@
 import { type EditGuard, type EditOutcome, guardedEdit, type Wish } from "../../desired/edit/guarded-edit.ts";
 import { generationIn } from "../../desired/generation-fence.ts";
-import type { DesiredEditor, DesiredFiles } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderEdit } from "../../render/repository/edit.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
 import { validity } from "../repository/validate.ts";

@@ -3,7 +3,9 @@ import type { Wish } from "../../desired/edit/guarded-edit.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
 import { problemOf } from "../../desired/problem-at.ts";
 import { readYaml } from "../../desired/yaml/read-yaml.ts";
-import type { DesiredEditor, DesiredFiles, Repository } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
+import type { Repository } from "../../ports/repository.ts";
 import type { CommandResult } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 

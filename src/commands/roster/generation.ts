@@ -1,6 +1,7 @@
 import { missingVersions } from "../../desired/edit/raise-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
-import type { DesiredEditor, Repository } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
+import type { Repository } from "../../ports/repository.ts";
 import { comparedBase, lastReconciledFiles } from "../compared-base.ts";
 import { type CommandResult, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";

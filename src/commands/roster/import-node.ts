@@ -15,7 +15,8 @@ import { type MachineReading, readMachine } from "../../engine/node/read-machine
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
 import { authorityStanding } from "../../plan/status/authority.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderImportedNode } from "../../render/repository/imported-node.ts";
 import { machineFacts } from "../../shell/machine-facts.ts";
 import { fields } from "../json/fields.ts";

@@ -8,7 +8,8 @@ import {
   type PlaybookReport,
   type PlaybookRequest,
 } from "../../desired/playbooks/import-playbooks.ts";
-import type { DesiredEditor, DesiredFiles } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderPlaybookImport } from "../../render/repository/imported-playbooks.ts";
 import { inventoryNotes } from "../../render/repository/inventory.ts";
 import { fields, type JsonObject } from "../json/fields.ts";

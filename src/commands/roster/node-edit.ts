@@ -1,7 +1,8 @@
 import type { Wish } from "../../desired/edit/guarded-edit.ts";
 import { type NodeChange, parseNodeChanges } from "../../desired/edit/node-change.ts";
 import { addNode, removeNode, renameNode, setNode, withHostKeys } from "../../desired/edit/node-edits.ts";
-import type { DesiredEditor, DesiredFiles } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { edited, runEdit } from "./edit-result.ts";
 

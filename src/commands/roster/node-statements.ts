@@ -10,7 +10,8 @@ import {
   takeBack,
   type UnitWord,
 } from "../../desired/edit/node-statements.ts";
-import type { DesiredEditor, Repository } from "../../ports.ts";
+import type { DesiredEditor } from "../../ports/desired-editor.ts";
+import type { Repository } from "../../ports/repository.ts";
 import { declarationOf } from "../../units/index.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";

@@ -5,7 +5,7 @@ import { Scopes } from "../../desired/expansion/scopes.ts";
 import { roleNamesOf } from "../../desired/roles/roles-of.ts";
 import { compareText } from "../../kit/compare-text.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { visible } from "../../render/text/printable.ts";
 import { shownSecrets } from "../../templates/jinja/secret-marks.ts";

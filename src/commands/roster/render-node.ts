@@ -3,7 +3,7 @@ import type { Node, Role } from "../../desired/desired-state.ts";
 import { rolesOf } from "../../desired/roles/roles-of.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { bindResource } from "../../resources/marked-secrets.ts";

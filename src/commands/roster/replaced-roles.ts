@@ -4,7 +4,8 @@ import { type Replaced, withRoles } from "../../desired/edit/revert-role.ts";
 import { namesOfNow } from "../../desired/former-names.ts";
 import { BASE_ROLE } from "../../desired/roles/roles-of.ts";
 import { parseUnit } from "../../model/unit.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type ObservedRecord, recordOfNow } from "../../record/observed-record.ts";
 import type { Ports } from "../ports.ts";
 

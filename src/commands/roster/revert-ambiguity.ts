@@ -3,7 +3,7 @@ import { nodeFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { ownerOf, rolloutId, unitId } from "../../model/unit.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { EarlierState } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";

@@ -11,8 +11,8 @@ import {
   withoutRevision,
 } from "../../model/secret/managed-secret.ts";
 import { unitOfOwner } from "../../model/unit.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SecretCipher } from "../../ports/secret-cipher.ts";
-import type { DesiredFiles } from "../../ports.ts";
 import { visible } from "../../render/text/printable.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { quote } from "../../shell/text.ts";

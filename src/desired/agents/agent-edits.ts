@@ -1,6 +1,6 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import { textContent } from "../../model/text-content.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Wish } from "../edit/guarded-edit.ts";
 import { NODE_KEY_ORDER } from "../edit/node-change.ts";
 import { refuse, uneditable, unknownNode } from "../edit/node-edits.ts";

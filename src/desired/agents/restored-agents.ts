@@ -1,5 +1,6 @@
 import { stableJson } from "../../kit/stable-json.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { NODE_KEY_ORDER } from "../edit/node-change.ts";
 import { addRecord, removeRecord } from "../edit/yaml-records.ts";
 import { fileKind } from "../layout.ts";

@@ -1,6 +1,7 @@
 import { type Diagnostic, hasErrors } from "../../kit/diagnostic.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { generationOf, STALE_GENERATION } from "../generation-fence.ts";
 import { FLEET_FILE } from "../layout.ts";
 import { loadDesired } from "../load-desired.ts";

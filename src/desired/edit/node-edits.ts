@@ -3,7 +3,7 @@ import { hostName, renamedHost } from "../../kit/ssh/host-names.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { name as nodeName } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
 import { KNOWN_HOSTS, nodeFile, nodesIn } from "../layout.ts";
 import { loadDesired } from "../load-desired.ts";

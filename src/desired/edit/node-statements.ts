@@ -1,5 +1,5 @@
 import { unitId } from "../../model/unit.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { DesiredState } from "../desired-state.ts";
 import { readDraft } from "../draft.ts";
 import { manifestOf, nodeFile, unitOfFile } from "../layout.ts";

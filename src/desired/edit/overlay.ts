@@ -1,7 +1,8 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { textContent } from "../../model/text-content.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 
 /** The files as they would be after some writes. */
 export function overlay(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {

@@ -1,4 +1,5 @@
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
 import { FLEET_FILE, fileKind, parcelFolder, parcelManifest, registrationFile } from "../layout.ts";
 import { starterFiles, starterPatch, starterUpgrade } from "../parcels/starter.ts";

@@ -1,4 +1,5 @@
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readRoleEntry } from "../draft.ts";
 import { changedPaths, generationOf } from "../generation-fence.ts";
 import { FLEET_FILE, fileKind, roleManifest } from "../layout.ts";

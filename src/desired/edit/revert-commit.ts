@@ -1,7 +1,8 @@
 import { sameBytes } from "../../kit/same-bytes.ts";
 import type { FileContent } from "../../model/file-content.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { MergeTexts } from "../../ports/history.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { FLEET_FILE, fileKind } from "../layout.ts";
 import { readYaml } from "../yaml/read-yaml.ts";

@@ -1,4 +1,5 @@
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft, readRoleEntry } from "../draft.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { fileKind, roleManifest } from "../layout.ts";

@@ -1,7 +1,7 @@
 import { cached, Identities } from "../../kit/cached.ts";
 import { sameBytes } from "../../kit/same-bytes.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Globals } from "../../templates/jinja/engine.ts";
 import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";
 import type { TemplateSource } from "../../templates/jinja/template.ts";

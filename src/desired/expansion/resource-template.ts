@@ -1,7 +1,7 @@
 import { cached, Identities } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { textContent } from "../../model/text-content.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import { LONGEST_OUTPUT } from "../../templates/jinja/functions/signature.ts";

@@ -4,7 +4,7 @@ import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
-import type { FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 import { literalText } from "../ansible/ansible-yaml.ts";
 import { plain } from "../edit/yaml-text.ts";
 import { roleFilesFolder, roleManifest } from "../layout.ts";

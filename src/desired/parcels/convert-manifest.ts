@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 import { parcelFolder, parcelManifest } from "../layout.ts";
 import { problemAt, problemOf } from "../problem-at.ts";
 import { checkAgainst } from "../schema/check.ts";

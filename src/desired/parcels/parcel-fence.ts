@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { fileKind, parcelFolder, parcelManifest, registrationFile, signatureFile } from "../layout.ts";
 import { problemOf } from "../problem-at.ts";

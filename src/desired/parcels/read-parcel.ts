@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { standInProblem } from "../git-pointer.ts";
 import { parcelFolder, registrationFile } from "../layout.ts";
 import { problemAt, problemOf } from "../problem-at.ts";

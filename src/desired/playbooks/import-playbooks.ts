@@ -1,6 +1,7 @@
 import { cached } from "../../kit/cached.ts";
 import type { AnsibleSource } from "../../ports/ansible-source.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ValueMap } from "../../templates/jinja/value.ts";
 import type { InventoryHost } from "../ansible/groups.ts";
 import type { ImportedInventory } from "../ansible/import-inventory.ts";

@@ -1,4 +1,4 @@
-import type { FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";
 import { type ImportedNode, nameFrom, nodeText } from "../import/node-text.ts";
 import { nodeFile } from "../layout.ts";

@@ -1,5 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { DesiredFiles, FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
 import { overlay } from "../edit/overlay.ts";
 import { roleFilesFolder, roleManifest } from "../layout.ts";

@@ -1,5 +1,5 @@
 import { cached, Identities } from "../../kit/cached.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { healthRecord } from "../../resources/health-check.ts";
 import type { Role } from "../desired-state.ts";

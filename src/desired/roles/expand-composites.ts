@@ -1,5 +1,5 @@
 import { addTo } from "../../kit/group-by.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ResourceRecord } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { roleFilesFolder } from "../layout.ts";

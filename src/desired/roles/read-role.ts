@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Declared, ResourceType } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";

@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readFleet, readRoleEntry } from "../draft.ts";
 import { changedPaths } from "../generation-fence.ts";
 import { fileKind } from "../layout.ts";

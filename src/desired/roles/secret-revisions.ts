@@ -1,5 +1,5 @@
 import { managedSecret, revisionOf, secretFile } from "../../model/secret/managed-secret.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { mapTexts, secretRefsOf } from "../../resources/marked-secrets.ts";
 import { secretMark } from "../../templates/jinja/secret-marks.ts";

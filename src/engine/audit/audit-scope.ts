@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { Recheck } from "../../ports/recheck.ts";
-import type { ObservedStore } from "../../ports.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 
 /** What an audit is about beside its nodes. */

@@ -13,7 +13,7 @@ import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
 import { delayAlerts } from "../../plan/status/delay-alerts.ts";
 import { withoutSetAside } from "../../plan/status/set-aside.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
-import type { ObservedFiles } from "../../ports.ts";
+import type { ObservedFiles } from "../../ports/observed-store.ts";
 import { mergedReport } from "../../record/merge-report.ts";
 import { nextHeartbeat } from "../../record/next-heartbeat.ts";
 import { NO_RECORD, type ObservedRecord, recordOfNow } from "../../record/observed-record.ts";

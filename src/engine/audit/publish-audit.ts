@@ -1,7 +1,7 @@
 import type { Heartbeat, NodeReport } from "../../model/record/node-record.ts";
 import { HEARTBEATS, liveReportPath } from "../../model/record/observed-layout.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
-import type { ObservedFiles, ObservedWrites, RecordAnswer } from "../../ports.ts";
+import type { ObservedFiles, ObservedWrites, RecordAnswer } from "../../ports/observed-store.ts";
 import { isOvertaken } from "../../record/next-heartbeat.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import { overlaid } from "../../record/overlaid-files.ts";

@@ -4,7 +4,7 @@ import type { NodeReport, NodeState } from "../../model/record/node-record.ts";
 import { nodeReportPath } from "../../model/record/observed-layout.ts";
 import type { RolloutEvent } from "../../model/record/rollout-event.ts";
 import { modeOf } from "../../plan/status/set-aside.ts";
-import type { ObservedFiles, ObservedWrites } from "../../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 import { driftEvents, type FoundDrift, foundDrift, isHeldAgainst, keysOf, knownIn } from "../../record/found-drift.ts";
 import { mergedReport } from "../../record/merge-report.ts";
 import { nodeReportText } from "../../record/record-files.ts";

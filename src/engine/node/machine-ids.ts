@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
-import type { Transport } from "../../ports.ts";
+import type { Transport } from "../../ports/transport.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 
 /**

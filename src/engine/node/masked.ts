@@ -1,6 +1,6 @@
 import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { Secrets } from "../../ports/secrets.ts";
-import type { NodeFailure, Transport } from "../../ports.ts";
+import type { NodeFailure, Transport } from "../../ports/transport.ts";
 
 type Redact = (text: string) => string;
 

@@ -8,7 +8,7 @@ import { changesBy, compareNode, type DriftEntry } from "../../plan/drift/drift.
 import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.ts";
 import { type OwnedReading, releasedItems, releaseQuestions } from "../../plan/drift/released.ts";
 import { adoptCommand, authorityStanding, fleetName } from "../../plan/status/authority.ts";
-import type { NodeFailure, Observation } from "../../ports.ts";
+import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { restartsBeside } from "./dependent-restarts.ts";
 import { itemWithoutSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";

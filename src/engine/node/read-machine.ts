@@ -5,7 +5,7 @@ import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQuestions, NO_QUESTIONS } from "../../model/node/node-question.ts";
-import type { NodeFailure, Transport } from "../../ports.ts";
+import type { NodeFailure, Transport } from "../../ports/transport.ts";
 import { MACHINE_FACTS } from "../../shell/machine-facts.ts";
 
 export interface MachineReading {

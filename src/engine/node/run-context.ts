@@ -1,7 +1,10 @@
+import type { Clock } from "../../ports/clock.ts";
 import type { Download } from "../../ports/download.ts";
+import type { HeldLock } from "../../ports/observed-store.ts";
+import type { Progress } from "../../ports/progress.ts";
 import type { Secrets } from "../../ports/secrets.ts";
+import type { Transport } from "../../ports/transport.ts";
 import type { Webhook } from "../../ports/webhook.ts";
-import type { Clock, HeldLock, Progress, Transport } from "../../ports.ts";
 import type { Declared } from "../../resources/contract.ts";
 
 /** What every part of one run shares. */

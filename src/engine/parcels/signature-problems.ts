@@ -5,8 +5,8 @@ import type { Parcel } from "../../desired/parcels/parcel.ts";
 import { needsSignature, parcelStatement } from "../../desired/parcels/statement.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { type UnitId, unitId } from "../../model/unit.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
-import type { DesiredFiles } from "../../ports.ts";
 
 export interface SignatureFault {
   readonly code: "signature";

@@ -14,7 +14,7 @@ import { seedSimulation, simulatedPrerequisites } from "../../plan/document/simu
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
 import { releasedItems } from "../../plan/drift/released.ts";
-import type { SimulatedMachine } from "../../ports.ts";
+import type { SimulatedMachine } from "../../ports/simulator.ts";
 import { itemKey } from "../../record/recorded-items.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";

@@ -1,5 +1,5 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
-import type { Simulator } from "../../ports.ts";
+import type { Simulator } from "../../ports/simulator.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { Source } from "./known-state.ts";
 

@@ -7,8 +7,15 @@ import { segmentPath } from "../../model/record/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEventBody } from "../../model/record/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { type News, newsOfRun } from "../../plan/rollout/rollout-news.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type {
+  HeldLock,
+  ObservedFiles,
+  ObservedStore,
+  ObservedWrites,
+  RecordAnswer,
+} from "../../ports/observed-store.ts";
 import type { Secrets } from "../../ports/secrets.ts";
-import type { Clock, HeldLock, ObservedFiles, ObservedStore, ObservedWrites, RecordAnswer } from "../../ports.ts";
 import { appendEvents } from "../../record/append-events.ts";
 import { driftEvents, type FoundDrift, foundDrift } from "../../record/found-drift.ts";
 import { LiveNotes } from "../../record/live-branch.ts";

@@ -1,4 +1,5 @@
-import type { Clock, HeldLock, RecordAnswer } from "../../ports.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { HeldLock, RecordAnswer } from "../../ports/observed-store.ts";
 
 /** Why a run ends before it is through. */
 export type Stop =

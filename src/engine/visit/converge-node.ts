@@ -10,7 +10,7 @@ import { ownedChange } from "../../plan/drift/owned-change.ts";
 import type { PlannedSteps } from "../../plan/drift/steps.ts";
 import { actedOn } from "../../plan/drift/steps.ts";
 import { authorityToLeave } from "../../plan/status/authority.ts";
-import type { ChangeResult, NodeFailure } from "../../ports.ts";
+import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import { besideKeys } from "../node/dependent-restarts.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { accepted, isTakeover, type ObservedNode, observedNode, questionsOf } from "../node/observe-node.ts";

@@ -2,7 +2,7 @@ import { bumpCommand, generationIn, STALE_GENERATION } from "../../desired/gener
 import type { Reconciled } from "../../model/record/node-record.ts";
 import { FLEET_RECORD } from "../../model/record/observed-layout.ts";
 import { UPDATE_HINT } from "../../model/record/stored-format.ts";
-import type { Lineage } from "../../ports.ts";
+import type { Lineage } from "../../ports/repository.ts";
 import type { ObservedRecord } from "../../record/observed-record.ts";
 import { damageHint } from "../../record/record-damage.ts";
 

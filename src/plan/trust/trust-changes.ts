@@ -5,7 +5,7 @@ import { fleetSchema } from "../../desired/schema/fleet.ts";
 import { compareText } from "../../kit/compare-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { TRUST_CODES, type TrustChange } from "../../model/document/trust-change.ts";
-import type { DesiredFiles } from "../../ports.ts";
+import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { hostKeyFacts, type NodesByHost, nodesByHost } from "./host-keys.ts";
 import { signerFacts } from "./signers.ts";
 import {

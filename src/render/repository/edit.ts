@@ -1,4 +1,4 @@
-import type { FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 

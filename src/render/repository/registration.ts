@@ -1,7 +1,7 @@
 import type { Registration } from "../../desired/parcels/parcel.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { plural, some } from "../../kit/text.ts";
-import type { FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
 import { diagnosticLines } from "../text/diagnostics.ts";
 import { escapeLines } from "../text/escapes.ts";

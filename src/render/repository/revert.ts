@@ -1,4 +1,4 @@
-import type { FileWrite } from "../../ports.ts";
+import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
 import { visible } from "../text/printable.ts";
 import { renderEdit } from "./edit.ts";

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { nodeSchema } from "../../../src/desired/schema/node.ts";
-import type { DesiredFiles } from "../../../src/ports.ts";
+import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import { gitFleet } from "../../desired/git-fleet.ts";
 import { FLEET, node } from "../../desired/text-files.ts";
 

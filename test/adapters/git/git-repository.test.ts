@@ -2,7 +2,7 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
-import type { DesiredFiles } from "../../../src/ports.ts";
+import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import { gitFleet, temporaryFolder } from "../../desired/git-fleet.ts";
 import { countGit } from "./count-git.ts";
 

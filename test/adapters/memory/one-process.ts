@@ -1,6 +1,6 @@
 import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
 import type { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 
 /** The way to the nodes of the process that has this store: they die together. */
 export function inOneProcess(inner: Transport, store: MemoryStore): Transport {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
 import { type Boundary, boundariesOf, ControllerKilled, type Orphan } from "../../../src/adapters/memory/faults.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import type { ChangeResult } from "../../../src/ports.ts";
+import type { ChangeResult } from "../../../src/ports/transport.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { node, nothing, portrait, reach, request, STEPS, target } from "./fixture.ts";
 

@@ -1,5 +1,12 @@
 import { gitObservedStore } from "../../../src/adapters/record/git-store.ts";
-import type { Clock, HeldLock, LockRequest, ObservedFiles, ObservedWrites, RecordAnswer } from "../../../src/ports.ts";
+import type { Clock } from "../../../src/ports/clock.ts";
+import type {
+  HeldLock,
+  LockRequest,
+  ObservedFiles,
+  ObservedWrites,
+  RecordAnswer,
+} from "../../../src/ports/observed-store.ts";
 
 /** A clock that a test moves. */
 export interface MovedClock extends Clock {

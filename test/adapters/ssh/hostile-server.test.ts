@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { NODE_TRANSPORTS } from "../../../src/model/node/node.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { longestAnswer } from "../../../src/shell/requests.ts";
 import { NO_STEPS, SshBench } from "./local-sshd.ts";
 

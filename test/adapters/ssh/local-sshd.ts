@@ -7,7 +7,7 @@ import ssh2, { type Connection, type ServerChannel, type Session } from "ssh2";
 import { sshTransport } from "../../../src/adapters/ssh/transport.ts";
 import type { NodeTarget, NodeTransport } from "../../../src/model/node/node.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 
 /** What a server does with one command. */
 export type Exec = (channel: ServerChannel, command: string) => void;

@@ -2,7 +2,7 @@ import type { Connection, ServerChannel } from "ssh2";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { NODE_TRANSPORTS } from "../../../src/model/node/node.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { acceptCommands, type Behaviour, NO_STEPS, realShell, SshBench } from "./local-sshd.ts";
 
 describe.each(NODE_TRANSPORTS)("over %s", (way) => {

@@ -4,7 +4,7 @@ import { guardedEdit } from "../../../src/desired/edit/guarded-edit.ts";
 import { overlay } from "../../../src/desired/edit/overlay.ts";
 import { newParcel, withdrawParcel } from "../../../src/desired/edit/parcel-edits.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import type { DesiredFiles } from "../../../src/ports.ts";
+import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import { FLEET, node, textFiles } from "../../desired/text-files.ts";
 
 const FILES = textFiles({ "roster/fleet.yaml": FLEET, "roster/nodes/web-01.yaml": node("web-01") });

@@ -3,7 +3,8 @@ import { parcelVerifier } from "../../../src/adapters/signatures/verify-signatur
 import { type BoardOptions, runBoard } from "../../../src/commands/plan/board.ts";
 import type { Board } from "../../../src/model/document/board.ts";
 import { textContent } from "../../../src/model/text-content.ts";
-import type { Lineage, ObservedFiles, Repository, RepositoryStanding } from "../../../src/ports.ts";
+import type { ObservedFiles } from "../../../src/ports/observed-store.ts";
+import type { Lineage, Repository, RepositoryStanding } from "../../../src/ports/repository.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { FLEET, node, role, textFiles } from "../../desired/text-files.ts";
 

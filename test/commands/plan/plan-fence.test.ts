@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { runPlan, runSimulation } from "../../../src/commands/plan/plan.ts";
 import { planDocumentSchema } from "../../../src/model/document/plan-document.ts";
 import { textContent } from "../../../src/model/text-content.ts";
-import type { Lineage } from "../../../src/ports.ts";
+import type { Lineage } from "../../../src/ports/repository.ts";
 import { COMMIT } from "../../engine/predict/proved-record.ts";
 import { doorsOf, readScenario } from "../../plan/document/plan-scenario.ts";
 

@@ -29,9 +29,10 @@ import { runRolloutSignal, type Word } from "../../../src/commands/rollout/rollo
 import { runNodeList, runNodeShow } from "../../../src/commands/roster/node-read.ts";
 import type { CloudEvent } from "../../../src/model/document/cloud-event.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
+import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import type { Download } from "../../../src/ports/download.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
-import type { DesiredFiles, Repository } from "../../../src/ports.ts";
+import type { Repository } from "../../../src/ports/repository.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { textFiles } from "../../desired/text-files.ts";

@@ -6,7 +6,7 @@ import { WHOLE_FLEET } from "../../../src/commands/nodes/selectors.ts";
 import type { CommandResult } from "../../../src/commands/result.ts";
 import { type ReconcileOptions, runReconcile } from "../../../src/commands/rollout/reconcile.ts";
 import { FLEET_RECORD, nodeStatePath } from "../../../src/model/record/observed-layout.ts";
-import type { Repository } from "../../../src/ports.ts";
+import type { Repository } from "../../../src/ports/repository.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { settled } from "../../laws/search.ts";

@@ -5,7 +5,7 @@ import { runRolloutSignal } from "../../../src/commands/rollout/rollout-signal.t
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { nodeReportPath, nodeStatePath, rolloutFolder } from "../../../src/model/record/observed-layout.ts";
 import type { RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
-import type { ObservedFiles, ObservedWrites } from "../../../src/ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../../../src/ports/observed-store.ts";
 import { appendEvents } from "../../../src/record/append-events.ts";
 import { nodeStateText } from "../../../src/record/record-files.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";

@@ -6,7 +6,7 @@ import type { Word } from "../../../src/commands/rollout/rollout-signal.ts";
 import type { RolloutPorts } from "../../../src/commands/rollout/rollout-view.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
-import type { ObservedFiles } from "../../../src/ports.ts";
+import type { ObservedFiles } from "../../../src/ports/observed-store.ts";
 import { appendEvents } from "../../../src/record/append-events.ts";
 import { readSegments } from "../../../src/record/read-segments.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runAgentEdit } from "../../../src/commands/roster/agent-edit.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import type { DesiredEditor } from "../../../src/ports.ts";
+import type { DesiredEditor } from "../../../src/ports/desired-editor.ts";
 import { node, textFiles } from "../../desired/text-files.ts";
 
 const AGENT = "agents: [{ name: x, launch: { command: sh } }]\n";

@@ -7,7 +7,7 @@ import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
 import { runValidate } from "../../../src/commands/repository/validate.ts";
 import { runRevert } from "../../../src/commands/roster/revert.ts";
-import type { ObservedFiles, ObservedStore } from "../../../src/ports.ts";
+import type { ObservedFiles, ObservedStore } from "../../../src/ports/observed-store.ts";
 import { type GitFleet, gitFleet } from "../../desired/git-fleet.ts";
 import { node } from "../../desired/text-files.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Wish } from "../../../src/desired/edit/guarded-edit.ts";
 import { removeNode, renameNode, setNode, withHostKeys } from "../../../src/desired/edit/node-edits.ts";
-import type { DesiredFiles } from "../../../src/ports.ts";
+import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import { FLEET, node, textFiles } from "../text-files.ts";
 
 const KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIH3YQ1Yf5f2QBTqv2KmoY1eMfzFRqP4XDZ2fmvUiTcZc";

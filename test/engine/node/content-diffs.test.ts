@@ -6,7 +6,7 @@ import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import { check } from "../../../src/engine/run/check.ts";
 import type { NodeTarget } from "../../../src/model/node/node.ts";
 import { NO_QUESTIONS, type NodeQuestions, TEXT_LIMIT } from "../../../src/model/node/node-question.ts";
-import type { Observation } from "../../../src/ports.ts";
+import type { Observation } from "../../../src/ports/transport.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { FLEET_WITH_SECRETS, node as nodeFile, textFiles } from "../../desired/text-files.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { withMaskedFailures } from "../../../src/engine/node/masked.ts";
 import { driftReport, type ObservedNode } from "../../../src/engine/node/observe-node.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { givenSecrets } from "../given-secrets.ts";
 
 /** As of a role of that name: an answer as a whole leaves the word. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { DriftItem } from "../../../src/model/node/drift-item.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { applyFleet, checkFleet, fleetWorks } from "../loop-run.ts";

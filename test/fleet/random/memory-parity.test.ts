@@ -6,7 +6,7 @@ import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
 import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
 import { contentText, textContent } from "../../../src/model/text-content.ts";
-import type { ChangeResult, Transport } from "../../../src/ports.ts";
+import type { ChangeResult, Transport } from "../../../src/ports/transport.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { changeScript } from "../../../src/shell/requests.ts";
 import { FleetRepository, fleetFile } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { applyFleet, fleetWorks } from "../loop-run.ts";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeWork } from "../../../src/engine/node/node-work.ts";
 import type { ChangeRequest, Step } from "../../../src/model/node/node-effect.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { applyFleet, fleetWorks } from "../loop-run.ts";

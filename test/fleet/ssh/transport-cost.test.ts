@@ -2,7 +2,7 @@ import ssh2 from "ssh2";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { ChangeRequest, WayBack } from "../../../src/model/node/node-effect.ts";
 import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { commandStep, factsOf, openTransport, requestFor, runOn, targetOf } from "../ssh-trial.ts";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { loginCommand } from "../../../src/shell/reply.ts";
 import { changeScript } from "../../../src/shell/requests.ts";
 import { type Fleet, startFleet } from "../fleet.ts";

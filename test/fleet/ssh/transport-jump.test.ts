@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { NODE_TRANSPORTS, type NodeTarget } from "../../../src/model/node/node.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { openTransport, removeKnownHosts, targetOf } from "../ssh-trial.ts";

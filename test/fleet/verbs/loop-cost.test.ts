@@ -1,6 +1,6 @@
 import ssh2 from "ssh2";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";

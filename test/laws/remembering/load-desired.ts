@@ -1,5 +1,5 @@
 import * as real from "../../../src/desired/load-desired.ts";
-import type { DesiredFiles } from "../../../src/ports.ts";
+import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 
 export { assemble, judgeDraft } from "../../../src/desired/load-desired.ts";
 

@@ -5,7 +5,7 @@ import type { StoreFault } from "../../../src/adapters/memory/record/store-fault
 import type { FileContent } from "../../../src/model/file-content.ts";
 import type { Step } from "../../../src/model/node/node-effect.ts";
 import type { NodeQuestions } from "../../../src/model/node/node-question.ts";
-import type { Transport } from "../../../src/ports.ts";
+import type { Transport } from "../../../src/ports/transport.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { inOneProcess } from "../../adapters/memory/one-process.ts";
 import { effectOf } from "./declared.ts";

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import type { DesiredFiles } from "../../../src/ports.ts";
+import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { filled, type Kind, kindNamed, merged } from "./kind.ts";
 

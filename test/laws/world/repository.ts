@@ -1,4 +1,4 @@
-import type { Repository, RepositoryStanding } from "../../../src/ports.ts";
+import type { Repository, RepositoryStanding } from "../../../src/ports/repository.ts";
 import { type Declared, filesOf } from "./declared.ts";
 
 /** By its place among the merges. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { textContent } from "../../../src/model/text-content.ts";
 import { mergeFence } from "../../../src/plan/fleet/merge-fence.ts";
-import type { Lineage } from "../../../src/ports.ts";
+import type { Lineage } from "../../../src/ports/repository.ts";
 
 // A history is a line of merges, newest last: what each has for content, and the number in its fleet.yaml.
 interface Merge {

@@ -1,5 +1,6 @@
 import type { LockRecord } from "../../../model/record/lock-record.ts";
-import type { Clock, HeldLock, LockRequest } from "../../../ports.ts";
+import type { Clock } from "../../../ports/clock.ts";
+import type { HeldLock, LockRequest } from "../../../ports/observed-store.ts";
 import type { MemoryRefs } from "./memory-refs.ts";
 
 /** An expiry that is further ahead than this is no lease: some clock is wrong. Milliseconds. */

@@ -1,5 +1,5 @@
 import type { LockRecord } from "../../../model/record/lock-record.ts";
-import type { ObservedFiles, ObservedWrites } from "../../../ports.ts";
+import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 
 /** One branch: its files, and a commit for each time that they changed. */
 export interface MemoryBranch {

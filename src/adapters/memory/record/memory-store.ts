@@ -1,7 +1,7 @@
 import { Trouble } from "../../../kit/expected-error.ts";
 import type { LockRecord } from "../../../model/record/lock-record.ts";
+import type { Clock } from "../../../ports/clock.ts";
 import type {
-  Clock,
   HeldLock,
   LockAnswer,
   LockRequest,
@@ -10,7 +10,7 @@ import type {
   ObservedWrites,
   RecordAnswer,
   RecordOptions,
-} from "../../../ports.ts";
+} from "../../../ports/observed-store.ts";
 import { ControllerKilled } from "../faults.ts";
 import { LONGEST_LEASE_MS, lockRecord, MemoryLock } from "./memory-lock.ts";
 import { committed, type MemoryRefs, snapshot } from "./memory-refs.ts";

@@ -1,4 +1,4 @@
-import type { ObservedWrites } from "../../../ports.ts";
+import type { ObservedWrites } from "../../../ports/observed-store.ts";
 
 /** What a store is asked. */
 export const STORE_CALLS = ["read", "record", "publish", "lock", "keep", "confirm", "release"] as const;

@@ -5,7 +5,7 @@ import { stableJson } from "../../../kit/stable-json.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
 import type { NodeQuestions } from "../../../model/node/node-question.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
-import type { Transport } from "../../../ports.ts";
+import type { Transport } from "../../../ports/transport.ts";
 import type { Declared } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";

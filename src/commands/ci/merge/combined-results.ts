@@ -2,7 +2,7 @@ import type { DesiredState } from "../../../desired/desired-state.ts";
 import { loadDesired } from "../../../desired/load-desired.ts";
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import type { Escalation } from "../../../plan/document/escalation.ts";
-import type { Repository } from "../../../ports.ts";
+import type { Repository } from "../../../ports/repository.ts";
 import { assignmentsOf } from "../../../units/index.ts";
 
 /**

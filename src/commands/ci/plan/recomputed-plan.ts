@@ -1,7 +1,7 @@
 import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { RemoteCommits } from "../../../ports/remote-commits.ts";
-import type { Repository } from "../../../ports.ts";
+import type { Repository } from "../../../ports/repository.ts";
 import { type PlanPorts, planDocumentOf } from "../../plan/plan-document-of.ts";
 
 export type RecomputePorts = Omit<PlanPorts, "store" | "open"> & {

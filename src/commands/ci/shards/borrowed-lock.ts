@@ -1,5 +1,6 @@
+import type { Clock } from "../../../ports/clock.ts";
 import type { LockStanding } from "../../../ports/lock-standing.ts";
-import type { Clock, HeldLock } from "../../../ports.ts";
+import type { HeldLock } from "../../../ports/observed-store.ts";
 
 interface Terms extends Pick<HeldLock, "runId" | "epoch"> {
   readonly clock: Clock;

@@ -3,8 +3,8 @@ import type { HandedWave, Shard } from "../../../engine/shards/hand-out.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
 import { packed } from "../../../model/packed.ts";
 import { type ShardClaim, shardClaimSchema } from "../../../model/record/shard-claim.ts";
+import type { HeldLock } from "../../../ports/observed-store.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
-import type { HeldLock } from "../../../ports.ts";
 
 /** What one job of a wave is handed: its part, and in whose name it acts. */
 export interface HandedShard {

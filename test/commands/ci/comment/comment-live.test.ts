@@ -7,7 +7,7 @@ import { runCiLiveComment } from "../../../../src/commands/ci/comment/comment-li
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";
 import type { NodeTarget } from "../../../../src/model/node/node.ts";
 import type { NodeQuestions } from "../../../../src/model/node/node-question.ts";
-import type { Transport } from "../../../../src/ports.ts";
+import type { Transport } from "../../../../src/ports/transport.ts";
 import { planMarkLines } from "../../../../src/render/plan/plan-mark.ts";
 import { textFiles } from "../../../desired/text-files.ts";
 import { closeServers, trial } from "../../../github/forge-fixture.ts";

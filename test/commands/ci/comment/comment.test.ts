@@ -9,7 +9,7 @@ import type { FileContent } from "../../../../src/model/file-content.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";
 import { FLEET_RECORD } from "../../../../src/model/record/observed-layout.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
-import type { ObservedFiles } from "../../../../src/ports.ts";
+import type { ObservedFiles } from "../../../../src/ports/observed-store.ts";
 import { appendEvents } from "../../../../src/record/append-events.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { textFiles } from "../../../desired/text-files.ts";

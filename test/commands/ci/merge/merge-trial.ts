@@ -15,7 +15,7 @@ import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signa
 import { runCiReconcile } from "../../../../src/commands/ci/merge/reconcile.ts";
 import type { CommandResult } from "../../../../src/commands/result.ts";
 import type { Forge } from "../../../../src/ports/forge.ts";
-import type { ObservedFiles } from "../../../../src/ports.ts";
+import type { ObservedFiles } from "../../../../src/ports/observed-store.ts";
 import { planMarkLines } from "../../../../src/render/plan/plan-mark.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
