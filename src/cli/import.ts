@@ -53,7 +53,7 @@ export function addImportCommands(program: Command, run: Run): void {
         const { inventoryFiles } = await import("../adapters/files/inventory-files.ts");
         const { runImportPlaybooks } = await import("../commands/roster/import-playbooks.ts");
         const { vaultReader } = await import("../adapters/files/ansible-vault.ts");
-        const { variableNames } = await import("../desired/ansible/vault-names.ts");
+        const { variableNames } = await import("../importers/ansible/inventory/vault-names.ts");
         const source = ansibleSource(dirname(paths[0]), [...(flags.rolesPath ?? []), ...new Set(roles.map(dirname))]);
         const configured = playbooks.length === 0 ? [] : (source.settings.get("inventory")?.split(",") ?? []);
         const inventories = flags.inventory ?? configured.map((path) => resolve(source.root, path.trim()));

@@ -16,7 +16,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ["shell", "templates", "proof"],
   ["resources", "gates", "strategies", "record"],
   ["desired"],
-  ["units"],
+  ["units", "importers"],
   ["plan"],
   ["render", "engine"],
   ["commands"],
@@ -39,8 +39,8 @@ const SEES_ADAPTERS = ["cli", "migration"];
 
 /** Packages of the pure part, each with the folders that may use it; all others only in {@link EFFECTFUL}. */
 const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  zod: ["model", "resources", "desired", "commands"],
-  yaml: ["templates", "desired", "commands"],
+  zod: ["model", "resources", "desired", "importers", "commands"],
+  yaml: ["templates", "desired", "importers", "commands"],
   "@noble/hashes": ["kit", "templates"],
   "ipaddr.js": ["templates"],
   "minijinja-js": ["templates"],

@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import type { Wish } from "../../desired/edit/guarded-edit.ts";
 import { setNode, unknownNode } from "../../desired/edit/node-edits.ts";
-import { type FirstBoot, userData } from "../../desired/import/user-data.ts";
+import { type FirstBoot, userData } from "../../desired/edit/user-data.ts";
 import { KNOWN_HOSTS, nodeFile } from "../../desired/layout.ts";
 import { hostName, withOnlyKey } from "../../kit/ssh/host-names.ts";
 import { knownHostsLines, writtenLine } from "../../kit/ssh/known-hosts-line.ts";

@@ -1,9 +1,9 @@
-import type { LeftOut, LeftOutReason } from "../../desired/ansible/host-node.ts";
-import { type ImportedInventory, importInventory } from "../../desired/ansible/import-inventory.ts";
-import type { InventoryFile } from "../../desired/ansible/inventory.ts";
 import { readFleet } from "../../desired/draft.ts";
-import { type ImportedNode, nodeText } from "../../desired/import/node-text.ts";
 import { nodeFile } from "../../desired/layout.ts";
+import type { LeftOut, LeftOutReason } from "../../importers/ansible/inventory/host-node.ts";
+import { type ImportedInventory, importInventory } from "../../importers/ansible/inventory/import-inventory.ts";
+import type { InventoryFile } from "../../importers/ansible/inventory/inventory.ts";
+import { type ImportedNode, nodeText } from "../../importers/machine/node-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";

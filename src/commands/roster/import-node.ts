@@ -1,19 +1,19 @@
 import { withFacts } from "../../desired/edit/node-facts.ts";
 import { overlay } from "../../desired/edit/overlay.ts";
-import { nameFrom, nodeText } from "../../desired/import/node-text.ts";
-import {
-  type Missed,
-  type ProposedResource,
-  type ProposedRole,
-  proposedRole,
-  roleWrites,
-} from "../../desired/import/proposed-role.ts";
 import { nodeFile, roleManifest } from "../../desired/layout.ts";
 import { type NodeWork, nodeWork } from "../../engine/node/node-work.ts";
 import { observeNode } from "../../engine/node/observe-node.ts";
 import { type MachineReading, readMachine } from "../../engine/node/read-machine.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
+import { nameFrom, nodeText } from "../../importers/machine/node-text.ts";
+import {
+  type Missed,
+  type ProposedResource,
+  type ProposedRole,
+  proposedRole,
+  roleWrites,
+} from "../../importers/machine/proposed-role.ts";
 import { authorityStanding } from "../../plan/status/authority.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";

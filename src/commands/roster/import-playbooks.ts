@@ -1,13 +1,13 @@
-import { importInventory } from "../../desired/ansible/import-inventory.ts";
-import type { InventoryFile } from "../../desired/ansible/inventory.ts";
-import { inventoryWithVaultNames } from "../../desired/ansible/vault-names.ts";
 import { readFleet } from "../../desired/draft.ts";
 import type { Wish } from "../../desired/edit/guarded-edit.ts";
+import { importInventory } from "../../importers/ansible/inventory/import-inventory.ts";
+import type { InventoryFile } from "../../importers/ansible/inventory/inventory.ts";
+import { inventoryWithVaultNames } from "../../importers/ansible/inventory/vault-names.ts";
 import {
   importPlaybooks,
   type PlaybookReport,
   type PlaybookRequest,
-} from "../../desired/playbooks/import-playbooks.ts";
+} from "../../importers/ansible/playbooks/import-playbooks.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderPlaybookImport } from "../../render/repository/imported-playbooks.ts";

@@ -1,5 +1,5 @@
-import { machineQuestions } from "../../desired/import/machine-questions.ts";
-import { namedPaths } from "../../desired/import/named-paths.ts";
+import { machineQuestions } from "../../importers/machine/machine-questions.ts";
+import { namedPaths } from "../../importers/machine/named-paths.ts";
 import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeTarget } from "../../model/node/node.ts";

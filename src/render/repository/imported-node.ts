@@ -1,5 +1,5 @@
-import type { Missed, MissedReason, ProposedResource } from "../../desired/import/proposed-role.ts";
 import { roleManifest } from "../../desired/layout.ts";
+import type { Missed, MissedReason, ProposedResource } from "../../importers/machine/proposed-role.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { adoptCommand } from "../../plan/status/authority.ts";
 import type { Paint } from "../text/colour.ts";

@@ -1,6 +1,6 @@
 import { nodesIn } from "../../desired/layout.ts";
-import type { Note, TaskReport } from "../../desired/playbooks/findings.ts";
-import type { PlaybookReport } from "../../desired/playbooks/import-playbooks.ts";
+import type { Note, TaskReport } from "../../importers/ansible/playbooks/findings.ts";
+import type { PlaybookReport } from "../../importers/ansible/playbooks/import-playbooks.ts";
 import { plural } from "../../kit/text.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";

@@ -1,8 +1,8 @@
-import type { LeftOutReason } from "../../desired/ansible/host-node.ts";
-import type { ImportedInventory } from "../../desired/ansible/import-inventory.ts";
-import type { UnreadFile, UnreadReason } from "../../desired/ansible/inventory.ts";
-import type { ImportedNode } from "../../desired/import/node-text.ts";
-import type { Note } from "../../desired/playbooks/findings.ts";
+import type { LeftOutReason } from "../../importers/ansible/inventory/host-node.ts";
+import type { ImportedInventory } from "../../importers/ansible/inventory/import-inventory.ts";
+import type { UnreadFile, UnreadReason } from "../../importers/ansible/inventory/inventory.ts";
+import type { Note } from "../../importers/ansible/playbooks/findings.ts";
+import type { ImportedNode } from "../../importers/machine/node-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { plural, some } from "../../kit/text.ts";
 import type { Paint } from "../text/colour.ts";

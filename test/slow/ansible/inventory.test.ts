@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
 import { inventoryFiles } from "../../../src/adapters/files/inventory-files.ts";
-import { importInventory } from "../../../src/desired/ansible/import-inventory.ts";
+import { importInventory } from "../../../src/importers/ansible/inventory/import-inventory.ts";
 import { ansible, installAnsible, writeFiles } from "./ansible.ts";
 
 beforeAll(installAnsible, 600_000);

@@ -1,0 +1,75 @@
+import { type Document, isMap, isScalar, isSeq, parseDocument, Scalar } from "yaml";
+import { expandAliases } from "../../../desired/yaml/aliases.ts";
+import { COMPOSE_OPTIONS } from "../../../desired/yaml/compose.ts";
+import { placeFinder } from "../../../desired/yaml/place.ts";
+import type { Value } from "../../../templates/jinja/value.ts";
+import { isEncrypted, type SyntaxProblem, VAULTED } from "./inventory.ts";
+
+export interface AnsibleYaml {
+  readonly root: unknown;
+  lineAt(offset: number): number;
+}
+
+const MOST_REPAIRS = 500;
+
+/** Parses YAML as Ansible does, which does not demand indentation inside brackets and quotes. */
+export function parseAnsibleYaml(written: string): AnsibleYaml | SyntaxProblem {
+  let text = written;
+  let problem: SyntaxProblem | undefined;
+  for (let round = 0, repaired = 0; ; round++) {
+    const document = parseDocument(text, COMPOSE_OPTIONS);
+    const place = placeFinder(text);
+    const error = document.errors.find(({ message }) => !message.startsWith("Comments must be separated"));
+    if (error === undefined) return withAliases(document, (offset) => place(offset).line);
+    problem ??= { line: place(error.pos[0]).line };
+    const next = error.pos[0] + text.slice(error.pos[0]).search(/\S|$/);
+    const { line, column } = place(next);
+    if (line <= repaired || round === MOST_REPAIRS || !/^Flow|^Missing closing/.test(error.message)) return problem;
+    repaired = line;
+    text = text.slice(0, next - column + 1) + " ".repeat(40) + text.slice(next - column + 1);
+  }
+}
+
+function withAliases({ contents: root }: Document, lineAt: AnsibleYaml["lineAt"]): AnsibleYaml | SyntaxProblem {
+  const { unresolved, excessAt } = expandAliases(root);
+  const [offset = excessAt] = unresolved;
+  return offset === null ? { root, lineAt } : { line: lineAt(offset) };
+}
+
+/** The entries of a map. Of two equal keys the later one wins. */
+export function entriesOf(node: unknown): ReadonlyMap<string, unknown> {
+  return new Map(
+    isMap(node) ? node.items.map(({ key, value }) => [isScalar(key) ? String(key.value) : "", value]) : [],
+  );
+}
+
+/** A value with the types of YAML 1.1. `onMap` is told the offset of each map. */
+export function typedValue(node: unknown, onMap?: (map: object, offset: number) => void): Value {
+  if (isSeq(node)) return node.items.map((item) => typedValue(item, onMap));
+  if (isScalar(node)) return scalarValue(node);
+  if (!isMap(node)) return null;
+  const map = Object.fromEntries([...entriesOf(node)].map(([key, value]) => [key, typedValue(value, onMap)]));
+  if ("__ansible_vault" in map) return VAULTED;
+  if ("__ansible_unsafe" in map) return literalText(String(map.__ansible_unsafe));
+  onMap?.(map, node.range?.[0] ?? 0);
+  return map;
+}
+
+/** Escapes what Jinja would read as the start of a tag. */
+export function literalText(text: string): string {
+  return text.replace(/\{[{%#]/g, "{{ '$&' }}");
+}
+
+/** An octal number stays text, because it is nearly always a file mode. So does `2.0`, which JavaScript would print as `2`. */
+function scalarValue({ value, tag, type }: Scalar): Value {
+  const text = String(value ?? "");
+  if (tag === "!vault" || isEncrypted(text)) return VAULTED;
+  if (tag === "!unsafe") return literalText(text);
+  if (type !== Scalar.PLAIN || tag?.endsWith(":str")) return text;
+  if (/^(|~|null|Null|NULL)$/.test(text)) return null;
+  if (/^([Yy]es|YES|[Tt]rue|TRUE|[Oo]n|ON)$/.test(text)) return true;
+  if (/^([Nn]o|NO|[Ff]alse|FALSE|[Oo]ff|OFF)$/.test(text)) return false;
+  return /^([-+]?(0|[1-9][\d_]{0,14}|\d+\.\d*[1-9]0*)|0x[\da-fA-F]{1,12})$/.test(text)
+    ? Number(text.replaceAll("_", ""))
+    : text;
+}

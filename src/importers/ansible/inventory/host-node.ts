@@ -1,0 +1,136 @@
+import type { z } from "zod";
+import type { Fleet } from "../../../desired/desired-state.ts";
+import { account, hostAddress, port } from "../../../model/scalar.ts";
+import { type ImportedNode, nameFrom } from "../../machine/node-text.ts";
+import type { InventoryHost } from "./groups.ts";
+import { hostText, type NoTextReason } from "./host-text.ts";
+
+/** Why something of an inventory is not in the repository: stable codes. */
+export type LeftOutReason =
+  | NoTextReason
+  | "setting"
+  | "name"
+  | "jump"
+  | "jump-chain"
+  | "address"
+  | "not-over-ssh"
+  | "exists";
+
+/** A variable or a host that has no place here. */
+export interface LeftOut {
+  readonly what: string;
+  readonly reason: LeftOutReason;
+  /** As the inventory calls it. */
+  readonly host: string;
+}
+
+export interface ImportContext {
+  readonly defaults: Fleet["defaults"];
+  /** Groups that are classes, the first that fits; else it is the first group that lists the host. */
+  readonly classes: readonly string[];
+  /** By name and address, as the inventory has them. */
+  readonly nodeNames: ReadonlyMap<string, string>;
+}
+
+/** A class for hosts that are in no group. */
+const NO_GROUP = "server";
+
+/** What says how Ansible gets to a host, under its old names too. The last one that is set wins, in whichever layer. */
+const WAYS_IN = {
+  address: ["ansible_host", "ansible_ssh_host"],
+  port: ["ansible_port", "ansible_ssh_port"],
+  user: ["ansible_user", "ansible_ssh_user"],
+  connection: ["ansible_connection"],
+  jump: ["ansible_ssh_args", "ansible_ssh_extra_args", "ansible_ssh_common_args"],
+} as const;
+
+/** Say what is so here anyway. */
+const SAID_HERE: ReadonlySet<string> = new Set(["ansible_become", "ansible_group_priority"]);
+
+/** One host as a node, or null where rollcall cannot reach it; and what of it is left out. */
+export function hostNode(
+  host: InventoryHost,
+  { defaults, classes, nodeNames }: ImportContext,
+): { readonly node: ImportedNode | null; readonly leftOut: readonly LeftOut[] } {
+  const leftOut: LeftOut[] = [];
+  const leave = (what: string, reason: LeftOutReason): null => {
+    leftOut.push({ what, reason, host: host.name });
+    return null;
+  };
+  const taken = new Set<string>(SAID_HERE);
+  const way = (which: keyof typeof WAYS_IN): { readonly name: string; readonly text: string } | null => {
+    const name = WAYS_IN[which].findLast((one) => host.variables.has(one));
+    if (name === undefined) return null;
+    taken.add(name);
+    const said = hostText(name, host.name, host.variables);
+    return "text" in said ? { name, text: said.text } : leave(name, said.reason);
+  };
+  const checked = (which: "port" | "user", schema: z.ZodType): string | null => {
+    const said = way(which);
+    if (said === null || said.text === String(defaults[which])) return null;
+    return schema.safeParse(said.text).success ? said.text : leave(said.name, "setting");
+  };
+  const connection = way("connection")?.text.replace(/^ansible\.(builtin|legacy)\./, "") ?? "ssh";
+  const isWindows = /^(winrm|psrp)$/.test(connection);
+  if (!isWindows && !/^(ssh|smart|paramiko|paramiko_ssh)$/.test(connection)) {
+    return { node: null, leftOut: [{ what: host.name, reason: "not-over-ssh", host: host.name }] };
+  }
+  const address = way("address")?.text ?? (WAYS_IN.address.some((one) => host.variables.has(one)) ? "" : host.name);
+  if (!hostAddress.safeParse(address).success) {
+    return { node: null, leftOut: [{ what: host.name, reason: "address", host: host.name }] };
+  }
+  const user = checked("user", account);
+  const name = nodeNames.get(host.name) ?? host.name;
+  const groups = new Set(host.groups);
+  const node: ImportedNode = {
+    name,
+    class: nameFrom(classes.find((one) => groups.has(one)) ?? host.listedIn[0] ?? NO_GROUP),
+    os: isWindows ? "windows" : null,
+    address,
+    port: checked("port", port),
+    user,
+    become: user === "root" && defaults.become !== "none" ? "none" : null,
+    jump: jumpOf(way("jump"), name, nodeNames, leave),
+    roles: [],
+    labels: new Map(host.groups.map((group) => [nameFrom(group), "yes"])),
+    vars: varsOf(host, taken, leave),
+  };
+  return { node, leftOut };
+}
+
+function varsOf(
+  { name: host, variables }: InventoryHost,
+  taken: ReadonlySet<string>,
+  leave: (what: string, reason: LeftOutReason) => null,
+): ReadonlyMap<string, string> {
+  const vars = new Map<string, string>();
+  for (const name of [...variables.keys()].sort()) {
+    if (taken.has(name)) continue;
+    const said = hostText(name, host, variables);
+    if ("reason" in said) leave(name, said.reason);
+    else if (name.startsWith("ansible_")) leave(name, "setting");
+    else if (!/^[A-Za-z_]\w*$/.test(name)) leave(name, "name");
+    else vars.set(name, said.text);
+  }
+  return vars;
+}
+
+/** `-J bastion`, `-o ProxyJump=me@bastion:22`, `-o ProxyCommand="ssh -W %h:%p bastion"`: where that host is a node too. */
+function jumpOf(
+  said: { readonly name: string; readonly text: string } | null,
+  node: string,
+  nodeNames: ReadonlyMap<string, string>,
+  leave: (what: string, reason: LeftOutReason) => null,
+): string | null {
+  if (said === null) return null;
+  const direct = /(?:-J\s*|ProxyJump[=\s]\s*)["']?([^\s"']+)/.exec(said.text)?.[1];
+  const command = /ProxyCommand[=\s]\s*["']?ssh\s([^"']+)/.exec(said.text)?.[1]?.trim().split(/\s+/).at(-1);
+  const through = direct ?? command;
+  if (through === undefined) return leave(said.name, "setting");
+  if (through.includes(",")) return leave(`${said.name} (${through})`, "jump-chain");
+  const host = through.replace(/^.*@/, "").replace(/:\d+$/, "");
+  const jump = nodeNames.get(host);
+  // Ansible tells the jump host too to go through itself.
+  if (jump === node) return null;
+  return jump ?? leave(`${said.name} (${host})`, "jump");
+}

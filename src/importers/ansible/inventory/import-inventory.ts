@@ -1,0 +1,89 @@
+import type { Fleet } from "../../../desired/desired-state.ts";
+import { type ImportedNode, nameFrom } from "../../machine/node-text.ts";
+import { type Inventory, type InventoryHost, resolveInventory, type VariableFile } from "./groups.ts";
+import { hostNode, type LeftOut } from "./host-node.ts";
+import { hostText } from "./host-text.ts";
+import { readIniInventory } from "./ini-inventory.ts";
+import { type InventoryFile, type InventorySection, isEncrypted, type UnreadFile } from "./inventory.ts";
+import { readVariables, readYamlInventory } from "./yaml-inventory.ts";
+
+/** What an inventory becomes: nodes, and all that has no place here (host by host). */
+export interface ImportedInventory extends Inventory {
+  /** Node names by the names and addresses of their hosts. */
+  readonly nodeNames: ReadonlyMap<string, string>;
+  readonly nodes: readonly ImportedNode[];
+  /** What a node has where its file says nothing. */
+  readonly defaults: Fleet["defaults"];
+  readonly leftOut: readonly LeftOut[];
+  /** Files that were not read. */
+  readonly unread: readonly UnreadFile[];
+  /** Groups of the inventory in which nobody is. */
+  readonly emptyGroups: readonly string[];
+}
+
+/** Pure: the same files give the same nodes. `classes`: groups that are classes. */
+export function importInventory(
+  files: readonly InventoryFile[],
+  defaults: Fleet["defaults"],
+  classes: readonly string[],
+): ImportedInventory {
+  const read = files.map((file) => ({ file, said: readInventoryFile(file) }));
+  const sections = read.flatMap(({ said }) => ("sections" in said ? said.sections : []));
+  const inventory = resolveInventory(
+    sections,
+    read.flatMap(({ file, said }) => ("variables" in said ? { ...file, ...said } : [])),
+  );
+  const { hosts } = inventory;
+  const context = { defaults, classes, nodeNames: nodeNames(hosts) };
+  const made = hosts.map((host) => hostNode(host, context));
+  const used = new Set(hosts.flatMap(({ groups }) => groups));
+  const groups = new Set(sections.flatMap(({ group, children }) => [group, ...children]));
+  return {
+    ...inventory,
+    defaults,
+    nodeNames: context.nodeNames,
+    nodes: made.flatMap(({ node }) => node ?? []),
+    leftOut: made.flatMap(({ leftOut }) => leftOut),
+    unread: read.flatMap(({ file: { path }, said }) => ("reason" in said ? { path, ...said } : [])),
+    emptyGroups: [...groups].filter((group) => !used.has(group) && group !== "all" && group !== "ungrouped"),
+  };
+}
+
+type Said =
+  | { readonly sections: readonly InventorySection[] }
+  | Pick<VariableFile, "variables">
+  | Omit<UnreadFile, "path">;
+
+function readInventoryFile({ path, text, about }: InventoryFile): Said {
+  if (isEncrypted(text)) return { reason: "encrypted" };
+  if (about !== null) {
+    const variables = readVariables(text);
+    return "line" in variables ? { reason: "syntax", ...variables } : { variables };
+  }
+  if (text.startsWith("#!")) return { reason: "program" };
+  const yaml = readYamlInventory(text);
+  if (yaml === "plugin") return { reason: "plugin" };
+  if (!("line" in yaml)) return { sections: yaml };
+  // Like Ansible, try INI whatever the file is called.
+  const ini = readIniInventory(text);
+  if (!("line" in ini)) return { sections: ini };
+  return { reason: "syntax", ...(/\.(ya?ml|json)$/.test(path) || /^\w+:\s*$/m.test(text) ? yaml : ini) };
+}
+
+/** Names of nodes by the names and addresses of their hosts; two that would be called the same are told apart. */
+function nodeNames(hosts: readonly InventoryHost[]): ReadonlyMap<string, string> {
+  const taken = new Set<string>();
+  const names = new Map<string, string>();
+  for (const { name: host } of hosts) {
+    const name = nameFrom(host);
+    let free = name;
+    for (let count = 2; taken.has(free); count++) free = `${name.slice(0, 58)}-${count}`;
+    taken.add(free);
+    names.set(host, free);
+  }
+  for (const { name, variables } of hosts) {
+    const address = hostText("ansible_host", name, variables);
+    if ("text" in address && !names.has(address.text)) names.set(address.text, names.get(name) ?? name);
+  }
+  return names;
+}

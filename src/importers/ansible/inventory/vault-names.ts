@@ -1,0 +1,27 @@
+import { isMap } from "yaml";
+import type { VaultReader } from "../../../ports/ansible-source.ts";
+import { entriesOf, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
+import { type InventoryFile, isEncrypted } from "./inventory.ts";
+
+/** The names that a file defines, or null if it is not a file of variables. */
+export function variableNames(text: string): readonly string[] | null {
+  const parsed = parseAnsibleYaml(text);
+  if ("line" in parsed || !(isMap(parsed.root) || typedValue(parsed.root) === null)) return null;
+  return [...entriesOf(parsed.root).keys()];
+}
+
+/** Rewrites an encrypted file of variables as if each value were encrypted on its own. Any other text stays as it is. */
+export function withVaultNames(path: string, text: string, readVault: VaultReader | undefined): string {
+  const names = isEncrypted(text) ? readVault?.(path, text) : null;
+  return names ? JSON.stringify(Object.fromEntries(names.map((name) => [name, { __ansible_vault: "" }]))) : text;
+}
+
+/** The same for the `group_vars` and `host_vars` of an inventory. */
+export function inventoryWithVaultNames(
+  files: readonly InventoryFile[],
+  readVault: VaultReader | undefined,
+): readonly InventoryFile[] {
+  return files.map((file) =>
+    file.about === null ? file : { ...file, text: withVaultNames(file.path, file.text, readVault) },
+  );
+}

@@ -1,0 +1,145 @@
+import type { Value } from "../../../templates/jinja/value.ts";
+import type { Fields } from "./modules/module.ts";
+import { readsItem } from "./task-scope.ts";
+import type { TranslatedRole } from "./translate-role.ts";
+import type { Translation } from "./translate-step.ts";
+import { allOf, asList, availableName, expressionOf, grouped, isComputed, isSame, slug } from "./values.ts";
+
+/** One resource of the manifest with the tasks that it comes from, or without fields a task that stays a comment. */
+export interface Item {
+  readonly from: Translation[];
+  fields: Fields | null;
+}
+
+type Resource = Item & { fields: Fields };
+
+/** Turns a sequence of tasks into declarations: each thing once, with its triggers, and units after what they read. */
+export function arrangeRole(role: TranslatedRole): readonly Item[] {
+  const items: Item[] = [];
+  for (const translation of role.translations) {
+    const triggers = resourcesIn(items).filter(({ from }) => from.some((one) => translation.triggers?.includes(one)));
+    if (translation.triggers !== undefined && translation.resources.length > 0 && triggers.length === 0)
+      translation.obstacle ??= {
+        reason: "no task that triggers it was translated",
+        instead: "Add restarts, reloads or run_on when you write those.",
+      };
+    if (translation.obstacle !== null) {
+      items.push({ from: [translation], fields: null });
+      continue;
+    }
+    for (const fields of translation.resources) {
+      add(items, triggers.length === 0 ? { ...fields } : connect(fields, triggers, items), translation);
+    }
+  }
+  for (const unit of resourcesIn(items).filter(({ fields }) => fields.type === "systemd_unit")) {
+    const isLate = unit.from.some((one) => role.lateUnits.has(one));
+    const last = items.findLastIndex(
+      ({ fields }) =>
+        isLate || [...asList(fields?.restarts), ...asList(fields?.reloads)].includes(unit.fields.name ?? ""),
+    );
+    if (last > items.indexOf(unit)) items.splice(last, 0, ...items.splice(items.indexOf(unit), 1));
+  }
+  nameCommands(items);
+  return items;
+}
+
+function resourcesIn(items: readonly Item[]): Resource[] {
+  return items.filter((item): item is Resource => item.fields !== null);
+}
+
+function identity({ type, path, name, names, run, match, line, for_each, cwd, user }: Fields): string {
+  return JSON.stringify([type, path, name, names, run, match ?? line, for_each, cwd, user]);
+}
+
+/** A later task about the same thing under the same condition adds to the earlier one. Contradictions are left to validation. */
+function add(items: Item[], fields: Fields, translation: Translation): void {
+  const stated = Object.entries(fields).filter(([key, value]) => value !== undefined && key !== "when");
+  const isAdded = (key: string, earlier: Fields): boolean =>
+    (key === "authorized_keys" || key === "run_on" || (key === "groups" && fields.append === true)) &&
+    earlier[key] !== undefined;
+  const key = identity(fields);
+  const earlier = resourcesIn(items).find(({ fields: other }) => {
+    if (other.type !== fields.type || identity(other) !== key || fields.run_on !== undefined) return false;
+    const isImplied =
+      asList(other.when).every((one) => asList(fields.when).includes(one)) &&
+      stated.every(([name, value]) => isSame(other[name], value));
+    const agrees = stated.every(
+      ([name, value]) =>
+        isAdded(name, other) || /^(owner|group|mode)$/.test(name) || isSame(other[name] ?? value, value),
+    );
+    const isReplaced =
+      (other.state === "absent") !== (fields.state === "absent") ||
+      ((fields.content ?? fields.source) !== undefined && !isImplied);
+    return !isReplaced && (isImplied || (agrees && isSame(asList(other.when), asList(fields.when))));
+  });
+  if (earlier === undefined) {
+    items.push({ from: [translation], fields });
+    return;
+  }
+  if (!earlier.from.includes(translation)) earlier.from.push(translation);
+  for (const [name, value] of stated)
+    earlier.fields[name] = isAdded(name, earlier.fields) ? joined(earlier.fields[name] ?? [], value ?? []) : value;
+  // The groups that an account joins may have been created since its first task.
+  if (fields.type === "user" && (fields.groups ?? fields.group) !== undefined) {
+    const groups = resourcesIn(items.slice(items.indexOf(earlier))).filter((item) => item.fields.type === "group");
+    for (const group of groups) items.splice(items.indexOf(earlier), 0, ...items.splice(items.indexOf(group), 1));
+  }
+}
+
+function joined(one: Value, other: Value): Value {
+  return Array.isArray(one) && Array.isArray(other)
+    ? [...new Set([...one, ...other])]
+    : `{{ ${expressionOf(one)} + ${expressionOf(other)} }}`;
+}
+
+/** Makes the triggers cause a handler's action, and returns the resource that the handler itself becomes. */
+function connect(fields: Fields, triggers: readonly Resource[], items: readonly Item[]): Fields {
+  const own = asList(fields.when).map(String);
+  const when = [...new Set([...anyDeclared(triggers), ...own])];
+  if (fields.type === "command")
+    return (fields.creates ?? fields.unless) === undefined
+      ? { ...fields, when, run_on: triggers.map((trigger) => idOf(trigger, items)) }
+      : { ...fields, when };
+  const key = { restarted: "restarts", reloaded: "reloads" }[String(fields.state)];
+  if (key === undefined) return { ...fields, when };
+  const units = [fields.name ?? ""];
+  for (const { fields: trigger } of triggers.filter((one) => identity(one.fields) !== identity(fields))) {
+    const isCertain = own.every((condition) => asList(trigger.when).includes(condition));
+    const value = isCertain ? units : `{{ ${expressionOf(units)} if ${allOf(own)} else [] }}`;
+    trigger[key] = trigger[key] === undefined ? value : joined(trigger[key], value);
+  }
+  return { ...fields, when, state: "started" };
+}
+
+/** The conditions under which a node has at least one of these resources. Those that depend on a loop's item count as true. */
+function anyDeclared(resources: readonly Resource[]): readonly string[] {
+  const cases = resources.map(({ fields: { when, for_each } }) => [
+    ...asList(when)
+      .map(String)
+      .filter((condition) => !readsItem(`{{ ${condition} }}`)),
+    ...(typeof for_each === "string" && !for_each.includes("{%") ? [`${expressionOf(for_each)} | length > 0`] : []),
+  ]);
+  const common = (cases[0] ?? []).filter((condition) => cases.every((one) => one.includes(condition)));
+  const rest = cases.map((one) => one.filter((condition) => !common.includes(condition)));
+  return rest.some((one) => one.length === 0)
+    ? common
+    : [...common, [...new Set(rest.map((one) => grouped(allOf(one))))].join(" or ")];
+}
+
+function idOf({ fields, from }: Resource, items: readonly Item[]): string {
+  const name = fields.path ?? fields.name;
+  if (name !== undefined && !isComputed(name) && !/^(line|block)$/.test(String(fields.type)))
+    return `${String(fields.type)}:${String(name)}`;
+  if (fields.names !== undefined && fields.for_each === undefined)
+    Object.assign(fields, { for_each: fields.names, names: undefined, name: "{{ item }}" });
+  fields.id ??= availableName(slug(from[0]?.task.name || (from[0]?.task.module ?? "")), (id) =>
+    items.every((item) => item.fields?.id !== id),
+  );
+  return String(fields.id);
+}
+
+/** A command is identified by the start of its text, which several may share. */
+function nameCommands(items: readonly Item[]): void {
+  const commands = resourcesIn(items).filter(({ fields }) => fields.type === "command" && fields.creates === undefined);
+  for (const command of commands) idOf(command, items);
+}

@@ -1,0 +1,36 @@
+import type { Value } from "../../../templates/jinja/value.ts";
+
+export const STANDARD_DIRECTORY =
+  /^(|\/(etc|opt|srv|home|root|mnt|media|tmp|run|boot)|\/var(\/(lib|log|cache|spool|tmp|opt|run|local|backups))?|\/usr(\/local)?(\/(s?bin|lib|share|src|etc))?|\/etc\/(default|ssh|apt|ssl(\/(certs|private))?|systemd(\/(system|network))?|cron\.\w+ly|(cron|profile|sudoers|sysctl)\.d)|(\/usr)?\/lib\/systemd\/system)$/;
+
+/** Ansible asks the node what a path is and which group a user has. The import can only tell from the play's earlier tasks. */
+export class EarlierTasks {
+  /** Primary groups by user name. */
+  readonly groups = new Map<string, Value>();
+  readonly #ofPlay = new Set<string>();
+  readonly #ofRole = new Set<string>();
+
+  startRole(): void {
+    this.#ofRole.clear();
+  }
+
+  addDirectories(paths: readonly string[]): void {
+    for (const path of paths) {
+      this.#ofPlay.add(path);
+      this.#ofRole.add(path);
+    }
+  }
+
+  isDirectory(path: string): boolean {
+    return (
+      STANDARD_DIRECTORY.test(path) ||
+      (path.startsWith("/home/") && this.groups.has(path.slice("/home/".length))) ||
+      this.#ofPlay.has(path)
+    );
+  }
+
+  /** Other roles do not count, so that a role translates alike in every play. */
+  providesDirectory(path: string): boolean {
+    return STANDARD_DIRECTORY.test(path) || this.#ofRole.has(path);
+  }
+}

@@ -1,0 +1,107 @@
+import { cached } from "../../../kit/cached.ts";
+import type { Value, ValueMap } from "../../../templates/jinja/value.ts";
+import { nameFrom } from "../../machine/node-text.ts";
+import type { InventoryHost } from "../inventory/groups.ts";
+import type { ImportedInventory } from "../inventory/import-inventory.ts";
+import type { AnsibleValue, AnsibleVariables } from "../inventory/inventory.ts";
+import type { Play } from "./plays.ts";
+import type { Project } from "./project.ts";
+import { asMap, isSame } from "./values.ts";
+
+const CONNECTION =
+  /^ansible_(host|port|user|connection|group_priority|pass|password|private_key_file|(ssh|become|sudo|winrm)\w*|\w+_interpreter)$/;
+
+/** The variables that belong to groups and nodes, still in Ansible's terms but without secrets. */
+export class FleetVariables {
+  readonly inventory: ImportedInventory;
+  readonly groups: Map<string, ValueMap>;
+  readonly hosts: Map<InventoryHost, ValueMap>;
+  /** Those variables of each play that can go into its group, because no other play on its hosts would notice. */
+  readonly plays = new Map<Play, ValueMap>();
+  readonly names = new Set<string>();
+  /** Ansible's own variables are written only if something reads them. */
+  readonly used = new Set<string>();
+
+  constructor(project: Project, inventory: ImportedInventory, plays: readonly Play[]) {
+    this.inventory = inventory;
+    const masked = new Map<AnsibleValue, Value>();
+    const mask = (variables: AnsibleVariables, owner: string): ValueMap => {
+      const hide = (name: string, { value }: AnsibleValue): Value =>
+        project.secrets.mask({ [name]: value }, `the variables of ${owner}`, owner === "all" ? "" : `${owner}-`)[
+          name
+        ] ?? null;
+      return Object.fromEntries(
+        [...variables].map(([name, one]) => [name, cached(masked, one, () => hide(name, one))]),
+      );
+    };
+    this.groups = new Map([...inventory.groups].map(([name, variables]) => [name, mask(variables, name)]));
+    const shared = {
+      groups: Object.fromEntries([...inventory.groups.keys()].map((group) => [group, this.membersOf(group)])),
+      ansible_managed: project.source.settings.get("ansible_managed") ?? "Ansible managed",
+    };
+    if (inventory.hosts.length > 0) this.groups.set("all", { ...shared, ...this.groups.get("all") });
+    // Node names and labels are lower case, so other spellings have to be kept as variables.
+    const renamesHosts = inventory.hosts.some(({ name }) => inventory.nodeNames.get(name) !== name);
+    const renamesGroups = [...inventory.groups.keys()].some((name) => nameFrom(name) !== name);
+    this.hosts = new Map(
+      inventory.hosts.map((host) => [
+        host,
+        {
+          ...shared,
+          ...(renamesHosts && {
+            inventory_hostname: host.name,
+            inventory_hostname_short: host.name.replace(/\..*/, ""),
+          }),
+          ...(renamesGroups && { group_names: host.groups.toSorted() }),
+          ...mask(host.variables, host.name),
+        },
+      ]),
+    );
+    const defaults = new Map(plays.map((play) => [play, roleVariables(project, play, "defaults")]));
+    for (const play of plays) this.plays.set(play, this.#shareable(play, defaults));
+    for (const variables of [...this.hosts.values(), ...this.plays.values()])
+      for (const name of Object.keys(variables)) this.names.add(name);
+    this.names.delete("ansible_host");
+  }
+
+  membersOf(group: string): readonly string[] {
+    return this.inventory.hosts
+      .filter(({ groups }) => group === "all" || groups.includes(group))
+      .map(({ name }) => name);
+  }
+
+  isWritten(name: string): boolean {
+    return (
+      this.used.has(name) ||
+      !(CONNECTION.test(name) || /^(groups|group_names|inventory_hostname(_short)?|ansible_managed)$/.test(name))
+    );
+  }
+
+  /** The distinct values that a variable has on the hosts of a play. `undefined` is among them if a host lacks it. */
+  definitions(name: string, play: Play): ReadonlySet<Value | undefined> {
+    const own = this.plays.get(play) ?? {};
+    if (Object.hasOwn(own, name)) return new Set([own[name]]);
+    return new Set(play.hosts.length === 0 ? [undefined] : play.hosts.map((host) => this.hosts.get(host)?.[name]));
+  }
+
+  #shareable(play: Play, defaults: ReadonlyMap<Play, ValueMap>): ValueMap {
+    if (play.hosts.length === 0) return {};
+    const hosts = new Set(play.hosts);
+    const others = [...defaults.keys()].map((other) => ({
+      other,
+      common: other.hosts.filter((host) => hosts.has(host)),
+    }));
+    const isUndisputed = ([name, value]: [string, Value]): boolean =>
+      others.every(({ other, common }) =>
+        common.every((host) =>
+          isSame(value, other.variables[name] ?? this.hosts.get(host)?.[name] ?? defaults.get(other)?.[name] ?? value),
+        ),
+      );
+    return Object.fromEntries(Object.entries(play.variables).filter(isUndisputed));
+  }
+}
+
+/** Ansible shows the defaults and vars of every role to the whole play. */
+export function roleVariables(project: Project, play: Play, kind: "defaults" | "vars"): ValueMap {
+  return asMap(play.roles.map(({ folder }) => project.variables(project.roleFile(folder, `${kind}/main`))));
+}

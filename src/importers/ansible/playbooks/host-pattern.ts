@@ -1,0 +1,46 @@
+import type { InventoryHost } from "../inventory/groups.ts";
+import { untranslatable } from "./findings.ts";
+import { escapePattern, isComputed } from "./values.ts";
+
+/** The hosts that a play's pattern selects: the union of its terms, restricted by `&term` and without `!term`. */
+export function matchHosts(pattern: string, hosts: readonly InventoryHost[]): readonly InventoryHost[] {
+  if (isComputed(pattern))
+    untranslatable(
+      "the hosts of this play depend on a variable, so no node gets its roles",
+      "Pass the variable with -e NAME=VALUE, or add the roles to a group.",
+    );
+  const terms = pattern.match(pattern.includes(",") ? /[^,\s]+/g : /(?:\[[^\]]*\]|[^:\s])+/g) ?? [];
+  const selections = (sign: string): Set<InventoryHost>[] =>
+    terms
+      .filter((term) => (/^[&!]/.exec(term)?.[0] ?? "") === sign)
+      .map((term) => new Set(matchTerm(term.slice(sign.length), hosts)));
+  const [any, every, none] = [selections(""), selections("&"), selections("!")];
+  return hosts.filter((host) => {
+    const has = (selection: Set<InventoryHost>): boolean => selection.has(host);
+    return terms.length > 0 && (any.length === 0 || any.some(has)) && every.every(has) && !none.some(has);
+  });
+}
+
+function matchTerm(term: string, hosts: readonly InventoryHost[]): readonly InventoryHost[] {
+  if (/^[^~].*\[/.test(term))
+    untranslatable(
+      `the pattern ${term} depends on the order of hosts, so no node gets the play's roles`,
+      "Add the roles to the nodes.",
+    );
+  const expression = termExpression(term);
+  return hosts.filter(({ name, groups }) =>
+    [name, "all", ...(groups.length === 0 ? ["ungrouped"] : groups)].some((one) => expression.test(one)),
+  );
+}
+
+function termExpression(term: string): RegExp {
+  try {
+    return new RegExp(
+      term.startsWith("~")
+        ? `^(?:${term.slice(1)})`
+        : `^${escapePattern(term).replaceAll("\\*", ".*").replaceAll("\\?", ".")}$`,
+    );
+  } catch {
+    return untranslatable(`${term} is not a regular expression`, "Add the roles to the nodes.");
+  }
+}

@@ -1,0 +1,242 @@
+import { overlay } from "../../../desired/edit/overlay.ts";
+import { roleManifest } from "../../../desired/layout.ts";
+import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
+import { cached } from "../../../kit/cached.ts";
+import type { AnsibleSource } from "../../../ports/ansible-source.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import type { ValueMap } from "../../../templates/jinja/value.ts";
+import { nameFrom } from "../../machine/node-text.ts";
+import type { InventoryHost } from "../inventory/groups.ts";
+import type { ImportedInventory } from "../inventory/import-inventory.ts";
+import { EarlierTasks } from "./earlier-tasks.ts";
+import {
+  type Note,
+  type SecretReport,
+  TASK_STATUSES,
+  type TaskReport,
+  type TemplateReport,
+  Untranslatable,
+} from "./findings.ts";
+import { FleetVariables } from "./fleet-variables.ts";
+import { nodesWithLogins } from "./logins.ts";
+import { redacted } from "./manifest-text.ts";
+import { type Play, PlaybookReader } from "./plays.ts";
+import { Project } from "./project.ts";
+import { rosterFiles } from "./roster-files.ts";
+import { PlaySteps } from "./steps.ts";
+import type { Assignment, Environment } from "./task-scope.ts";
+import { type TranslatedRole, translateRole } from "./translate-role.ts";
+import type { Translation } from "./translate-step.ts";
+import { validatedRoles } from "./validated-roles.ts";
+import { availableName, isSame } from "./values.ts";
+
+export interface PlaybookRequest {
+  readonly source: AnsibleSource;
+  readonly playbooks: readonly string[];
+  /** Directories of roles to import although no play uses them. */
+  readonly roles: readonly string[];
+  readonly extraVariables: ValueMap;
+}
+
+export interface PlaybookReport {
+  readonly roles: readonly string[];
+  readonly tasks: readonly TaskReport[];
+  readonly templates: readonly TemplateReport[];
+  readonly secrets: readonly SecretReport[];
+  /** What was left out apart from tasks. */
+  readonly notes: readonly Note[];
+}
+
+/** Translates an Ansible project into new files for a fleet. No existing file is changed. */
+export function importPlaybooks(
+  request: PlaybookRequest,
+  inventory: ImportedInventory,
+  files: DesiredFiles,
+): { readonly writes: readonly FileWrite[]; readonly report: PlaybookReport } {
+  const project = new Project(request.source);
+  project.hasVaultFiles = inventory.unread.some(({ reason }) => reason === "encrypted");
+  const nodes = new Set(inventory.nodes.filter(({ os }) => os === null).map(({ name }) => name));
+  const extraVariables = project.secrets.mask(request.extraVariables, "the command line");
+  const reader = new PlaybookReader(
+    project,
+    inventory.hosts.filter(({ name }) => nodes.has(inventory.nodeNames.get(name) ?? "")),
+    extraVariables,
+  );
+  const plays = request.playbooks.flatMap((path) => reader.read(path));
+  const used = new Set(plays.flatMap(({ roles }) => roles.map(({ folder }) => folder)));
+  plays.push(...request.roles.filter((folder) => !used.has(folder)).map((folder) => reader.forRole(folder)));
+  noteSettings(project);
+  const fleet = new FleetVariables(project, inventory, plays);
+  const { roles, byPlay } = translatePlays(project, fleet, plays, extraVariables);
+  const isNew = (file: string): boolean => {
+    if (files.read(file) === undefined) return true;
+    project.note(
+      { file, line: 1 },
+      { reason: "this file exists, and was left as it is", instead: "Delete it to import it again." },
+    );
+    return false;
+  };
+  const roster =
+    plays.length === 0
+      ? []
+      : rosterFiles(project, fleet, nodesWithLogins(project, fleet, extraVariables), byPlay).filter(({ path }) =>
+          isNew(path),
+        );
+  const fresh = roles.filter(({ name }) => isNew(roleManifest(name)));
+  const writes = [...roster, ...validatedRoles(project, overlay(files, roster), fresh, predecessors(byPlay))];
+  const referenced = new Set(
+    writes.flatMap(({ text }) => (typeof text === "string" ? (text.match(/(?<=age:)[\w-]+/g) ?? []) : [])),
+  );
+  const translations = fresh.flatMap((role) => role.translations);
+  const report = {
+    roles: fresh.map(({ name }) => name),
+    tasks: taskReports(translations),
+    templates: templateReports(project, translations),
+    secrets: project.secrets.all.filter(({ name }) => referenced.has(name)),
+    notes: [...project.notes.values()],
+  };
+  return { writes, report };
+}
+
+function translatePlays(
+  project: Project,
+  fleet: FleetVariables,
+  plays: readonly Play[],
+  parameters: ValueMap,
+): { roles: readonly TranslatedRole[]; byPlay: ReadonlyMap<Play, readonly string[]> } {
+  const roles = new Map<string, TranslatedRole>();
+  const byPlay = new Map<Play, readonly string[]>();
+  const assignments = new Map<Play, Environment["assigned"]>();
+  for (const play of plays) {
+    const variables = Object.fromEntries(
+      Object.entries(play.variables).filter(([name]) => fleet.plays.get(play)?.[name] === undefined),
+    );
+    const steps = new PlaySteps(project, play, { variables, parameters, assigned: carriedOver(play, assignments) });
+    assignments.set(play, steps.assigned);
+    const earlier = new EarlierTasks();
+    const translated = steps.sections.map((section) =>
+      register(roles, translateRole(section, steps.handlers, { project, fleet, play, earlier })),
+    );
+    byPlay.set(play, [...new Set(translated.map(({ name }) => name))]);
+    for (const { name, missing } of play.hosts.length === 0 ? translated : [])
+      if (missing.size > 0)
+        project.note(
+          { file: roleManifest(name), line: 1 },
+          {
+            reason: `nothing defines ${[...missing].join(", ")}`,
+            instead: "Set these variables for the nodes that get the role.",
+          },
+        );
+  }
+  return { roles: [...roles.values()], byPlay };
+}
+
+/** What `set_fact` and `register` left on the hosts in earlier plays of the same playbook. */
+function carriedOver(play: Play, assignments: ReadonlyMap<Play, Environment["assigned"]>): Environment["assigned"] {
+  return new Map(
+    [...assignments].flatMap(([earlier, assigned]): (readonly [string, Assignment | Untranslatable])[] => {
+      const common =
+        earlier.playbook === play.playbook ? play.hosts.filter((host) => earlier.hosts.includes(host)).length : 0;
+      if (common === 0) return [];
+      if (common === play.hosts.length) return [...assigned];
+      return [...assigned.keys()].map(
+        (name) =>
+          [
+            name,
+            new Untranslatable(`an earlier play sets ${name} for some of these hosts`, "Set it in a group."),
+          ] as const,
+      );
+    }),
+  );
+}
+
+const SETTINGS = [
+  ["hash_behaviour", /merge/, "A later layer replaces a map; merge maps with the combine filter."],
+  ["ansible_managed", /[{%]/, "Its placeholders are not filled in; set the variable to fixed text."],
+] as const;
+
+function noteSettings(project: Project): void {
+  for (const [name, matters, instead] of SETTINGS)
+    if (matters.test(project.source.settings.get(name) ?? ""))
+      project.note({ file: "ansible.cfg", line: 1 }, { reason: `${name} is not applied`, instead });
+}
+
+/** Uses of a role that translate alike share one role. Any other gets a numbered name. */
+function register(roles: Map<string, TranslatedRole>, role: TranslatedRole): TranslatedRole {
+  const shape = ({ translations }: TranslatedRole): unknown =>
+    translations.map(({ task, resources, files, obstacle }) => [
+      task.file,
+      task.line,
+      obstacle === null && [resources, [...files]],
+    ]);
+  const fits = (other: TranslatedRole): boolean =>
+    [...role.variables].every(
+      ([name, value]) => !other.variables.has(name) || isSame(other.variables.get(name), value),
+    ) && isSame(shape(other), shape(role));
+  role.name = availableName(
+    nameFrom(role.name).slice(0, 58),
+    (name) => name !== BASE_ROLE && (!roles.has(name) || fits(roles.get(name) ?? role)),
+  );
+  const shared = cached(roles, role.name, () => role);
+  for (const [name, value] of role.variables) shared.variables.set(name, value);
+  for (const [index, { reads }] of role.translations.entries())
+    for (const name of reads) shared.translations[index]?.reads.add(name);
+  return shared;
+}
+
+/** To keep the order of the playbook, each role requires the nearest one that runs before it on all of its hosts. */
+function predecessors(byPlay: ReadonlyMap<Play, readonly string[]>): ReadonlyMap<string, readonly string[]> {
+  const orders = new Map<InventoryHost | Play, string[]>();
+  for (const [play, names] of byPlay)
+    for (const key of play.hosts.length === 0 ? [play] : play.hosts) cached(orders, key, () => []).push(...names);
+  const before = new Map<string, readonly string[]>();
+  for (const order of orders.values())
+    for (const name of order)
+      before.set(
+        name,
+        order.slice(0, order.indexOf(name)).filter((other) => before.get(name)?.includes(other) ?? true),
+      );
+  return new Map([...before].map(([name, others]) => [name, others.slice(-1)]));
+}
+
+function statusOf({ task, obstacle, resources, caveats }: Translation): TaskReport["status"] {
+  if (obstacle !== null) return "untranslated";
+  if (resources.length === 0) return "not-needed";
+  if (caveats.length > 0) return "partial";
+  const isCommand =
+    resources.some(({ type }) => type === "command") &&
+    resources.every(
+      ({ type, content, source }) => type === "command" || (type === "file" && (content ?? source) === undefined),
+    );
+  return isCommand && !/^(command|shell)$/.test(task.module) ? "command" : "translated";
+}
+
+function taskReports(translations: readonly Translation[]): readonly TaskReport[] {
+  const reports = new Map<string, TaskReport>();
+  for (const translation of translations) {
+    const { file, line, name, module } = translation.task;
+    const status = statusOf(translation);
+    const known = reports.get(`${file}:${line} ${module} ${name}`);
+    if (known !== undefined && TASK_STATUSES.indexOf(known.status) >= TASK_STATUSES.indexOf(status)) continue;
+    const { reason = "", instead = "" } = translation.obstacle ?? translation.caveats[0] ?? {};
+    reports.set(`${file}:${line} ${module} ${name}`, {
+      file,
+      line,
+      name: redacted(name),
+      module,
+      kind: translation.kind,
+      status,
+      reason: redacted(reason),
+      instead,
+    });
+  }
+  return [...reports.values()];
+}
+
+function templateReports(project: Project, translations: readonly Translation[]): readonly TemplateReport[] {
+  const results = new Map<string, boolean>();
+  for (const { templates, obstacle } of translations)
+    for (const path of templates) results.set(path, obstacle === null && results.get(path) !== false);
+  return [...results].map(([path, translated]) => ({ file: project.shown(path), translated }));
+}

@@ -1,0 +1,96 @@
+import { account, port } from "../../../model/scalar.ts";
+import type { Value, ValueMap } from "../../../templates/jinja/value.ts";
+import type { ImportedNode } from "../../machine/node-text.ts";
+import { type FleetVariables, roleVariables } from "./fleet-variables.ts";
+import { fillIn, type Play } from "./plays.ts";
+import type { Project } from "./project.ts";
+import { isComputed, isTrue } from "./values.ts";
+
+type Setting = "user" | "port";
+
+const SCHEMAS = { user: account, port };
+const CONFIGURATION = { file: "ansible.cfg", line: 1 };
+
+/** The login user of a play on hosts where no variable names one. */
+export function remoteUser({ source }: Project, play: Play | undefined): Value | undefined {
+  return play?.written.remote_user ?? play?.written.user ?? source.settings.get("remote_user");
+}
+
+/** A variable of any layer beats the play's keyword, which beats ansible.cfg. */
+function settingOf(key: Setting, project: Project, play: Play | undefined, variables: ValueMap): string | undefined {
+  const keyword =
+    key === "user" ? remoteUser(project, play) : (play?.written.port ?? project.source.settings.get("remote_port"));
+  const value = variables[`ansible_ssh_${key}`] ?? variables[`ansible_${key}`] ?? keyword;
+  if (value === undefined) return undefined;
+  let text = String(value);
+  for (let depth = 0; depth < 10 && isComputed(text); depth++) text = fillIn(text, variables);
+  return text;
+}
+
+/** The nodes of the inventory, each with the user and port that its plays connect with. */
+export function nodesWithLogins(
+  project: Project,
+  fleet: FleetVariables,
+  extraVariables: ValueMap,
+): readonly ImportedNode[] {
+  const { nodes, nodeNames, defaults } = fleet.inventory;
+  const byName = new Map(nodes.map((node) => [node.name, node]));
+  const plays = [...fleet.plays.keys()].map((play) => ({
+    play,
+    hosts: new Set(play.hosts),
+    below: roleVariables(project, play, "defaults"),
+    above: { ...play.variables, ...roleVariables(project, play, "vars") },
+  }));
+  return [...fleet.hosts].flatMap(([host, own]) => {
+    const node = byName.get(nodeNames.get(host.name) ?? "");
+    if (node === undefined) return [];
+    const uses = plays
+      .filter(({ hosts }) => hosts.has(host))
+      .map(({ play, below, above }) => ({
+        play,
+        variables: { inventory_hostname: host.name, ...below, ...own, ...above, ...extraVariables },
+      }));
+    for (const { play, variables } of uses) noteMissingBecome(project, play, variables);
+    const choose = (key: Setting): string | null => {
+      const value = lastSetting(key, project, uses.length > 0 ? uses : [{ variables: { ...own, ...extraVariables } }]);
+      return value === String(defaults[key]) ? null : (value ?? node[key]);
+    };
+    const user = choose("user");
+    return {
+      ...node,
+      user,
+      port: choose("port"),
+      become: user === "root" && defaults.become !== "none" ? "none" : null,
+    };
+  });
+}
+
+/** The last play decides, because a first play often logs in as root only to create the account that the others use. */
+function lastSetting(
+  key: Setting,
+  project: Project,
+  uses: readonly { readonly play?: Play; readonly variables: ValueMap }[],
+): string | undefined {
+  const instead = `Check it, and correct it with: rollcall node set NODE ${key}=VALUE`;
+  const values = uses.map(({ play, variables }) => settingOf(key, project, play, variables));
+  const isValid = (value: string | undefined): boolean => SCHEMAS[key].safeParse(value).success;
+  const chosen = isValid(values.at(-1)) ? values.at(-1) : undefined;
+  for (const [index, value] of values.entries()) {
+    if (value === undefined || value === chosen) continue;
+    const reason = isValid(value)
+      ? `this play connects with ${key} ${value}, but a node gets the ${key} of its last play`
+      : `the SSH ${key} is encrypted, computed at run time or invalid`;
+    project.note(uses[index]?.play ?? CONFIGURATION, { reason, instead });
+  }
+  return chosen;
+}
+
+/** Such a play may be meant for `ansible-playbook --become`, so its tasks are not given to the login user. */
+function noteMissingBecome(project: Project, play: Play, variables: ValueMap): void {
+  const become = variables.ansible_become ?? play.written.become ?? project.source.settings.get("become");
+  if (isTrue(become) || play.written.become === false || settingOf("user", project, play, variables) === "root") return;
+  project.note(play, {
+    reason: "this play does not become root, but its resources are applied as root",
+    instead: "Set owner or user wherever a task relied on the login account, or add become: false and import again.",
+  });
+}

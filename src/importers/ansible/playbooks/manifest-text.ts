@@ -1,0 +1,92 @@
+import { Document, isScalar, Scalar, visit } from "yaml";
+import { isList, isMap, mapValues, type Value } from "../../../templates/jinja/value.ts";
+import { suspectedLine } from "../../machine/suspected-secrets.ts";
+import type { Item } from "./arrange-role.ts";
+import type { Fields } from "./modules/module.ts";
+import { isConfidential, replaceSecrets } from "./secrets.ts";
+import type { Translation } from "./translate-step.ts";
+import { asList } from "./values.ts";
+
+/** YAML with short lists on one line, and with quotes wherever some reader would not see text. */
+export function yamlText(value: unknown): string {
+  const document = new Document(value, { aliasDuplicateObjects: false, compat: "yaml-1.1" });
+  visit(document, {
+    Seq: (_key, node) => {
+      node.flow =
+        node.items.every((item) => isScalar(item) && !/\s/.test(String(item.value))) &&
+        node.items.join(", ").length < 90;
+    },
+    Scalar: (_key, node) => {
+      if (typeof node.value === "string" && /^\s|\r/.test(node.value)) node.type = Scalar.QUOTE_DOUBLE;
+    },
+  });
+  return document.toString({
+    lineWidth: 0,
+    flowCollectionPadding: false,
+    blockQuote: "literal",
+    doubleQuotedAsJSON: true,
+  });
+}
+
+/** rollcall reads `null` and `1.5` as text, and refuses an unquoted number as a mode. */
+export function typedForm(value: Value, key = ""): Value {
+  if (isList(value)) return value.map((item) => typedForm(item));
+  if (isMap(value)) return mapValues(value, typedForm);
+  if (value === null) return "{{ none }}";
+  return typeof value === "number" && (!Number.isInteger(value) || key === "mode") ? `{{ ${value} }}` : value;
+}
+
+function comment(text: string): string {
+  return text
+    .trimEnd()
+    .split(/[\r\n\u0085\u2028\u2029]/)
+    .map((line) => `# ${line.replace(/\p{Cc}/gu, " ")}`.trimEnd())
+    .join("\n");
+}
+
+/** The text without the lines that look like secrets. */
+export function redacted(text: string): string {
+  return text.replace(/\S.*/g, (line) => (suspectedLine(line) === null ? line : "(withheld: it looks like a secret)"));
+}
+
+function untranslatedText({ task, obstacle }: Translation): string {
+  const shown = isConfidential(task)
+    ? { name: task.name, [task.module]: "(withheld)" }
+    : replaceSecrets(task.written, [], () => "(withheld)");
+  return comment(
+    `TODO ${task.file}:${task.line}: ${redacted(obstacle?.reason ?? "")}.\n${obstacle?.instead}\n${yamlText([shown])}`,
+  );
+}
+
+function resourceText({ type, id, for_each, when, ...fields }: Fields, from: readonly Translation[]): string {
+  const conditions = asList(when);
+  const named = from.filter(({ kind }, index) => kind === "task" || index === 0);
+  const remarks = [
+    ...named.map(({ task }) => redacted(task.name)),
+    ...from.flatMap(({ caveats }) => caveats.map(({ reason, instead }) => `TODO: ${reason}. ${instead}`)),
+  ];
+  const resource = {
+    type,
+    id,
+    for_each: for_each && typedForm(for_each),
+    when: conditions.length > 1 ? conditions : conditions[0],
+    ...fields,
+  };
+  return [...[...new Set(remarks)].filter((remark) => remark !== "").map(comment), yamlText([resource])].join("\n");
+}
+
+export function roleText(keys: Fields, items: readonly Item[]): string {
+  const parts = items.map(({ fields, from }, index) => {
+    const fresh = from.filter((one) => !items[index - 1]?.from.includes(one));
+    return fields === null ? `${from.map(untranslatedText).join("\n")}\n` : resourceText(fields, fresh);
+  });
+  // A blank line after a block that keeps its final line breaks would become part of it.
+  const body = parts
+    .map((part, index) => (index === parts.length - 1 || part.endsWith("\n\n") ? part : `${part}\n`))
+    .join("");
+  const head = yamlText(keys).replace(
+    /^mode: observe$/m,
+    "# Change this to enforce when no TODO is left and rollcall check lists nothing for this role, also under set aside.\n$&",
+  );
+  return `${head}resources:${items.some(({ fields }) => fields !== null) ? "" : " []"}\n${body.replace(/(?<=^|\n)(?=[^\n])/g, "  ")}`;
+}

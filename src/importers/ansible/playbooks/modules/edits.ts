@@ -1,0 +1,138 @@
+import type { Value } from "../../../../templates/jinja/value.ts";
+import { untranslatable } from "../findings.ts";
+import { expressionOf, filtered, isComputed, slug } from "../values.ts";
+import { inlineContent } from "./files.ts";
+import { checkedCommand, type Fields, type ModuleArguments, type Modules, sh } from "./module.ts";
+import { attributesOnly, createdParent, PATH } from "./paths.ts";
+
+/** A Python pattern for use between slashes in Perl, where `$` and `@` would start variables. */
+function perlPattern(args: ModuleArguments, ...names: readonly string[]): string {
+  const text = args.text(...names);
+  if (isComputed(text)) untranslatable("the pattern is computed", "Write a line with match.");
+  return text.replace(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\$(?![|)]|$)|[@/]/gs, (part) => {
+    if (part === "\\Z") return "\\z";
+    if (part === "$") return "(?:$)";
+    return part.replace(/\\.|([$@/])/gs, (one, special) => (special ? `\\${one}` : one));
+  });
+}
+
+/** A Python replacement for use between slashes in Perl. Python keeps the backslash of an unknown escape. */
+function perlReplacement(text: string): string {
+  const escapes = String.raw`string | replace('\\', '\x5c') | regex_replace('([$@/]|\\(?![1-9nrt]|x5c))', '\\\1') | regex_replace('\\([1-9])', '$' ~ '{\1}')`;
+  return text.replace(/\{\{.*?\}\}|\\g<(\w+)>|\\([1-9]\d?)|\\[0afnrt\\]|[\\$@/]/g, (part, name, number) => {
+    const group = name ?? number;
+    if (group === "0") return "$&";
+    if (group !== undefined) return /^\d/.test(group) ? `\${${group}}` : `$+{${group}}`;
+    if (part.startsWith("{{")) return filtered(part, escapes);
+    return part.length === 1 ? `\\${part}` : part;
+  });
+}
+
+/** Perl's regular expressions are nearly Python's, and every Debian system has Perl. */
+function perlEdit(args: ModuleArguments, program: string): readonly Fields[] {
+  args.ignore("backup");
+  const path = args.path(...PATH);
+  return [
+    checkedCommand(
+      sh`perl -0777 -pi -e ${program} "$(readlink -f ${path})"`,
+      sh`perl -0777 -pe ${program} ${path} | cmp -s - ${path}`,
+      args.user,
+    ),
+    ...attributesOnly(args, path),
+  ];
+}
+
+function replace(args: ModuleArguments): readonly Fields[] {
+  const substitution = `s/${perlPattern(args, "regexp")}/${perlReplacement(String(args.valueOr("", "replace")))}/mg`;
+  const [after, before] = ["after", "before"].map((name) => (args.raw(name) ? perlPattern(args, name) : ""));
+  if (!(after || before)) return perlEdit(args, substitution);
+  const section = `${after}\\K${after && before ? ".*?" : ".*"}(?=${before})`;
+  return perlEdit(args, `/${section}/s and substr($_, $-[0], length $&) =~ ${substitution}`);
+}
+
+/** With `backrefs`, one matching line is replaced, and a file without a match stays as it is. */
+function lineWithBackrefs(args: ModuleArguments): readonly Fields[] {
+  args.choice("state", ["present"]);
+  args.allow({ create: false });
+  const lines = args.isOn("firstmatch") ? "@lines" : "reverse @lines";
+  const regexp = perlPattern(args, "regexp", "regex");
+  const text = perlReplacement(args.text("line").replace(/\n$/, ""));
+  return perlEdit(
+    args,
+    `@lines = split /^/; for (${lines}) { /${regexp}/ or next; $_ = qq/${text}/; s/\\n?\\z/\\n/; last } $_ = join "", @lines`,
+  );
+}
+
+function pattern(value: Value | undefined): Value | undefined {
+  if (typeof value !== "string") return value;
+  return value.replace(/\\.|\(\?P</g, (part) => ({ "\\A": "^", "\\Z": "$", "(?P<": "(?<" })[part] ?? part);
+}
+
+function edit(args: ModuleArguments, type: string, fields: Fields): readonly Fields[] {
+  args.ignore("backup");
+  const path = args.path(...PATH);
+  const [after, before] = [pattern(args.value("insertafter")), pattern(args.value("insertbefore"))];
+  const position = [after, before].includes("BOF")
+    ? { before: "^" }
+    : { after: after === "EOF" ? undefined : after, before };
+  const [create, validate, state] = [args.flag("create"), args.value("validate"), fields.state ?? args.presence()];
+  const attributes = attributesOnly(args, path);
+  if (state === "absent") {
+    // The file may be missing, and then has no attributes to manage.
+    if (attributes.length > 0)
+      args.caveat("the file's owner and mode are not managed", "Add a file resource if it always exists.");
+    return [{ type, path, ...fields, validate, state }];
+  }
+  const mayBeAmbiguous = fields.match !== undefined || (position.before ?? "^") !== "^";
+  const occurrence = args.isOn("firstmatch") ? "first" : mayBeAmbiguous ? "last" : undefined;
+  const when = state === undefined ? [] : [`${expressionOf(state)} != 'absent'`];
+  return [
+    ...(create ? createdFile(args, path).map((one) => ({ ...one, when })) : []),
+    {
+      type,
+      path,
+      ...fields,
+      ...position,
+      occurrence: occurrence && state !== undefined ? `{{ '${occurrence}' if ${when.join()} else none }}` : occurrence,
+      create: create || undefined,
+      validate,
+      state,
+    },
+    ...attributes.map((one) => ({ ...one, when })),
+  ];
+}
+
+/** `create` makes no directory, and gives the file to root. */
+function createdFile(args: ModuleArguments, path: string): readonly Fields[] {
+  const touch = { type: "command", run: sh`touch ${path}`, creates: path, user: args.user };
+  return [...createdParent(args, ...PATH), ...(args.user === undefined ? [] : [touch])];
+}
+
+function lineinfile(args: ModuleArguments): readonly Fields[] {
+  if (args.isOn("backrefs")) return lineWithBackrefs(args);
+  const search = args.value("search_string");
+  const match = search === undefined ? pattern(args.value("regexp", "regex")) : filtered(search, "regex_escape");
+  const line = args.value("line", "value");
+  if (match !== undefined && args.presence() === "absent") return edit(args, "line", { match });
+  return edit(args, "line", { match, line: typeof line === "string" ? line.replace(/\n$/, "") : line });
+}
+
+function blockinfile(args: ModuleArguments): readonly Fields[] {
+  const marker = String(args.valueOr("# {mark} ANSIBLE MANAGED BLOCK", "marker"));
+  const name = isComputed(marker)
+    ? filtered(marker, "replace('{mark}', '') | regex_findall('[a-zA-Z0-9]+') | join('-') | lower")
+    : slug(marker.replace("{mark}", ""));
+  const content = args.value("block", "content") ?? "";
+  // An empty block is removed together with its markers.
+  const mayBeEmpty = [...args.possibleValues("block", "content"), ...args.everyText("block", "content")].includes("");
+  return edit(args, "block", {
+    state: mayBeEmpty
+      ? `{{ ${expressionOf(args.valueOr("present", "state"))} if ${expressionOf(content)} else 'absent' }}`
+      : undefined,
+    name,
+    marker,
+    ...(content === "" || args.presence() === "absent" ? { state: "absent" } : inlineContent(content)),
+  });
+}
+
+export const EDIT_MODULES: Modules = { blockinfile, lineinfile, replace };

@@ -1,0 +1,207 @@
+import { isList } from "../../../../templates/jinja/value.ts";
+import { untranslatable } from "../findings.ts";
+import { asList, expressionOf, filtered, isComputed } from "../values.ts";
+import {
+  checkedCommand,
+  type Fields,
+  type ModuleArguments,
+  type Modules,
+  mayBeOmitted,
+  sh,
+  shellOptions,
+  shellWord,
+} from "./module.ts";
+
+const NAME = ["name", "pkg", "package"];
+
+function packages(args: ModuleArguments): readonly Fields[] {
+  args.ignore(
+    "update_cache",
+    "update-cache",
+    "cache_valid_time",
+    "lock_timeout",
+    "force_apt_get",
+    "allow_downgrade",
+    "update_cache_retries",
+  );
+  for (const option of ["force", "autoremove"])
+    if (args.raw(...NAME) !== undefined && args.isOn(option))
+      args.caveat(`${option} is not passed to the package manager`, "Add a command if it is needed.");
+  if (args.raw("upgrade") || args.raw(...NAME) === "*")
+    untranslatable("upgrading everything is an event and not a state", "Write a parcel of kind: patch.");
+  const written = args.value(...NAME);
+  const names = /^\{\{\s*item[\w.]*\s*\}\}$|^\w[^,]*\{\{[^,]*$/.test(String(written))
+    ? asList(written)
+    : args.list(...NAME);
+  if (names === undefined) return [];
+  const wanted = isComputed(args.settled("state"))
+    ? args.text("state")
+    : args.choice("state", ["present", "installed", "latest", "absent", "removed"]);
+  if (wanted === "latest")
+    args.caveat(
+      "state: latest installs the package, and no longer upgrades it",
+      "Pin a version, or upgrade with a parcel of kind: patch.",
+    );
+  const state = isComputed(wanted) ? wanted : /absent|removed/.test(wanted) ? "absent" : undefined;
+  const purge = args.flag("purge");
+  const options = {
+    state,
+    purge:
+      purge && isComputed(state)
+        ? `{{ ${expressionOf(purge)} if ${expressionOf(wanted)} == 'absent' else none }}`
+        : state === "absent"
+          ? purge
+          : undefined,
+    recommends: args.flag("install_recommends", "install-recommends", "install_weak_deps"),
+  };
+  if (!isList(names) || (names.length > 1 && !names.join().includes("=")))
+    return [{ type: "package", names, ...options }];
+  return names.map((one) => {
+    const [, name = one, version] = /^([^={]+)=(.*)$/.exec(String(one)) ?? [];
+    return { type: "package", name, version, ...options };
+  });
+}
+
+/** Ansible names the file after the words of the repository's address. */
+function sourceListName(line: string, settled: string): string | undefined {
+  const pattern = "^deb[^ ]* (?:\\[.*?\\] )?(?:[a-z]+://)?(?:[^@ ]*@)?([^ ]+)";
+  const address = new RegExp(pattern).exec(settled)?.[1];
+  if (address === undefined) return undefined;
+  if (!isComputed(address)) return address.match(/[a-zA-Z0-9]+/g)?.join("_");
+  return filtered(line, `regex_findall('${pattern}') | first | regex_findall('[a-zA-Z0-9]+') | join('_')`);
+}
+
+function printKey(args: ModuleArguments): string {
+  if (args.raw("url") !== undefined) return sh`curl -gfsSL ${args.text("url")}`;
+  if (args.raw("file") !== undefined) return sh`cat ${args.path("file")}`;
+  return untranslatable(
+    "the key does not come from a URL or a file on the node",
+    "Write a package_repository with its key.",
+  );
+}
+
+/** The key stays in the keyring that Ansible used. As in Ansible, the check fetches the key unless its id is given. */
+function aptKey(args: ModuleArguments): readonly Fields[] {
+  args.allow({ validate_certs: true });
+  const keyring = args.raw("keyring") === undefined ? undefined : args.path("keyring");
+  const program = `apt-key${shellOptions({ "--keyring": keyring })}`;
+  const findId =
+    args.raw("id") === undefined || mayBeOmitted(args.value("id"))
+      ? `id=$(${printKey(args)} | gpg --no-options --no-keyring --trust-model always --with-colons --show-keys | grep -m1 ^fpr: | cut -d: -f10) && test -n "$id"`
+      : sh`id=${args.text("id")}`;
+  // Listing a keyring creates it, and a check must change nothing.
+  const isListed = `${keyring === undefined ? "" : sh`test -e ${keyring} && `}${program} list "$id" | grep -q ^pub`;
+  if (args.choice("state", ["present", "absent"]) === "present")
+    return [checkedCommand(`${printKey(args)} | ${program} add -`, `${findId} && ${isListed}`)];
+  args.ignore("url", "file", "keyserver");
+  return [checkedCommand(`${findId} && ${program} del "$id"`, `${findId} && ! { ${isListed}; }`)];
+}
+
+/** Ansible removes a repository from whichever lists have it, and deletes a list that becomes empty. */
+function repositoryRemoval(line: string): Fields {
+  const isSource = 'join(" ", split " ", s/#.*//r) eq $ENV{SOURCE}';
+  const forEachList = (action: string): string => `export SOURCE=${shellWord(line)}
+for list in /etc/apt/sources.list /etc/apt/sources.list.d/*.list; do
+  perl -ne 'exit 1 if ${isSource}' "$list" || ${action}
+done
+`;
+  return checkedCommand(
+    forEachList(`{\n    perl -i -ne 'print unless ${isSource}' "$list"\n    test -s "$list" || rm "$list"\n  }`),
+    forEachList("exit 1"),
+  );
+}
+
+/** The line stays in the file that Ansible chose, because a second definition of the repository would conflict with it. */
+function aptRepository(args: ModuleArguments): readonly Fields[] {
+  args.ignore("update_cache", "validate_certs");
+  if (/^0?644$/.test(String(args.raw("mode") ?? "644")) === false)
+    untranslatable("the source list has a special mode", "Write it as a file.");
+  const tidy = (text: string): string => text.replace(/ #.*/s, "").trim().replace(/\s+/g, " ");
+  const written = tidy(args.text("repo"));
+  const line = written.startsWith("{")
+    ? filtered(written, "split('#') | first | regex_findall('\\S+') | join(' ')")
+    : written;
+  const name = args.value("filename") ?? sourceListName(line, tidy(args.settled("repo") ?? ""));
+  if (name === undefined || mayBeOmitted(name) || args.everyText("repo").some((one) => one.startsWith("ppa:")))
+    untranslatable(
+      "the name of the repository's file is not known",
+      "Write a package_repository with its URL and key, and remove the old file.",
+    );
+  const present = { type: "line", path: `/etc/apt/sources.list.d/${String(name)}.list`, line, create: true };
+  const state = args.presence();
+  if (state === undefined) return [present];
+  if (state === "absent") return [repositoryRemoval(line)];
+  return [
+    { ...present, when: `${expressionOf(state)} != 'absent'` },
+    { ...repositoryRemoval(line), when: `${expressionOf(state)} == 'absent'` },
+  ];
+}
+
+/** The names as shell words, each with its version if it has one. */
+function pipRequirements(args: ModuleArguments): string {
+  const names = args.list("name");
+  const known = isComputed(args.settled("name")) ? args.possibleValues("name").flat() : [args.settled("name")];
+  if (
+    names === undefined ||
+    !known
+      .join()
+      .split(",")
+      .every((one) => /^\s*[\w.-]+(==([\w.+!-]+|\{\{.*\}\}))?$/.test(one))
+  )
+    untranslatable("only package names and exact versions can be checked with pip show");
+  const version = args.value("version");
+  if (mayBeOmitted(version)) untranslatable("the version may be omitted", "Write one command for each package.");
+  const words = isList(names) ? shellWord(names) : filtered(names, "map('quote') | join(' ')");
+  return version === undefined ? words : words + sh`==${version}`;
+}
+
+function pip(args: ModuleArguments): readonly Fields[] {
+  const isAbsent = args.choice("state", ["present", "absent"]) === "absent";
+  const requirements = pipRequirements(args);
+  const environment = args.raw("virtualenv") === undefined ? undefined : args.path("virtualenv");
+  const program = shellWord(environment === undefined ? args.valueOr("pip3", "executable") : `${environment}/bin/pip`);
+  const extra = args.settled("extra_args") ?? "";
+  if (/[^\w\s=:/.,@+-]|(^|\s)(-[Utre]|--(upgrade|target|root|prefix|force|requirement|editable))/.test(extra))
+    untranslatable("the result of extra_args cannot be checked with pip show");
+  const verb = `${isAbsent ? "uninstall -y" : "install"} ${extra}`.trim().replace(/\s+/g, " ");
+  const show = `${program} show "\${wanted%==*}"`;
+  const check = isAbsent
+    ? `! ${show}`
+    : `case $wanted in *==*) version=\${wanted#*==} ;; *) version='.*' ;; esac\n  ${show} | grep -x "Version: $version\\(\\.0\\)*"`;
+  const unless = `for wanted in ${requirements}; do\n  ${check} || exit 1\ndone\n`;
+  const install = checkedCommand(`${program} ${verb} ${requirements}`, unless, args.user);
+  if (environment === undefined) return [install];
+  const options = shellOptions({
+    "--system-site-packages": args.isOn("virtualenv_site_packages"),
+    "-p": args.value("virtualenv_python"),
+  });
+  const run = `${String(args.valueOr("virtualenv", "virtualenv_command"))}${options} ${shellWord(environment)}`;
+  return [{ type: "command", run, creates: `${environment}/bin/activate`, user: args.user }, install];
+}
+
+function debconf(args: ModuleArguments): readonly Fields[] {
+  const type = args.choice("vtype", ["string", "boolean", "select", "multiselect"]);
+  const [name, question] = [args.text("name", "pkg"), args.text("question", "selection", "setting")];
+  const written = args.text("value", "answer");
+  const value = type !== "boolean" ? written : isComputed(written) ? filtered(written, "lower") : written.toLowerCase();
+  return [
+    checkedCommand(
+      sh`printf '%s\\n' ${`${name} ${question} ${type} ${value}`} | debconf-set-selections`,
+      `debconf-show ${shellWord(name)} | cut -c3- | grep -qxF ${shellWord(`${question}: ${value}`.trim())}`,
+    ),
+  ];
+}
+
+export const PACKAGE_MODULES: Modules = {
+  apt: packages,
+  apt_key: aptKey,
+  apt_repository: aptRepository,
+  debconf,
+  dnf: packages,
+  dpkg_selections: (args) => [
+    { type: "package", name: args.text("name"), hold: args.choice("selection", ["hold", "install"]) === "hold" },
+  ],
+  package: packages,
+  pip,
+  yum: packages,
+};

@@ -1,0 +1,77 @@
+import type { Value } from "../../../../templates/jinja/value.ts";
+import { untranslatable } from "../findings.ts";
+import { baseName, filtered, isComputed, parentOf } from "../values.ts";
+import { checkedCommand, type Fields, type ModuleArguments, sh } from "./module.ts";
+
+export const PATH = ["path", "dest", "destfile", "name"];
+
+export function modeOf(args: ModuleArguments, key: string, isDirectory: boolean): Value | undefined {
+  const mode = args.value(key);
+  if (typeof mode === "number") {
+    const octal = mode.toString(8).padStart(4, "0");
+    args.caveat(
+      `Ansible reads mode: ${mode} as a decimal number, which is ${octal}`,
+      "Correct the mode if that was not intended.",
+    );
+    return octal;
+  }
+  if (isComputed(mode) && args.possibleValues(key).some((value) => typeof value === "number"))
+    untranslatable("the mode is a variable with a decimal number", "Quote it, with a leading zero.");
+  if (typeof mode !== "string" || isComputed(mode)) return mode;
+  if (/^(0o)?[0-7]+$/.test(mode)) return mode.replace("o", "");
+  const digits = new Map<string, number>();
+  for (const clause of mode.split(",")) {
+    const [, who = "?", rights = ""] =
+      /^([ugoa]+)(?:=([rwxX]*)|-rwx)$/.exec(isDirectory ? clause.replace("X", "x") : clause.replace("X", "?")) ?? [];
+    const digit = 4 * Number(rights.includes("r")) + 2 * Number(rights.includes("w")) + Number(rights.includes("x"));
+    for (const letter of who.replace("a", "ugo")) digits.set(letter, digit);
+  }
+  if (digits.size !== 3 || digits.has("?"))
+    untranslatable(`mode: ${mode} depends on the current mode`, "Write the mode in octal.");
+  return `0${digits.get("u")}${digits.get("g")}${digits.get("o")}`;
+}
+
+export function attributes(args: ModuleArguments, isDirectory = false): Fields {
+  return { owner: args.value("owner"), group: args.value("group"), mode: modeOf(args, "mode", isDirectory) };
+}
+
+/** What a task creates belongs to the user who runs it. */
+export function newAttributes(args: ModuleArguments, isDirectory = false): Fields {
+  const { owner = args.user, group = args.group, mode } = attributes(args, isDirectory);
+  return { owner: owner === "root" ? undefined : owner, group: group === "root" ? undefined : group, mode };
+}
+
+export function attributesOnly(args: ModuleArguments, path: string): readonly Fields[] {
+  const stated = attributes(args);
+  return Object.values(stated).some((value) => value !== undefined) ? [{ type: "file", path, ...stated }] : [];
+}
+
+/** The file that a task writes, where `dest` may name its directory. */
+export function destination(args: ModuleArguments, sourceKey: "src" | "url"): string {
+  const path = args.path("dest");
+  const isDirectory = (one: string): boolean => /(\/|\.d|\/sites-\w+)$/.test(one) || args.earlier.isDirectory(one);
+  if (!args.everyText("dest").every(isDirectory)) return path;
+  let source = args.text(sourceKey);
+  if (sourceKey === "url" && args.everyText("url").some((url) => url.includes("?")))
+    source = isComputed(source) ? filtered(source, "split('?') | first") : source.replace(/\?.*/, "");
+  return `${path}/${/\{\{|\}\}/.test(baseName(source)) ? filtered(source, "basename") : baseName(source)}`;
+}
+
+function mayLackParent(args: ModuleArguments, ...names: readonly string[]): boolean {
+  return !args
+    .everyPath(...names)
+    .every((path) => path.includes("/") && args.earlier.providesDirectory(parentOf(path)));
+}
+
+/** For modules that create the directory of their path. A `directory` resource would also change one that exists. */
+export function createdParent(args: ModuleArguments, ...names: readonly string[]): readonly Fields[] {
+  if (!mayLackParent(args, ...names)) return [];
+  const path = args.path(...names);
+  const parent = /[}%]\}[^/]*$/.test(path) ? filtered(path, "dirname") : parentOf(path);
+  return [checkedCommand(sh`mkdir -p ${parent}`, directoryCheck(parent), args.user)];
+}
+
+/** Only one command may name a path in `creates`, and `test -d` is not a valid check of a directory that every node has. */
+export function directoryCheck(path: string): string {
+  return sh`stat -Lc %A ${path} | grep -q ^d`;
+}

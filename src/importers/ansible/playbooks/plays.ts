@@ -1,0 +1,200 @@
+import { Template } from "../../../templates/jinja/template.ts";
+import { TemplateError } from "../../../templates/jinja/template-error.ts";
+import { isList, isMap, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
+import type { InventoryHost } from "../inventory/groups.ts";
+import { type SourcePlace, tryTo, Untranslatable, untranslatable } from "./findings.ts";
+import { matchHosts } from "./host-pattern.ts";
+import type { Project } from "./project.ts";
+import { conditionsOf, KEYWORDS } from "./task.ts";
+import { asList, asMap, baseName, isComputed, isSame, OUTPUT_TAG, parentOf, slug } from "./values.ts";
+
+/** One use of a role. */
+export interface RoleUse {
+  readonly folder: string;
+  readonly parameters: ValueMap;
+  /** Such as `when` and `become_user`. */
+  readonly keywords: ValueMap;
+}
+
+export interface Play extends SourcePlace {
+  readonly name: string;
+  readonly folder: string;
+  readonly pattern: string;
+  /** The playbook that was named on the command line. */
+  readonly playbook: string;
+  readonly hosts: readonly InventoryHost[];
+  /** Its `vars` and `vars_files`. */
+  readonly variables: ValueMap;
+  /** Names in `vars_files` that differ from host to host. */
+  readonly computedFiles: readonly string[];
+  /** With their dependencies, in the order in which they run. */
+  readonly roles: readonly RoleUse[];
+  readonly written: ValueMap;
+}
+
+/** Fills in each `{{ … }}` that the given values decide. */
+export function fillIn(text: string, values: ValueMap): string {
+  return text.replace(OUTPUT_TAG, (tag) => {
+    try {
+      const result = new Template({ text: tag, file: "" }, { keepsType: false }).render(values);
+      return "value" in result ? String(result.value) : tag;
+    } catch (error) {
+      if (error instanceof TemplateError) return tag;
+      throw error;
+    }
+  });
+}
+
+/** A role after its dependencies. A role that cannot be read is noted at `place`. */
+export function roleUses(
+  project: Project,
+  written: Value,
+  playbookFolder: string,
+  place: SourcePlace,
+  parents: readonly RoleUse[] = [],
+): readonly RoleUse[] {
+  const uses = tryTo(() => {
+    const { role, name, ...keys } = isMap(written) ? written : ({ role: written } as ValueMap);
+    const parent = parents.at(-1);
+    const folder = project.findRole(String(role ?? name), playbookFolder, parent?.folder ?? null);
+    if (parents.some((one) => one.folder === folder))
+      untranslatable(`the role ${baseName(folder)} depends on itself`, "Remove the cycle.");
+    const parameters = Object.fromEntries(Object.entries(keys).filter(([key]) => !KEYWORDS.has(key)));
+    const use = {
+      folder,
+      parameters: {
+        ...parent?.parameters,
+        ...project.inlineVariables([asMap(keys.vars), parameters], project.placeOf(written)),
+      },
+      keywords: {
+        ...parent?.keywords,
+        ...keys,
+        vars: null,
+        when: [...conditionsOf(parent?.keywords.when), ...conditionsOf(keys.when)],
+      },
+    };
+    const [meta] = ["meta", "defaults", "vars", "handlers", "tasks"].map((part) => {
+      const path = project.roleFile(folder, `${part}/main`);
+      return path === undefined || project.source.kind(path) !== "file" ? null : project.document(path);
+    });
+    if (project.source.list(folder).length === 0)
+      untranslatable(`the role ${baseName(folder)} is empty`, "Check out its submodule and import again.");
+    const dependencies = asList(asMap(meta).dependencies);
+    return [
+      ...dependencies.flatMap((one) =>
+        roleUses(project, one, playbookFolder, project.placeOf(meta ?? null), [...parents, use]),
+      ),
+      use,
+    ];
+  });
+  if (!(uses instanceof Untranslatable)) return uses;
+  project.note(place, uses);
+  return [];
+}
+
+/** Reads playbooks, and those that they import. */
+export class PlaybookReader {
+  readonly #project: Project;
+  readonly #hosts: readonly InventoryHost[];
+  readonly #extraVariables: ValueMap;
+  readonly #seen = new Set<string>();
+
+  constructor(project: Project, hosts: readonly InventoryHost[], extraVariables: ValueMap) {
+    this.#project = project;
+    this.#hosts = hosts;
+    this.#extraVariables = extraVariables;
+  }
+
+  read(path: string, outer: ValueMap = {}, chain: readonly string[] = []): readonly Play[] {
+    const key = JSON.stringify([path, asMap(outer.vars), asList(outer.when)]);
+    if (this.#seen.has(key) || chain.includes(path)) return [];
+    this.#seen.add(key);
+    const project = this.#project;
+    return this.#noting({ file: project.shown(path), line: 1 }, () => {
+      const document = project.source.kind(path) === "file" ? project.document(path) : null;
+      if (!isList(document))
+        untranslatable("this file is missing, or is not a list of plays", "Name a playbook, or a role with --role.");
+      return document.filter(isMap).flatMap((play) => {
+        const place = project.placeOf(play);
+        const vars = { ...project.inlineVariables(play.vars, place), ...asMap(outer.vars) };
+        const written = { ...play, vars, when: [...conditionsOf(outer.when), ...conditionsOf(play.when)] };
+        const imported = play.import_playbook ?? play["ansible.builtin.import_playbook"] ?? play.include;
+        if (imported === undefined) return this.#noting(place, () => [this.#play(written, place, path, chain[0])]);
+        return this.read(project.source.resolve(parentOf(path), String(imported)), written, [...chain, path]);
+      });
+    });
+  }
+
+  /** A play without hosts, for a role that is imported alone. */
+  forRole(folder: string): Play {
+    const { root } = this.#project.source;
+    return this.#play({ hosts: "", roles: [folder] }, { file: this.#project.shown(folder), line: 1 }, `${root}/role`);
+  }
+
+  #play(written: ValueMap, place: SourcePlace, path: string, playbook = path): Play {
+    if (written.hosts === undefined)
+      untranslatable("this is not a play, because it has no hosts", "Name a playbook, or a role with --role.");
+    const project = this.#project;
+    const folder = parentOf(path);
+    const known = { playbook_dir: folder, ...asMap(written.vars), ...this.#extraVariables };
+    const pattern = fillIn(asList(written.hosts).join(","), known);
+    const hosts = this.#noting(place, () => {
+      const found = matchHosts(pattern, this.#hosts);
+      return found.length > 0 || pattern === ""
+        ? found
+        : untranslatable(`no node matches ${pattern}`, "Add the play's roles to a node or a group.");
+    });
+    const fileNames = asList(written.vars_files).map((names) =>
+      asList(names).map((name) => fillIn(String(name), known)),
+    );
+    const files = fileNames
+      .filter((names) => !isComputed(names))
+      .flatMap((names) =>
+        this.#noting(place, () => {
+          const [found] = names.flatMap((name) => project.find([`${folder}/vars`, folder], name) ?? []);
+          return [
+            project.variables(
+              found ??
+                untranslatable(
+                  `the variable file ${names.join(", ")} was not found`,
+                  "Add its variables to the play's group.",
+                ),
+            ),
+          ];
+        }),
+      );
+    if (written.serial !== undefined)
+      project.note(place, {
+        reason: "serial is not imported",
+        instead: "Rollouts start with a canary; set the waves under rollout.",
+      });
+    const roles = asList(written.roles).flatMap((role) => roleUses(project, role, folder, place));
+    return {
+      ...place,
+      name: slug(`${baseName(path).replace(/\.ya?ml$/, "")} ${pattern}`),
+      folder,
+      pattern,
+      playbook,
+      hosts,
+      variables: asMap([asMap(written.vars), ...files]),
+      computedFiles: fileNames.filter(isComputed).flatMap((names) => names.toReversed()),
+      roles: roles.filter((use, index) => index === roles.findIndex((other) => isSameUse(use, other))),
+      written,
+    };
+  }
+
+  #noting<Item>(place: SourcePlace, read: () => readonly Item[]): readonly Item[] {
+    const result = tryTo(read);
+    if (!(result instanceof Untranslatable)) return result;
+    this.#project.note(place, result);
+    return [];
+  }
+}
+
+function isSameUse(one: RoleUse, other: RoleUse): boolean {
+  return (
+    one.folder === other.folder &&
+    isSame(one.parameters, other.parameters) &&
+    isSame(one.keywords.when, other.keywords.when)
+  );
+}

@@ -1,0 +1,134 @@
+import { cached } from "../../../kit/cached.ts";
+import type { AnsibleSource } from "../../../ports/ansible-source.ts";
+import type { Value, ValueMap } from "../../../templates/jinja/value.ts";
+import { parseAnsibleYaml, typedValue } from "../inventory/ansible-yaml.ts";
+import { isEncrypted } from "../inventory/inventory.ts";
+import { withVaultNames } from "../inventory/vault-names.ts";
+import { type Note, type Obstacle, type SourcePlace, untranslatable } from "./findings.ts";
+import { SecretNames } from "./secrets.ts";
+import { asMap, escapePattern, isComputed, parentOf } from "./values.ts";
+
+export interface FoundFile {
+  /** As a task would name it. */
+  readonly name: string;
+  readonly path: string;
+}
+
+/** The files of an Ansible project, each parsed once, and what the import has to say about them. */
+export class Project {
+  readonly source: AnsibleSource;
+  readonly secrets = new SecretNames();
+  readonly notes = new Map<string, Note>();
+  /** An encrypted file may define any variable that is found nowhere else. */
+  hasVaultFiles = false;
+  readonly #documents = new Map<string, Value>();
+  readonly #variables = new Map<string, ValueMap>();
+  readonly #places = new Map<unknown, SourcePlace>();
+
+  constructor(source: AnsibleSource) {
+    this.source = source;
+  }
+
+  shown(path: string): string {
+    return path.startsWith(`${this.source.root}/`) ? path.slice(this.source.root.length + 1) : path;
+  }
+
+  placeOf(map: Value): SourcePlace {
+    return this.#places.get(map) ?? { file: "", line: 1 };
+  }
+
+  note({ file, line }: SourcePlace, { reason, instead }: Obstacle): void {
+    this.notes.set(`${file} ${line} ${reason}`, { file, line, reason, instead });
+  }
+
+  text(path: string): string {
+    return new TextDecoder().decode(this.source.read(path));
+  }
+
+  document(path: string): Value {
+    return cached(this.#documents, path, () => {
+      const file = this.shown(path);
+      const text = withVaultNames(file, this.text(path), this.source.readVault);
+      if (isEncrypted(text)) {
+        this.hasVaultFiles = true;
+        this.note(
+          { file, line: 1 },
+          {
+            reason: "this file is encrypted, and was not read",
+            instead:
+              "If it holds variables, import with --vault-password-file, or the defaults that it overrides still apply.",
+          },
+        );
+        return null;
+      }
+      const parsed = parseAnsibleYaml(text);
+      if ("line" in parsed)
+        untranslatable(`${file}:${parsed.line} is not valid YAML`, "Fix the file and import again.");
+      return typedValue(parsed.root, (map, offset) => this.#places.set(map, { file, line: parsed.lineAt(offset) }));
+    });
+  }
+
+  /** The variables of a file or a directory of files, without secrets. */
+  variables(path: string | undefined): ValueMap {
+    if (path === undefined) return {};
+    return cached(this.#variables, path, () =>
+      this.source.kind(path) === "file"
+        ? this.secrets.mask(asMap(this.document(path)), this.shown(path))
+        : asMap(
+            this.source
+              .list(path)
+              .filter((name) => /\.(ya?ml|json)$|^[^.]+$/.test(name))
+              .map((name) => this.variables(`${path}/${name}`)),
+          ),
+    );
+  }
+
+  /** The same for variables that are written in a play or a task. */
+  inlineVariables(variables: Value | undefined, { file, line }: SourcePlace): ValueMap {
+    return this.secrets.mask(asMap(variables), `${file}:${line}`);
+  }
+
+  find(folders: readonly string[], name: string): string | undefined {
+    return folders.map((folder) => this.source.resolve(folder, name)).find((path) => this.source.kind(path) !== null);
+  }
+
+  /** Such as `tasks/main` of a role, with any of its extensions. */
+  roleFile(role: string, name: string): string | undefined {
+    return [".yml", ".yaml", ".json", ""]
+      .map((extension) => `${role}/${name}${extension}`)
+      .find((path) => this.source.kind(path) !== null);
+  }
+
+  findRole(name: string, playbookFolder: string, from: string | null): string {
+    const folders = [
+      `${playbookFolder}/roles`,
+      ...this.source.rolePaths,
+      ...(from === null ? [] : [parentOf(from)]),
+      playbookFolder,
+    ];
+    return (
+      this.find(folders, name) ??
+      untranslatable(
+        `the role ${name} was not found`,
+        "Install it with ansible-galaxy, or pass --roles-path, and import again.",
+      )
+    );
+  }
+
+  /** Every file that a name with variables in it can stand for, in the first directory that has any. */
+  candidates(folders: readonly string[], name: string): readonly FoundFile[] {
+    if (!isComputed(name)) return [this.find(folders, name) ?? []].flat().map((path) => ({ name, path }));
+    const fixed = name.split(/\{\{.*?\}\}/s);
+    const prefix = (fixed[0] ?? "").replace(/[^/]*$/, "");
+    const pattern = new RegExp(`^${fixed.map(escapePattern).join(".*")}$`);
+    // Without a fixed directory, a wider search would match unrelated files.
+    for (const folder of prefix === "" ? folders.slice(0, 1) : folders) {
+      const names = this.source
+        .list(this.source.resolve(folder, prefix))
+        .map((file) => prefix + file)
+        .filter((file) => pattern.test(file));
+      if (names.length > 0) return names.map((file) => ({ name: file, path: this.source.resolve(folder, file) }));
+    }
+    return [];
+  }
+}

@@ -1,0 +1,94 @@
+import { nodeFile } from "../../../desired/layout.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { Value, ValueMap } from "../../../templates/jinja/value.ts";
+import { type ImportedNode, nameFrom, nodeText } from "../../machine/node-text.ts";
+import { tryTo, Untranslatable, untranslatable } from "./findings.ts";
+import type { FleetVariables } from "./fleet-variables.ts";
+import { typedForm, yamlText } from "./manifest-text.ts";
+import type { Fields } from "./modules/module.ts";
+import type { Play } from "./plays.ts";
+import type { Project } from "./project.ts";
+import { NO_VARIABLES, TaskScope, variableName } from "./task-scope.ts";
+import { asMap, availableName, isSame } from "./values.ts";
+
+/** Plays come after all groups of the inventory, and in their own order. */
+const PLAY_PRIORITY = 1000;
+
+/** A file for each group and play that has nodes, and for each node. */
+export function rosterFiles(
+  project: Project,
+  fleet: FleetVariables,
+  nodes: readonly ImportedNode[],
+  roles: ReadonlyMap<Play, readonly string[]>,
+): readonly FileWrite[] {
+  const { nodeNames } = fleet.inventory;
+  const groupNames = new Set<string>();
+  const groupFile = (wanted: string, keys: Fields, variables: ValueMap): FileWrite => {
+    const name = availableName(nameFrom(wanted), (one) => !groupNames.has(one));
+    groupNames.add(name);
+    const path = `roster/groups/${name}.yaml`;
+    return { path, text: yamlText(keys) + variablesText(project, fleet, variables, path) };
+  };
+  const selector = (group: string): Value => [group === "all" ? group : `label:${nameFrom(group)}=yes`];
+  const groups = [...fleet.groups]
+    .filter(([name]) => nodes.some(({ labels }) => name === "all" || labels.has(nameFrom(name))))
+    .map(([name, variables], index) =>
+      groupFile(
+        name,
+        { match: selector(name), priority: Object.keys(variables).length === 0 ? undefined : index || undefined },
+        variables,
+      ),
+    );
+  const plays = [...fleet.plays].filter(([play]) => play.hosts.length > 0);
+  const playGroups = plays.map(([play, variables], index) => {
+    const members = fleet.groups.has(play.pattern)
+      ? { match: selector(play.pattern) }
+      : { nodes: play.hosts.map(({ name }) => nodeNames.get(name) ?? name) };
+    const description = `The play at ${play.file}:${play.line}.`;
+    return groupFile(
+      play.name,
+      { description, ...members, priority: Math.max(PLAY_PRIORITY, groups.length) + index, roles: roles.get(play) },
+      variables,
+    );
+  });
+  const byName = new Map(nodes.map((node) => [node.name, node]));
+  const nodeFiles = [...fleet.hosts].flatMap(([host, variables]) => {
+    const node = byName.get(nodeNames.get(host.name) ?? "");
+    if (node === undefined) return [];
+    // Ansible has more layers than rollcall, so the node states each value that its groups would get wrong.
+    const inherited = asMap(["all", ...host.groups].map((group) => fleet.groups.get(group) ?? {}));
+    const ofPlays = asMap(plays.filter(([play]) => play.hosts.includes(host)).map(([, own]) => own));
+    const own = Object.entries(variables).filter(
+      ([name, value]) => !(Object.hasOwn(ofPlays, name) || isSame(inherited[name], value)),
+    );
+    const path = nodeFile(node.name);
+    return {
+      path,
+      text: nodeText({ ...node, vars: new Map() }) + variablesText(project, fleet, Object.fromEntries(own), path),
+    };
+  });
+  return [...groups, ...playGroups, ...nodeFiles];
+}
+
+function variablesText(project: Project, fleet: FleetVariables, variables: ValueMap, file: string): string {
+  const scope = new TaskScope(
+    { project, fleet, play: null, folders: [], roleVariables: new Map(), reads: new Set(), missing: new Set() },
+    NO_VARIABLES,
+  );
+  const entries = Object.entries(variables)
+    .filter(([name]) => fleet.isWritten(name))
+    .flatMap(([name, written]) => {
+      const value = tryTo(() =>
+        /^[A-Za-z_]\w*$/.test(name)
+          ? scope.value(written)
+          : untranslatable("templates cannot use this name", "Rename it."),
+      );
+      if (!(value instanceof Untranslatable)) return [[variableName(name), value]];
+      project.note(
+        { file, line: 1 },
+        { reason: `the variable ${name} is left out: ${value.reason}`, instead: value.instead },
+      );
+      return [];
+    });
+  return entries.length === 0 ? "" : yamlText({ vars: typedForm(Object.fromEntries(entries)) });
+}

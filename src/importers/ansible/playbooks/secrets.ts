@@ -1,0 +1,70 @@
+import { cached } from "../../../kit/cached.ts";
+import { isList, isMap, mapValues, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
+import { isSecretName, isSuspectedSecret } from "../../machine/suspected-secrets.ts";
+import { VAULTED } from "../inventory/inventory.ts";
+import type { SecretReport } from "./findings.ts";
+import type { Task } from "./task.ts";
+import { availableName, baseName, isTrue } from "./values.ts";
+
+const SECRET_LOOKUP =
+  /^\s*\{\{\s*lookup\(\s*["'][\w.]*(password|passwordstore|ssm|secret|vault|onepassword|bitwarden)["']/;
+
+/** Replaces whatever may be a secret. `path` leads to the value, and its last key is the value's name. */
+export function replaceSecrets(
+  value: Value,
+  path: readonly string[],
+  replace: (path: readonly string[]) => Value,
+): Value {
+  if (value === VAULTED) return replace(path);
+  if (isList(value)) return value.map((item, index) => replaceSecrets(item, [...path, String(index)], replace));
+  if (isMap(value))
+    return "secret_ref" in value
+      ? value
+      : mapValues(value, (item, key) => replaceSecrets(item, [...path, key], replace));
+  if (value === null || typeof value === "boolean") return value;
+  const text = String(value);
+  const keys = path.filter((key) => !/^\d+$/.test(key));
+  const name = keys.at(-1) ?? "";
+  const container = keys.slice(0, -1).findLast(isSecretName);
+  const isFetched = SECRET_LOOKUP.test(text) || (isSecretName(name) && /\blookup\(/.test(text));
+  return isFetched || isSuspectedSecret(container === undefined ? name : `${container}_${name}`, text)
+    ? replace(path)
+    : value;
+}
+
+/** Whether a task's own text or file must count as a secret, although nothing in it is named like one. */
+export function isConfidential({ written, args }: Task): boolean {
+  const isPrivate = /^0?[46][04]0$/.test(String(args.mode)) && /^\S*\s*$/.test(String(args.content ?? ""));
+  const isNamed = isSecretName(baseName(String(args.dest))) || /\.key$/.test(String(args.dest));
+  return isTrue(written.no_log) || args.vtype === "password" || (args.content !== undefined && (isPrivate || isNamed));
+}
+
+/** The secrets that an import leaves to be filled in. Each definition gets a name of its own. */
+export class SecretNames {
+  readonly #bySource = new Map<string, SecretReport>();
+  readonly #names = new Set<string>();
+
+  get all(): readonly SecretReport[] {
+    return [...this.#bySource.values()];
+  }
+
+  reference(wanted: string, source: string): ValueMap {
+    const { name } = cached(this.#bySource, source, () => {
+      const plain = wanted
+        .replace(/[^\w-]+/g, "_")
+        .slice(-56)
+        .replace(/^[_-]+/, "");
+      return { name: availableName(plain || "secret", (one) => !this.#names.has(one)), source };
+    });
+    this.#names.add(name);
+    return { secret_ref: `age:${name}` };
+  }
+
+  mask(variables: ValueMap, source: string, prefix = ""): ValueMap {
+    return mapValues(variables, (value, name) =>
+      replaceSecrets(value, [name], (path) =>
+        this.reference(prefix + path.join("_"), `${path.join(".")} in ${source}`),
+      ),
+    );
+  }
+}

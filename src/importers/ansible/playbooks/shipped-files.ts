@@ -1,0 +1,129 @@
+import { utf8 } from "../../../kit/text.ts";
+import type { Value } from "../../../templates/jinja/value.ts";
+import { isSecretName, suspectedLine } from "../../machine/suspected-secrets.ts";
+import { isEncrypted } from "../inventory/inventory.ts";
+import { untranslatable } from "./findings.ts";
+import type { FoundFile, Project } from "./project.ts";
+import { localNames } from "./rewrite-names.ts";
+import type { TaskScope } from "./task-scope.ts";
+import { availableName, baseName, isComputed, isSame, parentOf } from "./values.ts";
+
+/** A translated template, or a file of the project that is copied as it is. */
+export type Shipped = { readonly text: string } | { readonly path: string };
+
+const INCLUDE = /(\{%[-+]?\s*(?:include|import|from|extends)\s*["'])([^"']+)(?=["']\s*[-+%\w])/g;
+const KEY_FILE = /\.(key|p12|pfx|jks|keytab|kdbx)$|(^|\/)(id_[a-z0-9]+|\.?(netrc|pgpass|htpasswd))$/;
+
+/** Finds the files that one task copies or renders, and gives them their names below the role's `files/`. */
+export class ShippedFiles {
+  readonly files = new Map<string, Shipped>();
+  /** The paths of the templates that the task names. */
+  readonly templates = new Set<string>();
+  readonly #project: Project;
+  readonly #folders: readonly string[];
+  readonly #scope: TaskScope;
+  readonly #ofRole: Map<string, Shipped>;
+
+  constructor(project: Project, folders: readonly string[], scope: TaskScope, ofRole: Map<string, Shipped>) {
+    this.#project = project;
+    this.#folders = folders;
+    this.#scope = scope;
+    this.#ofRole = ofRole;
+  }
+
+  find(name: string, kind: "files" | "templates"): readonly FoundFile[] {
+    const found = this.#project.candidates(
+      this.#folders.flatMap((folder) => [`${folder}/${kind}`, folder]),
+      name,
+    );
+    if (kind === "templates" && !isComputed(name)) for (const { path } of found) this.templates.add(path);
+    return found;
+  }
+
+  isDirectory(name: string): boolean {
+    return this.find(name, "files").some(({ path }) => this.#project.source.kind(path) === "directory");
+  }
+
+  /** The keys that give a resource this content. */
+  ship(name: string, kind: "files" | "templates", isPrivate = false): Readonly<Record<string, Value | undefined>> {
+    const found = this.find(name, kind);
+    const { path } =
+      found[0] ??
+      untranslatable(`${name} is not a file of the project`, "Put it below the role's files/ and name it with source.");
+    const template = kind === "templates" || undefined;
+    const read = (file: string): Shipped => (template ? this.#template(file, [], []) : this.#checked(file));
+    const { source, secrets } = this.#project;
+    if (source.kind(path) === "directory") {
+      for (const file of source.list(path)) this.#addExactly(`${storedName(name)}/${file}`, read(`${path}/${file}`));
+      return { source: storedName(name) };
+    }
+    if (isComputed(name)) {
+      for (const file of found) this.#addExactly(storedName(file.name), read(file.path));
+      return { source: this.#scope.text(storedName(name)), template };
+    }
+    const isBareWord = isPrivate && /^\S+\s*$|\0/.test(this.#project.text(path));
+    if ((isBareWord || this.#secretIn(path) !== null) && !(template && isComputed(this.#project.text(path))))
+      return { content: secrets.reference(baseName(path), `the content of ${this.#project.shown(path)}`) };
+    return {
+      source: this.#add(storedName(name), read(path)),
+      template: template ?? (name.endsWith(".j2") ? false : undefined),
+    };
+  }
+
+  #secretIn(path: string): number | null {
+    const text = this.#project.text(path);
+    const isNamed = KEY_FILE.test(path) || (isSecretName(baseName(path)) && /^\S+\s*$/.test(text));
+    if (isEncrypted(text) || (isNamed && !/\{\{|PUBLIC KEY/.test(text))) return 1;
+    return text.includes("\0") ? null : suspectedLine(text);
+  }
+
+  #checked(path: string): Shipped {
+    const line = this.#secretIn(path);
+    if (line !== null)
+      untranslatable(
+        `${this.#project.shown(path)}:${line} looks like a secret`,
+        "Move the value into a variable with a secret_ref, or copy the file yourself if it is none.",
+      );
+    return { path };
+  }
+
+  #template(path: string, outerNames: readonly string[], chain: readonly string[]): Shipped {
+    if (chain.includes(path) || this.#project.source.kind(path) !== "file")
+      untranslatable(`${this.#project.shown(path)} cannot be included`, "Name a file that does not include itself.");
+    this.#checked(path);
+    const written =
+      utf8(this.#project.source.read(path)) ??
+      untranslatable(`${this.#project.shown(path)} is not UTF-8`, "Convert it, or ship it without template.");
+    const locals = [...outerNames, ...localNames(written)];
+    const text = this.#scope.text(written, locals).replace(INCLUDE, (whole, start: string, name: string) => {
+      const part = this.find(name, "templates")[0]?.path ?? this.#project.find([parentOf(path)], name);
+      return part === undefined
+        ? whole
+        : start + this.#add(storedName(name), this.#template(part, locals, [...chain, path]));
+    });
+    return { text };
+  }
+
+  #add(name: string, content: Shipped): string {
+    const chosen = availableName(name, (one) => isSame(this.#ofRole.get(one) ?? content, content), ".");
+    this.#ofRole.set(chosen, content);
+    this.files.set(chosen, content);
+    return chosen;
+  }
+
+  #addExactly(name: string, content: Shipped): void {
+    if (this.#add(name, content) !== name)
+      untranslatable(`two different files would be called ${name}`, "Ship them under different names.");
+  }
+}
+
+function storedName(name: string): string {
+  const relative = name.replace(/\/+$/, "").replace(/^\/.*\/(files|templates)\/|^\/[^{]*\//, "");
+  return (
+    relative
+      .split("/")
+      .filter((part) => !/^\.{0,2}$/.test(part))
+      .join("/")
+      .replace(/^(files|templates)\//, "") || "tree"
+  );
+}

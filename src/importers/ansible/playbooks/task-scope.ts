@@ -1,0 +1,318 @@
+import { cached } from "../../../kit/cached.ts";
+import { hasJinja } from "../../../templates/jinja/template.ts";
+import { isMap, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
+import { isSecretName, suspectedLine } from "../../machine/suspected-secrets.ts";
+import { literalText } from "../inventory/ansible-yaml.ts";
+import { isEncrypted } from "../inventory/inventory.ts";
+import { builtinVariable, simplifyFacts } from "./builtin-variables.ts";
+import { tryTo, Untranslatable, untranslatable } from "./findings.ts";
+import type { FleetVariables } from "./fleet-variables.ts";
+import type { Play } from "./plays.ts";
+import type { Project } from "./project.ts";
+import { firstKey, localNames, RESERVED, rewriteNames } from "./rewrite-names.ts";
+import { allOf, availableName, baseName, expressionOf, grouped, isSame, mapTexts, OUTPUT_TAG } from "./values.ts";
+
+/** A variable that `set_fact` or `include_vars` defines. */
+export interface Assignment {
+  readonly value: Value;
+  readonly when: readonly string[];
+  /** The variables at that moment. */
+  readonly before: Environment;
+  /** `set_fact` renders its value at once, and `include_vars` when it is read. */
+  readonly isEager: boolean;
+}
+
+/** Ansible's variables at one task, in rising precedence. Those of the inventory come after `defaults`. */
+export interface Environment {
+  readonly defaults: ValueMap;
+  readonly variables: ValueMap;
+  readonly assigned: ReadonlyMap<string, Assignment | Untranslatable>;
+  readonly parameters: ValueMap;
+  readonly loopVariable: string | null;
+}
+
+export const NO_VARIABLES: Environment = {
+  defaults: {},
+  variables: {},
+  assigned: new Map(),
+  parameters: {},
+  loopVariable: null,
+};
+
+export interface ScopeContext {
+  readonly project: Project;
+  readonly fleet: FleetVariables;
+  /** null for a value of a group or a node, which may read any role's defaults. */
+  readonly play: Play | null;
+  /** Where `lookup('file', …)` searches. */
+  readonly folders: readonly string[];
+  /** The `vars` of the role being written. `undefined` reserves a name that must stay without a default. */
+  readonly roleVariables: Map<string, Value | undefined>;
+  /** Collects the names that the result reads, directly or not. */
+  readonly reads: Set<string>;
+  /** Collects the names that are read without a fallback and defined nowhere. */
+  readonly missing: Set<string>;
+}
+
+export function variableName(name: string): string {
+  return RESERVED.has(name) || name === "item" ? `own_${name}` : name;
+}
+
+/**
+ * Translates the Jinja of one task. Each variable that it reads is added to the role's `vars`, which are rollcall's lowest layer. A
+ * variable that beats the inventory in Ansible, or has two values in one role, therefore gets a name that nothing else sets.
+ */
+export class TaskScope {
+  readonly #context: ScopeContext;
+  readonly #environment: Environment;
+  readonly #resolved = new Map<string, string | undefined>();
+  readonly #pending = new Set<string>();
+  readonly #earlier: Map<Environment, TaskScope>;
+
+  constructor(context: ScopeContext, environment: Environment, earlier = new Map<Environment, TaskScope>()) {
+    this.#context = context;
+    this.#environment = environment;
+    this.#earlier = earlier;
+  }
+
+  value(value: Value): Value {
+    return mapTexts(value, (text) => this.text(text));
+  }
+
+  condition(condition: string): string {
+    if (hasJinja(condition)) untranslatable("a condition contains {{ … }}", "Write the condition without the braces.");
+    return this.text(`{{ ${condition} }}`).slice(3, -3);
+  }
+
+  text(text: string, locals: readonly string[] = localNames(text)): string {
+    if (!hasJinja(text)) return text;
+    const files = new Set<string>();
+    const inlineFiles = (tag: string): string =>
+      tag.replace(/\blookup\(\s*["']file["']\s*,\s*["']([^"'{]+)["']\s*\)/g, (whole, name: string) => {
+        const variable = this.#fileVariable(name);
+        if (variable !== undefined) files.add(variable);
+        return variable ?? whole;
+      });
+    const rename = (name: string, keys: string, isGuarded: boolean): string => {
+      if (files.has(name)) return name + keys;
+      if (!locals.includes(name)) return this.#reference(name, keys, isGuarded);
+      // A template may read a variable before it sets one of the same name.
+      const outer = tryTo(() => this.#resolve(name));
+      return (
+        (typeof outer === "string" && /^\w+$/.test(outer) ? outer : RESERVED.has(name) ? variableName(name) : name) +
+        keys
+      );
+    };
+    return simplifyFacts(rewriteNames(text, rename, inlineFiles));
+  }
+
+  /** The values that a plain `{{ name }}` can have on the play's hosts. Anything else stands for itself. */
+  possibleValues(value: Value, depth = 0): readonly Value[] {
+    const name = typeof value === "string" ? /^\{\{\s*(\w+)\s*\}\}$/.exec(value)?.[1] : undefined;
+    const { fleet, play } = this.#context;
+    const { defaults, variables, assigned, parameters, loopVariable } = this.#environment;
+    if (name === undefined || play === null || depth > 10 || assigned.has(name) || name === loopVariable)
+      return [value];
+    const found = [...fleet.definitions(name, play)].map((one) =>
+      [parameters[name], variables[name], one, defaults[name]].find((layer) => layer !== undefined),
+    );
+    return [...new Set(found.flatMap((one) => (one === undefined ? [value] : this.possibleValues(one, depth + 1))))];
+  }
+
+  /** The list that flattening these items gives, if that needs no filter. */
+  flatList(items: readonly Value[]): Value | undefined {
+    const isSingle = (item: Value): boolean =>
+      this.possibleValues(item).every((one) => !(Array.isArray(one) || /^\{\{[^}]*\}\}$/.test(String(one))));
+    if (items.every(isSingle)) return items;
+    const [only = null] = items;
+    return items.length === 1 && this.possibleValues(only).every((one) => Array.isArray(one) && one.every(isSingle))
+      ? only
+      : undefined;
+  }
+
+  /** The text with every variable filled in that has one value on all hosts. */
+  settled(text: string, depth = 0): string {
+    return text.replace(OUTPUT_TAG, (tag) => {
+      const [only = null, ...others] = this.possibleValues(tag);
+      return others.length > 0 || typeof only === "object" || only === tag || depth > 5
+        ? tag
+        : this.settled(String(only), depth + 1);
+    });
+  }
+
+  #fileVariable(name: string): string | undefined {
+    const { project, folders, play } = this.#context;
+    const path = project.find(folders, name);
+    if (path === undefined || play === null || project.source.kind(path) !== "file") return undefined;
+    const text = project.text(path).trimEnd();
+    const isSecret = isEncrypted(text) || isSecretName(name) || /\.key$/.test(name) || suspectedLine(text) !== null;
+    const value = isSecret
+      ? project.secrets.reference(name, `${project.shown(path)}, without final whitespace`)
+      : literalText(text);
+    return this.#define(`file_${baseName(name).replace(/\W+/g, "_")}`, value);
+  }
+
+  #reference(name: string, keys: string, isGuarded: boolean): string {
+    const { fleet, project, play, missing } = this.#context;
+    const { key, rest } = firstKey(keys);
+    if (name === "hostvars") return this.#hostVariable(keys, isGuarded);
+    if (name === "groups" && key !== undefined && this.#isSelectable(key))
+      return `(nodes('${key === "all" ? key : `group:${key}`}') | map(attribute='name') | list)${rest}`;
+    // A secret is text, so a fallback for its missing key would silently replace the real value.
+    if (keys !== "" && this.possibleValues(`{{ ${name} }}`).some((one) => isMap(one) && "secret_ref" in one))
+      untranslatable(`it reads a part of the secret ${name}`, "Give that part a secret_ref of its own.");
+    const resolved = this.#resolve(name);
+    if (resolved !== undefined) return resolved + keys;
+    if (name === "ansible_managed")
+      return this.#define(name, project.source.settings.get(name) ?? "Ansible managed") + keys;
+    const builtin = builtinVariable(name, keys);
+    if (builtin !== undefined) return builtin;
+    if (name === "item") return name + keys;
+    if (play !== null && this.#mayBeInVault(name, isGuarded)) return this.#define(name, this.#vaultSecret(name)) + keys;
+    if (!(isGuarded || fleet.names.has(name))) missing.add(name);
+    return this.#define(name, undefined) + keys;
+  }
+
+  #mayBeInVault(name: string, isGuarded: boolean): boolean {
+    return this.#context.project.hasVaultFiles && (/^vault(ed)?_/.test(name) || (!isGuarded && isSecretName(name)));
+  }
+
+  #vaultSecret(name: string): Value {
+    return this.#context.project.secrets.reference(
+      name,
+      `${name}, which only an encrypted file can define; override it where nodes differ`,
+    );
+  }
+
+  /** `nodes()` sorts by name, so it can replace only a group that is listed in that order. */
+  #isSelectable(group: string): boolean {
+    const { fleet } = this.#context;
+    const members = fleet.membersOf(group);
+    const nodes = fleet.inventory.nodes
+      .filter(({ labels }) => group === "all" || labels.has(group))
+      .map(({ name }) => name);
+    return fleet.hosts.size === 0 || (members.length > 0 && isSame(members, nodes.sort()));
+  }
+
+  #hostVariable(keys: string, isGuarded: boolean): string {
+    const { fleet } = this.#context;
+    const host = firstKey(keys);
+    const { key, rest } = firstKey(host.rest);
+    if (key === undefined)
+      untranslatable(
+        "hostvars is used without a fixed variable name",
+        "Use nodes('group:NAME'), whose items have vars and facts.",
+      );
+    if (host.expression === "node.name") return this.#reference(key, rest, isGuarded);
+    const name = fleet.names.has("inventory_hostname") ? `${grouped(host.expression)} | lower` : host.expression;
+    // A template can ask for only so many lists of nodes, so a loop must not ask for one per host.
+    const node =
+      host.key === undefined ? `(nodes('all') | selectattr('name', 'eq', ${name}) | first)` : `nodes(${name})[0]`;
+    if (fleet.names.has(key)) fleet.used.add(key);
+    return (
+      (fleet.names.has(key) ? undefined : builtinVariable(key, rest, node)) ??
+      `${node}.vars.${variableName(key)}${rest}`
+    );
+  }
+
+  /** The expression for a variable, or undefined if the project does not define it. */
+  #resolve(name: string): string | undefined {
+    if (this.#resolved.has(name)) return this.#resolved.get(name);
+    if (this.#pending.has(name)) untranslatable(`the variable ${name} refers to itself`, "Use a second name.");
+    this.#pending.add(name);
+    try {
+      this.#resolved.set(name, this.#lookUp(name));
+    } finally {
+      this.#pending.delete(name);
+    }
+    return this.#resolved.get(name);
+  }
+
+  #lookUp(name: string): string | undefined {
+    const { defaults, variables, assigned, parameters, loopVariable } = this.#environment;
+    const from = (layer: ValueMap): string | undefined =>
+      Object.hasOwn(layer, name) ? this.#define(name, this.value(layer[name] ?? null)) : undefined;
+    if (name === loopVariable) return "item";
+    return (
+      from(parameters) ??
+      this.#assigned(name, assigned.get(name)) ??
+      from(variables) ??
+      this.#fromFleet(name) ??
+      from(defaults)
+    );
+  }
+
+  #assigned(name: string, assignment: Assignment | Untranslatable | undefined): string | undefined {
+    if (assignment === undefined) return undefined;
+    if (assignment instanceof Untranslatable) throw assignment;
+    const before = cached(
+      this.#earlier,
+      assignment.before,
+      () => new TaskScope(this.#context, assignment.before, this.#earlier),
+    );
+    if (assignment.when.length === 0)
+      return this.#define(name, (assignment.isEager ? before : this).value(assignment.value));
+    const condition = allOf(assignment.when.map((one) => before.condition(one)));
+    const otherwise = before.#resolve(name) ?? "not_set";
+    const value = (assignment.isEager ? before : this).value(assignment.value);
+    const chosen = /^[^{\\]{0,60}$/.test(JSON.stringify(value))
+      ? expressionOf(value)
+      : this.#define(`${name}_value`, value);
+    return this.#define(name, `{{ ${chosen} if ${condition} else ${otherwise} }}`);
+  }
+
+  #fromFleet(name: string): string | undefined {
+    const { fleet, play, roleVariables, reads } = this.#context;
+    if (!fleet.names.has(name)) return undefined;
+    const written = variableName(name);
+    fleet.used.add(name);
+    reads.add(written);
+    if (play === null) return written;
+    const definitions = fleet.definitions(name, play);
+    const clash = (): never =>
+      untranslatable(
+        `${name} depends on a variable that has another value in this task`,
+        "Give the two values different names.",
+      );
+    const shared = new TaskScope(
+      { ...this.#context, play: null, roleVariables: new Map(), missing: new Set() },
+      NO_VARIABLES,
+    );
+    for (const definition of definitions) {
+      if (definition === undefined) continue;
+      const value = this.value(definition);
+      if (
+        !isSame(
+          value,
+          tryTo(() => shared.value(definition)),
+        )
+      )
+        return definitions.size === 1 ? this.#define(name, value) : clash();
+    }
+    const given = this.#environment.defaults[name];
+    const fallback = given === undefined && this.#mayBeInVault(name, true) ? this.#vaultSecret(name) : given;
+    if (fallback === undefined) return written;
+    const value = tryTo(() => this.value(fallback));
+    if (!(value instanceof Untranslatable || readsItem(value)) && isSame(roleVariables.get(written) ?? value, value))
+      roleVariables.set(written, value);
+    else if (definitions.has(undefined)) return `(${written} | default(${this.#define(name, this.value(fallback))}))`;
+    return written;
+  }
+
+  #define(name: string, value: Value | undefined): string {
+    // Variables cannot see the item of a loop, so such a value is written where it is used.
+    if (value !== undefined && readsItem(value)) return expressionOf(value);
+    const { roleVariables, fleet, reads } = this.#context;
+    const fits = (one: string): boolean =>
+      !fleet.names.has(one) && (!roleVariables.has(one) || isSame(roleVariables.get(one), value));
+    const chosen = availableName(variableName(name), fits, "_");
+    roleVariables.set(chosen, value);
+    reads.add(chosen);
+    return chosen;
+  }
+}
+
+export function readsItem(value: Value): boolean {
+  const text = JSON.stringify(value);
+  return /\{[{%](?:(?![%}]\}).)*(?<![\w.'])item\b/.test(text) && !/\bfor item in\b/.test(text);
+}

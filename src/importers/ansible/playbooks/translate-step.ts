@@ -1,0 +1,265 @@
+import { isList, isMap, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
+import { VAULTED } from "../inventory/inventory.ts";
+import type { EarlierTasks } from "./earlier-tasks.ts";
+import { type Obstacle, tryTo, Untranslatable, untranslatable } from "./findings.ts";
+import { moduleNamed, READ_ONLY } from "./modules/index.ts";
+import { type Fields, ModuleArguments } from "./modules/module.ts";
+import { fillIn } from "./plays.ts";
+import { isConfidential } from "./secrets.ts";
+import { type Shipped, ShippedFiles } from "./shipped-files.ts";
+import { loopVariableOf, NESTED_LOOP, type Step } from "./steps.ts";
+import { loopOf, type Task } from "./task.ts";
+import { readsItem, type ScopeContext, TaskScope } from "./task-scope.ts";
+import {
+  asList,
+  asMap,
+  baseName,
+  expressionOf,
+  filtered,
+  isComputed,
+  isSame,
+  isTrue,
+  mapTexts,
+  OUTPUT_TAG,
+  parentOf,
+  slug,
+} from "./values.ts";
+
+/** What became of one task or handler. */
+export interface Translation {
+  readonly task: Task;
+  readonly kind: "task" | "handler";
+  resources: Fields[];
+  /** Why it stays a comment. */
+  obstacle: Obstacle | null;
+  readonly caveats: Obstacle[];
+  readonly files: ReadonlyMap<string, Shipped>;
+  readonly templates: ReadonlySet<string>;
+  readonly reads: Set<string>;
+  /** For a restart or a command that runs on a change: the tasks that trigger it. */
+  triggers?: readonly Translation[];
+}
+
+export interface RoleContext extends Omit<ScopeContext, "folders" | "reads"> {
+  readonly earlier: EarlierTasks;
+  readonly shipped: Map<string, Shipped>;
+}
+
+export function translateStep(step: Step, kind: Translation["kind"], context: RoleContext): Translation {
+  const { task, folders } = step;
+  const reads = new Set<string>();
+  const hasLoop = Object.keys(task.written).some((key) => /^(loop$|with_)/.test(key));
+  const environment = hasLoop ? { ...step.environment, loopVariable: loopVariableOf(task) } : step.environment;
+  const scope = new TaskScope(
+    { ...context, reads, folders: folders.flatMap((folder) => [`${folder}/files`, folder]) },
+    environment,
+  );
+  const files = new ShippedFiles(
+    context.project,
+    [...folders, ...step.files.slice(-1).map(parentOf)],
+    scope,
+    context.shipped,
+  );
+  if (task.module === "template") files.find(String(task.args.src), "templates");
+  const translator = new StepTranslator(step, context, scope, files);
+  const result = tryTo(() => translator.resources());
+  const failed = result instanceof Untranslatable;
+  return {
+    task,
+    kind,
+    resources: failed ? [] : result,
+    obstacle: failed ? result : null,
+    caveats: translator.caveats,
+    files: files.files,
+    templates: files.templates,
+    reads,
+  };
+}
+
+function checkKeywords({ task, keywords, obstacle }: Step): void {
+  if (obstacle !== undefined) throw obstacle;
+  if (keywords.delegate_to || task.written.local_action || keywords.connection === "local")
+    untranslatable(
+      "it runs on another machine",
+      "Declare it in a role of that node, which can read the others with nodes().",
+    );
+  if (isTrue(keywords.run_once))
+    untranslatable("it runs on only one of the hosts", "Name that node under only, or write a parcel.");
+  if (asList(keywords.tags).includes("never"))
+    untranslatable("it is tagged never", "Write a parcel when it is needed.");
+  if (isTrue(keywords.check_mode)) untranslatable("it only checks", "Declare it in a role with mode: observe.");
+  if (Object.keys(asMap(keywords.module_defaults)).some((name) => name.endsWith(task.module)))
+    untranslatable("it has module_defaults", "Write the defaults into the task and import again.");
+  const { index_var: index } = asMap(task.written.loop_control);
+  if (index !== undefined) untranslatable("the loop has an index", "Add the number to each item.");
+}
+
+class StepTranslator {
+  readonly caveats: Obstacle[] = [];
+  readonly #step: Step;
+  readonly #context: RoleContext;
+  readonly #scope: TaskScope;
+  readonly #files: ShippedFiles;
+
+  constructor(step: Step, context: RoleContext, scope: TaskScope, files: ShippedFiles) {
+    this.#step = step;
+    this.#context = context;
+    this.#scope = scope;
+    this.#files = files;
+  }
+
+  resources(): Fields[] {
+    const { task } = this.#step;
+    if (READ_ONLY.test(task.module) || (task.module === "meta" && !String(task.args._raw).startsWith("end_")))
+      return [];
+    checkKeywords(this.#step);
+    moduleNamed(task.module);
+    if (isTrue(task.written.ignore_errors) || task.written.failed_when !== undefined)
+      this.caveats.push({
+        reason: "a failure is no longer ignored, and fails the role",
+        instead: "Add a condition for the nodes where it would fail.",
+      });
+    const args = this.#arguments();
+    const loop = this.#loop();
+    if (!isList(loop)) return this.#instance(args, loop);
+    const isPackageList = /^(apt|yum|dnf|package)$/.test(task.module);
+    const whole =
+      isComputed(args.src) || isComputed(args.state) || isPackageList || /^(service|systemd)/.test(task.module)
+        ? null
+        : tryTo(() => this.#instance(args, loop));
+    if (Array.isArray(whole)) return whole;
+    // The items decide which files are shipped or which resources are written, so each is translated on its own.
+    const resources = loop.flatMap((item) => this.#unrolled(args, item));
+    const [first] = resources;
+    const differByName = resources.every(
+      (one) => one.name !== undefined && isSame({ ...one, name: "" }, { ...first, name: "" }),
+    );
+    return isPackageList && resources.length > 1 && differByName
+      ? [{ ...first, name: undefined, names: resources.map(({ name }) => name ?? "") }]
+      : resources;
+  }
+
+  #arguments(): ValueMap {
+    const { task } = this.#step;
+    const { project } = this.#context;
+    const { content, line, _raw } = task.args;
+    if (isConfidential(task) && [line, _raw].some((text) => text !== undefined && !isComputed(text)))
+      untranslatable("it has no_log, so its text may be a secret", "Write it by hand, with a secret_ref.");
+    const args =
+      isConfidential(task) && content && !isComputed(content) ? { ...task.args, content: VAULTED } : task.args;
+    const masked = project.secrets.mask(args, `${task.file}:${task.line}`, `${slug(task.name)}-`);
+    for (const [key, value] of Object.entries(masked))
+      if (
+        isMap(value) &&
+        "secret_ref" in value &&
+        key !== "password" &&
+        (isComputed(args[key]) || !/^(content|block|line)$/.test(key))
+      )
+        untranslatable(
+          "an argument looks like a secret",
+          "Move the value into a variable with a secret_ref. A command takes secrets in env.",
+        );
+    return masked;
+  }
+
+  #loop(): Value | undefined {
+    const { task, loop } = this.#step;
+    const { project } = this.#context;
+    const key = Object.keys(task.written).find((one) => /^(loop$|with_)/.test(one));
+    if (key === undefined) return loop;
+    if (loop !== undefined) throw NESTED_LOOP;
+    const written = project.inlineVariables({ [key]: task.written[key] ?? [] }, task);
+    if (key === "with_items") return this.#scope.flatList(asList(written[key])) ?? loopOf({ ...task, written });
+    if (key !== "with_fileglob" || isComputed(written)) return loopOf({ ...task, written });
+    return asList(task.written[key])
+      .map(String)
+      .flatMap((glob) =>
+        this.#files
+          .find(glob.replaceAll("*", "{{ any }}"), "files")
+          .map(({ name }) => name)
+          .filter((name) => parentOf(name) === parentOf(glob) && !baseName(name).startsWith(".")),
+      );
+  }
+
+  #unrolled(args: ValueMap, item: Value): Fields[] {
+    const variable = loopVariableOf(this.#step.task);
+    const fill = (text: string): string =>
+      text.replace(OUTPUT_TAG, (tag, code: string) => {
+        const names = code.replace(/'[^']*'|"[^"]*"|[.|]\s*\w+/g, "").match(/[A-Za-z_]\w*/g);
+        if (!names?.every((name) => name === variable) || (isComputed(item) && /[|(]/.test(code))) return tag;
+        const filled = fillIn(tag, { [variable]: item });
+        return /^(\[|\{'|None$)/.test(filled) || (/^\d+$/.test(filled) && text === args.mode) ? tag : filled;
+      });
+    const resources = this.#instance(asMap(mapTexts(args, fill)), [item]);
+    return resources.map((resource) => {
+      const parts = [
+        JSON.stringify(resource),
+        `{{ ${String(resource.when)} }}`,
+        ...(resource.template ? [...this.#files.files.values()].flatMap((one) => ("text" in one ? one.text : [])) : []),
+      ];
+      return parts.some(readsItem) ? resource : { ...resource, for_each: undefined };
+    });
+  }
+
+  #instance(written: ValueMap, loop: Value | undefined): Fields[] {
+    const { task, when } = this.#step;
+    const scope = this.#scope;
+    const items = scope
+      .possibleValues(loop ?? null)
+      .filter(isList)
+      .flat();
+    const args = new ModuleArguments(written, {
+      scope,
+      files: this.#files,
+      earlier: this.#context.earlier,
+      user: this.#user(),
+      iterations: items.map((item) => ({ [loopVariableOf(task)]: item })),
+    });
+    const resources = moduleNamed(task.module)(args);
+    if (args.unread.length > 0)
+      untranslatable(
+        `${task.module} with ${args.unread.join(", ")} has no equivalent`,
+        "Declare the resource without it, or write a command with unless.",
+      );
+    this.caveats.push(...args.caveats);
+    return resources.map(({ type, when: own, ...fields }) => ({
+      type,
+      for_each: loop === undefined ? undefined : scope.value(loop),
+      when: [...new Set([...when.map((condition) => scope.condition(condition)), ...asList(own)])],
+      ...fields,
+      env: type === "command" ? this.#environment() : undefined,
+    }));
+  }
+
+  /** Who runs the task, unless that is root. Ansible's variables beat its keywords. */
+  #user(): Value | undefined {
+    const { keywords } = this.#step;
+    const scope = this.#scope;
+    const variable = (name: string): string | undefined =>
+      scope.possibleValues(`{{ ${name} }}`).includes(`{{ ${name} }}`) ? undefined : `{{ ${name} }}`;
+    const become = scope.settled(variable("ansible_become") ?? String(keywords.become ?? true));
+    const user =
+      isTrue(become) || isComputed(become)
+        ? (variable("ansible_become_user") ?? keywords.become_user ?? "root")
+        : (variable("ansible_ssh_user") ?? variable("ansible_user"));
+    if (user === undefined)
+      this.caveats.push({
+        reason: "it ran as the login user, whom the project does not name, and now runs as root",
+        instead: "Set owner or user, or import again with -e ansible_user=NAME.",
+      });
+    return user === undefined || scope.settled(String(user)) === "root" ? undefined : user;
+  }
+
+  #environment(): Value | undefined {
+    const { task, keywords } = this.#step;
+    const layers = asList(keywords.environment).map((layer) =>
+      isMap(layer) ? this.#context.project.inlineVariables(layer, task) : layer,
+    );
+    const [first, ...rest] = layers;
+    if (first === undefined) return undefined;
+    if (layers.every(isMap)) return this.#scope.value(asMap(layers));
+    return this.#scope.value(
+      rest.length === 0 ? first : filtered(first, `combine(${rest.map(expressionOf).join(", ")})`),
+    );
+  }
+}

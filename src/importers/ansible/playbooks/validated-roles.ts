@@ -1,0 +1,142 @@
+import { readDraft } from "../../../desired/draft.ts";
+import { overlay } from "../../../desired/edit/overlay.ts";
+import { roleFilesFolder, roleManifest } from "../../../desired/layout.ts";
+import { judgeDraft } from "../../../desired/load-desired.ts";
+import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
+import type { Diagnostic } from "../../../kit/diagnostic.ts";
+import type { FileWrite } from "../../../ports/desired-editor.ts";
+import type { DesiredFiles } from "../../../ports/desired-files.ts";
+import { arrangeRole, type Item } from "./arrange-role.ts";
+import { roleText, typedForm } from "./manifest-text.ts";
+import type { Project } from "./project.ts";
+import type { TranslatedRole } from "./translate-role.ts";
+import type { Translation } from "./translate-step.ts";
+
+/** A role that lacks a fact is not checked, so the import checks it with these. They are never written. */
+const SAMPLE_FACTS = {
+  os_family: "debian",
+  distribution: "debian",
+  release: "12",
+  codename: "bookworm",
+  architecture: "x86_64",
+  hostname: "sample",
+  fqdn: "sample.example.org",
+  ipv4: "192.0.2.1",
+  ipv6: "2001:db8::1",
+  cpus: 2,
+  memory_mb: 4096,
+};
+
+interface WrittenRole {
+  readonly role: TranslatedRole;
+  readonly items: readonly Item[];
+  readonly writes: readonly FileWrite[];
+}
+
+/**
+ * Writes the roles, validates the repository, and turns each task with an error into a comment, until no such error is left. The
+ * importer therefore repeats none of the validator's rules.
+ */
+export function validatedRoles(
+  project: Project,
+  files: DesiredFiles,
+  roles: readonly TranslatedRole[],
+  requires: ReadonlyMap<string, readonly string[]>,
+): readonly FileWrite[] {
+  const write = (role: TranslatedRole): WrittenRole => writeRole(project, role, requires.get(role.name) ?? []);
+  const written = new Map(roles.map((role) => [role.name, write(role)]));
+  let current = overlay(
+    files,
+    [...written.values()].flatMap(({ writes }) => writes),
+  );
+  let unchecked: ReadonlySet<TranslatedRole> = new Set(roles);
+  for (const facts of [SAMPLE_FACTS, {}]) {
+    for (;;) {
+      const draft = readDraft(current);
+      const nodes = draft.nodes.map((node) => ({
+        ...node,
+        value: { ...node.value, facts: { ...facts, ...node.value.facts } },
+      }));
+      // A role without nodes cannot be affected by another, so it is checked again only after a change.
+      const relevant = new Set([
+        BASE_ROLE,
+        ...nodes.flatMap(({ value }) => value.roles),
+        ...[...unchecked].map(({ name }) => name),
+      ]);
+      const errors = judgeDraft({
+        ...draft,
+        nodes,
+        roles: draft.roles.filter(({ stem }) => relevant.has(stem)),
+      }).diagnostics.filter(({ severity }) => severity === "error");
+      // A role with an error declares nothing, so references to its units are judged last.
+      const changed =
+        repair(
+          errors.filter(({ code }) => code !== "unknown-resource"),
+          written,
+        ) ?? repair(errors, written);
+      unchecked = changed ?? new Set();
+      if (changed === null) break;
+      const rewritten = [...changed].map(write);
+      for (const one of rewritten) written.set(one.role.name, one);
+      current = overlay(
+        current,
+        rewritten.flatMap(({ writes }) => writes),
+      );
+    }
+  }
+  return [...written.values()].flatMap(({ writes }) => writes);
+}
+
+function writeRole(project: Project, role: TranslatedRole, requires: readonly string[]): WrittenRole {
+  const items = arrangeRole(role);
+  const kept = role.translations.filter(({ obstacle }) => obstacle === null);
+  const variables = [...role.variables].flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, value] as const],
+  );
+  const keys = {
+    role: role.name,
+    version: 1,
+    description: `Imported from ${role.origin}.`,
+    syntax: "jinja",
+    mode: "observe",
+    requires: requires.length === 0 ? undefined : requires,
+    vars: variables.length === 0 ? undefined : typedForm(Object.fromEntries(variables)),
+  };
+  const shipped = [...new Map(kept.flatMap(({ files }) => [...files]))].map(([name, content]) => ({
+    path: roleFilesFolder(role.name) + name,
+    text: "text" in content ? content.text : project.source.read(content.path),
+  }));
+  return { role, items, writes: [{ path: roleManifest(role.name), text: roleText(keys, items) }, ...shipped] };
+}
+
+/** Returns the roles that it changed, or null if there are none. */
+function repair(
+  errors: readonly Diagnostic[],
+  written: ReadonlyMap<string, WrittenRole>,
+): ReadonlySet<TranslatedRole> | null {
+  const changed = new Set<TranslatedRole>();
+  const moved = new Set<Translation>();
+  for (const error of errors) {
+    const owner = /^host-roles\/([^/]+?)(\.yaml$|\/)/.exec(error.file)?.[1];
+    const suspects = [...written.values()].filter(({ role }) => owner === undefined || role.name === owner);
+    for (const [role, translation] of suspects.flatMap((one) =>
+      causesOf(error, one).map((cause) => [one.role, cause] as const),
+    )) {
+      if (translation.obstacle !== null || moved.has(translation)) continue;
+      changed.add(role);
+      if (error.code === "trigger-after-unit" && !role.lateUnits.has(translation)) {
+        role.lateUnits.add(translation);
+        moved.add(translation);
+      } else translation.obstacle = { reason: `the result is not valid: ${error.message}`, instead: error.hint };
+    }
+  }
+  return changed.size === 0 ? null : changed;
+}
+
+function causesOf({ key }: Diagnostic, { role, items }: WrittenRole): readonly Translation[] {
+  const [section, name = "", field = ""] = key.split(".");
+  if (section === "vars") return role.translations.filter(({ reads }) => reads.has(name));
+  const from = section === "resources" ? (items.filter(({ fields }) => fields !== null)[Number(name)]?.from ?? []) : [];
+  if (!/^(restarts|reloads)$/.test(field)) return from.slice(-1);
+  return role.translations.filter(({ triggers }) => triggers?.some((trigger) => from.includes(trigger)));
+}

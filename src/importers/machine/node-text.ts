@@ -1,0 +1,42 @@
+import { plain } from "../../desired/edit/yaml-text.ts";
+
+/** A new node's file, as far as what was taken in says what is in it; null: the fleet's default. */
+export interface ImportedNode {
+  readonly name: string;
+  readonly class: string;
+  readonly os: string | null;
+  readonly address: string;
+  readonly port: string | null;
+  readonly user: string | null;
+  readonly become: string | null;
+  readonly jump: string | null;
+  readonly roles: readonly string[];
+  readonly labels: ReadonlyMap<string, string>;
+  readonly vars: ReadonlyMap<string, string>;
+}
+
+/** Variables stand in lines of their own, since there may be many. */
+export function nodeText({ name, class: kind, roles, labels, vars, ...way }: ImportedNode): string {
+  const scalars = Object.entries({ name, class: kind, ...way }).flatMap(([key, value]) => {
+    if (value === null) return [];
+    return `${key}: ${key === "port" ? value : plain(value)}`;
+  });
+  const pairs = (map: ReadonlyMap<string, string>) => [...map].map(([key, value]) => `${plain(key)}: ${plain(value)}`);
+  return [
+    ...scalars,
+    ...(roles.length === 0 ? [] : [`roles: [${roles.map(plain).join(", ")}]`]),
+    ...(labels.size === 0 ? [] : [`labels: { ${pairs(labels).join(", ")} }`]),
+    ...(vars.size === 0 ? [] : ["vars:", ...pairs(vars).map((line) => `  ${line}`)]),
+    "",
+  ].join("\n");
+}
+
+/** What others call a machine or a group may hold more than a name here. */
+export function nameFrom(written: string): string {
+  const name = written
+    .toLowerCase()
+    .replace(/[^a-z0-9._-]+/g, "-")
+    .replace(/^[^a-z0-9]+/, "")
+    .slice(0, 63);
+  return name === "" ? "unnamed" : name;
+}
