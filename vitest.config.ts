@@ -21,10 +21,10 @@ const SHELL = [
   "test/commands/repository/doctor-repo.test.ts",
   "test/commands/ci/comment/**/*.test.ts",
   "test/github/**/*.test.ts",
-  "test/adapters/record/**/*.test.ts",
+  "test/adapters/observed/**/*.test.ts",
   "test/commands/rollout/observed.test.ts",
   "test/workflows/**/*.test.ts",
-  "test/proof/real-shells.test.ts",
+  "test/shell-analysis/real-shells.test.ts",
 ];
 
 /** Thousands of worlds in memory, each with the real verbs. */
@@ -47,10 +47,10 @@ const LONG = [
   "fleet/verbs/odd-nodes",
   // A worker that has grown takes twice as long to start a program, and these start thousands.
   "test/shell/script",
-  "proof/real-shells",
+  "shell-analysis/real-shells",
   "ci/merge/review",
   "ci/plan/pull-request",
-  "adapters/record/record",
+  "adapters/observed/record",
   "engine/node/interruption",
   "embedded/demo",
 ].map((name) => `${name}.test.ts`);

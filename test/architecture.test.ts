@@ -65,7 +65,11 @@ describe("the guard itself", () => {
       { path: "src/render/a.ts", text: 'await import("../engine/b.ts");' },
       "render must not import engine",
     ],
-    ["between neighbours", one("src/gates/a.ts", "../resources/contract.ts"), "gates must not import resources"],
+    [
+      "between neighbours",
+      one("src/registration/a.ts", "../resources/contract.ts"),
+      "registration must not import resources",
+    ],
     ["of an adapter by the engine", one("src/engine/a.ts", "../adapters/ssh/b.ts"), "engine must not import adapters"],
     ["of the pure part by an adapter", one("src/adapters/a.ts", "../plan/b.ts"), "adapters must not import plan"],
     ["of main", one("src/commands/a.ts", "../main.ts"), "commands must not import main"],

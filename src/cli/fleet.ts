@@ -4,10 +4,10 @@ import { actorName } from "../adapters/git/actor.ts";
 import { branchEditor } from "../adapters/git/branch-editor.ts";
 import { gitHistory } from "../adapters/git/git-history.ts";
 import { fileOfMain, gitRepository } from "../adapters/git/git-repository.ts";
-import { gitObservedStore } from "../adapters/record/git-store.ts";
-import { remoteCommits } from "../adapters/record/remote-commits.ts";
-import { lockStands } from "../adapters/record/remote-refs.ts";
-import type { RecordRules, RecordSigning } from "../adapters/record/signed-record.ts";
+import { gitObservedStore } from "../adapters/observed/git-store.ts";
+import { remoteCommits } from "../adapters/observed/remote-commits.ts";
+import { lockStands } from "../adapters/observed/remote-refs.ts";
+import type { RecordRules, RecordSigning } from "../adapters/observed/signed-record.ts";
 import { sign } from "../adapters/signatures/sign.ts";
 import { parcelVerifier, verifySignature } from "../adapters/signatures/verify-signature.ts";
 import type { ConnectionOptions } from "../adapters/ssh/connections.ts";
@@ -108,7 +108,7 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
       lockStands(folder, branch, own),
     /** For who acts while the remote is away: nothing is asked of it, and nothing recorded. */
     async unrecorded() {
-      const { withoutRemote } = await import("../adapters/record/without-remote.ts");
+      const { withoutRemote } = await import("../adapters/observed/without-remote.ts");
       const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
       const local = withoutRemote(folder, { repository, simulator, clock: systemClock });
       return { ...local, store: (branch: string) => withMigrationGuard(local.store(branch), repository, folder) };

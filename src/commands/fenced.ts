@@ -3,10 +3,10 @@ import { STALE_GENERATION } from "../desired/generation-fence.ts";
 import { parcelFence } from "../desired/parcels/parcel-fence.ts";
 import { roleVersions } from "../desired/roles/role-versions.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
+import type { ObservedRecord } from "../observed/observed-record.ts";
 import { fenceDamage, type MergeRefusal, mergeFence, sharesGeneration } from "../plan/fleet/merge-fence.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Lineage, Repository } from "../ports/repository.ts";
-import type { ObservedRecord } from "../record/observed-record.ts";
 import { isIncremented } from "./incremented.ts";
 import type { Refusal } from "./result.ts";
 

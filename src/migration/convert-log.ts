@@ -1,5 +1,5 @@
 import { sha256Hex } from "../kit/digest.ts";
-import { type RolloutEvent, rolloutEventSchema, type Signal, SKIP_REASONS } from "../model/record/rollout-event.ts";
+import { type RolloutEvent, rolloutEventSchema, type Signal, SKIP_REASONS } from "../model/observed/rollout-event.ts";
 import { draftAfter } from "../plan/rollout/fold-rollout.ts";
 import { namesToRetry } from "../plan/rollout/fold-rollout-signal.ts";
 import type { Draft } from "../plan/rollout/rollout-draft.ts";

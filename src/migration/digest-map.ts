@@ -4,7 +4,7 @@ import { sha256Hex } from "../kit/digest.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { parseUnit } from "../model/unit.ts";
-import { NO_RECORD } from "../record/observed-record.ts";
+import { NO_RECORD } from "../observed/observed-record.ts";
 import type { Declared } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
 import { nodeScope } from "../templates/node-scope.ts";

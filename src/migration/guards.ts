@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { CommitFiles } from "../adapters/record/commit-files.ts";
+import { CommitFiles } from "../adapters/observed/commit-files.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { Refused } from "../kit/expected-error.ts";
 import type { ObservedCompaction } from "../ports/observed-compaction.ts";

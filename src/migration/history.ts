@@ -4,14 +4,14 @@ import { assemble } from "../desired/load-desired.ts";
 import { valueAt } from "../desired/schema/deprecated.ts";
 import { readYaml } from "../desired/yaml/read-yaml.ts";
 import { parseJson } from "../kit/parse-json.ts";
-import { reconciledSchema } from "../model/record/node-record.ts";
-import { FLEET_RECORD } from "../model/record/observed-layout.ts";
+import { reconciledSchema } from "../model/observed/node-record.ts";
+import { FLEET_RECORD } from "../model/observed/observed-layout.ts";
 import { textContent } from "../model/text-content.ts";
+import { overlaid } from "../observed/overlaid-files.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import type { Repository } from "../ports/repository.ts";
-import { overlaid } from "../record/overlaid-files.ts";
 import { convertFiles, sourceOf } from "./convert-files.ts";
 import { convertState } from "./convert-state.ts";
 

@@ -1,5 +1,5 @@
 import { parseJson } from "../kit/parse-json.ts";
-import { HEARTBEATS } from "../model/record/observed-layout.ts";
+import { HEARTBEATS } from "../model/observed/observed-layout.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 
 /** On the observed branch of a migrated fleet. It lists the commits that the old refs pointed to. */

@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { markerSchema } from "../model/record/marker.ts";
-import { nodeReportSchema } from "../model/record/node-record.ts";
-import { targetSchema, waveReasonsSchema } from "../model/record/rollout-event.ts";
+import { markerSchema } from "../model/observed/marker.ts";
+import { nodeReportSchema } from "../model/observed/node-record.ts";
+import { targetSchema, waveReasonsSchema } from "../model/observed/rollout-event.ts";
 import { commitId, count, digest } from "../model/recorded-scalar.ts";
 import { name, unitId } from "../model/scalar.ts";
 

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { askGit } from "../adapters/git/git-process.ts";
-import type { RecordSigning } from "../adapters/record/signed-record.ts";
+import type { RecordSigning } from "../adapters/observed/signed-record.ts";
 import { loadState } from "../commands/load-state.ts";
 import type { Ports } from "../commands/ports.ts";
 import { validity } from "../commands/repository/validate.ts";
@@ -11,8 +11,8 @@ import { guardedEdit } from "../desired/edit/guarded-edit.ts";
 import { overlay } from "../desired/edit/overlay.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { Refused } from "../kit/expected-error.ts";
-import { newerFileAmong } from "../model/record/format-guard.ts";
-import { UPDATE_HINT } from "../model/record/stored-format.ts";
+import { newerFileAmong } from "../model/observed/format-guard.ts";
+import { UPDATE_HINT } from "../model/observed/stored-format.ts";
 import type { DesiredEditor, FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { type ConvertedFiles, convertFiles, markMigrated, sourceOf } from "./convert-files.ts";

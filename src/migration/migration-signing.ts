@@ -1,5 +1,5 @@
 import { commitText } from "../adapters/git/git-objects.ts";
-import { type RecordRules, type RecordSigning, SignedRecord } from "../adapters/record/signed-record.ts";
+import { type RecordRules, type RecordSigning, SignedRecord } from "../adapters/observed/signed-record.ts";
 import { fleetIdIn } from "../desired/fleet-id.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
 import { recordSigners } from "../desired/record-signers.ts";

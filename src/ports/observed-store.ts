@@ -1,5 +1,5 @@
-import type { ForeignCommit } from "../model/record/foreign-commit.ts";
-import type { LockHolder } from "../model/record/lock-record.ts";
+import type { ForeignCommit } from "../model/observed/foreign-commit.ts";
+import type { LockHolder } from "../model/observed/lock-record.ts";
 
 /** The files of the observed refs (DESIGN §4), as one read saw them. Contents are UTF-8 text. */
 export interface ObservedFiles {

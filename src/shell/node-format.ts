@@ -1,5 +1,5 @@
 import type { OwnedChange } from "../model/node/owned-resource.ts";
-import { formatNeededBy, NEWEST_FORMAT } from "../model/record/stored-format.ts";
+import { formatNeededBy, NEWEST_FORMAT } from "../model/observed/stored-format.ts";
 
 /** `$rc_state/format` holds the format of every file in the state directory. Without it, the format is 1. */
 export const PRINT_FORMAT = `rc_line=''

@@ -6,7 +6,7 @@ import {
   type OwnedResource,
   ownedResourceSchema,
 } from "../model/node/owned-resource.ts";
-import { newerBecause } from "../model/record/stored-format.ts";
+import { newerBecause } from "../model/observed/stored-format.ts";
 import { declareFormat } from "./node-format.ts";
 import { quote } from "./text.ts";
 

@@ -1,4 +1,4 @@
-import type { StrategyName } from "../model/record/rollout-event.ts";
+import type { StrategyName } from "../model/observed/rollout-event.ts";
 import { allAtOnce } from "./all-at-once.ts";
 import { canaryFirst } from "./canary-first.ts";
 import type { Strategy } from "./contract.ts";

@@ -1,11 +1,11 @@
 import type { Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, ParcelSteps } from "../desired/parcels/parcel.ts";
 import { payloadOf } from "../model/node/step.ts";
-import { judgeStep, type Verdict } from "../proof/proof.ts";
 import type { Declared } from "../resources/contract.ts";
 import type { ProcedureRecord } from "../resources/procedure/procedure-record.ts";
 import { verificationOf } from "../resources/procedure/verify.ts";
 import { quote } from "../shell/text.ts";
+import { judgeStep, type Verdict } from "../shell-analysis/proof.ts";
 import type { Unit } from "./contract.ts";
 
 /** What is particular to `kind: command`. */

@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
 import type { Hours } from "../kit/hours.ts";
 import type { OnRelease } from "../model/node/owned-resource.ts";
-import type { RolloutTarget, StrategyName } from "../model/record/rollout-event.ts";
+import type { RolloutTarget, StrategyName } from "../model/observed/rollout-event.ts";
 import type { KindName, UnitId } from "../model/unit.ts";
 import type { FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";

@@ -13,8 +13,8 @@ const LAYERS: readonly (readonly string[])[] = [
   ["model"],
   ["simulation"],
   ["ports"],
-  ["shell", "templates", "proof"],
-  ["resources", "gates", "strategies", "record"],
+  ["shell", "templates", "shell-analysis"],
+  ["resources", "registration", "strategies", "observed"],
   ["desired"],
   ["units", "importers"],
   ["plan"],
@@ -31,7 +31,7 @@ const NARROWER: Readonly<Record<string, readonly string[]>> = {
   ports: ["simulation", "model", "kit"],
   shell: ["simulation", "model", "kit"],
   templates: ["model", "kit"],
-  proof: ["model", "kit"],
+  "shell-analysis": ["model", "kit"],
 };
 
 /** Only these folders see the adapters: everything else goes through ports. */
@@ -47,7 +47,7 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "node:vm": ["templates"],
   "node:process": ["templates"],
   diff: ["plan"],
-  unbash: ["proof"],
+  unbash: ["shell-analysis"],
 };
 const EFFECTFUL = ["adapters", "migration", "cli", "main"];
 
@@ -62,7 +62,7 @@ export const PURE_FOLDERS = LAYERS.slice(
 /** Folders whose members are listed in an index.ts and know nothing of each other. */
 const CATALOGUES = [
   "src/resources",
-  "src/gates",
+  "src/registration",
   "src/strategies",
   "src/resources/upgrade/runtimes",
   "src/shell/questions",

@@ -1,5 +1,5 @@
 import { gitRepository } from "../../src/adapters/git/git-repository.ts";
-import { gitObservedStore } from "../../src/adapters/record/git-store.ts";
+import { gitObservedStore } from "../../src/adapters/observed/git-store.ts";
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import {
   FLEET_RECORD,
@@ -7,8 +7,8 @@ import {
   liveReportPath,
   nodeReportPath,
   nodeStatePath,
-} from "../../src/model/record/observed-layout.ts";
-import { heartbeatsText, nodeReportText, nodeStateText, reconciledText } from "../../src/record/record-files.ts";
+} from "../../src/model/observed/observed-layout.ts";
+import { heartbeatsText, nodeReportText, nodeStateText, reconciledText } from "../../src/observed/record-files.ts";
 import { provedRecord } from "../engine/predict/proved-record.ts";
 
 /** Records of a fleet repository that all nodes have all of their roles, as the runs of an hour ago would have. */

@@ -1,8 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gitObservedStore } from "../../src/adapters/record/git-store.ts";
-import { nodeReportPath, nodeStatePath } from "../../src/model/record/observed-layout.ts";
+import { gitObservedStore } from "../../src/adapters/observed/git-store.ts";
+import { nodeReportPath, nodeStatePath } from "../../src/model/observed/observed-layout.ts";
 import type { ObservedWrites, RecordAnswer } from "../../src/ports/observed-store.ts";
 import {
   liveFiles,
@@ -11,7 +11,7 @@ import {
   observedFiles,
   reportText,
   stateText,
-} from "../adapters/record/large-record.ts";
+} from "../adapters/observed/large-record.ts";
 import { gitIn } from "../git-remote/git-in.ts";
 
 // DESIGN §4's budget, measured: 10,000 nodes, a day of hourly audits, in each of which one node in a hundred says something new.

@@ -6,9 +6,9 @@ import {
   nodeReportSchema,
   nodeStateSchema,
   reconciledSchema,
-} from "../../src/model/record/node-record.ts";
-import { rolloutEventSchema } from "../../src/model/record/rollout-event.ts";
-import { formatNeededBy, NEWEST_FORMAT, RELEASED_FORMATS } from "../../src/model/record/stored-format.ts";
+} from "../../src/model/observed/node-record.ts";
+import { rolloutEventSchema } from "../../src/model/observed/rollout-event.ts";
+import { formatNeededBy, NEWEST_FORMAT, RELEASED_FORMATS } from "../../src/model/observed/stored-format.ts";
 import { keysOf } from "./surface/surface.ts";
 
 const CURRENT = {

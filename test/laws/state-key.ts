@@ -1,11 +1,11 @@
-import { snapshot } from "../../src/adapters/memory/record/memory-refs.ts";
-import { markerId } from "../../src/model/record/marker.ts";
+import { snapshot } from "../../src/adapters/memory/observed/memory-refs.ts";
+import { markerId } from "../../src/model/observed/marker.ts";
+import type { ObservedRecord } from "../../src/observed/observed-record.ts";
+import { readRecord } from "../../src/observed/read-record.ts";
 import { foldRollout } from "../../src/plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../src/plan/rollout/rollout.ts";
 import { downStanding } from "../../src/plan/status/down-verdict.ts";
 import { silenceOf } from "../../src/plan/status/reachability.ts";
-import type { ObservedRecord } from "../../src/record/observed-record.ts";
-import { readRecord } from "../../src/record/read-record.ts";
 import { declarationsOf } from "../../src/units/index.ts";
 import { secretPathOf } from "./world/declared.ts";
 import { earlierVersion, lastWithRole } from "./world/merges.ts";

@@ -1,4 +1,4 @@
-import type { MemoryStore } from "../../src/adapters/memory/record/memory-store.ts";
+import type { MemoryStore } from "../../src/adapters/memory/observed/memory-store.ts";
 import type { CommandResult } from "../../src/commands/result.ts";
 import type { ProgressEvent } from "../../src/model/progress-event.ts";
 import type { Controller } from "./world/controller.ts";

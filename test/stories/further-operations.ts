@@ -1,4 +1,4 @@
-import { MemoryRefs } from "../../src/adapters/memory/record/memory-refs.ts";
+import { MemoryRefs } from "../../src/adapters/memory/observed/memory-refs.ts";
 import { memorySimulator } from "../../src/adapters/memory/simulator.ts";
 import { runApply } from "../../src/commands/nodes/apply.ts";
 import { runCheck } from "../../src/commands/nodes/check.ts";

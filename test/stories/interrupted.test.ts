@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { boundariesOf, type Orphan } from "../../src/adapters/memory/faults.ts";
-import type { StoreCall } from "../../src/adapters/memory/record/store-faults.ts";
+import type { StoreCall } from "../../src/adapters/memory/observed/store-faults.ts";
 import type { Step } from "../../src/model/node/node-effect.ts";
 import { portrait } from "../adapters/memory/fixture.ts";
 import { settled } from "../laws/search.ts";

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { snapshot } from "../../src/adapters/memory/record/memory-refs.ts";
+import { snapshot } from "../../src/adapters/memory/observed/memory-refs.ts";
 import type { Board } from "../../src/model/document/board.ts";
+import { readRecord } from "../../src/observed/read-record.ts";
 import { boardOf } from "../../src/plan/fleet/board.ts";
 import { NO_FILES } from "../../src/ports/no-files.ts";
-import { readRecord } from "../../src/record/read-record.ts";
 import { findingText, Judge, settled } from "../laws/search.ts";
 import { fleetOf } from "../laws/world/declared.ts";
 import { KINDS, kindNamed } from "../laws/world/kind.ts";

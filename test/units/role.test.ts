@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { sha256Hex } from "../../src/kit/digest.ts";
-import type { Marker } from "../../src/model/record/marker.ts";
-import type { NodeReport } from "../../src/model/record/node-record.ts";
+import type { Marker } from "../../src/model/observed/marker.ts";
+import type { NodeReport } from "../../src/model/observed/node-record.ts";
 import { assignmentsOf, unitsOf } from "../../src/units/index.ts";
 import { digestOf, item, MACHINE, marker, NO_RECORD, report, stateOf } from "../plan/recorded.ts";
 

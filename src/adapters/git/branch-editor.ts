@@ -5,7 +5,7 @@ import type { Clock } from "../../ports/clock.ts";
 import type { BranchEditor, FileWrite } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { storedWrites } from "../files/desired-entries.ts";
-import { buildCommits } from "../record/build-commits.ts";
+import { buildCommits } from "../observed/build-commits.ts";
 import { prefixOf } from "./git-folder.ts";
 import { gitHistory } from "./git-history.ts";
 import { converse, REMOTE, refusalOf } from "./git-remote.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
-import { buildCommits } from "../record/build-commits.ts";
+import { buildCommits } from "../observed/build-commits.ts";
 import { converse, REMOTE, refusalOf } from "./git-remote.ts";
 
 /** The action's files, each with its name in the installed package. */

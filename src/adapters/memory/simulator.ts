@@ -8,8 +8,8 @@ import type { Transport } from "../../ports/transport.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 import type { Fault } from "./faults.ts";
 import { MemoryTransport } from "./memory-transport.ts";
-import { type MemoryBranch, MemoryRefs } from "./record/memory-refs.ts";
-import { MemoryStore } from "./record/memory-store.ts";
+import { type MemoryBranch, MemoryRefs } from "./observed/memory-refs.ts";
+import { MemoryStore } from "./observed/memory-store.ts";
 import { simulatedNode } from "./simulated-node.ts";
 
 class Machine implements SimulatedMachine {

@@ -1,9 +1,9 @@
 import type { Draft } from "../../desired/draft.ts";
 import type { Parcel, ParcelSteps } from "../../desired/parcels/parcel.ts";
 import { targetFacts } from "../../desired/parcels/targets.ts";
-import type { GateFacts, ManifestPath, StepFacts } from "../../gates/contract.ts";
-import { judgeStep } from "../../proof/proof.ts";
-import { referencesOf } from "../../proof/step-references.ts";
+import type { GateFacts, ManifestPath, StepFacts } from "../../registration/contract.ts";
+import { judgeStep } from "../../shell-analysis/proof.ts";
+import { referencesOf } from "../../shell-analysis/step-references.ts";
 
 /** All that the gates want to know of a parcel, told from files alone (DESIGN §3.3). */
 export function gateFacts(parcel: Parcel, draft: Draft): GateFacts {

@@ -1,10 +1,10 @@
 import type { Draft } from "../../desired/draft.ts";
 import { registrationFile } from "../../desired/layout.ts";
 import { problemOf } from "../../desired/problem-at.ts";
-import { STEP_GATES } from "../../gates/index.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { some } from "../../kit/text.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import { STEP_GATES } from "../../registration/index.ts";
 import { gateFacts } from "./gate-facts.ts";
 import { passGates } from "./pass-gates.ts";
 

@@ -1,9 +1,9 @@
 import type { Parcel, Registration } from "../../desired/parcels/parcel.ts";
 import { problemAt } from "../../desired/problem-at.ts";
 import type { YamlSource } from "../../desired/yaml/read-yaml.ts";
-import type { Gate, GateFacts, GateFinding } from "../../gates/contract.ts";
-import { STEP_GATES } from "../../gates/index.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
+import type { Gate, GateFacts, GateFinding } from "../../registration/contract.ts";
+import { STEP_GATES } from "../../registration/index.ts";
 
 export interface Passed {
   /** What blocks. */

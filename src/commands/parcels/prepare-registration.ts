@@ -15,10 +15,10 @@ import { draftsBefore, parcelNames } from "../../desired/parcels/parcel-names.ts
 import { shippedFiles } from "../../desired/parcels/read-parcel.ts";
 import { type ProblemText, problemAt } from "../../desired/problem-at.ts";
 import { readYaml, type YamlSource } from "../../desired/yaml/read-yaml.ts";
-import type { StepFacts } from "../../gates/contract.ts";
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
+import type { StepFacts } from "../../registration/contract.ts";
 import { gateFacts } from "./gate-facts.ts";
 import { passGates } from "./pass-gates.ts";
 

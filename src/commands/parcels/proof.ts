@@ -1,6 +1,6 @@
-import { type Judgement, judgeStep, type Step } from "../../proof/proof.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { visible } from "../../render/text/printable.ts";
+import { type Judgement, judgeStep, type Step } from "../../shell-analysis/proof.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
 /** `proof STEP…` (DESIGN §5): whether each step proves or does what it claims, and what to write instead. */

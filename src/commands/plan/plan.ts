@@ -1,6 +1,6 @@
 import { simulate } from "../../engine/predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
-import { FLEET_RECORD } from "../../model/record/observed-layout.ts";
+import { FLEET_RECORD } from "../../model/observed/observed-layout.ts";
 import { FAULT_HINT, parseFaults } from "../../plan/document/simulated-faults.ts";
 import { boardExit, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";

@@ -1,10 +1,10 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Board } from "../../model/document/board.ts";
+import { NO_RECORD, type ObservedRecord } from "../../observed/observed-record.ts";
+import { readRecord } from "../../observed/read-record.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
-import { NO_RECORD, type ObservedRecord } from "../../record/observed-record.ts";
-import { readRecord } from "../../record/read-record.ts";
 import { fenced } from "../fenced.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";

@@ -4,7 +4,7 @@ import type { RunContext } from "../../engine/node/run-context.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { some } from "../../kit/text.ts";
 import { mergeQuestions } from "../../model/node/node-question.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Refusal } from "../result.ts";
 
 /**

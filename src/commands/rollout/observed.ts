@@ -1,9 +1,9 @@
 import { parseUnit } from "../../model/unit.ts";
+import { readSegments } from "../../observed/read-segments.ts";
+import { forgotten } from "../../observed/record-files.ts";
 import { outlivedRollouts } from "../../plan/rollout/retention.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
-import { readSegments } from "../../record/read-segments.ts";
-import { forgotten } from "../../record/record-files.ts";
 import { visible } from "../../render/text/printable.ts";
 import { mergedState } from "../merged-state.ts";
 import type { Ports } from "../ports.ts";

@@ -1,7 +1,7 @@
-import type { NewRolloutEvent } from "../../model/record/rollout-event.ts";
+import type { NewRolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
+import { appendEvents } from "../../observed/append-events.ts";
 import { closedStage } from "../../plan/stages/staged-next.ts";
-import { appendEvents } from "../../record/append-events.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";
 import { type RolloutView, unknownUnit } from "./rollout-view.ts";

@@ -1,6 +1,6 @@
-import { BOARD_RECORD, METRICS_RECORD } from "../../model/record/observed-layout.ts";
+import { BOARD_RECORD, METRICS_RECORD } from "../../model/observed/observed-layout.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
 import { boardMarkdown } from "../../render/board/board-markdown.ts";
 import { metricsText } from "../../render/telemetry/metrics.ts";
 import type { MergedState } from "../merged-state.ts";

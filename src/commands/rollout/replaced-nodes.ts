@@ -1,5 +1,5 @@
 import { KNOWN_HOSTS } from "../../desired/layout.ts";
-import type { Reconciled } from "../../model/record/node-record.ts";
+import type { Reconciled } from "../../model/observed/node-record.ts";
 import { contentText } from "../../model/text-content.ts";
 import { rekeyedNodes } from "../../plan/trust/host-keys.ts";
 import type { Repository } from "../../ports/repository.ts";

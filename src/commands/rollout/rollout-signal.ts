@@ -1,11 +1,11 @@
-import type { NewRolloutEvent, Signal } from "../../model/record/rollout-event.ts";
+import type { NewRolloutEvent, Signal } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
+import { appendEvents } from "../../observed/append-events.ts";
 import { signalAnswer } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { holderOf } from "../../plan/rollout/holder.ts";
 import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, RecordAnswer } from "../../ports/observed-store.ts";
-import { appendEvents } from "../../record/append-events.ts";
 import { renderSignalled } from "../../render/run/rollout.ts";
 import { isKept } from "../../units/kinds.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";

@@ -4,9 +4,9 @@ import { type Replaced, withRoles } from "../../desired/edit/revert-role.ts";
 import { namesOfNow } from "../../desired/former-names.ts";
 import { BASE_ROLE } from "../../desired/roles/roles-of.ts";
 import { parseUnit } from "../../model/unit.ts";
+import { type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { type ObservedRecord, recordOfNow } from "../../record/observed-record.ts";
 import type { Ports } from "../ports.ts";
 
 /** Older changes than so many count as one. */

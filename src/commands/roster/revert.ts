@@ -6,10 +6,10 @@ import { type RevertConflict, undoing } from "../../desired/edit/revert-commit.t
 import { generationOf } from "../../desired/generation-fence.ts";
 import { problemOf } from "../../desired/problem-at.ts";
 import { parseUnit, rolloutId, unitId } from "../../model/unit.ts";
+import { readRecord } from "../../observed/read-record.ts";
 import { lastCompletedBefore } from "../../plan/rollout/last-completed.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { readRecord } from "../../record/read-record.ts";
 import { renderRevert } from "../../render/repository/revert.ts";
 import { kindOf } from "../../units/kinds.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";

@@ -1,6 +1,6 @@
-import { TARGET_GATES } from "../../gates/index.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { parseUnit, type UnitId, unitId } from "../../model/unit.ts";
+import { TARGET_GATES } from "../../registration/index.ts";
 import type { Draft, Entry } from "../draft.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import { nearest } from "../schema/nearest.ts";

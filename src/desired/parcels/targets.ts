@@ -1,4 +1,4 @@
-import type { SelectorFacts, TargetFacts } from "../../gates/contract.ts";
+import type { SelectorFacts, TargetFacts } from "../../registration/contract.ts";
 import type { Draft, Entry } from "../draft.ts";
 import { nearest } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";

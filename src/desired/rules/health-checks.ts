@@ -1,5 +1,5 @@
-import { judgeStep } from "../../proof/proof.ts";
 import { healthCommand, healthRecord } from "../../resources/health-check.ts";
+import { judgeStep } from "../../shell-analysis/proof.ts";
 import { at, type Rule } from "./rule.ts";
 
 /** A health check must be able to fail, and must not change the node: audits run it too. */

@@ -1,9 +1,9 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { some } from "../../kit/text.ts";
-import { judgeStep } from "../../proof/proof.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
+import { judgeStep } from "../../shell-analysis/proof.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import type { Draft } from "../draft.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";

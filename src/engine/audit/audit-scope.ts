@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { Recheck } from "../../ports/recheck.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
 
 /** What an audit is about beside its nodes. */
 export interface AuditScope {

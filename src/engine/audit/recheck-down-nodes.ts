@@ -1,8 +1,8 @@
 import { inParallel } from "../../kit/in-parallel.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import type { Heartbeat } from "../../model/record/node-record.ts";
+import type { Heartbeat } from "../../model/observed/node-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { type DownStanding, downStanding } from "../../plan/status/down-verdict.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { AuditScope } from "./audit-scope.ts";

@@ -1,15 +1,22 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { markerId } from "../../model/record/marker.ts";
-import type { NodeReport, NodeState } from "../../model/record/node-record.ts";
-import { nodeReportPath } from "../../model/record/observed-layout.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import { markerId } from "../../model/observed/marker.ts";
+import type { NodeReport, NodeState } from "../../model/observed/node-record.ts";
+import { nodeReportPath } from "../../model/observed/observed-layout.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import {
+  driftEvents,
+  type FoundDrift,
+  foundDrift,
+  isHeldAgainst,
+  keysOf,
+  knownIn,
+} from "../../observed/found-drift.ts";
+import { mergedReport } from "../../observed/merge-report.ts";
+import { nodeReportText } from "../../observed/record-files.ts";
+import { reportIn, stateIn } from "../../observed/recorded-change.ts";
+import { isDrift, unitOfItem } from "../../observed/recorded-items.ts";
 import { modeOf } from "../../plan/status/set-aside.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
-import { driftEvents, type FoundDrift, foundDrift, isHeldAgainst, keysOf, knownIn } from "../../record/found-drift.ts";
-import { mergedReport } from "../../record/merge-report.ts";
-import { nodeReportText } from "../../record/record-files.ts";
-import { reportIn, stateIn } from "../../record/recorded-change.ts";
-import { isDrift, unitOfItem } from "../../record/recorded-items.ts";
 
 /**
  * What an audit adds to the history (DESIGN §4): that a node is not as it was applied any more, or is again. Nothing as long as it finds

@@ -1,5 +1,5 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { Marker } from "../../model/record/marker.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { Conduct } from "../../units/contract.ts";
 import type { HealthExpectation } from "./node-work.ts";

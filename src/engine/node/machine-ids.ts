@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Transport } from "../../ports/transport.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
 
 /**
  * Which machine each node is, as it was last read: one machine under two names is refused before anything is done to either

@@ -1,11 +1,11 @@
 import { addressOf } from "../../desired/node-address.ts";
-import { markerId } from "../../model/record/marker.ts";
-import type { NodeReport } from "../../model/record/node-record.ts";
+import { markerId } from "../../model/observed/marker.ts";
+import type { NodeReport } from "../../model/observed/node-record.ts";
 import { ownerOf, type UnitId } from "../../model/unit.ts";
+import type { NewReport } from "../../observed/merge-report.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
+import { recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
 import type { Secrets } from "../../ports/secrets.ts";
-import type { NewReport } from "../../record/merge-report.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
-import { recordedItems, unitOfItem } from "../../record/recorded-items.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { versionSaid } from "../../resources/upgrade/running-version.ts";
 import { versionIn } from "../../resources/upgrade/version-text.ts";

@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
-import type { Marker } from "../../model/record/marker.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import type { EarlierSecrets } from "../../model/secret/earlier-secrets.ts";
 import { historyQueries } from "../../plan/drift/secret-history.ts";
 import type { Binding, Declared, SecretValues, VisitKind } from "../../resources/contract.ts";

@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { Trouble } from "../../kit/expected-error.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 
 /** No key was shown to the node. */
 const BEFORE_LOGIN: ReadonlySet<OutcomeCode> = new Set([

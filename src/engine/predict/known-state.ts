@@ -1,10 +1,10 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { Marker } from "../../model/record/marker.ts";
-import type { NodeReport } from "../../model/record/node-record.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
-import { isDrift, type RecordedItem, unitOfItem } from "../../record/recorded-items.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { NodeReport } from "../../model/observed/node-record.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
+import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { DUE_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";

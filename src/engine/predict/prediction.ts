@@ -1,6 +1,6 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Simulator } from "../../ports/simulator.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { Source } from "./known-state.ts";
 
 /** What a run would carry out on one node, in its order. */

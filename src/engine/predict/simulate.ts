@@ -1,11 +1,11 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
+import { readRecord } from "../../observed/read-record.ts";
 import type { SimulatedFaults } from "../../plan/document/simulated-faults.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SimulatedMachine } from "../../ports/simulator.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
-import { readRecord } from "../../record/read-record.ts";
 import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
 import { Ledger } from "../run/run-record.ts";
 import { Visits } from "../visit/visits.ts";

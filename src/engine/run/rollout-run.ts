@@ -1,8 +1,8 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { Applied, Visits } from "../visit/visits.ts";
 import type { Ledger } from "./run-record.ts";

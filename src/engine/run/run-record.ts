@@ -1,11 +1,30 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { addressesOf } from "../../desired/node-address.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { Marker } from "../../model/record/marker.ts";
-import type { Reconciled } from "../../model/record/node-record.ts";
-import { segmentPath } from "../../model/record/observed-layout.ts";
-import type { NewRolloutEvent, RolloutEventBody } from "../../model/record/rollout-event.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { Reconciled } from "../../model/observed/node-record.ts";
+import { segmentPath } from "../../model/observed/observed-layout.ts";
+import type { NewRolloutEvent, RolloutEventBody } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
+import { appendEvents } from "../../observed/append-events.ts";
+import { driftEvents, type FoundDrift, foundDrift } from "../../observed/found-drift.ts";
+import { LiveNotes } from "../../observed/live-branch.ts";
+import { mergedReport, type NewReport } from "../../observed/merge-report.ts";
+import { type ObservedRecord, type Renamed, renamedNodes } from "../../observed/observed-record.ts";
+import { overlaid } from "../../observed/overlaid-files.ts";
+import type { ReadBefore } from "../../observed/read-cache.ts";
+import { readRecord } from "../../observed/read-record.ts";
+import { forgotten } from "../../observed/record-files.ts";
+import {
+  affectedIn,
+  applyChange,
+  doubtfulMarkers,
+  filesOf,
+  type RecordedChange,
+  type WorkingRecord,
+  workingCopy,
+} from "../../observed/recorded-change.ts";
+import { unitOfItem } from "../../observed/recorded-items.ts";
 import { type News, newsOfRun } from "../../plan/rollout/rollout-news.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type {
@@ -16,25 +35,6 @@ import type {
   RecordAnswer,
 } from "../../ports/observed-store.ts";
 import type { Secrets } from "../../ports/secrets.ts";
-import { appendEvents } from "../../record/append-events.ts";
-import { driftEvents, type FoundDrift, foundDrift } from "../../record/found-drift.ts";
-import { LiveNotes } from "../../record/live-branch.ts";
-import { mergedReport, type NewReport } from "../../record/merge-report.ts";
-import { type ObservedRecord, type Renamed, renamedNodes } from "../../record/observed-record.ts";
-import { overlaid } from "../../record/overlaid-files.ts";
-import type { ReadBefore } from "../../record/read-cache.ts";
-import { readRecord } from "../../record/read-record.ts";
-import { forgotten } from "../../record/record-files.ts";
-import {
-  affectedIn,
-  applyChange,
-  doubtfulMarkers,
-  filesOf,
-  type RecordedChange,
-  type WorkingRecord,
-  workingCopy,
-} from "../../record/recorded-change.ts";
-import { unitOfItem } from "../../record/recorded-items.ts";
 import { recordedWords } from "../node/masked.ts";
 import { heldAgainst } from "../node/node-report.ts";
 import type { NodeLook } from "../visit/node-look.ts";

@@ -1,14 +1,14 @@
 import { inTurns } from "../../kit/in-turns.ts";
 import { hasEnded, OUTCOMES, type OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { Marker } from "../../model/record/marker.ts";
-import type { RolloutEventBody, RolloutTarget } from "../../model/record/rollout-event.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { RolloutEventBody, RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
+import { rotatedSecrets, secretChange } from "../../observed/recorded-items.ts";
 import { holdsAll } from "../../plan/fleet/next-round.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
 import { turnsOf } from "../../plan/fleet/turns.ts";
 import { isOnHold, wordsHeard } from "../../plan/rollout/holder.ts";
 import { Availability } from "../../plan/stages/availability.ts";
-import { rotatedSecrets, secretChange } from "../../record/recorded-items.ts";
 import type { Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";

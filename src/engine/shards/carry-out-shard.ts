@@ -1,12 +1,12 @@
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { Marker } from "../../model/record/marker.ts";
-import type { RolloutEventBody } from "../../model/record/rollout-event.ts";
-import type { NodeClaim, ShardClaim } from "../../model/record/shard-claim.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
+import type { NodeClaim, ShardClaim } from "../../model/observed/shard-claim.ts";
 import type { UnitId } from "../../model/unit.ts";
+import type { NewReport } from "../../observed/merge-report.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { HeldLock } from "../../ports/observed-store.ts";
 import type { Secrets } from "../../ports/secrets.ts";
-import type { NewReport } from "../../record/merge-report.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { recordedWords } from "../node/masked.ts";
 import type { RunContext } from "../node/run-context.ts";

@@ -1,7 +1,7 @@
 import { some } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
-import type { NodeClaim, ShardClaim } from "../../model/record/shard-claim.ts";
+import type { NodeClaim, ShardClaim } from "../../model/observed/shard-claim.ts";
 import type { Visit } from "../run/rollout-run.ts";
 import type { Ledger } from "../run/run-record.ts";
 

@@ -1,9 +1,9 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { contentsIn } from "../../model/file-content.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { StartingPlan } from "../../plan/fleet/attempts.ts";
 import { mayInterrupt } from "../../plan/stages/availability.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 import { announceWave, type WavePlan } from "../run/announce-wave.ts";
 import type { RolloutRun } from "../run/rollout-run.ts";

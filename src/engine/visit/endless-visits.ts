@@ -1,5 +1,5 @@
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { Marker } from "../../model/record/marker.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import { differingMarker, type Visited } from "./markers.ts";
 

@@ -1,6 +1,6 @@
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { NewReport } from "../../record/merge-report.ts";
+import type { NewReport } from "../../observed/merge-report.ts";
 
 /** What a node answered when it was only read. */
 export interface NodeLook {

@@ -5,11 +5,11 @@ import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts"
 import { unitKey } from "../../model/node/node-question.ts";
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
+import { rotatedSecrets, secretChange } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { type BlockedRole, blockedRoles, impossibleEdits, isGuarding } from "../../plan/drift/requirements.ts";
 import { actedOn } from "../../plan/drift/steps.ts";
 import { authorityStanding, fleetName } from "../../plan/status/authority.ts";
-import { rotatedSecrets, secretChange } from "../../record/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { rolesAtWork } from "../node/node-work.ts";

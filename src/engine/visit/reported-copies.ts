@@ -1,8 +1,8 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { describeCopies, type SavedCopy } from "../../model/node/saved-copy.ts";
-import type { Marker } from "../../model/record/marker.ts";
-import type { RolloutEventBody } from "../../model/record/rollout-event.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 
 /** The copies that the node's last change saved, if it belongs to this run. */
 export function copiesOfRun({ lastRun }: NodeFacts, runId: string): readonly SavedCopy[] {

@@ -3,7 +3,7 @@ import type { WayBack } from "../../model/node/node-effect.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { STATE_FOLDER } from "../../model/node/state-folder.ts";
 import type { Undone, UndoRecord } from "../../model/node/undone.ts";
-import type { Marker } from "../../model/record/marker.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import { undoFolder } from "../../shell/undo/undo-folder.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type ObservedNode, observedNode, questionsOf } from "../node/observe-node.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { STRATEGY_NAMES } from "../record/rollout-event.ts";
+import { STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, words } from "../recorded-scalar.ts";
 import { moment, name, unitId } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { SEVERITIES, storedTypeName, VERBS } from "../node/drift-item.ts";
 import { NODE_OSES } from "../node/node.ts";
-import { SKIP_REASONS, STRATEGY_NAMES } from "../record/rollout-event.ts";
+import { SKIP_REASONS, STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
 import { name, unitId } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";

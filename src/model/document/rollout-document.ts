@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
-import { GRADES } from "../record/marker.ts";
-import { SKIP_REASONS, STRATEGY_NAMES, targetSchema, waveReasonsSchema } from "../record/rollout-event.ts";
+import { GRADES } from "../observed/marker.ts";
+import { SKIP_REASONS, STRATEGY_NAMES, targetSchema, waveReasonsSchema } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
 import { name, unitId } from "../scalar.ts";
 

@@ -11,7 +11,7 @@ import type {
   PlannedUnit,
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptsOf, sharedVisits, startingPlans } from "../fleet/attempts.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";

@@ -1,9 +1,9 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { PlannedGroup } from "../../model/document/plan-document.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { attemptsOf } from "../fleet/attempts.ts";

@@ -1,7 +1,7 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import type { RecordedItem } from "../../record/recorded-items.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { Declared, Finding } from "../../resources/contract.ts";
 import { mayLockOut } from "../drift/lockout.ts";
 import { detailOf, irreversibility, itemKind, readAndDiffered } from "./planned-item.ts";

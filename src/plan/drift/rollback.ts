@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { Step, WayBack } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { Marker } from "../../model/record/marker.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import type { Action } from "../../resources/contract.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { ROLLBACK_PHASES } from "../../shell/operations/contract.ts";

@@ -1,5 +1,5 @@
 import { stableJson } from "../../kit/stable-json.ts";
-import type { Marker } from "../../model/record/marker.ts";
+import type { Marker } from "../../model/observed/marker.ts";
 import type { UnitNext, UnitPlan } from "./fleet-plan.ts";
 
 /** A unit whose next wave a run carries out. */

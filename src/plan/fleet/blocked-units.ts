@@ -1,6 +1,6 @@
 import { addTo } from "../../kit/group-by.ts";
-import type { Marker } from "../../model/record/marker.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 

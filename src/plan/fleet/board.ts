@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { isLater } from "../../kit/compare-text.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { type Rollout, TERMINAL } from "../rollout/rollout.ts";
 import type { Cell } from "../status/cell.ts";
 import { stopWords } from "../status/rollout-cause.ts";

@@ -1,6 +1,6 @@
-import type { SkipReason } from "../../model/record/rollout-event.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
-import { needsExplicitApply } from "../../record/recorded-items.ts";
+import type { SkipReason } from "../../model/observed/rollout-event.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
+import { needsExplicitApply } from "../../observed/recorded-items.ts";
 import type { Candidate } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";

@@ -1,4 +1,4 @@
-import type { SkipReason, StrategyName, WaveReasons } from "../../model/record/rollout-event.ts";
+import type { SkipReason, StrategyName, WaveReasons } from "../../model/observed/rollout-event.ts";
 import type { Kin } from "../../strategies/contract.ts";
 import type { Escape, Unit } from "../../units/contract.ts";
 import type { Holder } from "../rollout/holder.ts";

@@ -1,10 +1,10 @@
 import { bumpCommand, generationIn, STALE_GENERATION } from "../../desired/generation-fence.ts";
-import type { Reconciled } from "../../model/record/node-record.ts";
-import { FLEET_RECORD } from "../../model/record/observed-layout.ts";
-import { UPDATE_HINT } from "../../model/record/stored-format.ts";
+import type { Reconciled } from "../../model/observed/node-record.ts";
+import { FLEET_RECORD } from "../../model/observed/observed-layout.ts";
+import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
+import { damageHint } from "../../observed/record-damage.ts";
 import type { Lineage } from "../../ports/repository.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
-import { damageHint } from "../../record/record-damage.ts";
 
 /** Why a merge is not carried out: before any node is touched, exit 2 (DESIGN §3.1). */
 export interface MergeRefusal {

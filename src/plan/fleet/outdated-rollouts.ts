@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { parseUnit, rolloutId } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { withoutSettledConflicts } from "../rollout/conflicts.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import type { Marker } from "../../model/record/marker.ts";
-import { type ObservedRecord, recordOfNow } from "../../record/observed-record.ts";
-import { damagedLogs, type LogDamage } from "../../record/record-damage.ts";
+import type { Marker } from "../../model/observed/marker.ts";
+import { type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
+import { damagedLogs, type LogDamage } from "../../observed/record-damage.ts";
 import type { Kin } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";

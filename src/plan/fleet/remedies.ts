@@ -1,4 +1,4 @@
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import { contestedBy } from "../rollout/conflicts.ts";
 import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";

@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
-import type { Heartbeat } from "../../model/record/node-record.ts";
+import type { Heartbeat } from "../../model/observed/node-record.ts";
 import { silenceHint } from "../status/authority.ts";
 import { downStanding } from "../status/down-verdict.ts";
 import { causeOfSilence, type Silence, silenceOf } from "../status/reachability.ts";

@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { some } from "../../kit/text.ts";
 import type { Standing } from "../../model/document/unit-standing.ts";
 import { parseUnit } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Cell, PendingReason } from "../status/cell.ts";
 import { missingSecretsText } from "../status/missing-secrets.ts";

@@ -1,5 +1,5 @@
-import type { RolloutEventBody } from "../../model/record/rollout-event.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitNext, UnitPlan } from "../fleet/fleet-plan.ts";
 import type { Rollout } from "../rollout/rollout.ts";

@@ -1,5 +1,5 @@
 import { some } from "../../kit/text.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { isKept } from "../../units/kinds.ts";
 import type { Rollout, SignalAnswer, WantedSignal } from "./rollout.ts";

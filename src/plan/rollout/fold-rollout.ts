@@ -1,5 +1,5 @@
 import { hasEnded, OUTCOMES } from "../../model/node/node-outcome.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
 import { isKept } from "../../units/kinds.ts";
 import { applySignal, namesToRetry, needsReason, signalAnswer } from "./fold-rollout-signal.ts";

@@ -1,4 +1,4 @@
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { foldRollout } from "./fold-rollout.ts";
 import type { Rollout } from "./rollout.ts";
 

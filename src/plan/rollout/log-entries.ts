@@ -1,7 +1,7 @@
 import { some } from "../../kit/text.ts";
 import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
-import { SECRET_CHANGE } from "../../record/recorded-items.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import { SECRET_CHANGE } from "../../observed/recorded-items.ts";
 import { isKept } from "../../units/kinds.ts";
 
 /** One line of what happened. */

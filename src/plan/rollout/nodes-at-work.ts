@@ -1,5 +1,5 @@
-import type { LockHolder } from "../../model/record/lock-record.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { LockHolder } from "../../model/observed/lock-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 
 /** A node that a run is changing at this moment. */
 export interface NodeAtWork {

@@ -1,4 +1,4 @@
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { foldRollout } from "./fold-rollout.ts";
 import { lastCompletedBefore } from "./last-completed.ts";
 import { type Rollout, TERMINAL } from "./rollout.ts";

@@ -1,6 +1,6 @@
 import type { CloudEvent } from "../../model/document/cloud-event.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { draftAfter, standingOf } from "./fold-rollout.ts";
 import { wayOn } from "./fold-rollout-signal.ts";
 import type { Rollout, RolloutState } from "./rollout.ts";

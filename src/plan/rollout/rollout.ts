@@ -1,7 +1,13 @@
 import type { NODE_STATES, REASON_CODES, ROLLOUT_STATES } from "../../model/document/rollout-document.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { Grade } from "../../model/record/marker.ts";
-import type { RolloutTarget, Signal, SkipReason, StrategyName, WaveReasons } from "../../model/record/rollout-event.ts";
+import type { Grade } from "../../model/observed/marker.ts";
+import type {
+  RolloutTarget,
+  Signal,
+  SkipReason,
+  StrategyName,
+  WaveReasons,
+} from "../../model/observed/rollout-event.ts";
 
 export type RolloutState = (typeof ROLLOUT_STATES)[number];
 export type RolloutNodeState = (typeof NODE_STATES)[number];

@@ -1,5 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { ONE_BY_ONE } from "../../strategies/batches.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withdrawCommand } from "./fold-rollout-signal.ts";

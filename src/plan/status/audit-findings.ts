@@ -1,8 +1,8 @@
 import type { DesiredState, IgnoredDrift, Node } from "../../desired/desired-state.ts";
-import type { NodeReport } from "../../model/record/node-record.ts";
+import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { UnitId } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
-import { unitOfItem } from "../../record/recorded-items.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
+import { unitOfItem } from "../../observed/recorded-items.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { isKept } from "../../units/kinds.ts";
 import { ignoredDrift, isExpiredIgnore } from "./ignored-drift.ts";

@@ -1,6 +1,6 @@
 import type { Fleet, Node } from "../../desired/desired-state.ts";
 import type { NodeAuthority } from "../../model/node/node-facts.ts";
-import type { Heartbeat } from "../../model/record/node-record.ts";
+import type { Heartbeat } from "../../model/observed/node-record.ts";
 
 type Identity = Fleet["identity"];
 

@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
-import type { Heartbeat } from "../../model/record/node-record.ts";
-import type { LogDamage } from "../../record/record-damage.ts";
-import type { RecordedItem } from "../../record/recorded-items.ts";
+import type { Heartbeat } from "../../model/observed/node-record.ts";
+import type { LogDamage } from "../../observed/record-damage.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Holder } from "../rollout/holder.ts";
 import type { Rollout } from "../rollout/rollout.ts";

@@ -1,5 +1,5 @@
-import type { Grade } from "../../model/record/marker.ts";
-import { SKIP_REASONS, type SkipReason } from "../../model/record/rollout-event.ts";
+import type { Grade } from "../../model/observed/marker.ts";
+import { SKIP_REASONS, type SkipReason } from "../../model/observed/rollout-event.ts";
 
 /**
  * The state of one unit on one node (DESIGN §3.3, rollout-model §1): computed each time, stored nowhere. The four are never

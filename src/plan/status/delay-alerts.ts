@@ -1,4 +1,4 @@
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { AuditFindings } from "./audit-findings.ts";
 import type { AsideFinding, Finding } from "./set-aside.ts";
 

@@ -1,5 +1,5 @@
 import type { DownVerdict } from "../../desired/desired-state.ts";
-import type { Heartbeat } from "../../model/record/node-record.ts";
+import type { Heartbeat } from "../../model/observed/node-record.ts";
 
 /** A verdict lasts 30 days (rollout-model §6): undated it would be a rumour that outlives its evidence. */
 const DOWN_DAYS = 30;

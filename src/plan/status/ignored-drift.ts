@@ -1,5 +1,5 @@
 import type { IgnoredDrift } from "../../desired/desired-state.ts";
-import type { RecordedItem } from "../../record/recorded-items.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
 
 /** The entry that an item of a node falls under; undefined: it counts. */
 export type Ignores = (node: string, item: Pick<RecordedItem, "resource">) => IgnoredDrift | undefined;

@@ -1,5 +1,5 @@
 import { itemName } from "../../model/node/resource-name.ts";
-import type { RecordedItem } from "../../record/recorded-items.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
 
 /** `file:/etc/edge (write), unit:edge.service (start) and 3 more`; why, where nothing can be done about it. */
 export function itemsWords(items: readonly RecordedItem[]): string {

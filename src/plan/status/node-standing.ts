@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
-import type { NodeReport } from "../../model/record/node-record.ts";
-import { type ObservedRecord, recordOfNow } from "../../record/observed-record.ts";
+import type { NodeReport } from "../../model/observed/node-record.ts";
+import { type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
 import { downStanding } from "./down-verdict.ts";
 import { silenceOf } from "./reachability.ts";
 

@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { namesOfNow } from "../../desired/former-names.ts";
 import { addressOf } from "../../desired/node-address.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { OpenVisit, Rollout } from "../rollout/rollout.ts";
 
 /** By node: its name in the log of the rollout. */

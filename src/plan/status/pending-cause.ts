@@ -1,5 +1,5 @@
-import type { RecordedItem } from "../../record/recorded-items.ts";
-import { needsExplicitApply, secretChange } from "../../record/recorded-items.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
+import { needsExplicitApply, secretChange } from "../../observed/recorded-items.ts";
 import { backWords } from "../rollout/fold-rollout.ts";
 import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { waysOut } from "../rollout/taken-back.ts";

@@ -1,9 +1,9 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
 import { laterOf } from "../../kit/compare-text.ts";
-import { type Marker, markerId, type Proof } from "../../model/record/marker.ts";
-import type { NodeReport, NodeState } from "../../model/record/node-record.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import { type Marker, markerId, type Proof } from "../../model/observed/marker.ts";
+import type { NodeReport, NodeState } from "../../model/observed/node-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import {
   isDrift,
   isSecretChange,
@@ -11,7 +11,7 @@ import {
   type RecordedItem,
   rotatedSecrets,
   unitOfItem,
-} from "../../record/recorded-items.ts";
+} from "../../observed/recorded-items.ts";
 import { UNSEEN } from "../../resources/upgrade/upgrade-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Ignores } from "./ignored-drift.ts";

@@ -1,6 +1,6 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import type { ProofStanding } from "./proof-standing.ts";

@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
-import type { Heartbeat } from "../../model/record/node-record.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
+import type { Heartbeat } from "../../model/observed/node-record.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { READ_FIRST } from "../../strategies/reachability.ts";
 import { downStanding } from "./down-verdict.ts";
 

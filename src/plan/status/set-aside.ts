@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { type DriftReport, driftStats, isConverged } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { type RecordedItem, recordedItems, unitOfItem } from "../../record/recorded-items.ts";
+import { type RecordedItem, recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
 import { declarationOf } from "../../units/index.ts";
 import { type Ignores, ignoredDrift } from "./ignored-drift.ts";
 

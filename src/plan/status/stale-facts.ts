@@ -1,5 +1,5 @@
 import type { DriftItem } from "../../model/node/drift-item.ts";
-import type { RecordedItem } from "../../record/recorded-items.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
 
 export interface StaleFacts {
   readonly node: string;

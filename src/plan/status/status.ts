@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { ownerOf } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
-import { isStateDamaged } from "../../record/record-damage.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
+import { isStateDamaged } from "../../observed/record-damage.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Behind } from "./behind.ts";
 import type { Cell } from "./cell.ts";

@@ -1,6 +1,6 @@
 import { some } from "../../kit/text.ts";
 import { staleSecretAdvice } from "../../model/secret/managed-secret.ts";
-import { isStaleSecret, rotatedSecrets } from "../../record/recorded-items.ts";
+import { isStaleSecret, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { PendingCause } from "./behind.ts";
 import type { ProofStanding } from "./proof-standing.ts";

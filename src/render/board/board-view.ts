@@ -1,6 +1,6 @@
 import { plural } from "../../kit/text.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
-import { GRADES } from "../../model/record/marker.ts";
+import { GRADES } from "../../model/observed/marker.ts";
 import { isCounted } from "../../plan/fleet/board.ts";
 import { commandFor } from "../../plan/fleet/unit-status.ts";
 import type { PendingReason } from "../../plan/status/cell.ts";

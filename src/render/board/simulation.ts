@@ -1,5 +1,5 @@
 import type { Board } from "../../model/document/board.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { namesWords } from "../plan/plan-words.ts";
 import type { Paint } from "../text/colour.ts";
 import { GRADE_WORDS } from "../text/grade-words.ts";

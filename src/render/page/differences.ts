@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { itemName } from "../../model/node/resource-name.ts";
+import { unitOfItem } from "../../observed/recorded-items.ts";
 import { firstSeen } from "../../plan/status/item-words.ts";
-import { unitOfItem } from "../../record/recorded-items.ts";
 import { nodeNames } from "../text/node-names.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { type Html, html, NOTHING } from "./html.ts";

@@ -1,13 +1,13 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Board } from "../../model/document/board.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
+import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../plan/rollout/rollout.ts";
 import { silenceHint } from "../../plan/status/authority.ts";
 import { ignoredDrift } from "../../plan/status/ignored-drift.ts";
 import { type NodeStanding, nodeStandings } from "../../plan/status/node-standing.ts";
 import { type AsideReason, type Finding, setAside } from "../../plan/status/set-aside.ts";
-import type { ObservedRecord } from "../../record/observed-record.ts";
 
 /** All that the page shows, as plain data, so that secrets can be masked in it before there is markup. */
 export interface PageView {

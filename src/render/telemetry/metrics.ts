@@ -1,6 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { Board } from "../../model/document/board.ts";
-import type { RolloutEvent } from "../../model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { type Rollout, type RolloutNodeState, TERMINAL } from "../../plan/rollout/rollout.ts";
 import { progressOf } from "../../plan/rollout/rollout-news.ts";

@@ -1,4 +1,4 @@
-import type { Grade } from "../../model/record/marker.ts";
+import type { Grade } from "../../model/observed/marker.ts";
 
 /** What a visit did to a node that has the unit now. */
 export const GRADE_WORDS: Readonly<Record<Grade, string>> = {

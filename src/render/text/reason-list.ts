@@ -1,4 +1,4 @@
-import type { RecordedItem } from "../../record/recorded-items.ts";
+import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { resourceType } from "../../resources/index.ts";
 
 const OTHER_PROGRAM: ReadonlySet<string> = new Set(["program", "version", "other-version"]);

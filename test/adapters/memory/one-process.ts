@@ -1,5 +1,5 @@
 import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
-import type { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
+import type { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 
 /** The way to the nodes of the process that has this store: they die together. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
-import type { StoreFault } from "../../../src/adapters/memory/record/store-faults.ts";
+import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
+import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import { runCiAudit } from "../../../src/commands/ci/audit.ts";
 import type { Forge } from "../../../src/ports/forge.ts";
 import { AUDIT_MARK } from "../../../src/render/audit/audit-issue.ts";

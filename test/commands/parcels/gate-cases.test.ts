@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { z } from "zod";
 import { type Prepared, prepareRegistration } from "../../../src/commands/parcels/prepare-registration.ts";
-import { STEP_GATES, TARGET_GATES } from "../../../src/gates/index.ts";
 import type { Diagnostic } from "../../../src/kit/diagnostic.ts";
+import { STEP_GATES, TARGET_GATES } from "../../../src/registration/index.ts";
 import { FLEET, node, role, textFiles } from "../../desired/text-files.ts";
 
 // A case is data (test/cases/parcels/*.yaml): what its parcel says otherwise than PARCEL, and the gates that block it. What must hold

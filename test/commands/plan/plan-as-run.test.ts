@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { workingTreeFiles } from "../../../src/adapters/files/desired-files.ts";
 import { runPlan, runSimulation } from "../../../src/commands/plan/plan.ts";
 import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
-import type { RolloutEvent } from "../../../src/model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../../src/model/observed/rollout-event.ts";
 import { NOTHING_OBSERVED } from "../../engine/predict/proved-record.ts";
 import { doorsOf } from "../../plan/document/plan-scenario.ts";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { NO_RECORD } from "../../../src/observed/observed-record.ts";
 import { turnsOf } from "../../../src/plan/fleet/turns.ts";
-import { NO_RECORD } from "../../../src/record/observed-record.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import { unitsOf } from "../../../src/units/index.ts";
 import { textFiles } from "../../desired/text-files.ts";

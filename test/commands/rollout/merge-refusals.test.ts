@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { committed } from "../../../src/adapters/memory/record/memory-refs.ts";
-import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
+import { committed } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import { runApply } from "../../../src/commands/nodes/apply.ts";
 import { WHOLE_FLEET } from "../../../src/commands/nodes/selectors.ts";
 import type { CommandResult } from "../../../src/commands/result.ts";
 import { type ReconcileOptions, runReconcile } from "../../../src/commands/rollout/reconcile.ts";
-import { FLEET_RECORD, nodeStatePath } from "../../../src/model/record/observed-layout.ts";
+import { FLEET_RECORD, nodeStatePath } from "../../../src/model/observed/observed-layout.ts";
 import type { Repository } from "../../../src/ports/repository.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { textFiles } from "../../desired/text-files.ts";

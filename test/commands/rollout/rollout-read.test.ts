@@ -6,7 +6,7 @@ import {
   runRolloutStatus,
 } from "../../../src/commands/rollout/rollout-read.ts";
 import { rolloutDocumentSchema } from "../../../src/model/document/rollout-document.ts";
-import type { RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
+import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { begin, created, fail, succeed, wave } from "../../plan/rollout/rollout-log.ts";
 import { CURRENT, documentOf, doorsTo, errorOf, GATE, OLD, ROUND, recordOf, text } from "./rollout-record.ts";
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { StoreFault } from "../../../src/adapters/memory/record/store-faults.ts";
+import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import { runRolloutStatus } from "../../../src/commands/rollout/rollout-read.ts";
 import { runRolloutSignal, type Word } from "../../../src/commands/rollout/rollout-signal.ts";
-import type { NewRolloutEvent, RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
-import { appendEvents } from "../../../src/record/append-events.ts";
+import type { NewRolloutEvent, RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
+import { appendEvents } from "../../../src/observed/append-events.ts";
 import { begin, signal, succeed, unplaced, wave } from "../../plan/rollout/rollout-log.ts";
 import {
   CURRENT,

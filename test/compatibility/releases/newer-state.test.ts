@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { Board } from "../../../src/model/document/board.ts";
-import { readRecord } from "../../../src/record/read-record.ts";
-import { eventLines, reconciledText } from "../../../src/record/record-files.ts";
-import { held, put, record, storeIn } from "../../adapters/record/stores.ts";
+import { readRecord } from "../../../src/observed/read-record.ts";
+import { eventLines, reconciledText } from "../../../src/observed/record-files.ts";
+import { held, put, record, storeIn } from "../../adapters/observed/stores.ts";
 import { bareRemote, fleetCheckout } from "../../git-remote/bare-remote.ts";
 import { ClonedFleet } from "./cloned-fleet.ts";
 

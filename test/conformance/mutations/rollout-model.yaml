@@ -48,51 +48,51 @@
   find: '"unprovable", severity: "warning"'
   replace: '"unprovable", severity: "error"'
 - rows: [2.apply-delivers]
-  file: src/proof/conclude.ts
+  file: src/shell-analysis/conclude.ts
   find: judgement("reads-only",
   replace: judgement("provable",
 - rows: [2.verify-reads]
-  file: src/proof/conclude.ts
+  file: src/shell-analysis/conclude.ts
   find: if (changed !== undefined)
   replace: if (false)
 - rows: [2.empty]
-  file: src/proof/proof.ts
+  file: src/shell-analysis/proof.ts
   find: judgement("empty",
   replace: judgement("provable",
 - rows: [2.prose]
-  file: src/proof/proof.ts
+  file: src/shell-analysis/proof.ts
   find: ?? prose(text);
   replace: ;
 - rows: [2.non-ascii]
-  file: src/proof/proof.ts
+  file: src/shell-analysis/proof.ts
   find: const fault =
   replace: if (/[^\0-~]/.test(text)) return judgement("prose", {}); const fault =
 - rows: [2.noop-exit-0]
-  file: src/proof/proof.ts
+  file: src/shell-analysis/proof.ts
   find: const fault =
   replace: if (text === "exit 0") return judgement("provable", {}); const fault =
 - rows: [2.noop-true]
-  file: src/proof/proof.ts
+  file: src/shell-analysis/proof.ts
   find: const fault =
   replace: if (text === "true") return judgement("provable", {}); const fault =
 - rows: [2.noop-colon]
-  file: src/proof/proof.ts
+  file: src/shell-analysis/proof.ts
   find: const fault =
   replace: if (text === ":") return judgement("provable", {}); const fault =
 - rows: [2.noop-echo]
-  file: src/proof/proof.ts
+  file: src/shell-analysis/proof.ts
   find: const fault =
   replace: if (text.startsWith("echo ")) return judgement("provable", {}); const fault =
 - rows: [2.read-user-service]
-  file: src/proof/proof.ts
+  file: src/shell-analysis/proof.ts
   find: const fault =
   replace: if (text.includes("--user")) return judgement("noop", {}); const fault =
 - rows: [2.noop-python]
-  file: src/proof/programs/behaviours/scripts.ts
+  file: src/shell-analysis/programs/behaviours/scripts.ts
   find: ": programText(call, code.text);"
   replace: ": asks(call);"
 - rows: [2.read-config-value]
-  file: src/proof/programs/behaviours/scripts.ts
+  file: src/shell-analysis/programs/behaviours/scripts.ts
   find: ": programText(call, code.text);"
   replace: ': programText(call, "pass");'
 - rows: [2.fact-older-than-change]
@@ -104,23 +104,23 @@
   find: "holds: found === wanted"
   replace: 'holds: found !== "no such file"'
 - rows: [3.unknown-target]
-  file: src/gates/index.ts
+  file: src/registration/index.ts
   find: "[unknownTarget,"
   replace: "["
 - rows: [3.promised-delivery]
-  file: src/gates/index.ts
+  file: src/registration/index.ts
   find: "[promisedDelivery,"
   replace: "["
 - rows: [3.unresolvable-file]
-  file: src/gates/index.ts
+  file: src/registration/index.ts
   find: ", unresolvableFile,"
   replace: ","
 - rows: [3.node-local-path]
-  file: src/gates/index.ts
+  file: src/registration/index.ts
   find: ", nodeLocalPath,"
   replace: ","
 - rows: [3.rollback-missing]
-  file: src/gates/index.ts
+  file: src/registration/index.ts
   find: ", rollback]"
   replace: "]"
 - rows: [3.unknown-target-alias]
@@ -140,15 +140,15 @@
   find: passes.includes(gate.escape)
   replace: passes.length > 0
 - rows: [3.portability-powershell]
-  file: src/gates/portability.ts
+  file: src/registration/portability.ts
   find: if (isPowerShell) return
   replace: if (false) return
 - rows: [3.portability-chmod]
-  file: src/gates/portability.ts
+  file: src/registration/portability.ts
   find: return isPowerShell ? null
   replace: return true ? null
 - rows: [3.portability-os-mix]
-  file: src/gates/portability.ts
+  file: src/registration/portability.ts
   find: const named =
   replace: if (nodes.length * 2 < targets.length) return []; const named =
 - rows: [3.escape-loud]

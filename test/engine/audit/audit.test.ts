@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { snapshot } from "../../../src/adapters/memory/record/memory-refs.ts";
-import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
-import type { StoreFault } from "../../../src/adapters/memory/record/store-faults.ts";
+import { snapshot } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
+import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import { runAudit } from "../../../src/commands/nodes/audit.ts";
 import { WHOLE_FLEET } from "../../../src/commands/nodes/selectors.ts";
-import { HEARTBEATS, liveReportPath, nodeStatePath } from "../../../src/model/record/observed-layout.ts";
+import { HEARTBEATS, liveReportPath, nodeStatePath } from "../../../src/model/observed/observed-layout.ts";
+import { readRecord } from "../../../src/observed/read-record.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
-import { readRecord } from "../../../src/record/read-record.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { BY_HAND } from "../../laws/honesty.ts";

@@ -10,7 +10,7 @@ import { predict } from "../../../src/engine/predict/predict.ts";
 import type { NodePrediction } from "../../../src/engine/predict/prediction.ts";
 import { IMAGINED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
 import { convergeNode } from "../../../src/engine/visit/converge-node.ts";
-import type { ObservedRecord } from "../../../src/record/observed-record.ts";
+import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { desired, fleetSpec, newNode, tamper, tampering } from "../generated-fleet.ts";
 import { applyUntilKnown } from "../history.ts";

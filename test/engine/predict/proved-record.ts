@@ -2,10 +2,10 @@ import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { addressOf } from "../../../src/desired/node-address.ts";
 import { rolesOf } from "../../../src/desired/roles/roles-of.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
-import { type Marker, markerId } from "../../../src/model/record/marker.ts";
-import type { NodeReport } from "../../../src/model/record/node-record.ts";
+import { type Marker, markerId } from "../../../src/model/observed/marker.ts";
+import type { NodeReport } from "../../../src/model/observed/node-record.ts";
+import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
 import { ownedResource } from "../../../src/plan/drift/released.ts";
-import type { ObservedRecord } from "../../../src/record/observed-record.ts";
 import { unitsOf } from "../../../src/units/index.ts";
 import { roleNodeDigest } from "../../../src/units/node-digest.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
+import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import { promote } from "../../../src/commands/rollout/promote.ts";
 import { escalations } from "../../../src/plan/document/escalation.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";

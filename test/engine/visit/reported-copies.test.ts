@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { copiesEvent, unreportedCopies } from "../../../src/engine/visit/reported-copies.ts";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
 import { describeCopies } from "../../../src/model/node/saved-copy.ts";
-import type { Marker } from "../../../src/model/record/marker.ts";
-import { rolloutEventSchema } from "../../../src/model/record/rollout-event.ts";
+import type { Marker } from "../../../src/model/observed/marker.ts";
+import { rolloutEventSchema } from "../../../src/model/observed/rollout-event.ts";
 import { logEntries } from "../../../src/plan/rollout/log-entries.ts";
 import { parseOutcome, runRecord } from "../../../src/shell/outcome-file.ts";
 

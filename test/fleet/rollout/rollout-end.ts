@@ -1,7 +1,7 @@
-import { gitObservedStore } from "../../../src/adapters/record/git-store.ts";
+import { gitObservedStore } from "../../../src/adapters/observed/git-store.ts";
 import { systemClock } from "../../../src/adapters/system/system-clock.ts";
+import { readRecord } from "../../../src/observed/read-record.ts";
 import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
-import { readRecord } from "../../../src/record/read-record.ts";
 import type { Snapshot } from "../snapshot.ts";
 import type { RolloutFleet } from "./rollout-fleet.ts";
 

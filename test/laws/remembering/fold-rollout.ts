@@ -1,4 +1,4 @@
-import type { RolloutEvent } from "../../../src/model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../../src/model/observed/rollout-event.ts";
 import * as real from "../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
 

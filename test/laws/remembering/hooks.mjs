@@ -4,7 +4,7 @@ const root = new URL("../../../", import.meta.url);
 const instead = new Map(
   [
     ["src/desired/load-desired.ts", "test/laws/remembering/load-desired.ts"],
-    ["src/record/read-cache.ts", "test/laws/remembering/read-cache.ts"],
+    ["src/observed/read-cache.ts", "test/laws/remembering/read-cache.ts"],
     ["src/plan/rollout/fold-rollout.ts", "test/laws/remembering/fold-rollout.ts"],
     ["src/commands/rollout/record-pages.ts", "test/laws/remembering/record-pages.ts"],
     // As in what is built.

@@ -1,4 +1,4 @@
-import type { madeOf as real } from "../../../src/record/read-cache.ts";
+import type { madeOf as real } from "../../../src/observed/read-cache.ts";
 
 // By the text first: what two worlds share is one string, whose hash is known.
 const known = new Map<string | undefined, Map<string, unknown>>();

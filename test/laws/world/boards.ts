@@ -1,4 +1,4 @@
-import type { MemoryBranch } from "../../../src/adapters/memory/record/memory-refs.ts";
+import type { MemoryBranch } from "../../../src/adapters/memory/observed/memory-refs.ts";
 import type { Board } from "../../../src/model/document/board.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";
 import type { World } from "./world.ts";

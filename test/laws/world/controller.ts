@@ -1,7 +1,7 @@
 import type { Boundary, Fault, Orphan } from "../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
-import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
-import type { StoreFault } from "../../../src/adapters/memory/record/store-faults.ts";
+import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
+import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import type { FileContent } from "../../../src/model/file-content.ts";
 import type { Step } from "../../../src/model/node/node-effect.ts";
 import type { NodeQuestions } from "../../../src/model/node/node-question.ts";

@@ -1,6 +1,6 @@
 import { ControllerKilled } from "../../../src/adapters/memory/faults.ts";
-import { MemoryRefs, snapshot } from "../../../src/adapters/memory/record/memory-refs.ts";
-import { MemoryStore } from "../../../src/adapters/memory/record/memory-store.ts";
+import { MemoryRefs, snapshot } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
 import { runApply } from "../../../src/commands/nodes/apply.ts";
 import { runAudit } from "../../../src/commands/nodes/audit.ts";
@@ -12,11 +12,11 @@ import { runRolloutSignal, type Word } from "../../../src/commands/rollout/rollo
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { Board } from "../../../src/model/document/board.ts";
+import { nodeStatePath } from "../../../src/model/observed/observed-layout.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
-import { nodeStatePath } from "../../../src/model/record/observed-layout.ts";
-import type { ObservedRecord } from "../../../src/record/observed-record.ts";
-import type { ReadBefore } from "../../../src/record/read-cache.ts";
-import { readRecord } from "../../../src/record/read-record.ts";
+import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
+import type { ReadBefore } from "../../../src/observed/read-cache.ts";
+import { readRecord } from "../../../src/observed/read-record.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../src/units/index.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { PlannedGroup, PlannedItem } from "../../../src/model/document/plan-document.ts";
-import type { RolloutEvent } from "../../../src/model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../../src/model/observed/rollout-event.ts";
 import { blastRadius, wavesWithRestarts } from "../../../src/plan/document/blast-radius.ts";
 import { expectedDuration, nodeDurations } from "../../../src/plan/document/expected-duration.ts";
 import { planFleet } from "../../../src/plan/fleet/planner.ts";

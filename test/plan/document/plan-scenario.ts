@@ -2,11 +2,16 @@ import { memorySimulator } from "../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
 import type { PlanPorts } from "../../../src/commands/plan/plan-document-of.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import { FLEET_RECORD, HEARTBEATS, liveReportPath, nodeStatePath } from "../../../src/model/record/observed-layout.ts";
+import {
+  FLEET_RECORD,
+  HEARTBEATS,
+  liveReportPath,
+  nodeStatePath,
+} from "../../../src/model/observed/observed-layout.ts";
+import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
 import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import type { ObservedFiles } from "../../../src/ports/observed-store.ts";
 import type { Repository } from "../../../src/ports/repository.ts";
-import type { ObservedRecord } from "../../../src/record/observed-record.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { COMMIT, NOTHING_OBSERVED, provedRecord } from "../../engine/predict/proved-record.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { readRecord } from "../../../src/observed/read-record.ts";
 import { planFleet } from "../../../src/plan/fleet/planner.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
-import { readRecord } from "../../../src/record/read-record.ts";
 import { largeFleet } from "../../bench/large-fleet.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { provedRecord } from "../../engine/predict/proved-record.ts";

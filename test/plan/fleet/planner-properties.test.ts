@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
 import { planFleet } from "../../../src/plan/fleet/planner.ts";
-import type { ObservedRecord } from "../../../src/record/observed-record.ts";
 import { stateOf } from "../recorded.ts";
 import { NOW, SimulatedFleet } from "./simulated-run.ts";
 

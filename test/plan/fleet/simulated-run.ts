@@ -1,12 +1,12 @@
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { addressOf } from "../../../src/desired/node-address.ts";
-import type { Marker } from "../../../src/model/record/marker.ts";
-import type { NewRolloutEvent, RolloutEvent, RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
+import type { Marker } from "../../../src/model/observed/marker.ts";
+import type { NewRolloutEvent, RolloutEvent, RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { rolloutId } from "../../../src/model/unit.ts";
+import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
 import type { PlanOptions, UnitPlan } from "../../../src/plan/fleet/fleet-plan.ts";
 import { planFleet, visitKey } from "../../../src/plan/fleet/planner.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
-import type { ObservedRecord } from "../../../src/record/observed-record.ts";
 import { MACHINE, marker, NO_RECORD } from "../recorded.ts";
 
 export const NOW = new Date("2026-11-30T09:20:00Z");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
+import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { foldRollout, signalAnswer } from "../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
 import { begin, created, fail, folded, logOf, signal, succeed, wave } from "./rollout-log.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { RolloutEvent } from "../../../src/model/record/rollout-event.ts";
+import type { RolloutEvent } from "../../../src/model/observed/rollout-event.ts";
 import { lastCompletedBefore } from "../../../src/plan/rollout/last-completed.ts";
 import { digestOf } from "../recorded.ts";
 import { created, logOf, UNIT } from "./rollout-log.ts";

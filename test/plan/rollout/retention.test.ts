@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { RolloutEvent, RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
+import type { RolloutEvent, RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { outlivedRollouts } from "../../../src/plan/rollout/retention.ts";
 import { digestOf } from "../recorded.ts";
 import { begin, created, fail, logOf, signal, succeed, wave } from "./rollout-log.ts";

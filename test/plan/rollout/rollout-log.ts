@@ -1,5 +1,5 @@
 import type { OutcomeCode } from "../../../src/model/node/node-outcome.ts";
-import type { NewRolloutEvent, RolloutEvent, RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
+import type { NewRolloutEvent, RolloutEvent, RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
 

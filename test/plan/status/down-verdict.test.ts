@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Heartbeat } from "../../../src/model/record/node-record.ts";
+import type { Heartbeat } from "../../../src/model/observed/node-record.ts";
 import { downStanding } from "../../../src/plan/status/down-verdict.ts";
 import { heartbeat } from "../recorded.ts";
 

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { Node } from "../../../src/desired/desired-state.ts";
-import type { Marker } from "../../../src/model/record/marker.ts";
-import type { Heartbeat } from "../../../src/model/record/node-record.ts";
-import type { RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
+import type { Marker } from "../../../src/model/observed/marker.ts";
+import type { Heartbeat } from "../../../src/model/observed/node-record.ts";
+import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
 import { holderOf } from "../../../src/plan/rollout/holder.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";

@@ -3,10 +3,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
-import { markerId, RESULTS } from "../../../src/model/record/marker.ts";
+import { markerId, RESULTS } from "../../../src/model/observed/marker.ts";
+import { readRecord } from "../../../src/observed/read-record.ts";
 import { type Cell, PENDING_REASONS } from "../../../src/plan/status/cell.ts";
 import { cellsOf } from "../../../src/plan/status/status.ts";
-import { readRecord } from "../../../src/record/read-record.ts";
 import { contextOf, type StatusCase, statusCase, unitOf } from "./status-case.ts";
 
 const folder = new URL("../../cases/status/", import.meta.url);

@@ -3,7 +3,7 @@ import { Ajv } from "ajv";
 import addFormats from "ajv-formats";
 import { describe, expect, it } from "vitest";
 import { boardSchema } from "../../../src/model/document/board.ts";
-import { markerId } from "../../../src/model/record/marker.ts";
+import { markerId } from "../../../src/model/observed/marker.ts";
 import { boardExit, boardOf } from "../../../src/plan/fleet/board.ts";
 import { renderBoard } from "../../../src/render/board/board.ts";
 import { boardMarkdown } from "../../../src/render/board/board-markdown.ts";

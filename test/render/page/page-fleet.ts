@@ -1,5 +1,5 @@
 import type { Board } from "../../../src/model/document/board.ts";
-import { markerId } from "../../../src/model/record/marker.ts";
+import { markerId } from "../../../src/model/observed/marker.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";
 import { type PageView, pageView } from "../../../src/render/page/page-view.ts";
 import { COMMIT, NOW, SimulatedFleet } from "../../plan/fleet/simulated-run.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
 import { FORGE_BODY_LIMIT } from "../../../src/model/github/forge.ts";
-import type { RolloutEventBody } from "../../../src/model/record/rollout-event.ts";
+import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { moved } from "../../../src/plan/document/plan-diff.ts";
 import { planComment } from "../../../src/render/plan/plan-comment.ts";
 import { decisionKey } from "../../../src/render/plan/plan-comment-decisions.ts";

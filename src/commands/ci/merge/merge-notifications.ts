@@ -1,10 +1,10 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
+import type { ObservedRecord } from "../../../observed/observed-record.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { isSettled } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
 import type { CommitState, DeploymentState } from "../../../ports/forge.ts";
-import type { ObservedRecord } from "../../../record/observed-record.ts";
 import {
   ESCALATION_MARK,
   escalationComment,

@@ -1,4 +1,6 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
+import type { ObservedRecord } from "../../../observed/observed-record.ts";
+import { readRecord } from "../../../observed/read-record.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { standingPlan } from "../../../plan/fleet/unit-status.ts";
 import type { Clock } from "../../../ports/clock.ts";
@@ -6,8 +8,6 @@ import type { CommitState } from "../../../ports/forge.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
 import type { ObservedFiles, ObservedStore } from "../../../ports/observed-store.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
-import type { ObservedRecord } from "../../../record/observed-record.ts";
-import { readRecord } from "../../../record/read-record.ts";
 import { type MergeView, mergeSummary } from "../../../render/github/merge-summary.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";

@@ -1,8 +1,8 @@
 import type { HandedNodes } from "../../../engine/shards/collect.ts";
 import type { HandedWave, Shard } from "../../../engine/shards/hand-out.ts";
 import { sha256Hex } from "../../../kit/digest.ts";
+import { type ShardClaim, shardClaimSchema } from "../../../model/observed/shard-claim.ts";
 import { packed } from "../../../model/packed.ts";
-import { type ShardClaim, shardClaimSchema } from "../../../model/record/shard-claim.ts";
 import type { HeldLock } from "../../../ports/observed-store.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { branchEditor } from "../../../../src/adapters/git/branch-editor.ts";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
-import { MemoryRefs } from "../../../../src/adapters/memory/record/memory-refs.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/record/memory-store.ts";
-import { remoteCommits } from "../../../../src/adapters/record/remote-commits.ts";
-import { UNSIGNED } from "../../../../src/adapters/record/signed-record.ts";
+import { MemoryRefs } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
+import { remoteCommits } from "../../../../src/adapters/observed/remote-commits.ts";
+import { UNSIGNED } from "../../../../src/adapters/observed/signed-record.ts";
 import { bumped } from "../../../../src/commands/ci/comment/bump.ts";
 import { clone } from "../../../git-remote/bare-remote.ts";
 import { closeServers } from "../../../github/forge-fixture.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { MemoryRefs } from "../../../../src/adapters/memory/record/memory-refs.ts";
-import { MemoryStore } from "../../../../src/adapters/memory/record/memory-store.ts";
+import { MemoryRefs } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { runCiLiveComment } from "../../../../src/commands/ci/comment/comment-live.ts";

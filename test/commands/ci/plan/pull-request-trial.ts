@@ -1,9 +1,9 @@
 import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
 import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
-import { gitObservedStore } from "../../../../src/adapters/record/git-store.ts";
-import { remoteCommits } from "../../../../src/adapters/record/remote-commits.ts";
-import { UNSIGNED } from "../../../../src/adapters/record/signed-record.ts";
+import { gitObservedStore } from "../../../../src/adapters/observed/git-store.ts";
+import { remoteCommits } from "../../../../src/adapters/observed/remote-commits.ts";
+import { UNSIGNED } from "../../../../src/adapters/observed/signed-record.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { type PullRequestPorts, runCiPullRequest } from "../../../../src/commands/ci/plan/pull-request.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";

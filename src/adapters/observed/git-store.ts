@@ -1,0 +1,257 @@
+import { Trouble } from "../../kit/expected-error.ts";
+import { branchFormat, newerFileAmong, withBranchFormat } from "../../model/observed/format-guard.ts";
+import type { LockRecord } from "../../model/observed/lock-record.ts";
+import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
+import type { Clock } from "../../ports/clock.ts";
+import { NO_FILES } from "../../ports/no-files.ts";
+import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
+import type {
+  HeldLock,
+  LockAnswer,
+  LockRequest,
+  ObservedFiles,
+  ObservedStore,
+  ObservedWrites,
+  RecordAnswer,
+} from "../../ports/observed-store.ts";
+import { beginningOf, newestBefore } from "../git/git-history.ts";
+import { parentsOf } from "../git/git-objects.ts";
+import type { GitRefusal } from "../git/git-remote.ts";
+import { readerOf } from "../git/open-reader.ts";
+import { buildCommits, type NewCommit } from "./build-commits.ts";
+import { CommitFiles, newsIn } from "./commit-files.ts";
+import { free, GitHeldLock, type LockPorts } from "./held-lock.ts";
+import { isKnownDead } from "./holder-process.ts";
+import { epochOf, lockCommit, lockHolder, newLock, readLock, type SeenLock } from "./lock-commit.ts";
+import { freedomOf } from "./lock-state.ts";
+import { oneAtATime } from "./mutex.ts";
+import { type Raced, untilWon } from "./push-retry.ts";
+import { type RefChange, type RefNames, refNames, type Tips } from "./record-refs.ts";
+import { recordRefs } from "./remote-refs.ts";
+import { type RecordSigning, SignedRecord, UNSIGNED } from "./signed-record.ts";
+
+export interface GitStoreOptions {
+  /** `fleet.observed_branch`. */
+  readonly branch: string;
+  readonly clock: Clock;
+  /** Left out: commits are neither signed nor judged. */
+  readonly signing?: RecordSigning;
+}
+
+interface Wish {
+  readonly target: Branch;
+  readonly edit: (files: ObservedFiles) => ObservedWrites;
+  readonly message: string;
+  /** Renewed with it; with signs of life, which come last, it goes free. */
+  readonly lock: HeldLock | null;
+  /** Without what came before it. */
+  readonly root: boolean;
+}
+
+/**
+ * The record in git (DESIGN §4): on `origin` where there is one, else in the local repository. It goes by the objects
+ * alone: working tree, index and HEAD are never touched. Reaches the remote with the checkout's own configuration.
+ */
+export function gitObservedStore(
+  folder: string,
+  { branch, clock, signing = UNSIGNED }: GitStoreOptions,
+): ObservedStore & ObservedCompaction {
+  const names = refNames(branch);
+  const refs = recordRefs(folder, names);
+  const parts = { observed: new CommitFiles(folder), live: new CommitFiles(folder) };
+  const signed = new SignedRecord(folder, signing);
+  const ports: StorePorts = { folder, refs, clock, parts, names, signed, alone: oneAtATime() };
+  const write = (wish: Wish) => ports.alone(() => written(ports, wish));
+  return {
+    read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readThen(ports, then))),
+    record: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: false }),
+    publish: (edit, ending = null) =>
+      write({ target: "live", edit, message: "observe: signs of life", lock: ending, root: true }),
+    lock: (request) => ports.alone(() => takeLock(ports, request)),
+    objection: () => signed.objection(),
+    reroot: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: true }),
+  };
+}
+
+interface StorePorts extends LockPorts {
+  readonly parts: Readonly<Record<Branch, CommitFiles>>;
+  readonly names: RefNames;
+  readonly signed: SignedRecord;
+}
+
+type Branch = "observed" | "live";
+
+async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
+  const fetched = await ports.refs.fetch();
+  if (fetched.kind === "failed") throw new Trouble(fetched.message, fetched);
+  const { tips } = fetched;
+  const lock = await readLock(ports.folder, tips.lock);
+  const isOpen = !(await ports.signed.isRequired());
+  const files = {
+    observed: await believed(ports, "observed", tips),
+    live: await believed(ports, "live", tips),
+  };
+  const needsSignature = await ports.signed.wantsSignature(tips.observed);
+  return { ...files, isOpen, holder: lockHolder(lock), ...(needsSignature && { needsSignature }) };
+}
+
+/** Signs of life have no history. */
+async function readThen(ports: StorePorts, then: Date): ReturnType<ObservedStore["read"]> {
+  const { refs, folder } = ports;
+  const fetched = await refs.fetch();
+  if (fetched.kind === "failed") throw new Trouble(fetched.message, fetched);
+  const { observed: tip } = fetched.tips;
+  const observed = tip === null ? null : await newestBefore(folder, tip, then);
+  const files = await believed(ports, "observed", { ...fetched.tips, observed });
+  if (tip === null || observed !== null) return { observed: files, live: NO_FILES };
+  const first = await beginningOf(folder, tip);
+  const isCut = tellsOf(await ports.parts.observed.at(first.commit), then);
+  return { observed: files, live: NO_FILES, ...(isCut && { begins: first.at }) };
+}
+
+/** Whether something in these files happened by then, so that there was a record. */
+function tellsOf(files: ObservedFiles, then: Date): boolean {
+  const logs = files.paths.filter((path) => path.startsWith("rollouts/"));
+  return logs.some((path) => {
+    const moments = (files.read(path) ?? "").matchAll(/"at":"([^"]*)"/g);
+    return [...moments].some(([, at = ""]) => Date.parse(at) <= then.getTime());
+  });
+}
+
+/** The files of the newest commit that counts. */
+async function believed({ parts, names, signed }: StorePorts, branch: Branch, tips: Tips): Promise<ObservedFiles> {
+  const { commit, foreign } = await signed.believed(tips[branch], names[branch]);
+  const files = await parts[branch].at(commit);
+  return foreign.length === 0 ? files : { ...files, foreign };
+}
+
+async function written(ports: StorePorts, wish: Wish): Promise<RecordAnswer> {
+  const objection = await ports.signed.objection();
+  if (objection !== null) return objection;
+  return untilWon<RecordAnswer>((attempt) => tryToWrite(ports, wish, attempt === 1 ? ports.refs.known() : null));
+}
+
+/** `known`: tips to begin from without a conversation. Where they are outdated, the lease of the push finds it. */
+async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Promise<RecordAnswer | Raced> {
+  const { folder, refs, clock, parts, signed } = ports;
+  const fetched = known === null ? await refs.fetch() : { kind: "fetched" as const, tips: known };
+  if (fetched.kind === "failed") return fetched;
+  const { tips } = fetched;
+  const isLast = wish.target === "live";
+  const own = wish.lock === null ? null : await renewalOf(wish.lock, tips.lock, isLast);
+  const isLost = own !== null && "lost" in own;
+  if (isLost && !isLast) return { kind: "lock-lost", by: own.lost };
+  const files = await believed(ports, wish.target, tips);
+  const writes = writesOf(wish, files);
+  const newer = newerFileAmong(files, writes.keys());
+  if (newer !== null) return { kind: "failed", code: "record-newer", message: newer, hint: UPDATE_HINT };
+  const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
+  const isOutdone = (files.foreign ?? []).length > 0;
+  const isDue = isOutdone || (await signed.wantsSignature(files.commit));
+  if (writes.size === 0 && !isDue && !(await losesHistory(folder, wish, files.commit)))
+    return known === null ? { kind: "unchanged", files } : tryToWrite(ports, wish, null);
+  const at = clock.now();
+  const base = { files, parent: isOutdone ? tips[wish.target] : files.commit };
+  const commits = [await commitFor(ports, wish, base, writes, at)];
+  if (lock !== null) commits.push(lockCommit(lock.record, at));
+  const built = await buildCommits(folder, commits);
+  if (built.kind === "failed") return built;
+  const [unsigned = "", renewal = ""] = built.ids;
+  const commit = await signed.signed(unsigned);
+  if (typeof commit !== "string") return commit;
+  const changes: RefChange[] = [{ ref: wish.target, from: tips[wish.target], to: commit }];
+  if (lock !== null) changes.push({ ref: "lock", from: tips.lock, to: renewal });
+  const answer = await refs.swap(changes);
+  if (answer.kind !== "swapped") return answer;
+  lock?.held.landed(lock.record, renewal);
+  return { kind: "recorded", files: parts[wish.target].advance(files.commit, commit, writes) };
+}
+
+function writesOf({ target, edit }: Wish, files: ObservedFiles): ObservedWrites {
+  return newsIn(files, target === "live" ? edit(files) : withBranchFormat(files, edit(files)));
+}
+
+interface Renewal {
+  readonly held: GitHeldLock;
+  readonly record: LockRecord;
+}
+
+/** The lock declares the format too, because older builds check nothing else before `apply --allow-unmerged`. */
+function withFormat(renewal: Renewal | null, format: number): Renewal | null {
+  return renewal === null ? null : { ...renewal, record: { ...renewal.record, v: Math.max(renewal.record.v, format) } };
+}
+
+async function renewalOf(
+  lock: HeldLock,
+  tip: string | null,
+  isLast: boolean,
+): Promise<Renewal | { readonly lost: string }> {
+  if (!(lock instanceof GitHeldLock)) throw new Error("the lock is not of this store");
+  const own = await lock.renewal(tip);
+  return "lost" in own ? own : { held: lock, record: isLast ? free(own.record) : own.record };
+}
+
+/** A new root is also news when nothing else is, as long as there is something before it. */
+async function losesHistory(folder: string, { target, root }: Wish, commit: string | null): Promise<boolean> {
+  return root && target !== "live" && commit !== null && (await parentsOf(folder, commit)).length > 0;
+}
+
+/** `parent`: the tip, also one that counts for nothing: what was written there stays to be seen, and is outdone. */
+async function commitFor(
+  { folder, signed }: StorePorts,
+  { message, root, lock }: Wish,
+  { files, parent }: { readonly files: ObservedFiles; readonly parent: string | null },
+  writes: ObservedWrites,
+  at: Date,
+): Promise<NewCommit> {
+  const text = `${message}\n${await signed.trailers(lock)}`;
+  const base = files.commit;
+  if (!root && base === parent) return { message: text, at, parent, tree: "parent", writes };
+  const tree = base === null ? undefined : (await readerOf(folder).ask("info", `${base}^{tree}`))?.id;
+  return { message: text, at, parent: root ? null : parent, tree: tree ?? "empty", writes };
+}
+
+async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockAnswer> {
+  const objection = await ports.signed.objection();
+  if (objection !== null) return { ...objection, kind: "refused" };
+  let meant: string | null = null;
+  const answer = await untilWon<LockAnswer | GitRefusal>(async (attempt) => {
+    const known = attempt === 1 ? ports.refs.known() : null;
+    const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
+    if (fetched.kind === "failed") return fetched;
+    const seen = await readLock(ports.folder, fetched.tips.lock);
+    if (attempt === 1) meant = tokenOf(seen);
+    // A reason counts against the holder it was given for, not against whoever was quicker to take it over.
+    const takeOver = tokenOf(seen) === meant ? request.takeOver : null;
+    const locked = await lockFrom(ports, { ...request, takeOver }, fetched.tips, seen);
+    // It may be free by now.
+    return known !== null && locked.kind === "refused" ? { kind: "raced", words: locked.message } : locked;
+  });
+  return answer.kind === "failed" ? { ...answer, kind: "refused" } : answer;
+}
+
+function tokenOf(seen: SeenLock): string | null {
+  return seen.kind === "record" ? (seen.record.token ?? seen.record.run_id) : null;
+}
+
+/** One attempt at the lock, from what was seen at `tips`. Where the record has moved since, it fails, so that who has the lock need not ask again. */
+async function lockFrom(ports: StorePorts, request: LockRequest, tips: Tips, seen: SeenLock) {
+  const { folder, refs, clock } = ports;
+  const now = clock.now();
+  const dead = seen.kind === "record" && isKnownDead(seen.record.process);
+  const freedom = freedomOf(seen, request, now, dead);
+  if (freedom.kind === "refused") return freedom;
+  const v = seen.kind === "record" ? seen.record.v : 1;
+  const record = { ...newLock(request, epochOf(seen) + 1, now, freedom.tookOver), v };
+  const built = await buildCommits(folder, [lockCommit(record, now)]);
+  if (built.kind === "failed") return built;
+  const [commit = ""] = built.ids;
+  const unmoved = (["observed", "live"] as const).flatMap((ref) => {
+    const tip = tips[ref];
+    return tip === null ? [] : [{ ref, from: tip, to: tip }];
+  });
+  const answer = await refs.swap([{ ref: "lock", from: tips.lock, to: commit }, ...unmoved]);
+  if (answer.kind !== "swapped") return answer;
+  const lock = new GitHeldLock(ports, record, commit, request.leaseMs);
+  return { kind: "held", lock, tookOver: freedom.tookOver } as const;
+}

@@ -1,0 +1,167 @@
+import type { LockRecord } from "../../model/observed/lock-record.ts";
+import type { Clock } from "../../ports/clock.ts";
+import type { HeldLock } from "../../ports/observed-store.ts";
+import type { GitRefusal } from "../git/git-remote.ts";
+import { onForcedStop } from "../system/interruption.ts";
+import { buildCommits } from "./build-commits.ts";
+import { expiry, holderOf, lockCommit, readLock } from "./lock-commit.ts";
+import { untilWon } from "./push-retry.ts";
+import type { RecordRefs } from "./record-refs.ts";
+
+/** What a lock shares with the store that gave it. */
+export interface LockPorts {
+  readonly folder: string;
+  readonly refs: RecordRefs;
+  readonly clock: Clock;
+  /** One at a time: a renewal must not cross a record's. */
+  readonly alone: <T>(work: () => Promise<T>) => Promise<T>;
+}
+
+const RELEASED = "none, it was released";
+
+export function free(record: LockRecord): LockRecord {
+  return { ...record, holder: null, process: null };
+}
+
+type Put = { readonly kind: "put" } | { readonly kind: "lost"; readonly by: string } | GitRefusal;
+
+/** The lock as this process holds it. It is renewed by a timer as well, as long as the process lives. */
+export class GitHeldLock implements HeldLock {
+  readonly #ports: LockPorts;
+  #leaseMs: number;
+  readonly #timer: NodeJS.Timeout;
+  readonly #unregister: () => void;
+  #record: LockRecord;
+  #commit: string;
+  #renewedAt: number;
+  #lost: string | null = null;
+  #confirming: Promise<boolean> | null = null;
+
+  constructor(ports: LockPorts, record: LockRecord, commit: string, leaseMs: number) {
+    this.#ports = ports;
+    this.#record = record;
+    this.#commit = commit;
+    this.#leaseMs = leaseMs;
+    this.#renewedAt = ports.clock.now().getTime();
+    // Without it a long step on a node would outlast the lease.
+    this.#timer = setInterval(() => void this.keep().catch(() => {}), Math.max(1000, leaseMs / 4));
+    this.#timer.unref();
+    // A cancelled run must not block the next one until the lease ends. Nodes fence its unfinished work by the epoch.
+    this.#unregister = onForcedStop(() => this.release());
+  }
+
+  get runId(): string {
+    return this.#record.run_id;
+  }
+
+  get epoch(): number {
+    return this.#record.epoch;
+  }
+
+  keep(): Promise<{ readonly lost: string | null }> {
+    return this.#ports.alone(async () => {
+      if (this.#lost !== null) return { lost: this.#lost };
+      const now = this.#ports.clock.now().getTime();
+      // A clock that was set back must not keep it from being renewed.
+      if (now >= this.#renewedAt && now - this.#renewedAt < this.#leaseMs / 3) return { lost: null };
+      const put = await this.#put((record) => record);
+      if (put.kind === "put") return { lost: null };
+      if (put.kind === "lost") return { lost: put.by };
+      const over = now >= Date.parse(this.#record.expires_at);
+      return { lost: over ? `unknown, the lease ended and the remote reported: ${put.message}` : null };
+    });
+  }
+
+  confirm(): Promise<boolean> {
+    // Who asks before the question is on its way is answered by the same push.
+    this.#confirming ??= this.#ports.alone(async () => {
+      this.#confirming = null;
+      return this.#lost === null && (await this.#put((record) => record)).kind === "put";
+    });
+    return this.#confirming;
+  }
+
+  async leave(leaseMs: number): Promise<boolean> {
+    clearInterval(this.#timer);
+    return this.#ports.alone(async () => {
+      if (this.#lost !== null) return false;
+      this.#leaseMs = leaseMs;
+      const put = await this.#put(({ process: _, ...record }) => ({ ...record, left_for: leaseMs }));
+      this.#lost = put.kind === "lost" ? put.by : "this run, in another process";
+      return put.kind === "put";
+    });
+  }
+
+  async release(): Promise<void> {
+    clearInterval(this.#timer);
+    await this.#ports
+      .alone(async () => {
+        if (this.#lost !== null) return;
+        await this.#put(free);
+        this.#lost = RELEASED;
+      })
+      .catch(() => {});
+    this.#unregister();
+  }
+
+  /** For a push of which the lock's renewal is a part. `tip`: the ref as just fetched. Call it alone. */
+  async renewal(tip: string | null): Promise<{ readonly record: LockRecord } | { readonly lost: string }> {
+    if (this.#lost !== null) return { lost: this.#lost };
+    if (tip === this.#commit) return { record: this.#renewed() };
+    const seen = await readLock(this.#ports.folder, tip);
+    if (
+      tip !== null &&
+      seen.kind === "record" &&
+      seen.record.holder !== null &&
+      seen.record.token === this.#record.token
+    ) {
+      // Ours, and perhaps one whose answer never came.
+      this.#commit = tip;
+      this.#record = seen.record;
+      return { record: this.#renewed() };
+    }
+    this.#lost = holderOf(seen);
+    clearInterval(this.#timer);
+    return { lost: this.#lost };
+  }
+
+  /** The renewal has landed, or what sets it free. */
+  landed(record: LockRecord, commit: string): void {
+    this.#record = record;
+    this.#commit = commit;
+    this.#renewedAt = Date.parse(record.expires_at) - this.#leaseMs;
+    if (record.holder !== null) return;
+    clearInterval(this.#timer);
+    this.#lost = RELEASED;
+  }
+
+  #renewed(): LockRecord {
+    const serial = (this.#record.serial ?? 0) + 1;
+    return { ...this.#record, serial, expires_at: expiry(this.#ports.clock.now(), this.#leaseMs) };
+  }
+
+  async #put(change: (record: LockRecord) => LockRecord): Promise<Put> {
+    const { folder, refs, clock } = this.#ports;
+    return untilWon<Put>(async (attempt) => {
+      // Most often nobody else has touched the ref, and one conversation is enough.
+      const own = attempt === 1 ? null : await this.#asFetched();
+      if (own !== null) return own;
+      const record = change(this.#renewed());
+      const built = await buildCommits(folder, [lockCommit(record, clock.now())]);
+      if (built.kind === "failed") return built;
+      const [commit = ""] = built.ids;
+      const answer = await refs.swap([{ ref: "lock", from: this.#commit, to: commit }]);
+      if (answer.kind !== "swapped") return answer;
+      this.landed(record, commit);
+      return { kind: "put" };
+    });
+  }
+
+  /** null: it is still ours. */
+  async #asFetched(): Promise<Put | null> {
+    const fetched = await this.#ports.refs.fetch();
+    if (fetched.kind === "failed") return fetched;
+    const own = await this.renewal(fetched.tips.lock);
+    return "lost" in own ? { kind: "lost", by: own.lost } : null;
+  }
+}

@@ -1,0 +1,59 @@
+import type { LockRecord } from "../../model/observed/lock-record.ts";
+import type { LockAnswer, LockRequest } from "../../ports/observed-store.ts";
+import { holderOf, type SeenLock } from "./lock-commit.ts";
+
+export type Freedom =
+  | { readonly kind: "free"; readonly tookOver: string | null }
+  | Extract<LockAnswer, { kind: "refused" }>;
+
+/** Milliseconds that two clocks may differ before an expiry far ahead is held to be a wrong clock. */
+const CLOCK_TOLERANCE = 5 * 60_000;
+
+const TAKE_OVER = 'rollcall reconcile --take-over-lock --reason "…"';
+
+/** May this request have the lock, and from whom is it taken (DESIGN §4)? `dead`: its holder is known not to run any more. */
+export function freedomOf(
+  seen: SeenLock,
+  request: Pick<LockRequest, "leaseMs" | "takeOver" | "runId">,
+  now: Date,
+  dead: boolean,
+): Freedom {
+  if (seen.kind === "absent") return { kind: "free", tookOver: null };
+  const byHand = request.takeOver === null ? null : `${holderOf(seen)}, by hand: ${request.takeOver}`;
+  if (seen.kind === "damaged") {
+    if (byHand !== null) return { kind: "free", tookOver: byHand };
+    return {
+      kind: "refused",
+      code: "lock-damaged",
+      message: "the fleet lock holds a record that this rollcall cannot read",
+      hint: `update rollcall everywhere; or: ${TAKE_OVER}`,
+    };
+  }
+  const { record } = seen;
+  if (record.holder === null) return { kind: "free", tookOver: null };
+  if (record.left_for !== undefined && record.run_id === request.runId) return { kind: "free", tookOver: null };
+  if (dead) return { kind: "free", tookOver: `${holderOf(seen)}, whose process no longer exists on this machine` };
+  const ahead = Date.parse(record.expires_at) - now.getTime();
+  if (ahead <= 0) return { kind: "free", tookOver: `${holderOf(seen)}, whose lease ended at ${record.expires_at}` };
+  if (byHand !== null) return { kind: "free", tookOver: byHand };
+  const longest = Math.max(request.leaseMs, record.left_for ?? 0);
+  return ahead > longest + CLOCK_TOLERANCE ? wrongClock(record, now) : locked(seen, record);
+}
+
+function locked(seen: SeenLock, record: LockRecord): Freedom {
+  return {
+    kind: "refused",
+    code: "locked",
+    message: `${holderOf(seen)} holds the fleet lock until ${record.expires_at}`,
+    hint: `wait for it; if that run no longer exists: ${TAKE_OVER}`,
+  };
+}
+
+function wrongClock(record: LockRecord, now: Date): Freedom {
+  return {
+    kind: "refused",
+    code: "lock-clock",
+    message: `the clocks differ: the fleet lock of ${record.holder} expires at ${record.expires_at}, too far ahead of ${now.toISOString()} on this machine`,
+    hint: `correct the clock here or on that machine; or: ${TAKE_OVER}`,
+  };
+}

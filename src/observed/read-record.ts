@@ -1,0 +1,225 @@
+import { compareText } from "../kit/compare-text.ts";
+import { parseJson } from "../kit/parse-json.ts";
+import { markerId, type Proof } from "../model/observed/marker.ts";
+import {
+  formatOnlySchema,
+  type Heartbeat,
+  heartbeatSchema,
+  heartbeatsEnvelopeSchema,
+  type NodeReport,
+  type NodeState,
+  nodeReportSchema,
+  nodeStateSchema,
+  type Reconciled,
+  reconciledSchema,
+} from "../model/observed/node-record.ts";
+import {
+  FLEET_RECORD,
+  HEARTBEATS,
+  liveReportPath,
+  nodeReportPath,
+  nodeStatePath,
+} from "../model/observed/observed-layout.ts";
+import { newerBecause } from "../model/observed/stored-format.ts";
+import { name as nodeName } from "../model/scalar.ts";
+import type { ObservedFiles } from "../ports/observed-store.ts";
+import type { ObservedRecord } from "./observed-record.ts";
+import { madeOf, type ReadBefore } from "./read-cache.ts";
+import { readSegments } from "./read-segments.ts";
+import { faultOf, type Schema } from "./schema-fault.ts";
+
+type Damage = ObservedRecord["damaged"][number];
+
+/**
+ * What the observed refs say (DESIGN §4). Whatever is not as it should be is listed and counts as absent, so that at worst a
+ * node proves again what it had proved; files that nothing here knows are left alone. `before`: what earlier reads made of
+ * these refs' files; it is brought up to date.
+ */
+export function readRecord(
+  observed: ObservedFiles,
+  live: ObservedFiles,
+  before: ReadBefore | null = null,
+): ObservedRecord {
+  const damaged: Damage[] = [...foreignCommits("the observed state", observed), ...foreignCommits(HEARTBEATS, live)];
+  const reading = { damaged, before, shared: new Map<string, Resources>() };
+  const states = readEach(observed, STATE, reading);
+  const newest = readEach(live, LIVE_REPORT, reading);
+  const isOfNow = ([node, report]: [string, NodeReport]) => matches(report, states.get(node)) === null;
+  const current = new Map([...newest].filter(isOfNow));
+  const reports = new Map(current);
+  // A run that died before it published leaves a live report that is older than what was recorded.
+  for (const [node, recorded] of readEach(observed, REPORT, reading, current))
+    reports.set(node, newerOf(newest.get(node), recorded, states.get(node)));
+  for (const [node, report] of newest) if (!reports.has(node)) reports.set(node, report);
+  const heartbeats = readHeartbeats(live, reading);
+  const rollouts = readSegments(observed, damaged, before);
+  const reconciled = readReconciled(observed, reading);
+  return {
+    commit: observed.commit,
+    reconciled,
+    states,
+    reports,
+    heartbeats,
+    rollouts,
+    damaged: damaged.sort((a, b) => compareText(a.path, b.path) || compareText(a.message, b.message)),
+  };
+}
+
+/** Somebody who may not write the record did: what they wrote counts for nothing, and must be seen. */
+function foreignCommits(path: string, { foreign = [] }: ObservedFiles): readonly Damage[] {
+  const [newest] = foreign;
+  if (newest === undefined) return [];
+  const more = foreign.length > 1 ? ` and ${foreign.length - 1} before it` : "";
+  return [{ path, message: `commit ${newest.commit.slice(0, 12)}${more} is somebody else's: ${newest.why}` }];
+}
+
+/** The one that was held against more of what was said last; of two alike the live one, since every look gets there. */
+function newerOf(live: NodeReport | undefined, recorded: NodeReport, state: NodeState | undefined): NodeReport {
+  if (live === undefined) return recorded;
+  const [own, other] = [matches(live, state) ?? Infinity, matches(recorded, state) ?? Infinity];
+  return own >= other ? live : recorded;
+}
+
+/** How many markers the report was held against, of those that it compared; null: all of them. */
+function matches({ against, digests }: NodeReport, state: NodeState | undefined): number | null {
+  const compared = (state?.markers ?? []).filter((one) => digests[one.unit] !== undefined);
+  const held = compared.filter((one) => against[one.unit] === markerId(one));
+  return held.length === compared.length ? null : held.length;
+}
+
+/** What is wrong so far, and what is known from earlier reads. */
+interface Reading {
+  readonly damaged: Damage[];
+  readonly before: ReadBefore | null;
+  /** By their text: what a unit has made is the same on many nodes, and one value. */
+  readonly shared: Map<string, Resources>;
+}
+
+type Resources = Proof["resources"];
+
+function withShared(state: NodeState, shared: Map<string, Resources>): NodeState {
+  const markers = state.markers.map((marker) => {
+    if (marker.proved === null || marker.proved.resources.length === 0) return marker;
+    const text = JSON.stringify(marker.proved.resources);
+    const resources = shared.get(text) ?? marker.proved.resources;
+    shared.set(text, resources);
+    return { ...marker, proved: { ...marker.proved, resources } };
+  });
+  return { ...state, markers };
+}
+
+/** One file for each node: which paths those are, and what stands in them. */
+interface NodeFileKind<Value extends { readonly node: string }> {
+  readonly path: RegExp;
+  readonly pathOf: (node: string) => string;
+  readonly schema: Schema<Value>;
+  readonly fault: (value: Value) => string | null;
+  readonly shared?: (value: Value, shared: Reading["shared"]) => Value;
+}
+
+const STATE: NodeFileKind<NodeState> = {
+  path: /^nodes\/[^/]+\/([^/]+)\/state\.json$/,
+  pathOf: nodeStatePath,
+  schema: nodeStateSchema,
+  fault: ({ markers }) => {
+    const units = new Set(markers.map(({ unit }) => unit));
+    return units.size === markers.length ? null : "it has two markers of one unit";
+  },
+  shared: withShared,
+};
+
+const REPORT: NodeFileKind<NodeReport> = {
+  path: /^nodes\/[^/]+\/([^/]+)\/report\.json$/,
+  pathOf: nodeReportPath,
+  schema: nodeReportSchema,
+  fault: ({ node, items }) => (items.every(({ host }) => host === node) ? null : "it contains an item of another node"),
+};
+
+const LIVE_REPORT: NodeFileKind<NodeReport> = {
+  ...REPORT,
+  path: /^reports\/[^/]+\/([^/]+)\.json$/,
+  pathOf: liveReportPath,
+};
+
+/** All but those of nodes that are known from elsewhere. */
+function readEach<Value extends { readonly node: string }>(
+  files: ObservedFiles,
+  kind: NodeFileKind<Value>,
+  reading: Reading,
+  known: ReadonlyMap<string, Value> = new Map(),
+): Map<string, Value> {
+  const values = new Map<string, Value>();
+  for (const path of files.paths) {
+    const [, node] = kind.path.exec(path) ?? [];
+    if (node === undefined || known.has(node)) continue;
+    const read = madeOf(reading.before, path, files.read(path), (text) => {
+      const own = ofNode(node, path, kind, readBy(text, kind.schema));
+      return "value" in own && kind.shared !== undefined ? { value: kind.shared(own.value, reading.shared) } : own;
+    });
+    if ("value" in read) values.set(node, read.value);
+    else reading.damaged.push({ path, ...read });
+  }
+  return values;
+}
+
+/** What stands in a node's file counts only where it is that node's, at the path that is its own. */
+function ofNode<Value extends { readonly node: string }>(
+  node: string,
+  path: string,
+  kind: NodeFileKind<Value>,
+  read: Read<Value>,
+): Read<Value> {
+  if ("message" in read) return read;
+  const { value } = read;
+  const message = value.node === node && kind.pathOf(node) === path ? kind.fault(value) : `it belongs to ${value.node}`;
+  return message === null ? read : { message };
+}
+
+/** All nodes in one file: what is wrong with one of them must not silence the others. */
+function readHeartbeats(live: ObservedFiles, { damaged, before }: Reading): ReadonlyMap<string, Heartbeat> {
+  if (!live.paths.includes(HEARTBEATS)) return new Map();
+  const read = madeOf(before, HEARTBEATS, live.read(HEARTBEATS), heartbeatsOf);
+  damaged.push(...read.damaged);
+  return read.heartbeats;
+}
+
+function heartbeatsOf(text: string | undefined): {
+  readonly heartbeats: ReadonlyMap<string, Heartbeat>;
+  readonly damaged: readonly Damage[];
+} {
+  const heartbeats = new Map<string, Heartbeat>();
+  const file = readBy(text, heartbeatsEnvelopeSchema);
+  if ("message" in file) return { heartbeats, damaged: [{ path: HEARTBEATS, ...file }] };
+  const damaged: Damage[] = [];
+  for (const [node, written] of Object.entries(file.value.nodes)) {
+    const heartbeat = checked(written, heartbeatSchema);
+    if (!nodeName.safeParse(node).success) damaged.push({ path: HEARTBEATS, message: `${node} is not a node name` });
+    else if ("value" in heartbeat) heartbeats.set(node, heartbeat.value);
+    else damaged.push({ path: HEARTBEATS, ...heartbeat, message: `${node}: ${heartbeat.message}` });
+  }
+  return { heartbeats, damaged };
+}
+
+function readReconciled(observed: ObservedFiles, { damaged, before }: Reading): Reconciled | null {
+  if (!observed.paths.includes(FLEET_RECORD)) return null;
+  const read = madeOf(before, FLEET_RECORD, observed.read(FLEET_RECORD), (text) => readBy(text, reconciledSchema));
+  if ("value" in read) return read.value;
+  if ("value" in readBy(observed.read(FLEET_RECORD), formatOnlySchema)) return null;
+  damaged.push({ path: FLEET_RECORD, ...read });
+  return null;
+}
+
+type Read<Value> = { readonly value: Value } | Omit<Damage, "path">;
+
+function readBy<Value>(text: string | undefined, schema: Schema<Value>): Read<Value> {
+  const written = parseJson(text);
+  if (written === undefined) return { message: text === undefined ? "it cannot be read" : "it is not JSON" };
+  return checked(written, schema);
+}
+
+function checked<Value>(written: unknown, schema: Schema<Value>): Read<Value> {
+  const parsed = schema.safeParse(written);
+  if (parsed.success) return { value: parsed.data };
+  const newer = newerBecause(written, parsed.error.issues);
+  return newer === null ? { message: faultOf(parsed.error) } : { message: newer, newer: true };
+}

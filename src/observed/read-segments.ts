@@ -1,0 +1,77 @@
+import { parseJson } from "../kit/parse-json.ts";
+import { type RolloutEvent, rolloutEventSchema } from "../model/observed/rollout-event.ts";
+import { newerBecause } from "../model/observed/stored-format.ts";
+import { unitId } from "../model/scalar.ts";
+import { rolloutId } from "../model/unit.ts";
+import type { ObservedFiles } from "../ports/observed-store.ts";
+import type { ObservedRecord } from "./observed-record.ts";
+import { madeOf, type ReadBefore } from "./read-cache.ts";
+import { faultOf } from "./schema-fault.ts";
+
+const SEGMENT = /^rollouts\/([a-z]+)\/([^/]+)\/([0-9a-f]{12})\/[^/]+\.jsonl$/;
+
+/**
+ * Event logs by rollout id, the segments of all runs merged in the order of `seq` (DESIGN §3.4). Of a damaged segment the
+ * lines that can be read stay: to lose that a rollout was paused or canceled would set it going.
+ */
+export function readSegments(
+  observed: ObservedFiles,
+  damaged: ObservedRecord["damaged"][number][],
+  before: ReadBefore | null = null,
+): Map<string, readonly RolloutEvent[]> {
+  const logs = new Map<string, RolloutEvent[]>();
+  // Sorted, so that two events which claim one place stand in the same order whoever lists the files.
+  for (const path of [...observed.paths].sort()) {
+    const id = rolloutOfSegment(path);
+    if (id === null) continue;
+    const log = logs.get(id) ?? [];
+    logs.set(id, log);
+    const segment = madeOf(before, path, observed.read(path), (text) => segmentOf(text, id));
+    for (const event of segment.events) log.push(event);
+    for (const fault of segment.faults) damaged.push({ path, ...fault });
+  }
+  for (const log of logs.values()) log.sort((a, b) => a.seq - b.seq);
+  return logs;
+}
+
+/** Id of the rollout whose log the file is a part of; null: it is no such file. */
+export function rolloutOfSegment(path: string): string | null {
+  const [, kind, name, digest12] = SEGMENT.exec(path) ?? [];
+  const unit = `${kind}:${name}`;
+  return digest12 === undefined || !unitId.safeParse(unit).success ? null : rolloutId(unit, digest12);
+}
+
+type Fault = Omit<ObservedRecord["damaged"][number], "path">;
+
+interface Segment {
+  readonly events: readonly RolloutEvent[];
+  readonly faults: readonly Fault[];
+}
+
+function segmentOf(text: string | undefined, id: string): Segment {
+  if (text === undefined) return { events: [], faults: [{ message: "it cannot be read" }] };
+  const lines = text.split("\n");
+  const read = (lines.at(-1) === "" ? lines.slice(0, -1) : lines).map((line) => readEvent(line, id));
+  return {
+    events: read.filter((one) => "event" in one),
+    faults: read.flatMap((one, index) =>
+      "event" in one ? [] : { ...one, message: `line ${index + 1}: ${one.message}` },
+    ),
+  };
+}
+
+/** The event, or what is wrong with its line. Only a declared newer format stops the whole fleet; any other fault blocks one unit. */
+function readEvent(line: string, id: string): RolloutEvent | Fault {
+  const written = parseJson(line);
+  if (written === undefined) return { message: "it is not JSON" };
+  const newer = newerBecause(written);
+  if (newer !== null) return { message: newer, newer: true };
+  const parsed = rolloutEventSchema.safeParse(written);
+  if (!parsed.success) return { message: faultOf(parsed.error) };
+  // The schema adds what all events share, which its type cannot say.
+  const event = parsed.data as RolloutEvent & { v?: number };
+  if ("v" in event) delete event.v;
+  if (event.event === "created" && rolloutId(event.unit, event.digest) !== id)
+    return { message: "it contains the start of another rollout" };
+  return event;
+}

@@ -1,0 +1,50 @@
+import { stableJson } from "../kit/stable-json.ts";
+import type { Heartbeat, NodeReport, NodeState, Reconciled } from "../model/observed/node-record.ts";
+import { nodeOfFile } from "../model/observed/observed-layout.ts";
+import type { RolloutEvent } from "../model/observed/rollout-event.ts";
+import { formatNeededBy } from "../model/observed/stored-format.ts";
+import type { ObservedFiles } from "../ports/observed-store.ts";
+import { recordedItems } from "./recorded-items.ts";
+
+/**
+ * Texts of the files on the observed refs (DESIGN §4): equal meaning has equal bytes, so that what did not change makes no
+ * commit. All end in a line feed.
+ */
+export function nodeStateText(state: NodeState): string {
+  const markers = [...state.markers].sort((a, b) => (a.unit < b.unit ? -1 : a.unit > b.unit ? 1 : 0));
+  return `${stableJson({ ...state, markers, v: formatNeededBy("state", state) }, 1)}\n`;
+}
+
+export function nodeReportText(report: NodeReport): string {
+  return `${stableJson({ ...report, items: recordedItems(report.items), v: formatNeededBy("report", report) }, 1)}\n`;
+}
+
+/** A line for each node. */
+export function heartbeatsText(heartbeats: ReadonlyMap<string, Heartbeat>): string {
+  const nodes = [...heartbeats].sort(([a], [b]) => (a < b ? -1 : 1));
+  const lines = nodes.map(([node, heartbeat]) => `${JSON.stringify(node)}:${stableJson(heartbeat)}`);
+  const format = nodes.reduce((highest, [, one]) => Math.max(highest, formatNeededBy("heartbeat", one)), 1);
+  return `{"nodes":{\n${lines.join(",\n")}\n},"v":${format}}\n`;
+}
+
+export function reconciledText(reconciled: Reconciled): string {
+  return `${stableJson({ ...reconciled, v: formatNeededBy("fleet", reconciled) }, 1)}\n`;
+}
+
+/** Lines of a segment; appending the lines of later events gives the segment with both. */
+export function eventLines(events: readonly RolloutEvent[]): string {
+  return events.map(eventLine).join("");
+}
+
+function eventLine(event: RolloutEvent): string {
+  const format = formatNeededBy("event", event);
+  return `${stableJson(format === 1 ? event : { ...event, v: format })}\n`;
+}
+
+/** Paths of what is recorded of nodes that left the roster: it goes with them (DESIGN §3). */
+export function forgotten(files: ObservedFiles, nodes: Pick<ReadonlySet<string>, "has">): readonly string[] {
+  return files.paths.filter((path) => {
+    const node = nodeOfFile(path);
+    return node !== undefined && !nodes.has(node);
+  });
+}

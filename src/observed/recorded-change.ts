@@ -1,0 +1,171 @@
+import { type Marker, markerId } from "../model/observed/marker.ts";
+import {
+  type Heartbeat,
+  type NodeReport,
+  type NodeState,
+  nodeReportSchema,
+  nodeStateSchema,
+  type Reconciled,
+} from "../model/observed/node-record.ts";
+import { FLEET_RECORD, nodeReportPath, nodeStatePath } from "../model/observed/observed-layout.ts";
+import type { RolloutEvent } from "../model/observed/rollout-event.ts";
+import type { ObservedFiles } from "../ports/observed-store.ts";
+import { mergedReport, type NewReport } from "./merge-report.ts";
+import { type ObservedRecord, type Renamed, rename } from "./observed-record.ts";
+import { nodeReportText, nodeStateText, reconciledText } from "./record-files.ts";
+
+/** What a run found out and has to write, beside the events of rollouts. Replayed on whatever others wrote meanwhile. */
+export type RecordedChange =
+  /** `machineId`: which machine said it; undefined: the one that is known. */
+  | { readonly kind: "marker"; readonly node: string; readonly machineId?: string | null; readonly marker: Marker }
+  | { readonly kind: "looked"; readonly node: string; readonly look: NewReport }
+  /** A node has another name. */
+  | (Renamed & { readonly kind: "renamed" })
+  | { readonly kind: "reconciled"; readonly reconciled: Reconciled };
+
+/** The parts of a record that such changes are about. */
+export interface ChangingRecord {
+  readonly states: Map<string, NodeState>;
+  readonly reports: Map<string, NodeReport>;
+  reconciled: Reconciled | null;
+  /** By address: nodes of which some marker was made there; left out: nobody asks. */
+  readonly visitedAt?: Map<string, Set<string>>;
+}
+
+/** The record while the run writes in it. */
+export interface WorkingRecord extends ObservedRecord {
+  readonly states: Map<string, NodeState>;
+  readonly reports: Map<string, NodeReport>;
+  readonly heartbeats: Map<string, Heartbeat>;
+  readonly rollouts: Map<string, RolloutEvent[]>;
+  reconciled: Reconciled | null;
+  readonly visitedAt: Map<string, Set<string>>;
+}
+
+export function workingCopy(record: ObservedRecord): WorkingRecord {
+  const visitedAt = new Map<string, Set<string>>();
+  for (const [node, { markers }] of record.states) for (const marker of markers) addVisit(visitedAt, node, marker);
+  return {
+    visitedAt,
+    ...record,
+    states: new Map(record.states),
+    reports: new Map(record.reports),
+    heartbeats: new Map(record.heartbeats),
+    rollouts: new Map([...record.rollouts].map(([id, events]) => [id, [...events]])),
+  };
+}
+
+function addVisit(visitedAt: Map<string, Set<string>>, node: string, { address }: Pick<Marker, "address">): void {
+  visitedAt.set(address, (visitedAt.get(address) ?? new Set()).add(node));
+}
+
+/** Folds one change into what is known. */
+export function applyChange(record: ChangingRecord, change: RecordedChange): void {
+  switch (change.kind) {
+    case "marker": {
+      record.states.set(change.node, stateAfter(record.states.get(change.node), change));
+      if (record.visitedAt !== undefined) addVisit(record.visitedAt, change.node, change.marker);
+      return;
+    }
+    case "looked": {
+      const previous = record.reports.get(change.node);
+      record.reports.set(change.node, mergedReport(previous, change.look));
+      return;
+    }
+    case "renamed":
+      rename(record, change);
+      if (record.visitedAt === undefined) return;
+      for (const marker of record.states.get(change.node)?.markers ?? [])
+        addVisit(record.visitedAt, change.node, marker);
+      return;
+    case "reconciled":
+      record.reconciled = change.reconciled;
+  }
+}
+
+/** The files that these changes touch, as they stand in `files`; what cannot be read there counts as absent. */
+export function affectedIn(files: ObservedFiles, changes: readonly RecordedChange[]): ChangingRecord {
+  const record: ChangingRecord = { states: new Map(), reports: new Map(), reconciled: null };
+  for (const change of changes) {
+    if (change.kind === "reconciled") continue;
+    const { node, kind } = change;
+    const former = kind === "renamed" ? [change.state, change.report].filter((name) => name !== null) : [];
+    for (const name of [node, ...former]) readInto(record, files, name, kind);
+  }
+  return record;
+}
+
+function readInto(record: ChangingRecord, files: ObservedFiles, node: string, kind: RecordedChange["kind"]): void {
+  const report = kind === "marker" ? undefined : reportIn(files, node);
+  if (report !== undefined) record.reports.set(node, report);
+  const state = kind === "looked" ? undefined : stateIn(files, node);
+  if (state !== undefined) record.states.set(node, state);
+}
+
+export function reportIn(files: ObservedFiles, node: string): NodeReport | undefined {
+  return nodeReportSchema.safeParse(jsonIn(files, nodeReportPath(node))).data;
+}
+
+export function stateIn(files: ObservedFiles, node: string): NodeState | undefined {
+  return nodeStateSchema.safeParse(jsonIn(files, nodeStatePath(node))).data;
+}
+
+/** Path and text of every file that the changes make anew. */
+export function filesOf({ states, reports, reconciled }: ChangingRecord): Map<string, string> {
+  return new Map([
+    ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
+    ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
+    ...(reconciled === null ? [] : [[FLEET_RECORD, reconciledText(reconciled)] as const]),
+  ]);
+}
+
+function stateAfter(before: NodeState | undefined, change: Extract<RecordedChange, { kind: "marker" }>): NodeState {
+  const { node, marker, machineId = before?.machine_id ?? null } = change;
+  const markers = before?.markers ?? [];
+  return {
+    ...before,
+    v: 1,
+    node,
+    machine_id: machineId,
+    markers: [...markers.filter(({ unit }) => unit !== marker.unit), marker].sort((a, b) => (a.unit < b.unit ? -1 : 1)),
+  };
+}
+
+/** Another word on a node's marker: see `visited_as`. */
+export type Doubt = Extract<RecordedChange, { kind: "marker" }>;
+
+/**
+ * What answered at an address as `visited` may have been another node before, which has moved since: its marker says nothing any more. The
+ * machine's own id does not count: it may be copied, or new. `addresses`: of each node, where it is reached now.
+ */
+export function doubtfulMarkers(
+  { states, visitedAt }: Pick<WorkingRecord, "states" | "visitedAt">,
+  { visited, unit, address }: Pick<Marker, "unit" | "address"> & { readonly visited: string },
+  addresses: ReadonlyMap<string, string>,
+): readonly Doubt[] {
+  return [...(visitedAt.get(address) ?? [])].flatMap((node): Doubt[] => {
+    if (node === visited || addresses.get(node) === address) return [];
+    const marker = states.get(node)?.markers.find((one) => one.unit === unit);
+    if (marker?.address !== address || marker.visited_as === visited) return [];
+    return [{ kind: "marker", node, marker: { ...marker, visited_as: visited } }];
+  });
+}
+
+/** Path and text of the files that these change. Where a visit has made another marker since, that one knows better. */
+export function doubtWrites(files: ObservedFiles, doubts: readonly Doubt[]): ReadonlyMap<string, string> {
+  const standing = doubts.filter(({ node, marker }) => {
+    const now = stateIn(files, node)?.markers.find(({ unit }) => unit === marker.unit);
+    return now !== undefined && markerId(now) === markerId(marker) && now.visited_as !== marker.visited_as;
+  });
+  const affected = affectedIn(files, standing);
+  for (const doubt of standing) applyChange(affected, doubt);
+  return filesOf(affected);
+}
+
+function jsonIn(files: ObservedFiles, path: string): unknown {
+  try {
+    return JSON.parse(files.read(path) ?? "null");
+  } catch {
+    return null;
+  }
+}
