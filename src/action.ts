@@ -18,13 +18,13 @@ for (const [input, variable] of Object.entries(IN_ENVIRONMENT)) {
   const value = getInput(input);
   if (value !== "") process.env[variable] = value;
 }
-const folder = mkdtempSync(join(process.env.RUNNER_TEMP || tmpdir(), "rollcall-"));
-setOutput("folder", folder);
+const directory = mkdtempSync(join(process.env.RUNNER_TEMP || tmpdir(), "rollcall-"));
+setOutput("folder", directory);
 const options = OPTIONS.flatMap((input) => {
   const value = getInput(input);
   return value === "" ? [] : [`--${input.replaceAll("_", "-")}=${value}`];
 });
-const words = ["ci", getInput("command"), "--output", folder, ...getMultilineInput("arguments"), ...options];
+const words = ["ci", getInput("command"), "--output", directory, ...getMultilineInput("arguments"), ...options];
 process.argv.splice(2, Number.POSITIVE_INFINITY, "-C", getInput("directory") || ".", ...words);
 await import("./main.ts");
 setOutput("exit-code", process.exitCode ?? 0);

@@ -9,7 +9,7 @@ type Wrapped = (
   require: NodeJS.Require,
   module: { exports: object },
   file: string,
-  folder: string,
+  directory: string,
 ) => void;
 
 /** Digest of program.cjs, put in by build.mjs. */

@@ -1,12 +1,14 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { fileViolations } from "./architecture/files.ts";
-import { importViolations, PURE_FOLDERS, type SourceFile } from "./architecture/imports.ts";
+import { importViolations, PURE_DIRECTORIES, type SourceFile } from "./architecture/imports.ts";
 import { typeNameViolations } from "./architecture/type-names.ts";
 
 const code = /\.(ts|mts|mjs|sh)$/;
 const repository: SourceFile[] = ["src", "test"]
-  .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${name}`))
+  .flatMap((directory) =>
+    readdirSync(directory, { recursive: true, encoding: "utf8" }).map((name) => `${directory}/${name}`),
+  )
   .filter((path) => code.test(path))
   .map((path) => ({ path, text: readFileSync(path, "utf8") }));
 
@@ -17,7 +19,9 @@ describe("the map of src/README.md", () => {
   it("holds for every import", () => expect(importViolations(repository)).toEqual([]));
   it("has its pure folders compiled as such", () => {
     const { include } = JSON.parse(readFileSync("tsconfig.pure.json", "utf8")) as { include: string[] };
-    const there = PURE_FOLDERS.filter((folder) => existsSync(`src/${folder}`)).map((folder) => `src/${folder}`);
+    const there = PURE_DIRECTORIES.filter((directory) => existsSync(`src/${directory}`)).map(
+      (directory) => `src/${directory}`,
+    );
     expect(include.filter((entry) => !entry.endsWith(".d.ts")).sort()).toEqual(there.sort());
   });
   it("holds for every file", () => expect(fileViolations(repository)).toEqual([]));

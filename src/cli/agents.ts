@@ -57,9 +57,9 @@ function addTerminalVerbs(program: Command, run: Run): void {
     );
 }
 
-async function terminalOf({ folder, repository }: Fleet) {
+async function terminalOf({ directory, repository }: Fleet) {
   const { sshTerminal } = await import("../adapters/ssh/terminal.ts");
-  const terminal = sshTerminal({ knownHostsFile: `${folder}/roster/known_hosts`, environment: givenEnvironment() });
+  const terminal = sshTerminal({ knownHostsFile: `${directory}/roster/known_hosts`, environment: givenEnvironment() });
   return { repository, terminal, isInteractive: process.stdin.isTTY && process.stdout.isTTY };
 }
 

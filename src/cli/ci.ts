@@ -115,12 +115,12 @@ export function addCiVerbs(program: Command, run: Run): void {
 }
 
 /** What the jobs of a wave were handed, and what each says of it. */
-async function endedWave(folder: string, name: string | null) {
+async function endedWave(directory: string, name: string | null) {
   const { findWaveName, handedFile, smallText } = await import("../adapters/files/handed-file.ts");
   const { claimIn, claimFile, handedNodes } = await import("../commands/ci/shards/handed-files.ts");
-  const handed = handedNodes(await handedFile(folder, name ?? (await findWaveName(folder))));
+  const handed = handedNodes(await handedFile(directory, name ?? (await findWaveName(directory))));
   const claims = handed.shards.map(async (nodes, index) =>
-    claimIn(await smallText(join(folder, claimFile(index + 1)), nodes.length * MOST_A_NODE)),
+    claimIn(await smallText(join(directory, claimFile(index + 1)), nodes.length * MOST_A_NODE)),
   );
   return { handed, claims: await Promise.all(claims) };
 }
@@ -136,14 +136,14 @@ async function inWorkflow(fleet: Fleet, command: Command) {
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
   const { output = null, json } = command.optsWithGlobals<{ output?: string; json: boolean }>();
   const setup = forgeFromEnvironment(givenEnvironment());
-  const { prefixOf } = await import("../adapters/git/git-folder.ts");
+  const { prefixOf } = await import("../adapters/git/git-directory.ts");
   const { rememberDefaultBranch } = await import("../adapters/git/git-lineage.ts");
   const { trustWorkspace } = await import("../adapters/git/trust-workspace.ts");
-  trustWorkspace(fleet.folder, process.env);
-  await rememberDefaultBranch(fleet.folder, eventDefaultBranch() ?? "main");
-  const run = workflowRun({ folder: output, quiet: json, prefix: prefixOf(fleet.folder) });
+  trustWorkspace(fleet.directory, process.env);
+  await rememberDefaultBranch(fleet.directory, eventDefaultBranch() ?? "main");
+  const run = workflowRun({ directory: output, quiet: json, prefix: prefixOf(fleet.directory) });
   return {
-    ...fleetAt(fleet.folder, run.mask),
+    ...fleetAt(fleet.directory, run.mask),
     simulator: memorySimulator,
     event: workflowEvent(),
     run,

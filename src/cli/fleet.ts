@@ -1,5 +1,5 @@
 import { desiredEditor } from "../adapters/files/desired-editor.ts";
-import { fleetFolder } from "../adapters/files/fleet-folder.ts";
+import { fleetDirectory } from "../adapters/files/fleet-directory.ts";
 import { actorName } from "../adapters/git/actor.ts";
 import { branchEditor } from "../adapters/git/branch-editor.ts";
 import { gitHistory } from "../adapters/git/git-history.ts";
@@ -40,16 +40,16 @@ type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
  * The real adapters for the fleet repository in `folder`. Nothing is read before a command asks; SSH is not even loaded.
  * `heard` is told each secret that a run over nodes looks up.
  */
-export function fleetAt(folder: string, heard: (secret: string) => void = () => {}) {
+export function fleetAt(directory: string, heard: (secret: string) => void = () => {}) {
   const runId = newRunId(systemClock.now());
   const signing = recordSigning(
-    (path) => fileOfMain(folder, path),
+    (path) => fileOfMain(directory, path),
     givenEnvironment,
     async () => (await repository.workingTree()).read(FLEET_FILE),
   );
 
-  const repository = withConvertedCommits(gitRepository(folder), folder);
-  const history = gitHistory(folder);
+  const repository = withConvertedCommits(gitRepository(directory), directory);
+  const history = gitHistory(directory);
   /** As a verb was told; null: none asked. */
   let main: Awaited<ReturnType<Repository["main"]>> = null;
 
@@ -60,10 +60,10 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
     const { postEvent } = await import("../adapters/system/webhook.ts");
     const { terminalProgress } = await import("../adapters/system/terminal-progress.ts");
     const commits = (): readonly string[] => (main === null ? ["HEAD"] : ["HEAD", main.commit]);
-    const secrets = runSecrets({ root: folder, environment: givenEnvironment(), heard }, commits);
+    const secrets = runSecrets({ root: directory, environment: givenEnvironment(), heard }, commits);
     const progress = await terminalProgress(process.stderr);
     const fetcher = download();
-    const way = { knownHostsFile: `${folder}/roster/known_hosts`, environment: givenEnvironment(), ...more };
+    const way = { knownHostsFile: `${directory}/roster/known_hosts`, environment: givenEnvironment(), ...more };
     const transport = withMaskedFailures(await sshTransport(way), secrets);
     try {
       return answerWithoutSecrets(
@@ -92,7 +92,7 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
     history,
     async openCipher(): Promise<SecretCipher> {
       const { ageCipher } = await import("../adapters/secrets/age-cipher.ts");
-      return ageCipher({ root: folder, environment: givenEnvironment() });
+      return ageCipher({ root: directory, environment: givenEnvironment() });
     },
     /** What a verb that has read main does not know: commits here that are not there yet. null: there are none. */
     async unpushedNote(): Promise<string | null> {
@@ -100,29 +100,29 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
       const { unpushed } = await repository.standing();
       return unpushed ? `your local commits are not on ${main.branch} yet, and do not count before: git push` : null;
     },
-    commits: remoteCommits(folder, signing),
+    commits: remoteCommits(directory, signing),
     store: (branch: string) =>
-      withMigrationGuard(gitObservedStore(folder, { branch, clock: systemClock, signing }), repository, folder),
+      withMigrationGuard(gitObservedStore(directory, { branch, clock: systemClock, signing }), repository, directory),
     signing,
     lockStands: (branch: string, own: { readonly runId: string; readonly epoch: number }) =>
-      lockStands(folder, branch, own),
+      lockStands(directory, branch, own),
     /** For who acts while the remote is away: nothing is asked of it, and nothing recorded. */
     async unrecorded() {
       const { withoutRemote } = await import("../adapters/observed/without-remote.ts");
       const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
-      const local = withoutRemote(folder, { repository, simulator, clock: systemClock });
-      return { ...local, store: (branch: string) => withMigrationGuard(local.store(branch), repository, folder) };
+      const local = withoutRemote(directory, { repository, simulator, clock: systemClock });
+      return { ...local, store: (branch: string) => withMigrationGuard(local.store(branch), repository, directory) };
     },
-    editor: desiredEditor(folder),
-    branch: branchEditor(folder, repository, systemClock),
+    editor: desiredEditor(directory),
+    branch: branchEditor(directory, repository, systemClock),
     signatures: parcelVerifier,
     recheck: networkRecheck(),
     clock: systemClock,
-    folder,
+    directory,
     runId,
     /** Who runs this, for the record and for the fleet's lock. */
     async caller() {
-      const actor = await actorName(folder, process.env);
+      const actor = await actorName(directory, process.env);
       return { actor, holder: holderText(actor, process.env) };
     },
     overNodes,
@@ -135,8 +135,8 @@ export function fleetAt(folder: string, heard: (secret: string) => void = () => 
 }
 
 /** The same for the repository that `folder` is in. */
-export function fleetAround(folder: string): Fleet {
-  return fleetAt(fleetFolder(folder));
+export function fleetAround(directory: string): Fleet {
+  return fleetAt(fleetDirectory(directory));
 }
 
 /** Nobody has looked through the cause for secrets. */

@@ -24,8 +24,8 @@ export function addWorkflows(program: Command, run: Run): void {
       run(async (fleet, options: { write: boolean; action?: string }) => {
         const { runWorkflows } = await import("../commands/repository/workflows.ts");
         const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
-        const { prefixOf, workTreeOf } = await import("../adapters/git/git-folder.ts");
-        const { folder, repository } = fleet;
+        const { prefixOf, workTreeOf } = await import("../adapters/git/git-directory.ts");
+        const { directory, repository } = fleet;
         const version = program.version() ?? "";
         const hasOrigin = (await repository.remote()) !== null;
         const bundled =
@@ -35,12 +35,12 @@ export function addWorkflows(program: Command, run: Run): void {
           named: options.action ?? null,
           released: bundled?.action ?? __ROLLCALL_ACTION__,
           branch: await defaultBranch(fleet, options.write && bundled !== null),
-          directory: prefixOf(folder).slice(0, -1),
-          present: await workflowFiles(folder),
-          write: options.write ? writerInto(`${workTreeOf(folder)}/.github/workflows`) : null,
+          directory: prefixOf(directory).slice(0, -1),
+          present: await workflowFiles(directory),
+          write: options.write ? writerInto(`${workTreeOf(directory)}/.github/workflows`) : null,
           async publish(observedBranch) {
             const { commitOf } = await import("../adapters/git/git-objects.ts");
-            const isLocal = async () => (await commitOf(folder, `refs/heads/${observedBranch}`)) !== undefined;
+            const isLocal = async () => (await commitOf(directory, `refs/heads/${observedBranch}`)) !== undefined;
             const notes = bundled === null ? [] : [`the action is on origin as the tag ${await bundled.push()}`];
             if (!hasOrigin || !(await isLocal())) return notes;
             // In an empty repository, GitHub would make the observed branch the default one.
@@ -64,15 +64,15 @@ async function bundledAction(
 ): Promise<{ action: string; push(): Promise<string> } | null> {
   const { commitBundledAction, pushBundledAction } = await import("../adapters/git/bundled-action.ts");
   if ((await fleet.repository.remote()) === null) return null;
-  const commit = await commitBundledAction(fleet.folder, __dirname, version);
-  return { action: `${await repositoryName(fleet)}@${commit}`, push: () => pushBundledAction(fleet.folder, commit) };
+  const commit = await commitBundledAction(fleet.directory, __dirname, version);
+  return { action: `${await repositoryName(fleet)}@${commit}`, push: () => pushBundledAction(fleet.directory, commit) };
 }
 
 /** The first branch that is pushed to an empty repository becomes its default branch. */
-async function defaultBranch({ folder, repository }: Fleet, online: boolean): Promise<string> {
+async function defaultBranch({ directory, repository }: Fleet, online: boolean): Promise<string> {
   const { askGit } = await import("../adapters/git/git-process.ts");
   const known = online ? (await repository.main())?.branch : (await repository.standing()).mainBranch;
-  return known?.replace(/^origin\//, "") || (await askGit(folder, "branch", "--show-current")) || "main";
+  return known?.replace(/^origin\//, "") || (await askGit(directory, "branch", "--show-current")) || "main";
 }
 
 /** `OWNER/NAME`, also behind an SSH host alias or on an Enterprise host. */
@@ -95,7 +95,7 @@ export function addGitHubSetup(program: Command, run: Run): void {
         const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
         const { newKeyPair, isUnlockedPrivateKey } = await import("../adapters/ssh/keys/private-keys.ts");
         const { askGit } = await import("../adapters/git/git-process.ts");
-        const { repository, folder } = fleet;
+        const { repository, directory } = fleet;
         const sshKey = options.sshKey === undefined ? null : await readFile(options.sshKey, "utf8").catch(() => "");
         if (sshKey !== null && !isUnlockedPrivateKey(sshKey)) {
           const message = `${options.sshKey} is not a readable private key without a passphrase`;
@@ -110,7 +110,7 @@ export function addGitHubSetup(program: Command, run: Run): void {
         if (setup.kind === "problem") return refused(setup, EXIT.failed);
         const main = await repository.main();
         const mergedWorkflow = async (file: string) =>
-          (main && (await askGit(folder, "cat-file", "blob", `${main.commit}:.github/workflows/${file}`))) ?? "";
+          (main && (await askGit(directory, "cat-file", "blob", `${main.commit}:.github/workflows/${file}`))) ?? "";
         return runGitHubSetup({ repository, forge: setup.forge, newKeyPair, mergedWorkflow }, { ...options, sshKey });
       }),
     );

@@ -25,13 +25,13 @@ export function addInit(program: Command, run: Run): void {
         const { runInit } = await import("../commands/repository/init.ts");
         const { newRepository } = await import("../adapters/git/new-repository.ts");
         const { fleetAround, fleetAt } = await import("./fleet.ts");
-        const folder = resolve(program.opts<{ C: string }>().C, dir);
-        const { folder: around } = fleetAround(folder);
-        if (around === folder) await newRepository(folder);
+        const directory = resolve(program.opts<{ C: string }>().C, dir);
+        const { directory: around } = fleetAround(directory);
+        if (around === directory) await newRepository(directory);
         return runInit({
-          ...fleetAt(folder),
-          folder: dir,
-          around: around === folder ? null : around,
+          ...fleetAt(directory),
+          directory: dir,
+          around: around === directory ? null : around,
           authority,
           example,
         });
@@ -97,13 +97,13 @@ export function addGeneratedVerbs(program: Command, run: Run): void {
     );
 }
 
-export function writerInto(folder: string | undefined): ((file: string, text: string) => Promise<void>) | null {
-  if (folder === undefined) return null;
+export function writerInto(directory: string | undefined): ((file: string, text: string) => Promise<void>) | null {
+  if (directory === undefined) return null;
   return async (file, text) => {
     const { mkdir } = await import("node:fs/promises");
     const { writeWhole } = await import("../adapters/files/atomic-write.ts");
-    await mkdir(dirname(`${folder}/${file}`), { recursive: true });
-    await writeWhole(`${folder}/${file}`, text);
+    await mkdir(dirname(`${directory}/${file}`), { recursive: true });
+    await writeWhole(`${directory}/${file}`, text);
   };
 }
 
@@ -121,12 +121,12 @@ export function addExplain(program: Command, run: Run): void {
 }
 
 /** `doctor --repo` (DESIGN §5): reads GITHUB_TOKEN, and GITHUB_REPOSITORY where `origin` is not the one that is meant. */
-export async function doctorRepo({ folder, repository }: Fleet): Promise<CommandResult> {
+export async function doctorRepo({ directory, repository }: Fleet): Promise<CommandResult> {
   const { runDoctorRepo } = await import("../commands/repository/doctor-repo.ts");
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
   const { workflowFiles } = await import("../adapters/files/workflow-files.ts");
   const GITHUB_REPOSITORY = givenEnvironment().GITHUB_REPOSITORY || (await repository.remote()) || "";
   const setup = forgeFromEnvironment({ ...givenEnvironment(), GITHUB_REPOSITORY });
   if (setup.kind === "problem") return refused(setup, EXIT.failed);
-  return runDoctorRepo({ repository, forge: setup.forge, workflows: () => workflowFiles(folder) });
+  return runDoctorRepo({ repository, forge: setup.forge, workflows: () => workflowFiles(directory) });
 }

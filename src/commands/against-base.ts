@@ -1,7 +1,7 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import { type Draft, readFleet } from "../desired/draft.ts";
 import { changedPaths, generationFence } from "../desired/generation-fence.ts";
-import { parcelFolder, parcelManifest } from "../desired/layout.ts";
+import { parcelDirectory, parcelManifest } from "../desired/layout.ts";
 import { parcelFence } from "../desired/parcels/parcel-fence.ts";
 import { problemOf } from "../desired/problem-at.ts";
 import { roleVersions } from "../desired/roles/role-versions.ts";
@@ -46,7 +46,7 @@ async function signatures(
   if (changed.length === 0 && !isRenamed) return [];
   const faults = await signatureProblems(
     { state, files, trusted: base, verifier },
-    ({ id }) => isRenamed || changed.some((path) => path.startsWith(parcelFolder(id))),
+    ({ id }) => isRenamed || changed.some((path) => path.startsWith(parcelDirectory(id))),
   );
   return [...faults].map(([unit, { code, detail, hint }]) =>
     problemOf(parcelManifest(parseUnit(unit)?.name ?? ""), { code, message: detail, hint: asSentence(hint) }),

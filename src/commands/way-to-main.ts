@@ -13,6 +13,6 @@ export function wayToMain({ dirty, merged, mainBranch, unpushed, behind }: Repos
 
 /** What commits them; null: nothing is to be committed. */
 export function commitOf({ dirty }: Pick<RepositoryStanding, "dirty">): string | null {
-  const folders = new Set(dirty.map((path) => path.split("/", 1)[0]));
-  return folders.size === 0 ? null : `git add -A ${[...folders].join(" ")} && git commit`;
+  const directories = new Set(dirty.map((path) => path.split("/", 1)[0]));
+  return directories.size === 0 ? null : `git add -A ${[...directories].join(" ")} && git commit`;
 }

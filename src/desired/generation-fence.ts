@@ -37,11 +37,11 @@ export function bumpCommand(current: number, above: number): string {
 const compared = new WeakMap<DesiredFiles, { readonly head: DesiredFiles; readonly changed: readonly string[] }>();
 
 /** Paths below a folder with other bytes, new or gone, sorted. */
-export function changedPaths(base: DesiredFiles, head: DesiredFiles, folder = ""): readonly string[] {
+export function changedPaths(base: DesiredFiles, head: DesiredFiles, directory = ""): readonly string[] {
   const known = compared.get(base);
   const changed = known?.head === head ? known.changed : allChanged(base, head);
   compared.set(base, { head, changed });
-  return changed.filter((path) => path.startsWith(folder));
+  return changed.filter((path) => path.startsWith(directory));
 }
 
 /** What both share is one content, and most others differ in size: few files need a digest. */

@@ -35,21 +35,21 @@ export function roleManifest(role: string): string {
   return `host-roles/${role}.yaml`;
 }
 
-export function roleFilesFolder(role: string): string {
+export function roleFilesDirectory(role: string): string {
   return `host-roles/${role}/files/`;
 }
 
 /** Everything in it belongs to the parcel. */
-export function parcelFolder(parcel: string): string {
+export function parcelDirectory(parcel: string): string {
   return `parcels/${parcel}/`;
 }
 
 export function parcelManifest(parcel: string): string {
-  return `${parcelFolder(parcel)}parcel.yaml`;
+  return `${parcelDirectory(parcel)}parcel.yaml`;
 }
 
 export function registrationFile(parcel: string): string {
-  return `${parcelFolder(parcel)}registration.yaml`;
+  return `${parcelDirectory(parcel)}registration.yaml`;
 }
 
 export function signatureFile(parcel: string): string {

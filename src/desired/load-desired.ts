@@ -1,5 +1,5 @@
 import { type Diagnostic, hasErrors, sortDiagnostics } from "../kit/diagnostic.ts";
-import { SECRETS_FOLDER } from "../model/secret/managed-secret.ts";
+import { SECRETS_DIRECTORY } from "../model/secret/managed-secret.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { DesiredState, Fleet, Node } from "./desired-state.ts";
 import { type Draft, readDraft } from "./draft.ts";
@@ -44,7 +44,7 @@ export function assemble(draft: Draft, expansion?: Expansion): DesiredState | nu
   return {
     fleet: fleet.value,
     secretFiles: new Map(
-      files.paths.filter((path) => path.startsWith(SECRETS_FOLDER)).map((path) => [path, files.read(path)]),
+      files.paths.filter((path) => path.startsWith(SECRETS_DIRECTORY)).map((path) => [path, files.read(path)]),
     ),
     // Only single words, so that calling a variable a password cannot hide a script from the plan.
     exposedSecrets: [...new Set(exposedValues(draft).flatMap(({ value }) => (/^\S{4,}$/.test(value) ? value : [])))],

@@ -3,7 +3,7 @@ import { textContent } from "../model/text-content.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { ResourceRecord } from "../resources/contract.ts";
 import { standInProblem } from "./git-pointer.ts";
-import { roleFilesFolder } from "./layout.ts";
+import { roleFilesDirectory } from "./layout.ts";
 import type { ProblemText } from "./problem-at.ts";
 
 export interface Shipped {
@@ -31,18 +31,18 @@ interface ShippingKeys extends ResourceRecord {
 }
 
 function fromSource(source: string, role: string, files: DesiredFiles): Shipped {
-  const folder = roleFilesFolder(role);
+  const directory = roleFilesDirectory(role);
   if (source.split("/").some((part) => part === "" || part === "." || part === "..")) {
-    const message = `source ${JSON.stringify(source)} is outside ${folder}`;
-    const hint = `Name a file under ${folder} by its path from there.`;
+    const message = `source ${JSON.stringify(source)} is outside ${directory}`;
+    const hint = `Name a file under ${directory} by its path from there.`;
     return { content: null, problem: { code: "source-outside", message, hint } };
   }
-  const content = files.read(folder + source);
-  if (content !== undefined) return { content, problem: standInProblem(folder + source, content) };
-  if (files.paths.some((path) => path.startsWith(`${folder}${source}/`))) {
-    const message = `${folder}${source} is a directory, and this resource ships one file`;
+  const content = files.read(directory + source);
+  if (content !== undefined) return { content, problem: standInProblem(directory + source, content) };
+  if (files.paths.some((path) => path.startsWith(`${directory}${source}/`))) {
+    const message = `${directory}${source} is a directory, and this resource ships one file`;
     return { content: null, problem: { code: "source-missing", message, hint: "Name a file inside it." } };
   }
-  const message = `there is no file ${folder}${source}`;
+  const message = `there is no file ${directory}${source}`;
   return { content: null, problem: { code: "source-missing", message, hint: "Add the file, or fix its name." } };
 }

@@ -1,5 +1,5 @@
 /** The folder of an absolute path: `/etc/a` → `/etc`, `/a` → `/`. */
-export function folderOf(path: string): string {
+export function directoryOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/")) || "/";
 }
 

@@ -35,7 +35,7 @@ export interface ConvertedFiles {
 export interface FileConversion {
   readonly now: Date;
   /** The `secrets.folder` of the migrated fleet. Older commits must use the same one, or equal roles would get different digests. */
-  readonly secretFolder?: string | null;
+  readonly secretDirectory?: string | null;
 }
 
 /** The defaults of 6bb5089 that have changed since. */
@@ -48,7 +48,7 @@ const OLD_DEFAULTS = [
 const ABSOLUTE_SECRET = "file:/";
 
 /** Rewrites the files of a 6bb5089 fleet so that they mean the same today. Converting them twice changes nothing more. */
-export function convertFiles(files: DesiredFiles, { now, secretFolder }: FileConversion): ConvertedFiles {
+export function convertFiles(files: DesiredFiles, { now, secretDirectory }: FileConversion): ConvertedFiles {
   const editorsOf = (kind: string): readonly FileEditor[] =>
     files.paths.flatMap((path) => {
       const source = fileKind(path).kind === kind ? sourceOf(files, path) : null;
@@ -59,7 +59,7 @@ export function convertFiles(files: DesiredFiles, { now, secretFolder }: FileCon
   const [roles, nodes] = [editorsOf("role"), editorsOf("node")];
 
   convertFleet(fleet);
-  listSecrets(fleet, [...roles, ...nodes], secretFolder ?? null);
+  listSecrets(fleet, [...roles, ...nodes], secretDirectory ?? null);
   for (const role of roles) convertRole(role);
   const withRoles = overlay(
     files,
@@ -98,7 +98,7 @@ function convertFleet(fleet: FileEditor): void {
     if (fleet.get(path) !== undefined) fleet.set(path, null, "it no longer has an effect");
 }
 
-function listSecrets(fleet: FileEditor, users: readonly FileEditor[], knownFolder: string | null): void {
+function listSecrets(fleet: FileEditor, users: readonly FileEditor[], knownDirectory: string | null): void {
   const used = users.flatMap((editor) => referencesIn(editor.source.value, []).map((one) => ({ editor, ...one })));
   const variables = [...new Set(used.flatMap(({ reference }) => /^env:(.*)/.exec(reference)?.[1] ?? []))].sort();
   if (variables.length > 0 && fleet.get(["secrets", "env"]) === undefined)
@@ -106,18 +106,20 @@ function listSecrets(fleet: FileEditor, users: readonly FileEditor[], knownFolde
 
   const absolute = used.filter(({ reference }) => reference.startsWith(ABSOLUTE_SECRET));
   const declared = fleet.get(["secrets", "folder"]);
-  const folder =
-    typeof declared === "string" ? declared : (knownFolder ?? commonFolder(absolute.map(({ reference }) => reference)));
-  if (folder === "") return;
-  if (declared === undefined) fleet.set(["secrets", "folder"], folder, "secret files must be in one directory");
-  const prefix = `file:${folder}/`;
+  const directory =
+    typeof declared === "string"
+      ? declared
+      : (knownDirectory ?? commonDirectory(absolute.map(({ reference }) => reference)));
+  if (directory === "") return;
+  if (declared === undefined) fleet.set(["secrets", "folder"], directory, "secret files must be in one directory");
+  const prefix = `file:${directory}/`;
   for (const { editor, reference, place } of absolute)
     if (reference.startsWith(prefix))
       editor.set(place, `file:${reference.slice(prefix.length)}`, "relative to secrets.folder");
 }
 
 /** The deepest directory that contains all referenced files, or an empty string if that is the root. */
-function commonFolder(references: readonly string[]): string {
+function commonDirectory(references: readonly string[]): string {
   const [first = [], ...others] = references.map((reference) =>
     reference.slice(ABSOLUTE_SECRET.length).split("/").slice(0, -1),
   );

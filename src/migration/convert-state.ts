@@ -4,10 +4,10 @@ import { assemble } from "../desired/load-desired.ts";
 import { addressesOf } from "../desired/node-address.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { parseJson } from "../kit/parse-json.ts";
-import { folderOf } from "../kit/paths.ts";
+import { directoryOf } from "../kit/paths.ts";
 import { type Marker, markerId } from "../model/observed/marker.ts";
 import { type Heartbeat, type NodeState, nodeStateSchema } from "../model/observed/node-record.ts";
-import { HEARTBEATS, rolloutFolder } from "../model/observed/observed-layout.ts";
+import { HEARTBEATS, rolloutDirectory } from "../model/observed/observed-layout.ts";
 import { rolloutId, unitId } from "../model/unit.ts";
 import { overlaid } from "../observed/overlaid-files.ts";
 import { readRecord } from "../observed/read-record.ts";
@@ -72,7 +72,7 @@ export async function convertState(
     // Today's rules are not applied, because they may reject what was valid at that commit.
     return files === undefined
       ? null
-      : assemble(readDraft(convertFiles(files, { now, secretFolder: current.fleet.secrets.folder }).files));
+      : assemble(readDraft(convertFiles(files, { now, secretDirectory: current.fleet.secrets.folder }).files));
   });
 
   // 6bb5089 recorded no addresses, and identified a machine by its id alone.
@@ -101,7 +101,7 @@ export async function convertState(
 
   const record = readRecord(overlaid(old.observed, observed()), overlaid(old.live, live));
   const paused = planFleet(current, record, now).units.flatMap(({ unit, next }) => {
-    const log = logs.get(rolloutFolder(unit.id, unit.digest))?.log;
+    const log = logs.get(rolloutDirectory(unit.id, unit.digest))?.log;
     if (log === undefined || log.stoppedBy === null || (next.kind !== "start" && next.kind !== "waiting")) return [];
     log.pause(`stopped before the upgrade: ${log.stoppedBy}`, now);
     return unit.id;
@@ -189,7 +189,7 @@ function heartbeatWrites(live: ObservedFiles): readonly Write[] {
 }
 
 interface OldLog {
-  readonly folder: string;
+  readonly directory: string;
   readonly paths: readonly string[];
   readonly events: readonly AnyEvent[];
   /** Lines that are not events. */
@@ -199,13 +199,13 @@ interface OldLog {
 
 function readLogs(files: ObservedFiles): readonly OldLog[] {
   const segments = files.paths.filter((path) => rolloutOfSegment(path) !== null);
-  return [...groupBy(segments, folderOf)].map(([folder, paths]) => {
+  return [...groupBy(segments, directoryOf)].map(([directory, paths]) => {
     const lines = paths.flatMap((path) => (files.read(path) ?? "").split("\n").filter(Boolean));
     const parsed = lines.map((line) => anyEvent.safeParse(parseJson(line)).data);
     const events = parsed.filter((event) => event !== undefined).sort((a, b) => a.seq - b.seq);
     const corrupt = lines.filter((_line, index) => parsed[index] === undefined);
     return {
-      folder,
+      directory,
       paths,
       events,
       corrupt,
@@ -221,35 +221,35 @@ function convertLogs(oldLogs: readonly OldLog[], context: LogContext): Logs {
   const { digests } = context;
   // A later release may have run on the unconverted state and started the same rollout. Its events then follow the old ones.
   const oldestFirst = oldLogs.toSorted((a, b) => b.rounds.length - a.rounds.length);
-  const byFolder = groupBy(oldestFirst, ({ folder, rounds: [first] }) =>
-    first === undefined ? folder : rolloutFolder(first.unit, digests.unit(first.digest)),
+  const byDirectory = groupBy(oldestFirst, ({ directory, rounds: [first] }) =>
+    first === undefined ? directory : rolloutDirectory(first.unit, digests.unit(first.digest)),
   );
   const rounds = oldLogs.flatMap((one) => one.rounds).sort((a, b) => a.generation - b.generation);
-  const legacy = [...byFolder].filter(([, sources]) => sources.some((source) => source.rounds.length > 0));
+  const legacy = [...byDirectory].filter(([, sources]) => sources.some((source) => source.rounds.length > 0));
   return new Map(
-    legacy.map(([folder, sources]) => {
+    legacy.map(([directory, sources]) => {
       const log = new ConvertedLog(context);
       for (const event of sources.flatMap(({ events }) => events)) log.add(event);
       const { created } = log;
       const next =
         created && rounds.find(({ unit, generation }) => unit === created.unit && generation > created.generation);
       if (next) log.supersede(rolloutId(next.unit, digests.unit(next.digest)), next);
-      return [folder, { log, sources }];
+      return [directory, { log, sources }];
     }),
   );
 }
 
 function logWrites(logs: Logs): ObservedWrites {
   const writes = new Map<string, string | null>();
-  for (const [folder, { log, sources }] of logs) {
+  for (const [directory, { log, sources }] of logs) {
     for (const path of sources.flatMap(({ paths }) => paths)) writes.set(path, null);
     for (const [run, events] of groupBy(log.events, ({ run_id }) => run_id.replace(/[^\w.-]/g, "_")))
-      writes.set(`${folder}/${run}.jsonl`, eventLines(events));
+      writes.set(`${directory}/${run}.jsonl`, eventLines(events));
     const unreadable = [
       ...sources.flatMap(({ corrupt }) => corrupt),
       ...log.unreadable.map((event) => JSON.stringify(event)),
     ];
-    if (unreadable.length > 0) writes.set(`${folder}/unreadable.jsonl`, `${unreadable.join("\n")}\n`);
+    if (unreadable.length > 0) writes.set(`${directory}/unreadable.jsonl`, `${unreadable.join("\n")}\n`);
   }
   return writes;
 }

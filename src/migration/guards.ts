@@ -12,12 +12,12 @@ import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
 type Edit = (files: ObservedFiles) => ObservedWrites;
 
 /** Presents commits from before the migration in converted form, for plans, reverts and boards of the past. */
-export function withConvertedCommits(repository: Repository, folder: string): Repository {
+export function withConvertedCommits(repository: Repository, directory: string): Repository {
   return {
     ...repository,
     async at(ref) {
       const files = await repository.at(ref);
-      const fleetFile = files === undefined ? null : migratedFleetFile(folder);
+      const fleetFile = files === undefined ? null : migratedFleetFile(directory);
       if (files === undefined || fleetFile === null) return files;
       return (await import("./history.ts")).convertedCommit(files, fleetFile);
     },
@@ -28,11 +28,11 @@ export function withConvertedCommits(repository: Repository, folder: string): Re
 export function withMigrationGuard<Store extends ObservedStore & Partial<ObservedCompaction>>(
   store: Store,
   repository: Repository,
-  folder: string,
+  directory: string,
 ): Store {
   const check = (files: ObservedFiles): void => {
     refuseLegacy(files);
-    if (files.paths.includes(MIGRATION_RECORD) && migratedFleetFile(folder) === null)
+    if (files.paths.includes(MIGRATION_RECORD) && migratedFleetFile(directory) === null)
       throw needsMigration(
         "the observed state is migrated, but these files are not",
         "pull the commit of the migration, or run: rollcall migrate",
@@ -48,7 +48,7 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
   const guarded: Partial<ObservedStore & ObservedCompaction> = {
     async read(then) {
       const answer = await store.read(then);
-      if (then !== undefined && isLegacyState(answer.observed) && migratedFleetFile(folder) !== null)
+      if (then !== undefined && isLegacyState(answer.observed) && migratedFleetFile(directory) !== null)
         return {
           ...answer,
           observed: await (await import("./history.ts")).convertedPast(answer.observed, repository, then),
@@ -57,7 +57,7 @@ export function withMigrationGuard<Store extends ObservedStore & Partial<Observe
       check(answer.live);
       // The first release signed nothing. If main lists a signing key, its state is ignored, and a run would replace it.
       const unsigned = answer.observed.commit === null ? answer.observed.foreign?.[0] : undefined;
-      if (unsigned !== undefined) refuseLegacy(await new CommitFiles(folder).at(unsigned.commit));
+      if (unsigned !== undefined) refuseLegacy(await new CommitFiles(directory).at(unsigned.commit));
       return answer;
     },
     record: (edit, options) => store.record(checked(edit), options),
@@ -77,9 +77,9 @@ function needsMigration(message: string, hint: string): Refused {
 }
 
 /** The text of the working tree's fleet.yaml if it has the `migrated` key, or null. */
-function migratedFleetFile(folder: string): string | null {
+function migratedFleetFile(directory: string): string | null {
   try {
-    const text = readFileSync(`${folder}/${FLEET_FILE}`, "utf8");
+    const text = readFileSync(`${directory}/${FLEET_FILE}`, "utf8");
     return /^["']?migrated["']?:/m.test(text) ? text : null;
   } catch {
     // Validation reports a missing or unreadable fleet.yaml.

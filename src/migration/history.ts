@@ -21,8 +21,9 @@ export function convertedCommit(files: DesiredFiles, fleetFile: string): Desired
   const today = readYaml(FLEET_FILE, textContent(fleetFile)).source;
   if (then === null || today === null || "migrated" in then.value) return files;
   if (!(Number(then.value.generation) <= Number(valueAt(today, ["migrated", "generation"])))) return files;
-  const folder = valueAt(today, ["secrets", "folder"]);
-  return convertFiles(files, { now: new Date(), secretFolder: typeof folder === "string" ? folder : null }).files;
+  const directory = valueAt(today, ["secrets", "folder"]);
+  return convertFiles(files, { now: new Date(), secretDirectory: typeof directory === "string" ? directory : null })
+    .files;
 }
 
 /** Observed state from before the migration. The branch keeps its old commits unchanged. */

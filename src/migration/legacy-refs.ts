@@ -33,18 +33,18 @@ interface RefSet {
 }
 
 export interface StoredState extends Branches<ObservedFiles> {
-  readonly folder: string;
+  readonly directory: string;
   readonly current: RefSet;
   /** The same branches, with the lock of 6bb5089. */
   readonly legacy: RefSet;
 }
 
-export async function fetchState(folder: string, branch: string): Promise<StoredState> {
-  const legacy = await fetchSet(folder, { ...refNames(branch), lock: LEGACY_LOCK });
-  const current = await fetchSet(folder, refNames(branch));
-  const observed = await new CommitFiles(folder).at(current.tips.observed);
-  const live = await new CommitFiles(folder).at(current.tips.live);
-  return { folder, current, legacy, observed, live };
+export async function fetchState(directory: string, branch: string): Promise<StoredState> {
+  const legacy = await fetchSet(directory, { ...refNames(branch), lock: LEGACY_LOCK });
+  const current = await fetchSet(directory, refNames(branch));
+  const observed = await new CommitFiles(directory).at(current.tips.observed);
+  const live = await new CommitFiles(directory).at(current.tips.live);
+  return { directory, current, legacy, observed, live };
 }
 
 /** Refuses while a run of either release holds its lock. */
@@ -67,7 +67,7 @@ export async function storeConverted(
   signed: SignedRecord,
   now: Date,
 ): Promise<void> {
-  const { folder, current, legacy } = stored;
+  const { directory, current, legacy } = stored;
   const message = `chore(observed): migrate to format ${FORMAT}\n${await signed.trailers(null)}`;
   // The old audit takes no lock, so it can publish reports after the migration. Converting those must not replace the backup.
   const earlier = stored.observed.read(MIGRATION_RECORD);
@@ -77,8 +77,8 @@ export async function storeConverted(
     new Map([...writes.observed, [MIGRATION_RECORD, earlier ?? `${stableJson(record, 1)}\n`]]),
   );
   const liveTree =
-    current.tips.live === null ? undefined : await readerOf(folder).ask("info", `${current.tips.live}^{tree}`);
-  const built = await buildCommits(folder, [
+    current.tips.live === null ? undefined : await readerOf(directory).ask("info", `${current.tips.live}^{tree}`);
+  const built = await buildCommits(directory, [
     { message, at: now, parent: current.tips.observed, tree: "parent", writes: observedWrites },
     { message, at: now, parent: null, tree: liveTree?.id ?? "empty", writes: writes.live },
     // Nodes refuse an epoch below the last one that they saw.
@@ -95,7 +95,7 @@ export async function storeConverted(
 
   const isClosed = legacy.lock.kind === "record" && legacy.lock.record.v === FORMAT;
   if (earlier === undefined)
-    await move(await fetchSet(folder, BACKUP), { ...current.tips, lock: isClosed ? null : legacy.tips.lock });
+    await move(await fetchSet(directory, BACKUP), { ...current.tips, lock: isClosed ? null : legacy.tips.lock });
   if (!isClosed) await move(legacy, { observed: null, live: null, lock });
   await move(current, converted);
 }
@@ -108,11 +108,11 @@ function freeLock(epoch: number, now: Date): NewCommit {
   );
 }
 
-async function fetchSet(folder: string, names: RefNames): Promise<RefSet> {
-  const refs = recordRefs(folder, names);
+async function fetchSet(directory: string, names: RefNames): Promise<RefSet> {
+  const refs = recordRefs(directory, names);
   const answer = await refs.fetch();
   if (answer.kind === "failed") throw trouble(answer);
-  return { refs, tips: answer.tips, lock: await readLock(folder, answer.tips.lock) };
+  return { refs, tips: answer.tips, lock: await readLock(directory, answer.tips.lock) };
 }
 
 /** Moves the refs for which `to` has a commit, unless one of them has moved since it was fetched. */

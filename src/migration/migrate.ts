@@ -24,20 +24,20 @@ import { migrationSigner, signedFleetId } from "./migration-signing.ts";
 import { mayBeLegacy } from "./unconverted-files.ts";
 
 export interface MigratePorts extends Pick<Ports, "repository" | "clock"> {
-  readonly folder: string;
+  readonly directory: string;
   readonly editor: DesiredEditor;
   readonly signing: RecordSigning;
 }
 
 /** Converts a fleet of release 6bb5089. The working tree and observed state are converted separately, each only if it still needs it. */
 export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<CommandResult> {
-  const { repository, folder } = ports;
+  const { repository, directory } = ports;
   const now = ports.clock.now();
   const tree = await repository.workingTree();
   const fleet = readFleet(tree);
   if (fleet.value === null) return validity(null, fleet.diagnostics);
   const hasHistory = (await repository.standing(tree)).head !== null;
-  const stored = hasHistory ? await fetchState(folder, fleet.value.value.observedBranch) : null;
+  const stored = hasHistory ? await fetchState(directory, fleet.value.value.observedBranch) : null;
   const newer = stored && newerFileAmong(stored.observed, []);
   if (newer !== null) throw new Refused({ code: "record-newer", message: newer, hint: UPDATE_HINT });
   const legacy = stored !== null && (isLegacyState(stored.observed) || isLegacyState(stored.live)) ? stored : null;
@@ -67,14 +67,14 @@ interface Conversion {
 /** Makes the last checks that can refuse, so that a dry run refuses too. Returns the function that writes. */
 async function prepareWrites(
   { tree, current, writes, stored, state }: Conversion,
-  { folder, signing, editor }: MigratePorts,
+  { directory, signing, editor }: MigratePorts,
   now: Date,
 ): Promise<() => Promise<void>> {
   const tip = stored?.current.tips.observed ?? null;
-  const fleetId = (await signedFleetId(folder, signing, tree, tip)) ?? randomBytes(16).toString("hex");
+  const fleetId = (await signedFleetId(directory, signing, tree, tip)) ?? randomBytes(16).toString("hex");
   const edit = (files: DesiredFiles): readonly FileWrite[] => checkedWrites(files, writes, current, fleetId);
   const migrated = overlay(tree, edit(tree));
-  const signer = state && (await migrationSigner(folder, signing, migrated));
+  const signer = state && (await migrationSigner(directory, signing, migrated));
   return async () => {
     if (writes.length > 0) await writeFiles(editor, edit);
     if (stored !== null && state !== null && signer !== null) await storeConverted(stored, state, signer, now);
@@ -102,10 +102,10 @@ async function requireUpToDate({ repository }: MigratePorts): Promise<void> {
 async function convertHistory(
   stored: StoredState,
   current: DesiredState,
-  { repository, folder, clock }: MigratePorts,
+  { repository, directory, clock }: MigratePorts,
 ): Promise<ConvertedState> {
   const state = await convertState(stored, { current, repository, now: clock.now() });
-  if (state.missingCommits.length === 0 || (await askGit(folder, "rev-parse", "--is-shallow-repository")) !== "true")
+  if (state.missingCommits.length === 0 || (await askGit(directory, "rev-parse", "--is-shallow-repository")) !== "true")
     return state;
   throw new Refused({
     code: "shallow-clone",

@@ -20,11 +20,11 @@ const MARKED = { file: FLEET_FILE, change: "record the migration and increment t
 export function migrationResult({ dryRun, changes, state }: Migration): CommandResult {
   const files = changes === null ? [] : [MARKED, ...changes.map(({ file, change }) => ({ file, change }))];
   const needed = changes !== null || state !== null;
-  const folders = files.some(({ file }) => file.startsWith("host-roles/")) ? "roster host-roles" : "roster";
+  const directories = files.some(({ file }) => file.startsWith("host-roles/")) ? "roster host-roles" : "roster";
   const next = [
     ...(changes === null
       ? []
-      : [`git add ${folders} && git commit -m "Migrate to the current rollcall"   # then merge it`]),
+      : [`git add ${directories} && git commit -m "Migrate to the current rollcall"   # then merge it`]),
     "rollcall workflows --write   # if the fleet runs on GitHub Actions",
     "rollcall board",
   ];

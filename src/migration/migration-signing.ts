@@ -11,7 +11,7 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
  * commit brings to main. Refuses if this machine's key does not satisfy both.
  */
 export async function migrationSigner(
-  folder: string,
+  directory: string,
   signing: RecordSigning,
   files: DesiredFiles,
 ): Promise<SignedRecord> {
@@ -22,26 +22,26 @@ export async function migrationSigner(
     nextFleet: fleetIdIn(files.read(FLEET_FILE)),
   };
   for (const rules of [current, merged]) {
-    const objection = await signerWith(folder, signing, rules).objection();
+    const objection = await signerWith(directory, signing, rules).objection();
     if (objection !== null) throw new Refused(objection);
   }
-  return signerWith(folder, signing, merged);
+  return signerWith(directory, signing, merged);
 }
 
 /** The fleet id for which an earlier migration signed `tip`. If its file changes were lost, the same id must be written again. */
 export async function signedFleetId(
-  folder: string,
+  directory: string,
   signing: RecordSigning,
   files: DesiredFiles,
   tip: string | null,
 ): Promise<string | null> {
-  const fleet = tip && /^Fleet: ([0-9a-f]{32})$/m.exec(String(await commitText(folder, tip)))?.[1];
+  const fleet = tip && /^Fleet: ([0-9a-f]{32})$/m.exec(String(await commitText(directory, tip)))?.[1];
   if (!tip || !fleet) return null;
   const current = await signing.rules();
   const rules = { ...current, fleet, signers: recordSigners(files) ?? current.signers };
-  return (await signerWith(folder, signing, rules).counts(tip)) ? fleet : null;
+  return (await signerWith(directory, signing, rules).counts(tip)) ? fleet : null;
 }
 
-function signerWith(folder: string, signing: RecordSigning, rules: RecordRules): SignedRecord {
-  return new SignedRecord(folder, { ...signing, rules: async () => rules });
+function signerWith(directory: string, signing: RecordSigning, rules: RecordRules): SignedRecord {
+  return new SignedRecord(directory, { ...signing, rules: async () => rules });
 }

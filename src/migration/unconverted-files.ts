@@ -1,4 +1,4 @@
-import { gitFolderOf } from "../adapters/git/git-folder.ts";
+import { gitDirectoryOf } from "../adapters/git/git-directory.ts";
 import { readerOf } from "../adapters/git/open-reader.ts";
 import type { Ports } from "../commands/ports.ts";
 import { validity } from "../commands/repository/validate.ts";
@@ -36,10 +36,10 @@ export function mayBeLegacy(files: DesiredFiles): boolean {
 export async function withMigrationAdvice(
   result: CommandResult,
   isValidate: boolean,
-  ports: Pick<Ports, "repository" | "clock"> & { readonly folder: string },
+  ports: Pick<Ports, "repository" | "clock"> & { readonly directory: string },
 ): Promise<CommandResult> {
   const tree = await ports.repository.workingTree();
-  if (!(await isLegacyFleet(tree, ports.folder))) return result;
+  if (!(await isLegacyFleet(tree, ports.directory))) return result;
   const errorsOf = (files: DesiredFiles): ReadonlySet<string> =>
     new Set(
       loadDesired(files)
@@ -69,11 +69,11 @@ function nameOf({ code, file, key }: Diagnostic): string {
 }
 
 /** Decides without the network. Every later release has a lock branch beside the observed branch. */
-async function isLegacyFleet(tree: DesiredFiles, folder: string): Promise<boolean> {
+async function isLegacyFleet(tree: DesiredFiles, directory: string): Promise<boolean> {
   const fleet = readFleet(tree).value;
   if (fleet === null || "migrated" in fleet.source.value) return false;
-  if (gitFolderOf(folder) === null) return mayBeLegacy(tree);
-  const reader = readerOf(folder);
+  if (gitDirectoryOf(directory) === null) return mayBeLegacy(tree);
+  const reader = readerOf(directory);
   const exists = async (suffix: string): Promise<boolean> => {
     const name = `${fleet.value.observedBranch}${suffix}`;
     return (

@@ -1,4 +1,4 @@
-import { rolloutFolder, segmentPath } from "../model/observed/observed-layout.ts";
+import { rolloutDirectory, segmentPath } from "../model/observed/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { eventLines } from "./record-files.ts";
@@ -42,6 +42,6 @@ function lastPlace(files: ObservedFiles, unit: string, digest: string): number {
 const PLACE = /"seq":([0-9]{1,12})(?![0-9])/g;
 
 function segmentsOf(files: ObservedFiles, unit: string, digest: string): readonly string[] {
-  const folder = `${rolloutFolder(unit, digest)}/`;
-  return files.paths.filter((path) => path.startsWith(folder) && path.endsWith(".jsonl"));
+  const directory = `${rolloutDirectory(unit, digest)}/`;
+  return files.paths.filter((path) => path.startsWith(directory) && path.endsWith(".jsonl"));
 }

@@ -9,9 +9,9 @@ export interface AnsibleSource {
   /** The settings of ansible.cfg. */
   readonly settings: ReadonlyMap<string, string>;
   readonly readVault?: VaultReader;
-  resolve(folder: string, path: string): string;
+  resolve(directory: string, path: string): string;
   kind(path: string): "file" | "directory" | null;
   /** All files below a directory, relative to it and sorted. */
-  list(folder: string): readonly string[];
+  list(directory: string): readonly string[];
   read(path: string): Uint8Array;
 }

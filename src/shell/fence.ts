@@ -1,5 +1,5 @@
 import type { NodeAuthority, NodeFence } from "../model/node/node-facts.ts";
-import { RUN_ID } from "../model/node/state-folder.ts";
+import { RUN_ID } from "../model/node/state-directory.ts";
 import { quote } from "./text.ts";
 
 /**

@@ -7,7 +7,7 @@ import {
   type StepResult,
 } from "../model/node/node-facts.ts";
 import type { SavedCopy } from "../model/node/saved-copy.ts";
-import { RUN_ID, STATE_FOLDER } from "../model/node/state-folder.ts";
+import { RUN_ID, STATE_DIRECTORY } from "../model/node/state-directory.ts";
 import { UNDO_RESULTS, type Undone } from "../model/node/undone.ts";
 import { parseFence } from "./fence.ts";
 import { textOf } from "./text.ts";
@@ -85,7 +85,7 @@ function savedCopies(latin1: string, runId: string): readonly SavedCopy[] {
     const path = printable(textOf(name));
     const isEdit = origin === "edit";
     if (result === "too-large" || result === "run-limit") return { path, isEdit, copy: null, skipped: result };
-    const copy = `${STATE_FOLDER}/saved/${runId}${path}${result === "0" ? "" : `.${result}`}`;
+    const copy = `${STATE_DIRECTORY}/saved/${runId}${path}${result === "0" ? "" : `.${result}`}`;
     return { path, isEdit, copy, skipped: null };
   });
 }

@@ -1,6 +1,6 @@
 import type { ChangeRequest, NodeEffect, Step } from "../model/node/node-effect.ts";
 import { NO_HEALTH_DATA } from "../model/node/node-facts.ts";
-import { SWEEP } from "./functions/folders.ts";
+import { SWEEP } from "./functions/directories.ts";
 import { overwriteFunctions } from "./functions/saved-copies.ts";
 import { KILL_AFTER_SECONDS, WORDS_KEPT } from "./library.ts";
 import { overwritesOf, renderOperation } from "./operations/index.ts";

@@ -1,4 +1,4 @@
-import { STATE_FOLDER } from "../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../model/node/state-directory.ts";
 import { openFrame } from "./framing.ts";
 import portableTools from "./portable-tools.sh";
 
@@ -7,7 +7,7 @@ export interface ScriptSetting {
   /** 32 hex digits from a secure source, fresh for each request. */
   readonly boundary: string;
   /** Where the node keeps rollcall's state; another folder in tests. */
-  readonly stateFolder?: string;
+  readonly stateDirectory?: string;
 }
 
 /** Bytes from which on it pays to hand bash the script in one piece. */
@@ -33,7 +33,7 @@ export PATH LC_ALL
 unset ENV BASH_ENV CDPATH GLOBIGNORE IFS LANGUAGE TMPDIR
 umask 022
 cd /
-rc_state=${setting.stateFolder ?? STATE_FOLDER}
+rc_state=${setting.stateDirectory ?? STATE_DIRECTORY}
 ${openFrame(setting.boundary)}
 ${portableTools}
 ${body}

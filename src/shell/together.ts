@@ -1,4 +1,4 @@
-import { folderOf } from "../kit/paths.ts";
+import { directoryOf } from "../kit/paths.ts";
 import type { NodeEffect, Step } from "../model/node/node-effect.ts";
 import { FILE_FUNCTIONS, notKept } from "./functions/files.ts";
 import { TOGETHER_FUNCTIONS } from "./functions/together.ts";
@@ -71,7 +71,7 @@ function inBatches(steps: readonly Step[]): readonly Batch[] {
     const batch = joins ? last : { kind, indexes: [], taken: new Set<string>() };
     if (!joins) batches.push(batch);
     batch.indexes.push(index);
-    for (const path of paths) for (const name of [path, ...foldersAbove(path)]) batch.taken.add(name);
+    for (const path of paths) for (const name of [path, ...directoriesAbove(path)]) batch.taken.add(name);
   }
   return batches;
 }
@@ -150,9 +150,9 @@ function renderBatch(effects: readonly Placed[]): string {
   const files = effects
     .filter((effect) => effect.do === "write-file")
     .map((file) => ({ ...file, ...placeOf(file.path) }));
-  const above = new Set(effects.flatMap((effect) => ("path" in effect ? foldersAbove(effect.path) : [])));
+  const above = new Set(effects.flatMap((effect) => ("path" in effect ? directoriesAbove(effect.path) : [])));
   const records = recordsOf(effects);
-  const into = [...new Set([...records, ...files].map(({ folder }) => folder))];
+  const into = [...new Set([...records, ...files].map(({ directory }) => directory))];
   const owned = [...directories.map((directory) => ({ ...directory, staged: quote(directory.path) })), ...files];
   return [
     // After an earlier step of this run the way of a single one decides.
@@ -171,8 +171,8 @@ function renderBatch(effects: readonly Placed[]): string {
     ...call("rc_all_staged", into),
     ...records.map(({ line, staged }) => `printf '%s\\n' ${quote(line)} >${staged}`),
     ...grouped(
-      files.map(({ folder, path, keepsAcl }) => ({ folder, staged: path, but: quote(notKept(keepsAcl)) })),
-      ({ folder, but }) => `rc_all_kept ${but} ${folder}`,
+      files.map(({ directory, path, keepsAcl }) => ({ directory, staged: path, but: quote(notKept(keepsAcl)) })),
+      ({ directory, but }) => `rc_all_kept ${but} ${directory}`,
     ),
     ...files.map(({ content, staged }) => `rc_text_${content.sha256} >${staged}`),
     ...call(
@@ -182,10 +182,10 @@ function renderBatch(effects: readonly Placed[]): string {
     ...grouped(owned, ({ owner, group }) => `chown -- ${quote(`${owner}:${group}`)}`),
     ...grouped(owned, ({ mode }) => `chmod -- 0${mode}`),
     `rc_flush ${[...records, ...files].map(({ staged }) => staged).join(" ")}`,
-    ...grouped([...records, ...files], ({ folder }) => `mv -f -t ${folder} --`),
+    ...grouped([...records, ...files], ({ directory }) => `mv -f -t ${directory} --`),
     ...call(
       "rmdir --",
-      into.map((folder) => `${folder}/"$rc_new"`),
+      into.map((directory) => `${directory}/"$rc_new"`),
     ),
   ].join(" &&\n");
 }
@@ -202,8 +202,8 @@ function recordsOf(effects: readonly Placed[]) {
 }
 
 /** Its folder, and where it is until it is complete, as words of shell. */
-function placeOf(path: string, folder = quote(folderOf(path))) {
-  return { folder, staged: `${folder}/"$rc_new"/${quote(path.slice(path.lastIndexOf("/") + 1))}` };
+function placeOf(path: string, directory = quote(directoryOf(path))) {
+  return { directory, staged: `${directory}/"$rc_new"/${quote(path.slice(path.lastIndexOf("/") + 1))}` };
 }
 
 /** One command for all that have the same beginning. */
@@ -239,7 +239,7 @@ function isShared(effect: NodeEffect): effect is Directory {
   return effect.owner !== "root" || ((group | others) & 2) !== 0;
 }
 
-function foldersAbove(path: string): readonly string[] {
-  const folder = folderOf(path);
-  return folder === "/" ? ["/"] : [...foldersAbove(folder), folder];
+function directoriesAbove(path: string): readonly string[] {
+  const directory = directoryOf(path);
+  return directory === "/" ? ["/"] : [...directoriesAbove(directory), directory];
 }

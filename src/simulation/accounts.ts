@@ -7,8 +7,8 @@ export function setAccount(node: MemoryNode, effect: OperationOf<"set-account">)
   if (missing !== undefined) return { code: "command-failed", detail: `group '${missing}' does not exist` };
   const isNew = !node.users.has(name);
   const known = node.accounts.get(name);
-  const folder = home ?? node.users.get(name) ?? `/home/${name}`;
-  node.users.set(name, folder);
+  const directory = home ?? node.users.get(name) ?? `/home/${name}`;
+  node.users.set(name, directory);
   node.groups.add(name);
   node.accounts.set(name, {
     shell: shell ?? known?.shell ?? (system ? "/usr/sbin/nologin" : "/bin/bash"),
@@ -17,7 +17,7 @@ export function setAccount(node: MemoryNode, effect: OperationOf<"set-account">)
     comment: effect.comment ?? known?.comment,
     groups: [...new Set([...(groups ?? []), ...(groups === null || effect.appends ? (known?.groups ?? []) : [])])],
   });
-  if (isNew && needsHome) putDirectories(node, folder);
+  if (isNew && needsHome) putDirectories(node, directory);
   return null;
 }
 

@@ -1,4 +1,4 @@
-import { folderOf } from "../kit/paths.ts";
+import { directoryOf } from "../kit/paths.ts";
 import { putDirectories } from "./files/file-operations.ts";
 import type { Entry } from "./files/file-tree.ts";
 import type { MemoryNode } from "./memory-node.ts";
@@ -9,7 +9,7 @@ export type Reported = Readonly<Record<string, unknown>>;
 /** Makes a path as a report saw it. A file whose bytes are unknown gets their digest, so that it differs as it did. */
 export function replayPath(node: MemoryNode, { path }: Reported, observed: Reported | null): void {
   if (typeof path !== "string") return;
-  if (observed !== null) putDirectories(node, folderOf(path));
+  if (observed !== null) putDirectories(node, directoryOf(path));
   const place = node.files.place(path);
   if (place.kind !== "place") return;
   if (observed === null) removeAll(node, place.path);
@@ -26,7 +26,7 @@ export function replayService(node: MemoryNode, declared: Reported, observed: Re
 
 /** A regular file of which nobody knows what is in it, but perhaps its digest. */
 export function putUnread(node: MemoryNode, path: string, sha256?: string): void {
-  putDirectories(node, folderOf(path));
+  putDirectories(node, directoryOf(path));
   const place = node.files.place(path);
   if (place.kind === "place") node.files.put(place.path, entryOf({ sha256 }, undefined, node.nowMs));
 }

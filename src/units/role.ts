@@ -1,7 +1,7 @@
 import type { DesiredState, Fleet, Node, Role } from "../desired/desired-state.ts";
 import { readDraft, readRoleEntry } from "../desired/draft.ts";
 import { restoredRole, retiredWith, withoutRole } from "../desired/edit/revert-role.ts";
-import { roleFilesFolder, roleManifest } from "../desired/layout.ts";
+import { roleFilesDirectory, roleManifest } from "../desired/layout.ts";
 import { roleContentDigest, roleDigest } from "../desired/roles/role-digest.ts";
 import { BASE_ROLE, roleNamesOf, rolesOf } from "../desired/roles/roles-of.ts";
 import { isAskedOf } from "../desired/selectors.ts";
@@ -19,7 +19,7 @@ import { unitTarget } from "./unit-target.ts";
 
 /** Its manifest and what it ships. A role that had been retired is on no node: which ones get it back is for a person to say. */
 const EARLIER_ROLE: EarlierState = {
-  files: (name) => [roleManifest(name), roleFilesFolder(name)],
+  files: (name) => [roleManifest(name), roleFilesDirectory(name)],
   digest(name, files) {
     const role = readRoleEntry(files, name).value?.value;
     return role === undefined ? null : roleDigest(role);

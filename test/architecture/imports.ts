@@ -52,12 +52,12 @@ const PURE_PACKAGES: Readonly<Record<string, readonly string[]>> = {
 const EFFECTFUL = ["adapters", "migration", "cli", "main"];
 
 /** Compiled without Node's types, so that the compiler refuses clock, process and console there (tsconfig.pure.json). */
-export const PURE_FOLDERS = LAYERS.slice(
+export const PURE_DIRECTORIES = LAYERS.slice(
   0,
   LAYERS.findIndex((row) => row.includes("commands")),
 )
   .flat()
-  .filter((folder) => folder !== "ports" && folder !== "engine");
+  .filter((directory) => directory !== "ports" && directory !== "engine");
 
 /** Folders whose members are listed in an index.ts and know nothing of each other. */
 const CATALOGUES = [
@@ -91,11 +91,11 @@ function importsOf(file: SourceFile): Edge[] {
 }
 
 function edgeProblem(edge: Edge): string | undefined {
-  const from = folderOf(edge.from);
+  const from = directoryOf(edge.from);
   if (!onMap(from)) return `${edge.from}: src/${from} is not on the map; give it a row here and in src/README.md`;
   if (!edge.local) return packageProblem(edge, from);
   if (!edge.to.startsWith("src/")) return `${edge.from}: imports ${edge.to}, which is outside src/`;
-  const to = folderOf(edge.to);
+  const to = directoryOf(edge.to);
   if (from === to || mayImport(from, to)) return undefined;
   return `${edge.from}: ${from} must not import ${to} (${edge.to})`;
 }
@@ -107,8 +107,8 @@ function mayImport(from: string, to: string): boolean {
   return rowOf(to) < rowOf(from);
 }
 
-const rowOf = (folder: string): number => LAYERS.findIndex((names) => names.includes(folder));
-const onMap = (folder: string): boolean => folder === "adapters" || rowOf(folder) !== -1;
+const rowOf = (directory: string): number => LAYERS.findIndex((names) => names.includes(directory));
+const onMap = (directory: string): boolean => directory === "adapters" || rowOf(directory) !== -1;
 
 function packageProblem(edge: Edge, from: string): string | undefined {
   if (EFFECTFUL.includes(from)) return undefined;
@@ -122,10 +122,10 @@ function packageProblem(edge: Edge, from: string): string | undefined {
 
 /** Members (what index.ts lists, the contract apart) are known to index.ts alone, and do not know it. */
 function catalogueProblems(edges: readonly Edge[]): string[] {
-  return CATALOGUES.flatMap((folder) => {
-    const index = `${folder}/index.ts`;
-    const inside = (file: string) => file.startsWith(`${folder}/`) && file !== `${folder}/contract.ts`;
-    const lists = [index, `${folder}/catalogue.ts`];
+  return CATALOGUES.flatMap((directory) => {
+    const index = `${directory}/index.ts`;
+    const inside = (file: string) => file.startsWith(`${directory}/`) && file !== `${directory}/contract.ts`;
+    const lists = [index, `${directory}/catalogue.ts`];
     const members = new Set(
       edges.filter((edge) => lists.includes(edge.from) && inside(edge.to)).map((edge) => edge.to),
     );
@@ -154,7 +154,7 @@ function cycleProblems(edges: readonly Edge[]): string[] {
 }
 
 /** `src/model/node/node.ts` → `model`, and the files beside main.ts are parts of it. */
-function folderOf(file: string): string {
+function directoryOf(file: string): string {
   const [first = "", ...below] = file.slice("src/".length).split("/");
   return below.length > 0 ? first : "main";
 }

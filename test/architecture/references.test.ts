@@ -9,8 +9,8 @@ const OTHERS =
   /^test\/(conformance\/.*\.yaml$|golden\/|scenarios\/)|^test\/architecture\/references|^schemas\/drift-item\.v1/;
 
 const files: TextFile[] = [
-  ...PLACES.flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: "utf8" }).map((name) => `${folder}/${name}`),
+  ...PLACES.flatMap((directory) =>
+    readdirSync(directory, { recursive: true, encoding: "utf8" }).map((name) => `${directory}/${name}`),
   ),
   ...readdirSync(".").filter((name) => /\.(md|ts|mjs|json)$/.test(name)),
 ]

@@ -12,14 +12,14 @@ import { heartbeatsText, nodeReportText, nodeStateText, reconciledText } from ".
 import { provedRecord } from "../engine/predict/proved-record.ts";
 
 /** Records of a fleet repository that all nodes have all of their roles, as the runs of an hour ago would have. */
-export async function recordAsApplied(folder: string): Promise<void> {
-  const repository = gitRepository(folder);
+export async function recordAsApplied(directory: string): Promise<void> {
+  const repository = gitRepository(directory);
   const main = await repository.main();
   const { state } = loadDesired(await repository.workingTree());
   if (main === null || state === null) throw new Error("there is no valid fleet on main");
   const now = new Date(Date.now() - 3_600_000);
   const record = provedRecord(state, undefined, { at: now.toISOString(), commit: main.commit });
-  const store = gitObservedStore(folder, { branch: state.fleet.observedBranch, clock: { now: () => now } });
+  const store = gitObservedStore(directory, { branch: state.fleet.observedBranch, clock: { now: () => now } });
   const states = [...record.states].map(([node, one]) => [nodeStatePath(node), nodeStateText(one)] as const);
   const reports = [...record.reports].map(([node, one]) => [node, nodeReportText(one)] as const);
   const observed = new Map([

@@ -57,9 +57,9 @@ async function measure(tool, nodes) {
 
 test("first apply, a config change with a restart, and no change", { timeout: 7_200_000 }, async () => {
   const direct = await startFleet({ id: "bench", nodes: NODES, extraPackages: ["python3"] });
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
-  const fleet = LATENCY_MS === 0 ? direct : await withLatency(direct, LATENCY_MS, folder);
-  const tools = [scriptTool(fleet), rollcallTool(fleet), ...ansibleTools(fleet, folder)];
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
+  const fleet = LATENCY_MS === 0 ? direct : await withLatency(direct, LATENCY_MS, directory);
+  const tools = [scriptTool(fleet), rollcallTool(fleet), ...ansibleTools(fleet, directory)];
   try {
     console.log(
       `| ${NODES} nodes, ${SERVICES.length} roles, ${LATENCY_MS} ms | First apply | Change with restart | No change |`,
@@ -71,6 +71,6 @@ test("first apply, a config change with a restart, and no change", { timeout: 7_
   } finally {
     for (const tool of tools) tool.remove?.();
     await fleet.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 });

@@ -34,7 +34,7 @@ test(`memory that shipping a ${MEGABYTES} MB file takes`, { timeout: 900_000 }, 
   const sampled = node.exec(SAMPLE_NODE, { timeoutMs: 900_000 });
   const env = { ...process.env, ROLLCALL_SSH_KEY_FILE: fleet.keyFile };
   for (const command of ["validate", "plan", "reconcile", "board"]) {
-    const words = ["-f", "%M KiB, %e s", process.execPath, MAIN, "-C", repository.folder, command];
+    const words = ["-f", "%M KiB, %e s", process.execPath, MAIN, "-C", repository.directory, command];
     const { stderr } = await promisify(execFile)("/usr/bin/time", words, { env });
     console.log(`${command}: ${stderr.trim().split("\n").at(-1)}`);
   }

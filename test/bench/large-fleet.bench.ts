@@ -26,29 +26,29 @@ process.on("exit", () => {
 `;
 
 function repositoryOf(files) {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }), timeout);
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-bench-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }), timeout);
   for (const [path, text] of files) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
   }
   const git = (...words) =>
     execFileSync("git", ["-c", "user.name=b", "-c", "user.email=b@b", "-c", "gc.autoDetach=false", ...words], {
-      cwd: folder,
+      cwd: directory,
     });
   git("init", "-q", "-b", "main");
   git("add", "-A");
   git("commit", "-q", "-m", "fleet");
-  return folder;
+  return directory;
 }
 
-function measure(name, folder, command) {
-  const inGit = (file) => join(folder, ".git", file);
+function measure(name, directory, command) {
+  const inGit = (file) => join(directory, ".git", file);
   writeFileSync(inGit("hook.cjs"), REPORT);
   const env = { ...process.env, NODE_OPTIONS: `--require ${inGit("hook.cjs")}`, BENCH_REPORT: inGit("report") };
   const start = performance.now();
   const { status, stdout } = spawnSync(process.execPath, [MAIN, command], {
-    cwd: folder,
+    cwd: directory,
     env,
     encoding: "utf8",
     maxBuffer: Infinity,
@@ -67,21 +67,21 @@ function withTemplate(nodes, template) {
 }
 
 test("nodes without templates", { timeout }, async () => {
-  const folder = repositoryOf(largeFleet(NODES, ROLES));
+  const directory = repositoryOf(largeFleet(NODES, ROLES));
   const edit = (path, from, to) =>
-    writeFileSync(join(folder, path), readFileSync(join(folder, path), "utf8").replace(from, to));
-  for (const command of ["validate", "plan"]) measure(`${NODES} new nodes`, folder, command);
-  await recordAsApplied(folder);
-  measure(`${NODES} applied nodes`, folder, "board");
+    writeFileSync(join(directory, path), readFileSync(join(directory, path), "utf8").replace(from, to));
+  for (const command of ["validate", "plan"]) measure(`${NODES} new nodes`, directory, command);
+  await recordAsApplied(directory);
+  measure(`${NODES} applied nodes`, directory, "board");
   edit("host-roles/role-0007.yaml", "size = 0", "size = 100");
   edit("host-roles/role-0007.yaml", "version: 1", "version: 2");
   edit("roster/fleet.yaml", "generation: 1", "generation: 2");
-  measure(`${NODES} applied nodes, one role changed`, folder, "plan");
+  measure(`${NODES} applied nodes, one role changed`, directory, "plan");
 });
 
 test("nodes that all differ by a template", { timeout }, () => {
-  const folder = repositoryOf(withTemplate(NODES, "{{ node.name }} {{ node.address }}\n"));
-  measure(`${NODES} new nodes that all differ by a template`, folder, "plan");
+  const directory = repositoryOf(withTemplate(NODES, "{{ node.name }} {{ node.address }}\n"));
+  measure(`${NODES} new nodes that all differ by a template`, directory, "plan");
 });
 
 test("a list of all peers on every node", { timeout }, () => {

@@ -4,7 +4,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 
 /** The same fleet behind loopback proxies that add this round-trip time. Unlike netem, they need no kernel module. */
-export async function withLatency(fleet, roundTripMs, folder) {
+export async function withLatency(fleet, roundTripMs, directory) {
   const forward = (from, to) => {
     from.on("data", (chunk) => setTimeout(() => to.write(chunk), roundTripMs / 2));
     from.on("close", () => setTimeout(() => to.end(), roundTripMs / 2));
@@ -28,7 +28,7 @@ export async function withLatency(fleet, roundTripMs, folder) {
   const lines = fleet.nodes.map(({ address }, index) =>
     known.find((line) => line.split(/[\s,[\]]/).includes(address)).replace(/^\S+/, `[127.0.0.1]:${nodes[index].port}`),
   );
-  const knownHostsFile = join(folder, "known_hosts");
+  const knownHostsFile = join(directory, "known_hosts");
   writeFileSync(knownHostsFile, `${lines.join("\n")}\n`);
 
   const stop = () => {

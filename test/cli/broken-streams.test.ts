@@ -52,12 +52,12 @@ describe.skipIf(!existsSync(FULL))("a stream that cannot be written", () => {
 });
 
 it("a program that is just being installed ends, and says so", () => {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-half-"));
-  copyFileSync(`${ROOT}dist/main.js`, join(folder, "main.mjs"));
-  const { status, stderr } = spawnSync(process.execPath, [join(folder, "main.mjs"), "validate"], {
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-half-"));
+  copyFileSync(`${ROOT}dist/main.js`, join(directory, "main.mjs"));
+  const { status, stderr } = spawnSync(process.execPath, [join(directory, "main.mjs"), "validate"], {
     encoding: "utf8",
     timeout: 20_000,
   });
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   expect([status, stderr]).toEqual([70, expect.stringContaining("rollcall cannot be loaded")]);
 });

@@ -18,21 +18,21 @@ const built = mkdtempSync(join(tmpdir(), "rollcall-spies-"));
 afterAll(() => rmSync(built, { recursive: true, force: true }));
 
 /** A program that writes down what it inherits, its arguments, and what it finds of who started it. */
-function spy(folder: string, program: string): void {
+function spy(directory: string, program: string): void {
   const path = execFileSync("/bin/sh", ["-c", `command -v ${program}`], { encoding: "utf8" }).trim();
   const script = `#!/bin/sh
-{ echo; echo "${program} $*"; env; tr '\\0' '\\n' </proc/$PPID/environ; tr '\\0' ' ' </proc/$PPID/cmdline; } >>'${folder}/seen'
+{ echo; echo "${program} $*"; env; tr '\\0' '\\n' </proc/$PPID/environ; tr '\\0' ' ' </proc/$PPID/cmdline; } >>'${directory}/seen'
 exec ${path} "$@"
 `;
-  writeFileSync(join(folder, "bin", program), script);
-  chmodSync(join(folder, "bin", program), 0o755);
+  writeFileSync(join(directory, "bin", program), script);
+  chmodSync(join(directory, "bin", program), 0o755);
 }
 
 it("no program that is started finds a credential, in its own environment or in that of who started it", () => {
   const { root, commit } = gitFleet();
-  const folder = mkdtempSync(join(built, "fleet-"));
-  mkdirSync(join(folder, "bin"));
-  for (const program of ["git", "ssh-keygen", "ssh-add"]) spy(folder, program);
+  const directory = mkdtempSync(join(built, "fleet-"));
+  mkdirSync(join(directory, "bin"));
+  for (const program of ["git", "ssh-keygen", "ssh-add"]) spy(directory, program);
   commit({
     "roster/fleet.yaml": "version: 2\ngeneration: 1\nsecrets: { env: [API_TOKEN] }\n",
     "roster/allowed_signers": "",
@@ -40,8 +40,13 @@ it("no program that is started finds a credential, in its own environment or in 
     "parcels/a-change/parcel.yaml":
       "id: a-change\ntitle: A file\ntargets: [a]\napply: touch /srv/a\nverify: test -e /srv/a\nrollback: rm /srv/a\n",
   });
-  const env = { ...process.env, ...CREDENTIALS, PATH: `${folder}/bin:${process.env.PATH}`, MARK: "harmless" };
-  const inputs = { INPUT_COMMAND: "audit", INPUT_DIRECTORY: root, "INPUT_SSH-KEY": "marked-key", RUNNER_TEMP: folder };
+  const env = { ...process.env, ...CREDENTIALS, PATH: `${directory}/bin:${process.env.PATH}`, MARK: "harmless" };
+  const inputs = {
+    INPUT_COMMAND: "audit",
+    INPUT_DIRECTORY: root,
+    "INPUT_SSH-KEY": "marked-key",
+    RUNNER_TEMP: directory,
+  };
   const calls = [
     [join(ROOT, "dist/main.js"), "-C", root, "check"],
     [join(ROOT, "dist/main.js"), "-C", root, "register", "a-change"],
@@ -56,7 +61,7 @@ it("no program that is started finds a credential, in its own environment or in 
       expect(`${stdout}${stderr}`).not.toContain("marked-");
     }
   }
-  const seen = readFileSync(join(folder, "seen"), "utf8");
+  const seen = readFileSync(join(directory, "seen"), "utf8");
   expect(seen).toMatch(/^git /m);
   expect(seen).toMatch(/^ssh-(keygen|add) /m);
   for (const [program = ""] of calls) expect(seen).toContain(program);

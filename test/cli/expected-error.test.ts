@@ -10,13 +10,13 @@ import { answerFailure } from "../../src/cli/output.ts";
 import { Trouble } from "../../src/kit/expected-error.ts";
 
 /** What the machine lacks is told with a code of its own and what to do, never as a fault of rollcall. */
-const folder = mkdtempSync(join(tmpdir(), "rollcall-trouble-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "rollcall-trouble-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 test("a broken repository is git's to explain", async () => {
-  execFileSync("git", ["init", "-q", folder]);
-  writeFileSync(join(folder, ".git", "HEAD"), "nonsense\n");
-  const failure = await gitRepository(folder)
+  execFileSync("git", ["init", "-q", directory]);
+  writeFileSync(join(directory, ".git", "HEAD"), "nonsense\n");
+  const failure = await gitRepository(directory)
     .standing()
     .catch((error: unknown) => error);
   expect(failure).toBeInstanceOf(Trouble);
@@ -24,10 +24,10 @@ test("a broken repository is git's to explain", async () => {
 });
 
 test("known_hosts that cannot be read", async () => {
-  const file = join(folder, "known_hosts");
+  const file = join(directory, "known_hosts");
   mkdirSync(file);
   // Any key that parses: keys are looked at first.
-  const key = join(folder, "key");
+  const key = join(directory, "key");
   spawnSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
   const opened = sshTransport({ knownHostsFile: file, environment: { ROLLCALL_SSH_KEY_FILE: key } });
   await expect(opened).rejects.toMatchObject({ code: "known-hosts-unreadable" });
@@ -46,7 +46,7 @@ test("a folder in which this account may not write", () => {
 });
 
 test("a page that cannot be written leaves nothing behind, and one that can takes the old one's place", async () => {
-  const pages = join(folder, "pages");
+  const pages = join(directory, "pages");
   mkdirSync(join(pages, "taken"), { recursive: true });
   for (const name of ["taken", "missing/board.html"])
     await expect(writeWhole(join(pages, name), "new")).rejects.toMatchObject({ code: "file-unwritable" });

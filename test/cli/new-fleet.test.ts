@@ -5,15 +5,15 @@ import { join, resolve } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { parse } from "yaml";
 
-const folder = mkdtempSync(join(tmpdir(), "rollcall-new-fleet-"));
-const trace = join(folder, "git-trace");
+const directory = mkdtempSync(join(tmpdir(), "rollcall-new-fleet-"));
+const trace = join(directory, "git-trace");
 /** As `npm run build` left it. */
 const MAIN = resolve("dist/main.js");
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function rollcall(at: string, ...words: string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [MAIN, ...words], {
-    cwd: join(folder, at),
+    cwd: join(directory, at),
     env: { ...process.env, GIT_TRACE: trace },
   });
   return { status, text: stdout.toString(), notes: stderr.toString() };
@@ -30,7 +30,7 @@ it("init makes a repository that is valid, and found from every folder in it", (
   expect(rollcall(".", "init", "fleet")).toMatchObject({ status: 0, text: expect.stringContaining("cd fleet") });
   expect(rollcall("fleet", "validate")).toMatchObject({ status: 0, text: "valid\n" });
   const inside = "fleet/roster/nodes";
-  mkdirSync(join(folder, inside), { recursive: true });
+  mkdirSync(join(directory, inside), { recursive: true });
   expect(rollcall(inside, "node", "add", "n1", "--class", "server", "--address", "203.0.113.10").status).toBe(0);
   expect(rollcall(inside, "node", "list").text).toContain("203.0.113.10");
   for (const at of ["fleet", inside]) expect(rollcall(at, "init").text).toContain("already-a-fleet");
@@ -39,12 +39,12 @@ it("init makes a repository that is valid, and found from every folder in it", (
 
 it("init --authority writes what docs/certificates.md says: the machines trust who signs certificates", () => {
   const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIDJVuyQ5VxJbz0HAjoXZmDlmuPpVrqODmYpkOS8Q2Vog ours";
-  writeFileSync(join(folder, "authority.pub"), `${key}\n`);
+  writeFileSync(join(directory, "authority.pub"), `${key}\n`);
   expect(rollcall(".", "init", "signed", "--authority", "nothing.pub")).toMatchObject({ status: 64 });
-  expect(rollcall(".", "init", "signed", "--authority", join(folder, "authority.pub"))).toMatchObject({ status: 0 });
+  expect(rollcall(".", "init", "signed", "--authority", join(directory, "authority.pub"))).toMatchObject({ status: 0 });
   const page = readFileSync("docs/certificates.md", "utf8");
   const [, resources = ""] = /```yaml\n( {2}- type: file[\s\S]*?)```/.exec(page) ?? [];
-  const role = readFileSync(join(folder, "signed/host-roles/host.yaml"), "utf8");
+  const role = readFileSync(join(directory, "signed/host-roles/host.yaml"), "utf8");
   expect(role.endsWith(resources.replace(/ssh-ed25519 AAAA….*/, key))).toBe(true);
   expect(rollcall("signed", "validate")).toMatchObject({ status: 0, text: "valid\n" });
 });
@@ -59,7 +59,7 @@ it("completes verbs, their options and names of nodes in bash", () => {
   const script = rollcall("fleet", "completion", "bash").text;
   const complete = (...words: string[]) => {
     const ask = `COMP_WORDS=(rollcall ${words.join(" ")} ""); COMP_CWORD=${words.length + 1}; _rollcall; echo "\${COMPREPLY[@]}"`;
-    const { stdout } = spawnSync("bash", ["-c", `${script}\n${ask}`], { cwd: join(folder, "fleet") });
+    const { stdout } = spawnSync("bash", ["-c", `${script}\n${ask}`], { cwd: join(directory, "fleet") });
     return stdout.toString().trim().split(" ");
   };
   expect(complete()).toEqual(expect.arrayContaining(["validate", "node", "reconcile"]));
@@ -71,12 +71,12 @@ it("completes verbs, their options and names of nodes in bash", () => {
 it("asks git once, however many files and commits there are: a run with nothing to do takes no lock and pushes nothing", () => {
   const git = (...words: string[]) => {
     const person = ["-c", "user.name=Ada", "-c", "user.email=ada@example.org"];
-    execFileSync("git", [...person, ...words], { cwd: join(folder, "idle"), stdio: "pipe" });
+    execFileSync("git", [...person, ...words], { cwd: join(directory, "idle"), stdio: "pipe" });
   };
   rollcall(".", "init", "idle");
   for (let index = 0; index < 30; index++) {
     const role = `role: r${index}\nversion: 1\ndescription: One.\nresources:\n  - { type: directory, path: /srv/r${index} }\n`;
-    writeFileSync(join(folder, `idle/host-roles/r${index}.yaml`), role);
+    writeFileSync(join(directory, `idle/host-roles/r${index}.yaml`), role);
   }
   git("add", "-A");
   for (let index = 0; index < 5; index++) git("commit", "--quiet", "--allow-empty", "-m", `${index}`);
@@ -107,18 +107,21 @@ it("asks git once, however many files and commits there are: a run with nothing 
 });
 
 it("shows the board as it was known then", () => {
-  const git = (...words: string[]) => execFileSync("git", words, { cwd: join(folder, "idle"), encoding: "utf8" });
+  const git = (...words: string[]) => execFileSync("git", words, { cwd: join(directory, "idle"), encoding: "utf8" });
   const [now, then] = ["2026-11-02T12:00:00Z", "2026-11-01T12:00:00Z"];
-  const text = readFileSync(join(folder, "idle/roster/fleet.yaml"), "utf8");
+  const text = readFileSync(join(directory, "idle/roster/fleet.yaml"), "utf8");
   const person = ["-c", "user.name=Ada", "-c", "user.email=ada@example.org"];
   for (const [at, generation] of [
     [then, 1],
     [now, 2],
   ] as const) {
-    writeFileSync(join(folder, "idle/roster/fleet.yaml"), text.replace(/generation: \d+/, `generation: ${generation}`));
+    writeFileSync(
+      join(directory, "idle/roster/fleet.yaml"),
+      text.replace(/generation: \d+/, `generation: ${generation}`),
+    );
     const environment = { ...process.env, GIT_COMMITTER_DATE: at };
     const words = [...person, "commit", "--quiet", "--allow-empty", "-am", at];
-    execFileSync("git", words, { cwd: join(folder, "idle"), env: environment });
+    execFileSync("git", words, { cwd: join(directory, "idle"), env: environment });
   }
   git("push", "--quiet", "--force", "origin", "main");
   const board = (...words: string[]) => JSON.parse(rollcall("idle", "board", "--json", ...words).text);
@@ -137,9 +140,9 @@ it("init --example copies the example's roles into a valid fleet with its own id
   expect(rollcall(".", "init", "--example", "example").status).toBe(0);
   expect(rollcall("example", "validate").status).toBe(0);
   for (const path of ["host-roles", "roster/groups", "roster/nodes"])
-    execFileSync("diff", ["-r", path, join(folder, "example", path)]);
+    execFileSync("diff", ["-r", path, join(directory, "example", path)]);
   const ours = parse(readFileSync("roster/fleet.yaml", "utf8"));
-  const copy = parse(readFileSync(join(folder, "example/roster/fleet.yaml"), "utf8"));
+  const copy = parse(readFileSync(join(directory, "example/roster/fleet.yaml"), "utf8"));
   expect(copy).toEqual({ ...ours, generation: 1, fleet: { id: expect.not.stringContaining(ours.fleet.id) } });
   expect(rollcall("example", "node", "set", "core", "address=192.0.2.1").status).toBe(0);
   expect(rollcall("example", "secret", "list").text).toContain("staging_db_password");

@@ -30,9 +30,9 @@ export function printedCommands(): readonly PrintedCommand[] {
   ];
 }
 
-function filesBelow(folder: string, ending: RegExp): readonly string[] {
-  const all = readdirSync(folder, { recursive: true, encoding: "utf8" });
-  return all.filter((path) => ending.test(path)).map((path) => join(folder, path));
+function filesBelow(directory: string, ending: RegExp): readonly string[] {
+  const all = readdirSync(directory, { recursive: true, encoding: "utf8" });
+  return all.filter((path) => ending.test(path)).map((path) => join(directory, path));
 }
 
 function stringsOf(path: string): readonly string[] {

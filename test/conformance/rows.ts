@@ -21,11 +21,11 @@ const documentSchema = z.record(
 );
 
 export function readRows(): readonly Row[] {
-  const folder = "test/conformance";
-  return readdirSync(folder)
+  const directory = "test/conformance";
+  return readdirSync(directory)
     .filter((file) => file.endsWith(".yaml") && file !== "departures.yaml")
     .flatMap((file) => {
-      const document = documentSchema.parse(parse(readFileSync(`${folder}/${file}`, "utf8")));
+      const document = documentSchema.parse(parse(readFileSync(`${directory}/${file}`, "utf8")));
       return Object.entries(document).flatMap(([section, capabilities]) =>
         Object.entries(capabilities).flatMap(([capability, rows]) =>
           Object.entries(rows).map(([row, requirement]) => {

@@ -14,15 +14,15 @@ export interface GitFleet {
   commit(files?: Readonly<Record<string, string | Uint8Array | null>>): string;
 }
 
-export function temporaryFolder(): string {
+export function temporaryDirectory(): string {
   const root = mkdtempSync(join(tmpdir(), "rollcall-desired-"));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   return root;
 }
 
-export function gitFleet(folder = "."): GitFleet {
-  const top = temporaryFolder();
-  const root = join(top, folder);
+export function gitFleet(directory = "."): GitFleet {
+  const top = temporaryDirectory();
+  const root = join(top, directory);
   const env = { ...process.env, GIT_CONFIG_GLOBAL: "/dev/null" };
   const git = (...words: string[]) => execFileSync("git", words, { cwd: root, env, encoding: "utf8" });
   const write: GitFleet["write"] = (files) => {

@@ -14,10 +14,10 @@ const validator = (file: string) => {
 };
 /** As an editor reads YAML: with the core schema, where 22 is a number. */
 const asEditors = (path: string): unknown => parse(readFileSync(path, "utf8"));
-const yamlFiles = (folder: string) =>
-  readdirSync(folder)
+const yamlFiles = (directory: string) =>
+  readdirSync(directory)
     .filter((name) => name.endsWith(".yaml"))
-    .map((name) => `${folder}/${name}`);
+    .map((name) => `${directory}/${name}`);
 
 describe("schemas/", () => {
   it.each([...schemas])("%s is what the code says; `npm run schemas` writes it anew", (file, text) => {

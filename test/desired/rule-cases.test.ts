@@ -17,10 +17,10 @@ const caseSchema = z.strictObject({
   fine: z.literal(true).optional(),
 });
 
-const folder = new URL("../cases/desired/", import.meta.url);
-const suites = readdirSync(folder).map((name) => ({
+const directory = new URL("../cases/desired/", import.meta.url);
+const suites = readdirSync(directory).map((name) => ({
   name,
-  cases: z.array(caseSchema).parse(parse(readFileSync(new URL(name, folder), "utf8"))),
+  cases: z.array(caseSchema).parse(parse(readFileSync(new URL(name, directory), "utf8"))),
 }));
 
 describe.each(suites)("$name", ({ cases }) => {

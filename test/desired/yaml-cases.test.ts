@@ -26,10 +26,10 @@ const VALID = {
   "roster/nodes/web-01.yaml": node("web-01"),
   "host-roles/web.yaml": role("web"),
 };
-const folder = new URL("../cases/yaml/", import.meta.url);
-const suites = readdirSync(folder).map((name) => ({
+const directory = new URL("../cases/yaml/", import.meta.url);
+const suites = readdirSync(directory).map((name) => ({
   name,
-  cases: z.array(caseSchema).parse(parse(readFileSync(new URL(name, folder), "utf8"))),
+  cases: z.array(caseSchema).parse(parse(readFileSync(new URL(name, directory), "utf8"))),
 }));
 
 describe.each(suites)("$name", ({ cases }) => {

@@ -10,15 +10,15 @@ import { type EmbeddedFleet, startEmbeddedFleet } from "./fleet.ts";
 /** What keeps a node from answering is an outcome of its own, and of that node alone (DESIGN §7). */
 describe("a connection", () => {
   let fleet: EmbeddedFleet;
-  let folder: string;
+  let directory: string;
 
   beforeAll(async () => {
     fleet = await startEmbeddedFleet([{ name: "one" }, { name: "two" }, { name: "three", refusesSudo: true }]);
-    folder = mkdtempSync(join(tmpdir(), "rollcall-connections-"));
+    directory = mkdtempSync(join(tmpdir(), "rollcall-connections-"));
   });
   afterAll(async () => {
     await fleet.close();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   const target = (name: string, other: Partial<NodeTarget> = {}): NodeTarget => ({
@@ -33,7 +33,7 @@ describe("a connection", () => {
     return first as string;
   }
   async function outcomeOver(to: NodeTarget): Promise<string> {
-    const knownHostsFile = join(folder, "known_hosts");
+    const knownHostsFile = join(directory, "known_hosts");
     writeFileSync(knownHostsFile, fleet.nodes.map((node) => `${node.knownHostsLine}\n`).join(""));
     const environment = { ROLLCALL_SSH_KEY: fleet.clientKey.privateKey };
     const transport = await sshTransport({ knownHostsFile, environment });

@@ -15,8 +15,8 @@ export function declaredNodes(repository: string): string[] {
 
 /** Copies the desired state of one repository into another folder and says there where the embedded nodes really are. */
 export function copyFleetRepository(from: string, to: string, nodes: readonly EmbeddedNode[]): void {
-  for (const folder of ["roster", "host-roles", "parcels"]) {
-    if (existsSync(join(from, folder))) cpSync(join(from, folder), join(to, folder), { recursive: true });
+  for (const directory of ["roster", "host-roles", "parcels"]) {
+    if (existsSync(join(from, directory))) cpSync(join(from, directory), join(to, directory), { recursive: true });
   }
   writeKnownHosts(to, nodes);
   for (const node of nodes) {
@@ -37,10 +37,10 @@ function writeKnownHosts(repository: string, nodes: readonly EmbeddedNode[]): vo
 }
 
 /** Commits all of a folder on main, making it a git repository if it is none. */
-export async function commitAll(folder: string, message: string): Promise<void> {
+export async function commitAll(directory: string, message: string): Promise<void> {
   const run = (...args: string[]) =>
     promisify(execFile)("git", ["-c", "core.hooksPath=", "-c", "commit.gpgsign=false", ...args], {
-      cwd: folder,
+      cwd: directory,
       env: gitEnvironment(),
     });
   try {

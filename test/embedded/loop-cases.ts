@@ -25,9 +25,9 @@ export interface LoopCase {
 
 /** All cases of test/embedded/cases, each with the name of its node. */
 export function readLoopCases(): (LoopCase & { readonly node: string })[] {
-  const folder = new URL("cases/", import.meta.url);
-  return readdirSync(folder).flatMap((file) => {
-    const cases = parse(readFileSync(new URL(file, folder), "utf8")) as LoopCase[];
+  const directory = new URL("cases/", import.meta.url);
+  return readdirSync(directory).flatMap((file) => {
+    const cases = parse(readFileSync(new URL(file, directory), "utf8")) as LoopCase[];
     const stem = file.replace(/\.yaml$/, "");
     return cases.map((one, index) => ({ ...one, node: `${stem}-${String(index + 1).padStart(2, "0")}` }));
   });
@@ -35,14 +35,15 @@ export function readLoopCases(): (LoopCase & { readonly node: string })[] {
 
 /** A fleet repository with one node and one role a case, both under the node's name. */
 export function writeCaseRepository(cases: readonly (LoopCase & { readonly node: string })[]): string {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-cases-"));
-  const put = (file: string, value: unknown) => writeFileSync(join(folder, file), stringify(value, { lineWidth: 0 }));
-  for (const name of ["roster/nodes", "host-roles"]) mkdirSync(join(folder, name), { recursive: true });
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-cases-"));
+  const put = (file: string, value: unknown) =>
+    writeFileSync(join(directory, file), stringify(value, { lineWidth: 0 }));
+  for (const name of ["roster/nodes", "host-roles"]) mkdirSync(join(directory, name), { recursive: true });
   put("roster/fleet.yaml", { version: 2, generation: 1, rollout: { health_wait: "50ms" } });
   put("host-roles/host.yaml", { role: "host", version: 1, description: "Nothing.", resources: [] });
   for (const { node, name, resources } of cases) {
     put(`roster/nodes/${node}.yaml`, { name: node, class: "case", os: "linux", address: "192.0.2.1", roles: [node] });
     put(`host-roles/${node}.yaml`, { role: node, version: 1, description: name, resources });
   }
-  return folder;
+  return directory;
 }

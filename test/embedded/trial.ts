@@ -37,15 +37,15 @@ export interface Trial {
 /** `repository`: the fleet repository whose nodes are embedded; their addresses are put in a copy. */
 export async function startTrial(repository: string, plans: readonly EmbeddedNodePlan[]): Promise<Trial> {
   const fleet = await startEmbeddedFleet(plans);
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-embedded-"));
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-embedded-"));
   const progress: ProgressEvent[] = [];
-  copyFleetRepository(repository, folder, fleet.nodes);
-  const { state, diagnostics } = loadDesired(await workingTreeFiles(folder));
+  copyFleetRepository(repository, directory, fleet.nodes);
+  const { state, diagnostics } = loadDesired(await workingTreeFiles(directory));
   if (state === null) throw new Error(JSON.stringify(diagnostics, null, 2));
   const run = <Result>(names: readonly string[], work: Work<Result>) => {
     progress.length = 0;
     return withContext(
-      folder,
+      directory,
       fleet,
       (event) => progress.push(event),
       async (context) => {
@@ -66,7 +66,7 @@ export async function startTrial(repository: string, plans: readonly EmbeddedNod
       }),
     close: async () => {
       await fleet.close();
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     },
   };
 }
@@ -82,14 +82,14 @@ async function worksFor(state: DesiredState, nodes: readonly string[], context: 
 }
 
 async function withContext<Result>(
-  folder: string,
+  directory: string,
   fleet: EmbeddedFleet,
   onEvent: (event: ProgressEvent) => void,
   work: (context: RunContext) => Promise<Result>,
 ): Promise<Result> {
   const environment = { ROLLCALL_SSH_KEY: fleet.clientKey.privateKey };
-  const transport = await sshTransport({ knownHostsFile: join(folder, "roster", "known_hosts"), environment });
-  const secrets = runSecrets({ root: folder, environment });
+  const transport = await sshTransport({ knownHostsFile: join(directory, "roster", "known_hosts"), environment });
+  const secrets = runSecrets({ root: directory, environment });
   const progress = { event: onEvent, end: () => {} };
   const runId = newRunId(systemClock.now());
   try {

@@ -32,7 +32,7 @@ export interface Running {
 
 /** A fleet repository in a folder of its own, and the built `rollcall` run in it as a person would. */
 export class FleetRepository {
-  readonly folder = mkdtempSync(join(tmpdir(), "rollcall-repository-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "rollcall-repository-"));
   readonly #fleet: Fleet;
   readonly #environment: Readonly<Record<string, string>>;
 
@@ -44,14 +44,14 @@ export class FleetRepository {
 
   write(files: Readonly<Record<string, string | Uint8Array>>): void {
     for (const [path, text] of Object.entries(files)) {
-      const file = join(this.folder, path);
+      const file = join(this.directory, path);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, text);
     }
   }
 
   read(path: string): string {
-    return readFileSync(join(this.folder, path), "utf8");
+    return readFileSync(join(this.directory, path), "utf8");
   }
 
   /** A roster of all nodes of the fleet, each with the roles given by name; `more` is what stands in a node's file beside. */
@@ -79,12 +79,12 @@ export class FleetRepository {
   }
 
   git(...words: string[]): string {
-    return execFileSync("git", ["-C", this.folder, ...words], { encoding: "utf8", maxBuffer: 256 * 1024 * 1024 });
+    return execFileSync("git", ["-C", this.directory, ...words], { encoding: "utf8", maxBuffer: 256 * 1024 * 1024 });
   }
 
   async rollcall(...words: string[]): Promise<Ran> {
     const host = IDLE.pop() ?? newHost();
-    host.process.send({ words: ["-C", this.folder, ...words], env: this.#env() });
+    host.process.send({ words: ["-C", this.directory, ...words], env: this.#env() });
     const [ran] = await Promise.race([once(host.process, "message"), host.died]);
     IDLE.push(host);
     return ran as Ran;
@@ -93,7 +93,7 @@ export class FleetRepository {
   /** As `rollcall`, without waiting for its end. Its id is in `pidFile` before it begins to work. */
   start(pidFile: string, ...words: string[]): Running {
     const line = 'echo "$$" >"$0"; exec "$@"';
-    const args = ["-c", line, pidFile, process.execPath, MAIN, "-C", this.folder, ...words];
+    const args = ["-c", line, pidFile, process.execPath, MAIN, "-C", this.directory, ...words];
     const child = spawn("/bin/sh", args, { env: this.#env(), stdio: ["ignore", "pipe", "pipe"] });
     const said = { stdout: "", stderr: "" };
     for (const name of ["stdout", "stderr"] as const)
@@ -113,7 +113,7 @@ export class FleetRepository {
 
   /** Runs a command in a process of its own, with this standard input. */
   pipe(input: string, ...words: string[]): string {
-    return execFileSync(process.execPath, [MAIN, "-C", this.folder, ...words], {
+    return execFileSync(process.execPath, [MAIN, "-C", this.directory, ...words], {
       env: this.#env(),
       input,
       encoding: "utf8",
@@ -123,8 +123,8 @@ export class FleetRepository {
   #env(): NodeJS.ProcessEnv {
     const env = {
       PATH: process.env.PATH ?? "",
-      HOME: this.folder,
-      TMPDIR: join(this.folder, ".git"),
+      HOME: this.directory,
+      TMPDIR: join(this.directory, ".git"),
       CI: "1",
       ROLLCALL_SSH_KEY_FILE: this.#fleet.keyFile,
     };
@@ -132,7 +132,7 @@ export class FleetRepository {
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 

@@ -23,19 +23,19 @@ export function openTransport(
   });
 }
 
-const folders: string[] = [];
+const directories: string[] = [];
 
 function writeKnownHosts(text: string): string {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-known-hosts-"));
-  folders.push(folder);
-  const file = join(folder, "known_hosts");
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-known-hosts-"));
+  directories.push(directory);
+  const file = join(directory, "known_hosts");
   writeFileSync(file, text);
   return file;
 }
 
 /** For `afterAll`. */
 export function removeKnownHosts(): void {
-  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
+  for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true });
 }
 
 export function targetOf(node: FleetNode, parts: Partial<NodeTarget> = {}): NodeTarget {

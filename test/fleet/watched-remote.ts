@@ -32,25 +32,25 @@ exit 0
 
 /** The remote of a fleet repository, which can end the controller at a push of the test's choice. */
 export class WatchedRemote {
-  readonly folder = mkdtempSync(join(tmpdir(), "rollcall-remote-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "rollcall-remote-"));
   readonly #repository: FleetRepository;
 
   constructor(repository: FleetRepository) {
     this.#repository = repository;
     this.#git("init", "-q", "--bare", "-b", "main");
-    mkdirSync(join(this.folder, "hooks"));
+    mkdirSync(join(this.directory, "hooks"));
     for (const [name, moment] of [
       ["pre-receive", "before"],
       ["post-receive", "after"],
     ] as const)
-      writeFileSync(join(this.folder, "hooks", name), HOOK(moment), { mode: 0o755 });
-    execFileSync("mkfifo", [join(this.folder, "held"), join(this.folder, "go")]);
-    repository.git("remote", "add", "origin", this.folder);
+      writeFileSync(join(this.directory, "hooks", name), HOOK(moment), { mode: 0o755 });
+    execFileSync("mkfifo", [join(this.directory, "held"), join(this.directory, "go")]);
+    repository.git("remote", "add", "origin", this.directory);
   }
 
   /** Where a controller's id is looked for. */
   get pidFile(): string {
-    return join(this.folder, "controller");
+    return join(this.directory, "controller");
   }
 
   /** Merged: main moves on, here and there. */
@@ -61,18 +61,18 @@ export class WatchedRemote {
 
   /** The next push whose first line fits ends the controller. */
   killAt(moment: Moment, push: string): void {
-    writeFileSync(join(this.folder, `kill-${moment}`), `${push}\n`);
+    writeFileSync(join(this.directory, `kill-${moment}`), `${push}\n`);
   }
 
   /** No push ends the controller any more. */
   spare(): void {
-    for (const moment of ["before", "after"]) rmSync(join(this.folder, `kill-${moment}`), { force: true });
+    for (const moment of ["before", "after"]) rmSync(join(this.directory, `kill-${moment}`), { force: true });
   }
 
   /** The next push whose first line fits lands, and is answered only when it is let go. */
   holdAt(push: string): { readonly met: () => Promise<void>; readonly letGo: () => Promise<void> } {
-    writeFileSync(join(this.folder, "hold-after"), `${push}\n`);
-    const pipe = (name: string) => join(this.folder, name);
+    writeFileSync(join(this.directory, "hold-after"), `${push}\n`);
+    const pipe = (name: string) => join(this.directory, name);
     return {
       met: async () => void (await readFile(pipe("held"))),
       letGo: () => writeFile(pipe("go"), "x\n"),
@@ -91,10 +91,10 @@ export class WatchedRemote {
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   #git(...words: string[]): string {
-    return execFileSync("git", ["-C", this.folder, ...words], { encoding: "utf8" });
+    return execFileSync("git", ["-C", this.directory, ...words], { encoding: "utf8" });
   }
 }

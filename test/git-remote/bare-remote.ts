@@ -5,10 +5,10 @@ import { onTestFinished } from "vitest";
 import { gitIn } from "./git-in.ts";
 import { type Files, pushedCommits } from "./pushed-commits.ts";
 
-export function emptyFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-remote-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+export function emptyDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-remote-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 /** A bare repository that others push to. */
@@ -23,7 +23,7 @@ export interface BareRemote {
 }
 
 export function bareRemote(name = "fleet.git"): BareRemote {
-  const top = emptyFolder();
+  const top = emptyDirectory();
   const path = join(top, name);
   gitIn(top, "init", "--quiet", "--bare", "--initial-branch=main", path);
   const git = (...words: string[]) => gitIn(path, ...words);
@@ -60,7 +60,7 @@ export interface RemoteAddress {
 
 /** A checkout with two commits on main, pushed, the second one with these files; it has no user.name, as on a runner. */
 export function fleetCheckout(remote: RemoteAddress | null, files: Files = {}): string {
-  const folder = emptyFolder();
+  const directory = emptyDirectory();
   const commits = [1, 2].map((generation) => ({
     ref: "refs/heads/main",
     message: `generation ${generation}`,
@@ -68,22 +68,22 @@ export function fleetCheckout(remote: RemoteAddress | null, files: Files = {}): 
     files: { "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n`, ...(generation === 2 && files) },
   }));
   if (remote === null) {
-    gitIn(folder, "init", "--quiet", "--initial-branch=main");
-    pushedCommits(folder, commits);
-    gitIn(folder, "reset", "--quiet", "--hard");
-    return folder;
+    gitIn(directory, "init", "--quiet", "--initial-branch=main");
+    pushedCommits(directory, commits);
+    gitIn(directory, "reset", "--quiet", "--hard");
+    return directory;
   }
   pushedCommits(remote.path, commits);
-  gitIn(folder, "clone", "--quiet", remote.path, ".");
-  if (remote.url !== undefined) gitIn(folder, "remote", "set-url", "origin", remote.url);
-  return folder;
+  gitIn(directory, "clone", "--quiet", remote.path, ".");
+  if (remote.url !== undefined) gitIn(directory, "remote", "set-url", "origin", remote.url);
+  return directory;
 }
 
 export function clone(remote: RemoteAddress, ...options: string[]): string {
-  const folder = join(emptyFolder(), "clone");
+  const directory = join(emptyDirectory(), "clone");
   // From a mere path git takes everything, whatever the options say.
   const source = options.length === 0 ? remote.path : `file://${remote.path}`;
-  gitIn(tmpdir(), "clone", "--quiet", ...options, source, folder);
-  if (remote.url !== undefined) gitIn(folder, "remote", "set-url", "origin", remote.url);
-  return folder;
+  gitIn(tmpdir(), "clone", "--quiet", ...options, source, directory);
+  if (remote.url !== undefined) gitIn(directory, "remote", "set-url", "origin", remote.url);
+  return directory;
 }

@@ -23,16 +23,16 @@ const IN_NAMESPACE = 'mount --bind "$0" /etc/passwd && mount -t tmpfs none /run 
  * It runs OpenSSH's sshd from the image of the fleet's nodes, so the machine needs none of its own. It needs root.
  */
 export async function sshGitServer(fleet: Fleet, root: string, keys: () => readonly string[]): Promise<SshGitServer> {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-sshd-"));
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-sshd-"));
   const write = (name: string, lines: readonly string[], mode = 0o600): string => {
-    writeFileSync(join(folder, name), `${lines.join("\n")}\n`, { mode });
-    return join(folder, name);
+    writeFileSync(join(directory, name), `${lines.join("\n")}\n`, { mode });
+    return join(directory, name);
   };
   const hostKey = newKeyPair();
   const accounts = write("passwd", [`git:*:0:0::${root}:/bin/sh`, "sshd:*:65534:65534::/run/sshd:/bin/false"]);
   const settings = write("sshd_config", [
     `HostKey ${write("host_key", [hostKey.private.trim()])}`,
-    `AuthorizedKeysFile ${join(folder, "authorized_keys")}`,
+    `AuthorizedKeysFile ${join(directory, "authorized_keys")}`,
     "AuthenticationMethods publickey",
     "StrictModes no",
     "DisableForwarding yes",
@@ -51,14 +51,14 @@ export async function sshGitServer(fleet: Fleet, root: string, keys: () => reado
   const { port } = server.address() as AddressInfo;
   const ssh = execFileSync("sh", ["-c", "command -v ssh"], { encoding: "utf8" }).trim();
   const client = write("ssh_config", ["Host 127.0.0.1", `Port ${port}`, "IdentitiesOnly yes", "BatchMode yes"]);
-  mkdirSync(join(folder, "bin"));
+  mkdirSync(join(directory, "bin"));
   write("bin/ssh", ["#!/bin/sh", `exec '${ssh}' -F '${client}' "$@"`], 0o755);
   return {
     knownHost: `[127.0.0.1]:${port} ${hostKey.public.trim()}`,
-    bin: join(folder, "bin"),
+    bin: join(directory, "bin"),
     close() {
       server.close();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }
@@ -66,8 +66,8 @@ export async function sshGitServer(fleet: Fleet, root: string, keys: () => reado
 /** The words that run a program of the nodes' image with that image's loader and libraries. */
 function programOfImage({ nodes }: Fleet, path: string): string[] {
   const image = nodes[0]?.disk.image.at(-1) ?? "";
-  const entryOf = (folder: string, pattern: RegExp): string =>
-    join(folder, readdirSync(folder).find((name) => pattern.test(name)) ?? "");
+  const entryOf = (directory: string, pattern: RegExp): string =>
+    join(directory, readdirSync(directory).find((name) => pattern.test(name)) ?? "");
   const libraries = entryOf(join(image, "usr/lib"), /-linux-gnu$/);
   return [entryOf(libraries, /^ld-linux/), "--library-path", libraries, join(image, path)];
 }

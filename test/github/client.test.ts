@@ -121,8 +121,8 @@ describe("the environment", () => {
   it("reads the token's file again", async () => {
     const { github, world } = await trial();
     const { number } = world.pull("octocat");
-    const folder = await mkdtemp(join(tmpdir(), "token-"));
-    const file = join(folder, "token");
+    const directory = await mkdtemp(join(tmpdir(), "token-"));
+    const file = join(directory, "token");
     await writeFile(file, "first-token\n");
     const setup = forgeFromEnvironment({
       GITHUB_REPOSITORY: "acme/fleet",
@@ -135,6 +135,6 @@ describe("the environment", () => {
     world.token("second-token");
     await writeFile(file, "second-token\n");
     answerOf(await setup.forge.pullRequest(number));
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   });
 });

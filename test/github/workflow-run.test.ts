@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { SUMMARY_LIMIT } from "../../src/ports/workflow-run.ts";
 
-function emptyFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-actions-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+function emptyDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-actions-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
 const FILES = ["GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "GITHUB_EVENT_PATH"];
@@ -25,8 +25,8 @@ async function step(environment: Readonly<Record<string, string>>, { quiet = fal
     write.mockRestore();
     vi.unstubAllEnvs();
   });
-  const folder = join(emptyFolder(), "documents");
-  return { event: workflowEvent(), run: workflowRun({ folder, quiet }), folder, heard };
+  const directory = join(emptyDirectory(), "documents");
+  return { event: workflowEvent(), run: workflowRun({ directory, quiet }), directory, heard };
 }
 
 describe("a command to the runner", () => {
@@ -70,9 +70,9 @@ describe("a command to the runner", () => {
 
 describe("the run of a workflow", () => {
   it("writes summary, outputs and documents where GitHub says", async () => {
-    const [summary, output] = [join(emptyFolder(), "summary"), join(emptyFolder(), "output")];
+    const [summary, output] = [join(emptyDirectory(), "summary"), join(emptyDirectory(), "output")];
     for (const file of [summary, output]) writeFileSync(file, "");
-    const { run, folder, heard } = await step({
+    const { run, directory, heard } = await step({
       ...{ GITHUB_STEP_SUMMARY: summary, GITHUB_OUTPUT: output, GITHUB_RUN_ID: "7" },
       ...{ GITHUB_SERVER_URL: "https://github.com", GITHUB_REPOSITORY: "a/b" },
     });
@@ -84,12 +84,12 @@ describe("the run of a workflow", () => {
     expect(run.url).toBe("https://github.com/a/b/actions/runs/7");
     expect(readFileSync(summary, "utf8")).toBe("second");
     expect(readFileSync(output, "utf8")).toMatch(/^a<<(ghadelimiter_\S+)\n1\nb=2\n\1\n$/);
-    expect(readdirSync(folder).sort()).toEqual(["plan.json", "plan.md"]);
+    expect(readdirSync(directory).sort()).toEqual(["plan.json", "plan.md"]);
     expect(heard).toEqual([]);
   });
 
   it("keeps a summary within GitHub's limit, in whole lines", async () => {
-    const summary = join(emptyFolder(), "summary");
+    const summary = join(emptyDirectory(), "summary");
     writeFileSync(summary, "");
     const { run } = await step({ GITHUB_STEP_SUMMARY: summary });
     await run.summary("é line\n".repeat(200_000));
@@ -101,7 +101,7 @@ describe("the run of a workflow", () => {
   });
 
   it("goes on when a place cannot be written, and says so", async () => {
-    const { run, heard } = await step({ GITHUB_STEP_SUMMARY: join(emptyFolder(), "none/summary") });
+    const { run, heard } = await step({ GITHUB_STEP_SUMMARY: join(emptyDirectory(), "none/summary") });
     await run.summary("x");
     expect(heard.join("")).toMatch(/^::warning title=rollcall::the summary could not be written: /);
     expect(run.url).toBeNull();
@@ -110,7 +110,7 @@ describe("the run of a workflow", () => {
 
 describe("the event of a workflow", () => {
   const read = async (name: string, payload: object) => {
-    const path = join(emptyFolder(), "event.json");
+    const path = join(emptyDirectory(), "event.json");
     writeFileSync(path, JSON.stringify(payload));
     return (await step({ GITHUB_EVENT_NAME: name, GITHUB_EVENT_PATH: path })).event;
   };

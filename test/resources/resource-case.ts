@@ -44,11 +44,11 @@ interface CaseFacts {
 
 /** All cases of test/cases/<type>/*.yaml. Manifests are read as the product reads them: every scalar a string. */
 export function readCases(type: string): ResourceCase[] {
-  const folder = new URL(`../cases/${type}/`, import.meta.url);
-  if (!existsSync(folder)) return [];
-  const files = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
+  const directory = new URL(`../cases/${type}/`, import.meta.url);
+  if (!existsSync(directory)) return [];
+  const files = readdirSync(directory).filter((name) => name.endsWith(".yaml"));
   return files.flatMap((name) => {
-    const text = readFileSync(new URL(name, folder), "utf8");
+    const text = readFileSync(new URL(name, directory), "utf8");
     const typed = parse(text, { schema: "core" }) as ResourceCase[];
     const written = parse(text, { schema: "failsafe" }) as ResourceCase[];
     return typed.map((one, index): ResourceCase => {

@@ -13,10 +13,10 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 /** Each state that the two facts of a random step can have. */
 const nodes = [[], ["a"], ["b"], ["a", "b"]].map((files, at) => {
-  const folder = join(root, String(at));
-  mkdirSync(folder);
-  for (const file of files) writeFileSync(join(folder, file), "x\n");
-  return folder;
+  const directory = join(root, String(at));
+  mkdirSync(directory);
+  for (const file of files) writeFileSync(join(directory, file), "x\n");
+  return directory;
 });
 
 type Course = "always 0" | "never 0" | "depends";

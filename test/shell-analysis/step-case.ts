@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import type { Step, Verdict } from "../../src/shell-analysis/proof.ts";
 
-const FOLDER = "test/cases/proof";
+const DIRECTORY = "test/cases/proof";
 
 /** One row of `test/cases/proof/*.tsv`. */
 export interface StepCase extends Step {
@@ -9,13 +9,13 @@ export interface StepCase extends Step {
   readonly why: string;
 }
 
-export const CASE_FILES = readdirSync(FOLDER).filter((name) => name.endsWith(".tsv"));
+export const CASE_FILES = readdirSync(DIRECTORY).filter((name) => name.endsWith(".tsv"));
 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "0": "\0", "\\": "\\" };
 
 /** The step's text is escaped, so that a row is one line: `\n \r \t \0 \\`. */
 export function readStepCases(file: string): StepCase[] {
-  const [, ...rows] = readFileSync(`${FOLDER}/${file}`, "utf8").trimEnd().split("\n");
+  const [, ...rows] = readFileSync(`${DIRECTORY}/${file}`, "utf8").trimEnd().split("\n");
   return rows.map((row) => {
     const [verdict, field, shell, text = "", why = ""] = row.split("\t");
     const step = text.replace(/\\([\\nrt0])/g, (_, letter: string) => ESCAPES[letter] ?? "");

@@ -14,15 +14,15 @@ const FETCH: NodeEffect = {
 };
 const API = { container: "api", backup: "v2/forward" };
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "rollcall-containers-"));
+  directory = mkdtempSync(join(tmpdir(), "rollcall-containers-"));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** With a docker that answers so. */
 const run = (effect: NodeEffect, answers: string) =>
-  perform(SHELL, folder, effect, fakeTools(folder, { docker: `case "$1 $2" in\n${answers}\nesac` }));
+  perform(SHELL, directory, effect, fakeTools(directory, { docker: `case "$1 $2" in\n${answers}\nesac` }));
 
 describe("an image", () => {
   const pull = (words: string) => `'image inspect') exit 1 ;;\n'pull -q') echo "${words}" >&2; exit 1 ;;`;
@@ -61,13 +61,13 @@ it.each([
   ["api", /^not-replaceable .*api\.service recreates it at each start: write the new image there instead/],
   ["api-2", /^not-replaceable(?!.*anew)/],
 ])("a unit that runs docker run --name %s", async (name, expected) => {
-  const unit = join(folder, "api.service");
+  const unit = join(directory, "api.service");
   writeFileSync(unit, `[Service]\nExecStart=/usr/bin/docker run -p 80:80 --name ${name} \\\n  api:v1\n`);
   const docker = `case "$1 $2" in\n'ps -a') echo "old api" ;;\n'container inspect') echo 'old ' ;;\n*) exit 1 ;;\nesac`;
   // In place of the folders of this machine's systemd.
   const grep = `PATH=\${PATH#*:}\ncase "$*" in *--name*) exec grep "$1" "$2" "$3" "$4" "$5" ${unit} ;; esac\nexec grep "$@"`;
   const keep = { do: "keep-container", ...API, from: null, configs: [] } as const;
-  expect(await perform(SHELL, folder, keep, fakeTools(folder, { docker, grep }))).toMatch(expected);
+  expect(await perform(SHELL, directory, keep, fakeTools(directory, { docker, grep }))).toMatch(expected);
 });
 
 it.each(["cat", "tac"])("a unit that names it by its own name is recognised, in the order of %s", async (order) => {
@@ -76,7 +76,7 @@ it.each(["cat", "tac"])("a unit that names it by its own name is recognised, in 
     `ExecStart={ path=/usr/bin/docker ; argv[]=/usr/bin/docker run --name ${name} api:v1 ; pid=7 }\nId=${id}.service\n`;
   const systemctl = `${order} <<'END'\n${shown("db", "db")}\n${shown("run@api", "api")}\nEND`;
   const keep = { do: "keep-container", ...API, from: null, configs: [] } as const;
-  const said = await perform(SHELL, folder, keep, fakeTools(folder, { docker, systemctl }));
+  const said = await perform(SHELL, directory, keep, fakeTools(directory, { docker, systemctl }));
   expect(said).toMatch(/^not-replaceable run@api\.service recreates it at each start/);
 });
 
@@ -92,7 +92,10 @@ case "$1 $2" in
 esac`;
 
 it("a container that a unit starts again by its name does not run beside the one that takes its place, nor on the way back", async () => {
-  const [containers, kept] = [join(folder, "containers"), join(folder, "state/upgrade-backup/v2/forward/container")];
+  const [containers, kept] = [
+    join(directory, "containers"),
+    join(directory, "state/upgrade-backup/v2/forward/container"),
+  ];
   for (const path of [containers, kept]) mkdirSync(path, { recursive: true });
   const files = { id: "old", made: "new", restart: "no", stop: "null" };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(kept, name), `${text}\n`);
@@ -104,9 +107,9 @@ it("a container that a unit starts again by its name does not run beside the one
   ) =>
     perform(
       SHELL,
-      folder,
+      directory,
       names.map((name) => ({ do: name, ...API })),
-      fakeTools(folder, { docker: WITH_UNIT(containers) }),
+      fakeTools(directory, { docker: WITH_UNIT(containers) }),
     );
   expect(await performed("stop-container", "swap-container")).toBe("done");
   expect(all()).toEqual(["api.bak false", "api false"]);

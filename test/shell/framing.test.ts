@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Frame, frameReader, GREETING, openFrame } from "../../src/shell/framing.ts";
-import { inFolder, newBoundary, pipeInto, SHELLS } from "./real-shells.ts";
+import { inDirectory, newBoundary, pipeInto, SHELLS } from "./real-shells.ts";
 
 const BOUNDARY = "00112233445566778899aabbccddeeff";
 
@@ -145,7 +145,7 @@ describe.each(SHELLS)("openFrame in %s %s", (...shell) => {
 
 it("a login shell that only echoes the script produces no mark", async () => {
   const boundary = newBoundary();
-  const { stdout } = await inFolder(() => pipeInto(["cat"], openFrame(boundary)));
+  const { stdout } = await inDirectory(() => pipeInto(["cat"], openFrame(boundary)));
   const reader = frameReader(boundary);
   reader.push(stdout);
   expect(reader.frame()).toMatchObject({ begun: false, status: null });

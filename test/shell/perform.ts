@@ -8,7 +8,7 @@ import { answerOf } from "./real-shells.ts";
 /** Runs effects on this machine as a step does, up to the first that fails. Gives `done`, or the code and what it says. */
 export async function perform(
   shell: readonly string[],
-  folder: string,
+  directory: string,
   effects: NodeEffect | readonly NodeEffect[],
   before = "",
 ): Promise<string> {
@@ -25,10 +25,10 @@ rc_section result
 printf '%s %s %s\\n' "$rc_status" "$rc_code" "$rc_detail"`;
   // The transport uploads large content before it sends the script.
   for (const content of uploadsOf(all, body)) {
-    mkdirSync(`${folder}/state/uploads`, { recursive: true });
-    writeFileSync(`${folder}/state/uploads/${content.sha256}`, content.bytes());
+    mkdirSync(`${directory}/state/uploads`, { recursive: true });
+    writeFileSync(`${directory}/state/uploads/${content.sha256}`, content.bytes());
   }
-  const { frame, stderr } = await answerOf(shell, body, `${folder}/state`);
+  const { frame, stderr } = await answerOf(shell, body, `${directory}/state`);
   if (frame.status !== 0) throw new Error(stderr);
   const [status = "", ...words] = (frame.sections.get("result") ?? "").trim().split(" ");
   return status === "0" ? "done" : words.join(" ");

@@ -31,9 +31,9 @@ export function newBoundary(): string {
 }
 
 /** Runs the body as a node would, with a state folder of its own. */
-export async function answerOf(shell: readonly string[], body: string, stateFolder: string): Promise<Answer> {
+export async function answerOf(shell: readonly string[], body: string, stateDirectory: string): Promise<Answer> {
   const boundary = newBoundary();
-  const { stdout, stderr, code } = await pipeInto(shell, wholeScript(body, { boundary, stateFolder }));
+  const { stdout, stderr, code } = await pipeInto(shell, wholeScript(body, { boundary, stateDirectory }));
   const progress: number[] = [];
   const reader = frameReader(boundary, (index) => progress.push(index));
   reader.push(stdout);
@@ -63,11 +63,11 @@ export function pipeInto(
 }
 
 /** A folder that is gone when the callback has ended. */
-export async function inFolder<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-shell-"));
+export async function inDirectory<Result>(work: (directory: string) => Promise<Result>): Promise<Result> {
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-shell-"));
   try {
-    return await work(folder);
+    return await work(directory);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import portableTools from "../../src/shell/portable-tools.sh";
 import { wholeScript } from "../../src/shell/script.ts";
 import { quote } from "../../src/shell/text.ts";
-import { answerOf, inFolder, newBoundary, pipeInto, SHELLS } from "./real-shells.ts";
+import { answerOf, inDirectory, newBoundary, pipeInto, SHELLS } from "./real-shells.ts";
 
 const BOUNDARY = "00112233445566778899aabbccddeeff";
 
@@ -60,12 +60,12 @@ done`;
 
 describe.each(SHELLS)("a script in %s %s", (...shell) => {
   it("cut at any byte does nothing at all", { timeout: 600_000 }, () =>
-    inFolder(async (folder) => {
-      const touched = `${folder}/touched`;
+    inDirectory(async (directory) => {
+      const touched = `${directory}/touched`;
       // Every line of it, and every beginning of every line, would leave a trace if it ran.
       const script = wholeScript(`echo first >>${touched}\ncat <<'END' >>${touched}\ndata\nEND\necho >>${touched}`, {
         boundary: BOUNDARY,
-        stateFolder: folder,
+        stateDirectory: directory,
       });
       // All but the last newline is needed.
       await expectNothingOf(shell, { beginning: script.slice(0, -2), times: script.length - 2, touched });
@@ -75,15 +75,15 @@ describe.each(SHELLS)("a script in %s %s", (...shell) => {
   );
 
   it("a child that reads stdin eats nothing of it", () =>
-    inFolder(async (folder) => {
-      const answer = await answerOf(shell, "rc_section a\ncat\n/bin/sh -c cat\nread -r x || echo closed\n", folder);
+    inDirectory(async (directory) => {
+      const answer = await answerOf(shell, "rc_section a\ncat\n/bin/sh -c cat\nread -r x || echo closed\n", directory);
       expect(answer.frame.sections.get("a")).toBe("closed\n");
       expect(answer.frame.status).toBe(0);
       expect(answer.stderr).toBe("");
     }));
 
   it("runs in an environment that does not depend on the account", () =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       const odd = [
         "env",
         "LC_ALL=de_DE.UTF-8",
@@ -93,33 +93,33 @@ describe.each(SHELLS)("a script in %s %s", (...shell) => {
         "PATH=/nowhere:/usr/bin:/bin",
       ];
       const body = `rc_section a\nprintf '%s|%s|%s|%s|' "$LC_ALL" "\${CDPATH-}" "\${TMPDIR-}" "$PATH"\numask\npwd\nset -- 'a b'\necho $*`;
-      const answer = await answerOf([...odd, ...shell], body, folder);
+      const answer = await answerOf([...odd, ...shell], body, directory);
       expect(answer.frame.sections.get("a")).toBe(
         "C|||/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin|0022\n/\na b\n",
       );
     }));
 
   it("carries 5 MB", () =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       const bytes = Buffer.alloc(5_000_000, "rollcall\0\xff\n", "latin1");
       const base64 = bytes.toString("base64").replace(/.{76}/g, "$&\n");
       const body = `put() {\nbase64 -d >"$rc_state/big" <<'END'\n${base64}\nEND\n}\nput`;
-      const answer = await answerOf(shell, body, folder);
+      const answer = await answerOf(shell, body, directory);
       expect(answer.frame.status).toBe(0);
-      expect(readFileSync(`${folder}/big`).equals(bytes)).toBe(true);
+      expect(readFileSync(`${directory}/big`).equals(bytes)).toBe(true);
     }));
 
   it("of many bytes, cut anywhere near its ends, does nothing at all", () =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       const filler = `: '${"x".repeat(70_000)}'`;
       const script = wholeScript(`echo ran >"$rc_state/touched"\n${filler}`, {
         boundary: newBoundary(),
-        stateFolder: folder,
+        stateDirectory: directory,
       });
-      const touched = `${folder}/touched`;
+      const touched = `${directory}/touched`;
       await expectNothingOf(shell, { beginning: script.slice(0, 79), times: 79, touched });
       await expectNothingOf(shell, { beginning: script.slice(0, -2), times: 59, touched });
       await pipeInto(shell, script);
-      expect(existsSync(`${folder}/touched`)).toBe(true);
+      expect(existsSync(`${directory}/touched`)).toBe(true);
     }));
 });

@@ -30,7 +30,7 @@ const hash = (text: string) => createHash("sha256").update(text, "latin1").diges
 const artifacts = (url: string, text = PROGRAM) => [{ architecture: "any", url, sha256: hash(text) }] as const;
 
 const isRoot = process.getuid?.() === 0;
-let folder: string;
+let directory: string;
 let api: string;
 let config: string;
 let server: Server;
@@ -68,21 +68,21 @@ beforeAll(async () => {
 afterAll(() => server.close());
 
 beforeEach(() => {
-  if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+  if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
   // Names under /tmp could be changed by anybody.
-  folder = mkdtempSync(isRoot ? "/root/rollcall-upgrade-" : join(tmpdir(), "rollcall-upgrade-"));
-  api = join(folder, "bin/api");
-  config = join(folder, "etc/api.conf");
-  for (const path of ["bin", "etc"]) mkdirSync(join(folder, path));
+  directory = mkdtempSync(isRoot ? "/root/rollcall-upgrade-" : join(tmpdir(), "rollcall-upgrade-"));
+  api = join(directory, "bin/api");
+  config = join(directory, "etc/api.conf");
+  for (const path of ["bin", "etc"]) mkdirSync(join(directory, path));
   writeFileSync(api, "#!/bin/sh\necho api 1.0.0\n");
   chmodSync(api, 0o750);
   writeFileSync(config, "old\n");
   chmodSync(config, 0o640);
   requests = [];
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const run = (effects: NodeEffect | readonly NodeEffect[], before = "") => perform(SHELL, folder, effects, before);
+const run = (effects: NodeEffect | readonly NodeEffect[], before = "") => perform(SHELL, directory, effects, before);
 const keep = (): NodeEffect => ({ do: "keep-backup", backup: BACKUP, paths: [api, config], profile: "api", keep: 3 });
 const fetch = (path: string, text?: string): NodeEffect => ({
   ...{ do: "fetch-program", path: api },
@@ -98,9 +98,9 @@ const check = (text?: string): NodeEffect => ({
   version: "2.0.0",
 });
 const place = (...paths: string[]): NodeEffect => ({ do: "place-staged", paths });
-const saved = (...parts: string[]) => join(folder, "state/upgrade-backup", BACKUP, ...parts);
+const saved = (...parts: string[]) => join(directory, "state/upgrade-backup", BACKUP, ...parts);
 /** Without the program that is installed, and what was fetched beside it. */
-const beside = () => readdirSync(join(folder, "bin")).filter((name) => name !== "api");
+const beside = () => readdirSync(join(directory, "bin")).filter((name) => name !== "api");
 const inode = (path: string) => statSync(path).ino;
 
 // Only root can keep others out.
@@ -122,7 +122,9 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
 
   // upgrade-rollout/17.backup-list upgrade-rollout/8.is-backed-up
   it("writes the list last, and makes copies without it anew", async () => {
-    const tools = fakeTools(folder, { cp: `case "$*" in *api.conf*) exit 1 ;; esac\nPATH=\${PATH#*:}; exec cp "$@"` });
+    const tools = fakeTools(directory, {
+      cp: `case "$*" in *api.conf*) exit 1 ;; esac\nPATH=\${PATH#*:}; exec cp "$@"`,
+    });
     expect(await run(keep(), tools)).toMatch(/^write-failed/);
     expect([existsSync(saved("files", api)), existsSync(saved("manifest.json"))]).toEqual([true, false]);
     writeFileSync(saved("files", api), "half");
@@ -155,16 +157,16 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   // upgrade-rollout/8.is-acquired upgrade-rollout/7.step
   it("fetches anew what is half there, or is another parcel's", async () => {
     for (const left of [PROGRAM.slice(0, 9), "#!/bin/sh\necho api 3.0.0, which is longer than this one\n"]) {
-      writeFileSync(join(folder, "bin/.download-api"), left);
+      writeFileSync(join(directory, "bin/.download-api"), left);
       expect(await run(fetch("/api"))).toBe("done");
-      expect(readFileSync(join(folder, "bin/.download-api"), "utf8")).toBe(PROGRAM);
+      expect(readFileSync(join(directory, "bin/.download-api"), "utf8")).toBe(PROGRAM);
     }
   });
 
   // upgrade-rollout/4.verify-does upgrade-rollout/4.verify-done
   it("looks at the bytes each time, however right they were before", async () => {
     expect(await run([fetch("/api"), check()])).toBe("done");
-    writeFileSync(join(folder, "bin/.download-api"), "#!/bin/sh\necho api 2.0.0, changed since\n");
+    writeFileSync(join(directory, "bin/.download-api"), "#!/bin/sh\necho api 2.0.0, changed since\n");
     expect(await run(check())).toMatch(/^content-mismatch its sha256 is/);
   });
 
@@ -173,7 +175,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   describe.each([
     ["curl", () => ""],
     ["wget", () => NO_CURL],
-    ["busybox's wget", () => fakeTools(folder, { wget: 'exec busybox wget "$@"' }) + NO_CURL],
+    ["busybox's wget", () => fakeTools(directory, { wget: 'exec busybox wget "$@"' }) + NO_CURL],
   ])("with %s", (_name, setup) => {
     it.each([
       ["/login", "content-mismatch", /got a web page.* its sha256 is [0-9a-f]{64}, not [0-9a-f]{64}/],
@@ -185,7 +187,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
       const said = await run(fetch(path), setup());
       expect(said).toMatch(new RegExp(`^${code} `));
       expect(said).toMatch(words);
-      expect(beside().filter((name) => statSync(join(folder, "bin", name)).size > 20)).toEqual([]);
+      expect(beside().filter((name) => statSync(join(directory, "bin", name)).size > 20)).toEqual([]);
     });
 
     it("follows to another address", async () => {
@@ -214,23 +216,23 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   });
 
   it("refuses before the stop what a package of the system has brought", async () => {
-    const tools = fakeTools(folder, { "dpkg-query": `echo "api-server: ${api}"` });
+    const tools = fakeTools(directory, { "dpkg-query": `echo "api-server: ${api}"` });
     expect(await run([fetch("/api"), check()], tools)).toMatch(/^package-owned .* belongs to the package api-server,/);
   });
 
   it("takes a link for what it leads to, and leaves the link", async () => {
-    mkdirSync(join(folder, "opt"));
-    writeFileSync(join(folder, "opt/real"), "old");
+    mkdirSync(join(directory, "opt"));
+    writeFileSync(join(directory, "opt/real"), "old");
     rmSync(api);
     symlinkSync("../opt/real", api);
     expect(await run([keep(), fetch("/api"), place(api)])).toBe("done");
-    expect([readFileSync(join(folder, "opt/real"), "utf8"), beside()]).toEqual([PROGRAM, []]);
+    expect([readFileSync(join(directory, "opt/real"), "utf8"), beside()]).toEqual([PROGRAM, []]);
     expect(readFileSync(saved("files", api), "utf8")).toBe("old");
   });
 
   // upgrade-rollout/8.write-config upgrade-rollout/4.configs-done
   it("writes a config with mode and owner of the one before, a new one with 0644, and a right one not at all", async () => {
-    const fresh = join(folder, "etc/new.conf");
+    const fresh = join(directory, "etc/new.conf");
     const stage = (path: string): NodeEffect => ({ do: "stage-file", path, content: textContent("new\n") });
     const all = [stage(config), stage(fresh), place(config, fresh)];
     expect(await run(all, "umask 077\n")).toBe("done");
@@ -252,7 +254,7 @@ describe("a service that was just started", () => {
   });
   const systemctl = (state: string, pid = "7", restarts = "0") =>
     `printf 'ActiveState=%s\\nMainPID=%s\\nNRestarts=%s\\nExecMainStatus=1\\n' ${state} ${pid} ${restarts}`;
-  const on = (script: string) => fakeTools(folder, { systemctl: script, journalctl: "echo no config" });
+  const on = (script: string) => fakeTools(directory, { systemctl: script, journalctl: "echo no config" });
 
   it.each([
     // upgrade-rollout/18.degraded-ok

@@ -11,7 +11,7 @@ const JOB = "repo:acme/fleet:environment:rollcall";
 
 /** An authority of ssh-keygen, behind the HTTP interfaces of step-ca, Vault and GitHub's identity tokens. */
 export class Authority {
-  readonly folder = mkdtempSync(join(tmpdir(), "rollcall-authority-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "rollcall-authority-"));
   /** Paths that were asked, in order. */
   readonly asked: string[] = [];
   /** As ssh-keygen -V takes it. */
@@ -57,7 +57,7 @@ export class Authority {
   }
 
   file(name: string): string {
-    return join(this.folder, name);
+    return join(this.directory, name);
   }
 
   /** Writes `KEY-cert.pub` beside the public key; answers with its line. */
@@ -70,7 +70,7 @@ export class Authority {
   close(): void {
     this.#server.close();
     this.#server.closeAllConnections();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   #answer(address: URL, body: Record<string, unknown>, headers: Record<string, string>): object | null {

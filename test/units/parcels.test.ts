@@ -52,14 +52,16 @@ describe("a parcel", () => {
     const renamed = "name: n1\nclass: server\naddress: 192.0.2.1\naliases: [old]\n";
     const files = { ...fleetFiles(NAMES, 1, "site\n"), ...parcelFiles({ targets: ["n2", "old"] }) };
     const newer = parcelFiles({ steps: { id: "utc", supersedes: ["tz"] }, targets: ["n1"] });
-    const folder = (name: string) => ({ [`parcels/utc/${name}`]: newer[`parcels/tz/${name}` as keyof typeof newer] });
+    const directory = (name: string) => ({
+      [`parcels/utc/${name}`]: newer[`parcels/tz/${name}` as keyof typeof newer],
+    });
     const targets = (more: Readonly<Record<string, string>>) => {
       const { state } = loadDesired(textFiles({ ...files, "roster/nodes/n1.yaml": renamed, ...more }));
       const units = state === null ? [] : PARCELS.units(state);
       return units.find(({ id }) => id === UNIT)?.targets.map(({ node }) => node);
     };
     expect(targets({})).toEqual(["n1", "n2"]);
-    expect(targets({ ...folder("parcel.yaml"), ...folder("registration.yaml") })).toEqual(["n2"]);
+    expect(targets({ ...directory("parcel.yaml"), ...directory("registration.yaml") })).toEqual(["n2"]);
   });
 
   it("that was undone by hand is reported, and applied again only when it is named", async () => {

@@ -9,8 +9,8 @@ const ROOT = new URL("../..", import.meta.url).pathname;
 export function builtAction(): string {
   const { ROLLCALL_TEST_ACTION: built } = process.env;
   if (built !== undefined) return built;
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-action-"));
-  process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
-  execFileSync(process.execPath, ["build.mjs", "--action", folder], { cwd: ROOT });
-  return folder;
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-action-"));
+  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
+  execFileSync(process.execPath, ["build.mjs", "--action", directory], { cwd: ROOT });
+  return directory;
 }

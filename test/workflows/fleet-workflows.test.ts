@@ -27,10 +27,10 @@ if (TRIAL_LIVE !== undefined) appendFileSync(GITHUB_OUTPUT, "live=" + TRIAL_LIVE
 process.exitCode = Number(TRIAL_EXIT);
 `;
 
-function writeAction(folder: string, whose: string): void {
-  mkdirSync(folder, { recursive: true });
-  copyFileSync(".github/action/action.yml", join(folder, "action.yml"));
-  writeFileSync(join(folder, "main.mjs"), STAND_IN.replace("WHOSE", whose));
+function writeAction(directory: string, whose: string): void {
+  mkdirSync(directory, { recursive: true });
+  copyFileSync(".github/action/action.yml", join(directory, "action.yml"));
+  writeFileSync(join(directory, "main.mjs"), STAND_IN.replace("WHOSE", whose));
 }
 
 /** Builds such an action where this repository's own workflows build the real one; nothing is downloaded. */
@@ -71,7 +71,7 @@ beforeAll(() => {
   git("checkout", "--quiet", "main");
 });
 afterAll(() => {
-  for (const folder of [remote, action]) rmSync(folder, { recursive: true });
+  for (const directory of [remote, action]) rmSync(directory, { recursive: true });
 });
 
 const shaOf = (event: WorkflowEvent) => (event.name === "pull_request" || event.name === "merge_group" ? merge : main);

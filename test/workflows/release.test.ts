@@ -8,8 +8,8 @@ import { copyPackageSources } from "./package-sources.ts";
 import { runWorkflow } from "./run-workflow.ts";
 import { workflowOf } from "./workflow-file.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "release-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }), 60_000);
+const directory = mkdtempSync(join(tmpdir(), "release-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }), 60_000);
 
 /** Packages are there already; everything else of npm is npm's. */
 const NPM = `#!/bin/sh
@@ -18,7 +18,7 @@ PATH=\${PATH#*:} exec npm "$@"
 `;
 
 it("a release is an action at a commit, and a package that installs offline and writes workflows for that commit", async () => {
-  const remote = join(folder, "remote");
+  const remote = join(directory, "remote");
   copyPackageSources(remote);
   const git = (...words: string[]) =>
     execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.org", ...words], {
@@ -28,10 +28,10 @@ it("a release is an action at a commit, and a package that installs offline and 
   git("init", "--quiet", "-b", "main");
   git("add", ".");
   git("commit", "--quiet", "-m", "source");
-  const bin = join(folder, "bin");
+  const bin = join(directory, "bin");
   mkdirSync(bin);
   writeFileSync(join(bin, "npm"), NPM, { mode: 0o755 });
-  writeFileSync(join(bin, "gh"), `#!/bin/sh\necho "gh $*"; cp rollcall-*.tgz '${folder}'\n`, { mode: 0o755 });
+  writeFileSync(join(bin, "gh"), `#!/bin/sh\necho "gh $*"; cp rollcall-*.tgz '${directory}'\n`, { mode: 0o755 });
 
   const release = workflowOf("release.yml", readFileSync(".github/workflows/release.yml", "utf8"));
   const event = { ...EVENTS.workflowDispatch, sha: git("rev-parse", "HEAD") };
@@ -45,12 +45,19 @@ it("a release is an action at a commit, and a package that installs offline and 
   expect([git("rev-parse", `v${version}`), git("rev-parse", `v${version.split(".")[0]}`)]).toEqual([commit, commit]);
   expect((await runWorkflow(release, { event, remote, environment })).jobs.release?.log).toContain("released already");
 
-  const words = ["install", "--offline", "--no-audit", "--prefix", folder, join(folder, `rollcall-${version}.tgz`)];
-  execFileSync("npm", words, { stdio: "pipe", env: { ...process.env, npm_config_cache: join(folder, "empty") } });
+  const words = [
+    "install",
+    "--offline",
+    "--no-audit",
+    "--prefix",
+    directory,
+    join(directory, `rollcall-${version}.tgz`),
+  ];
+  execFileSync("npm", words, { stdio: "pipe", env: { ...process.env, npm_config_cache: join(directory, "empty") } });
   const rollcall = (...more: string[]) =>
-    execFileSync(join(folder, "node_modules/.bin/rollcall"), more, { cwd: folder, encoding: "utf8" });
+    execFileSync(join(directory, "node_modules/.bin/rollcall"), more, { cwd: directory, encoding: "utf8" });
   rollcall("init", "fleet");
   rollcall("-C", "fleet", "workflows", "--write");
-  const written = readFileSync(join(folder, "fleet/.github/workflows/reconcile.yml"), "utf8");
+  const written = readFileSync(join(directory, "fleet/.github/workflows/reconcile.yml"), "utf8");
   expect(written).toContain(`uses: acme/fleet@${commit} # v${version}\n`);
 }, 120_000);

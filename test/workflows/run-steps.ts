@@ -50,7 +50,7 @@ export async function runSteps(
   contexts: Contexts,
   place: Place,
   shell?: string,
-  folder?: string,
+  directory?: string,
 ): Promise<StepsResult> {
   const results: StepResult[] = [];
   const byId: StepsResult["byId"] = {};
@@ -67,7 +67,7 @@ export async function runSteps(
       ? await runStep(
           {
             ...(shell === undefined ? {} : { shell }),
-            ...(folder === undefined ? {} : { "working-directory": folder }),
+            ...(directory === undefined ? {} : { "working-directory": directory }),
             ...step,
           },
           here,
@@ -106,9 +106,9 @@ async function useAction(step: Step, env: Texts, contexts: Contexts, place: Plac
   if (standIn !== undefined) {
     return standIn(inputs, place, contexts).then((outputs) => ({ outcome: "success", outputs }));
   }
-  const folder = uses.startsWith("./") ? join(place.workspace, uses) : place.actions[name];
-  if (folder === undefined) throw new Error(`there is no stand-in for ${uses}`);
-  const action = parse(await readFile(join(folder, "action.yml"), "utf8")) as Action;
+  const directory = uses.startsWith("./") ? join(place.workspace, uses) : place.actions[name];
+  if (directory === undefined) throw new Error(`there is no stand-in for ${uses}`);
+  const action = parse(await readFile(join(directory, "action.yml"), "utf8")) as Action;
   if (!/^node\d+$/.test(action.runs.using)) throw new Error(`${uses} is no JavaScript action`);
   const unknown = Object.keys(inputs).filter((key) => !(key in (action.inputs ?? {})));
   if (unknown.length > 0) throw new Error(`${uses} has no input ${unknown.join(", ")}`);
@@ -116,7 +116,7 @@ async function useAction(step: Step, env: Texts, contexts: Contexts, place: Plac
     `INPUT_${key.toUpperCase()}`,
     inputs[key] ?? asText(filled(input.default ?? "", contexts)),
   ]);
-  const main = join(folder, action.runs.main);
+  const main = join(directory, action.runs.main);
   return await runProgram(process.execPath, [main], { ...env, ...Object.fromEntries(given) }, place.workspace, place);
 }
 
@@ -137,8 +137,8 @@ async function runScript(step: Step, script: string, env: Texts, contexts: Conte
   place.times.files += 1;
   const file = join(place.temp, `script-${place.times.files}.sh`);
   await writeFile(file, script);
-  const folder = join(place.workspace, asText(filled(step["working-directory"] ?? ".", contexts)));
-  return await runProgram(program, [...options, file], env, folder, place);
+  const directory = join(place.workspace, asText(filled(step["working-directory"] ?? ".", contexts)));
+  return await runProgram(program, [...options, file], env, directory, place);
 }
 
 /** One process of a step, and what it left in GitHub's files. */
@@ -150,9 +150,9 @@ async function runProgram(
   place: Place,
 ): Promise<Done> {
   place.times.files += 1;
-  const folder = join(place.temp, `step-${place.times.files}`);
-  await mkdir(folder);
-  const file = (name: string) => join(folder, name);
+  const directory = join(place.temp, `step-${place.times.files}`);
+  await mkdir(directory);
+  const file = (name: string) => join(directory, name);
   const files = {
     GITHUB_OUTPUT: file("output"),
     GITHUB_ENV: file("env"),

@@ -48,10 +48,10 @@ export interface RunResult {
 export async function runWorkflow(workflow: Workflow, trial: WorkflowTrial): Promise<RunResult> {
   if (!starts(workflow, trial.event))
     return { started: false, conclusion: "none", jobs: {}, concurrency: null, artifacts: {} };
-  const folder = await mkdtemp(join(tmpdir(), "workflow-"));
+  const directory = await mkdtemp(join(tmpdir(), "workflow-"));
   try {
-    await mkdir(join(folder, "artifacts"));
-    const run = new Run(workflow, trial, folder);
+    await mkdir(join(directory, "artifacts"));
+    const run = new Run(workflow, trial, directory);
     const jobs = await run.all();
     const failed = Object.values(jobs).some((one) => one.conclusion === "failure");
     const concurrency = filled(workflow.concurrency ?? null, run.shared);
@@ -60,17 +60,17 @@ export async function runWorkflow(workflow: Workflow, trial: WorkflowTrial): Pro
       conclusion: failed ? "failure" : "success",
       jobs,
       concurrency,
-      artifacts: await textsBelow(join(folder, "artifacts")),
+      artifacts: await textsBelow(join(directory, "artifacts")),
     };
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 }
 
-async function textsBelow(folder: string): Promise<Texts> {
-  const found = await readdir(folder, { recursive: true, withFileTypes: true });
+async function textsBelow(directory: string): Promise<Texts> {
+  const found = await readdir(directory, { recursive: true, withFileTypes: true });
   const files = found.filter((one) => one.isFile()).map((one) => join(one.parentPath, one.name));
-  const texts = files.map(async (path) => [relative(folder, path), await readFile(path, "utf8")] as const);
+  const texts = files.map(async (path) => [relative(directory, path), await readFile(path, "utf8")] as const);
   return Object.fromEntries(await Promise.all(texts));
 }
 
@@ -83,13 +83,13 @@ class Run {
   readonly shared: Contexts;
   private readonly workflow: Workflow;
   private readonly trial: WorkflowTrial;
-  private readonly folder: string;
+  private readonly directory: string;
   private readonly done = new Map<string, Needed>();
 
-  constructor(workflow: Workflow, trial: WorkflowTrial, folder: string) {
+  constructor(workflow: Workflow, trial: WorkflowTrial, directory: string) {
     this.workflow = workflow;
     this.trial = trial;
-    this.folder = folder;
+    this.directory = directory;
     const { event } = trial;
     const github = {
       event: event.payload,
@@ -169,7 +169,7 @@ class Run {
     );
     const kept = givesSecrets(trial.event) ? { ...trial.secrets, ...trial.environmentSecrets?.[environment] } : {};
     const secrets = { ...kept, GITHUB_TOKEN: token };
-    const temp = join(this.folder, name.replace(/[^\w-]+/g, "-"));
+    const temp = join(this.directory, name.replace(/[^\w-]+/g, "-"));
     const place = await this.place(temp, Object.values(secrets));
     const github = { ...(given.github as object), token, job: id, workspace: place.workspace };
     const runner = { os: "Linux", arch: "X64", temp, name: "trial" };
@@ -202,7 +202,7 @@ class Run {
 
   private async place(temp: string, masks: readonly string[]): Promise<Place> {
     const workspace = join(temp, "workspace");
-    const artifacts = join(this.folder, "artifacts");
+    const artifacts = join(this.directory, "artifacts");
     await mkdir(workspace, { recursive: true });
     await mkdir(join(temp, "home"), { recursive: true });
     const event = join(temp, "event.json");

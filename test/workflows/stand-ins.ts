@@ -42,12 +42,12 @@ const checkout: StandIn = async (inputs, place, contexts) => {
 const uploadArtifact: StandIn = async (inputs, place) => {
   if (place.base.TRIAL_STORAGE === "full") throw new Error("the storage quota for artifacts is used up");
   const name = inputs.name ?? "artifact";
-  const folder = join(place.artifacts, name);
+  const directory = join(place.artifacts, name);
   // Names are taken once a run.
-  await mkdir(folder);
+  await mkdir(directory);
   const from = resolve(place.workspace, inputs.path ?? ".");
   // Of a folder what is in it.
-  await cp(from, (await stat(from)).isFile() ? join(folder, basename(from)) : folder, { recursive: true });
+  await cp(from, (await stat(from)).isFile() ? join(directory, basename(from)) : directory, { recursive: true });
   return { "artifact-id": "1", "artifact-url": `https://github.com/acme/fleet/actions/runs/1/artifacts/${name}` };
 };
 

@@ -2,14 +2,14 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "n
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import type { AnsibleSource } from "../../ports/ansible-source.ts";
-import { workTreeOf } from "../git/git-folder.ts";
+import { workTreeOf } from "../git/git-directory.ts";
 
 /** The Ansible project around a directory of playbooks or roles. */
-export function ansibleSource(folder: string, extraRolePaths: readonly string[]): AnsibleSource {
-  const candidates = [folder, dirname(folder), dirname(dirname(folder))];
+export function ansibleSource(directory: string, extraRolePaths: readonly string[]): AnsibleSource {
+  const candidates = [directory, dirname(directory), dirname(dirname(directory))];
   const root =
     candidates.find((one) => existsSync(join(one, "ansible.cfg"))) ??
-    (/^(playbooks|roles)$/.test(basename(folder)) ? dirname(folder) : folder);
+    (/^(playbooks|roles)$/.test(basename(directory)) ? dirname(directory) : directory);
   const config = existsSync(join(root, "ansible.cfg")) ? readFileSync(join(root, "ansible.cfg"), "utf8") : "";
   const settings = new Map(
     [...config.matchAll(/^(\w+)[ \t]*[=:][ \t]*(.*?)\s*$/gm)].map(([, key = "", value = ""]) => [key, value]),

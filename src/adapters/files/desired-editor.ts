@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { chmod, mkdir, open, readdir, realpath, rename, rm, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { DesiredEditor, FileWrite } from "../../ports/desired-editor.ts";
 import { branchPointFleetFile } from "../git/git-repository.ts";
 import { isStaged, stagedName } from "./atomic-write.ts";
@@ -20,8 +20,8 @@ export interface EditorOptions {
 }
 
 /** The editor of a working tree: one at a time, all files or none (DESIGN §3.1). */
-export function desiredEditor(folder: string, options: EditorOptions = {}): DesiredEditor {
-  const root = resolve(folder);
+export function desiredEditor(directory: string, options: EditorOptions = {}): DesiredEditor {
+  const root = resolve(directory);
   return {
     branchPoint: () => branchPointFleetFile(root),
     async exclusively(edit) {
@@ -66,7 +66,7 @@ async function writeAll(
       done.push(file);
       if (file.fresh === null) await rm(file.target, { force: true });
       else await rename(file.fresh, file.target);
-      await syncFolder(dirname(file.target));
+      await syncDirectory(dirname(file.target));
     }
   } catch (error) {
     for (const { target, old } of done.reverse())
@@ -123,8 +123,8 @@ async function writeSynced(path: string, bytes: Uint8Array, mode: number): Promi
   await chmod(path, mode);
 }
 
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder, "r");
+async function syncDirectory(directory: string): Promise<void> {
+  const handle = await open(directory, "r");
   try {
     await handle.sync();
   } finally {
@@ -134,10 +134,10 @@ async function syncFolder(folder: string): Promise<void> {
 
 /** What an editor that was killed left beside its targets. Only under the lock: nobody else stages then. */
 async function removeLeftovers(root: string): Promise<void> {
-  for (const folder of DESIRED_FOLDERS) {
-    const names = await readdir(join(root, folder), { recursive: true }).catch(() => []);
+  for (const directory of DESIRED_DIRECTORIES) {
+    const names = await readdir(join(root, directory), { recursive: true }).catch(() => []);
     for (const name of names) {
-      if (isStaged(name.slice(name.lastIndexOf("/") + 1))) await rm(join(root, folder, name), { force: true });
+      if (isStaged(name.slice(name.lastIndexOf("/") + 1))) await rm(join(root, directory, name), { force: true });
     }
   }
 }

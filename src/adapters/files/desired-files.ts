@@ -1,10 +1,10 @@
 import { type Dirent, existsSync, readFileSync } from "node:fs";
 import { readdir, readlink } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import { gitFolderOf } from "../git/git-folder.ts";
+import { gitDirectoryOf } from "../git/git-directory.ts";
 import { askGit, demandGit } from "../git/git-process.ts";
 import { isStaged } from "./atomic-write.ts";
 import { type DesiredEntry, resolveEntries } from "./desired-entries.ts";
@@ -22,7 +22,7 @@ export interface WorkingTree extends DesiredFiles {
  */
 export async function workingTreeFiles(root: string): Promise<WorkingTree> {
   const entries = new Map<string, DesiredEntry>();
-  for (const folder of DESIRED_FOLDERS) await list(root, folder, entries);
+  for (const directory of DESIRED_DIRECTORIES) await list(root, directory, entries);
   for (const path of await ignoredPaths(root)) entries.delete(path);
   for (const [path, filter] of await filteredPaths(root, [...entries.keys()])) {
     entries.set(path, { kind: "other", what: `not in git as it is here: its filter is ${filter} (.gitattributes)` });
@@ -52,7 +52,7 @@ export async function workingTreeFiles(root: string): Promise<WorkingTree> {
 }
 
 async function ignoredPaths(root: string): Promise<readonly string[]> {
-  if (gitFolderOf(root) === null || !existsSync(root)) return [];
+  if (gitDirectoryOf(root) === null || !existsSync(root)) return [];
   const listed = await askGit(
     root,
     "-c",
@@ -63,7 +63,7 @@ async function ignoredPaths(root: string): Promise<readonly string[]> {
     "--ignored",
     "--exclude-standard",
     "--",
-    ...DESIRED_FOLDERS,
+    ...DESIRED_DIRECTORIES,
   );
   const paths = (listed ?? "").split("\0").map((path) => path.replace(/\/$/, ""));
   // A fleet that is ignored as a whole, such as one in a scratch directory, is no part of the repository around it.
@@ -72,22 +72,22 @@ async function ignoredPaths(root: string): Promise<readonly string[]> {
 
 const FILE: DesiredEntry = { kind: "file" };
 
-async function list(root: string, folder: string, entries: Map<string, DesiredEntry>): Promise<void> {
-  const inside = await children(join(root, folder));
+async function list(root: string, directory: string, entries: Map<string, DesiredEntry>): Promise<void> {
+  const inside = await children(join(root, directory));
   if (inside.some(({ name }) => name === ".git")) {
-    entries.set(folder, { kind: "other", what: "a submodule" });
+    entries.set(directory, { kind: "other", what: "a submodule" });
     return;
   }
   for (const child of inside) {
-    const path = `${folder}/${child.name}`;
+    const path = `${directory}/${child.name}`;
     if (child.isDirectory()) await list(root, path, entries);
     else if (!isStaged(child.name)) entries.set(path, child.isFile() ? FILE : await entryOf(`${root}/${path}`, child));
   }
 }
 
-async function children(folder: string): Promise<Dirent[]> {
+async function children(directory: string): Promise<Dirent[]> {
   try {
-    return await readdir(folder, { withFileTypes: true });
+    return await readdir(directory, { withFileTypes: true });
   } catch (error) {
     if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return [];
     throw error;

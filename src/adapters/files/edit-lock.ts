@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { EditorBusy } from "../../ports/desired-editor.ts";
-import { gitFolderOf } from "../git/git-folder.ts";
+import { gitDirectoryOf } from "../git/git-directory.ts";
 import { bootId, isGone, processBegin } from "./process-start.ts";
 
 interface Holder {
@@ -72,7 +72,7 @@ async function takeOver(ticket: string, path: string, dead: Holder): Promise<voi
 
 /** Beside the roster when there is no git. */
 function lockPath(root: string): string {
-  const git = gitFolderOf(root);
+  const git = gitDirectoryOf(root);
   return git === null ? join(root, `.${LOCK}`) : join(git, LOCK);
 }
 

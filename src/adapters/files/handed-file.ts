@@ -4,11 +4,11 @@ import { basename, join } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
 
 /** A file that an earlier job of this run left, by its name, which ends with the digest of what is in it. */
-export async function handedFile(folder: string, name: string): Promise<string> {
-  const text = await readFile(join(folder, `${basename(name)}.json`), "utf8").catch(() => null);
+export async function handedFile(directory: string, name: string): Promise<string> {
+  const text = await readFile(join(directory, `${basename(name)}.json`), "utf8").catch(() => null);
   const digest = name.slice(name.lastIndexOf("-") + 1);
   if (text !== null && createHash("sha256").update(text).digest("hex") === digest) return text;
-  const message = `${name}.json in ${folder} is ${text === null ? "missing" : "not what an earlier job left there"}`;
+  const message = `${name}.json in ${directory} is ${text === null ? "missing" : "not what an earlier job left there"}`;
   throw new Trouble(message, {
     code: "not-handed-over",
     hint: "start the workflow again: it reads the nodes and goes on",
@@ -16,8 +16,8 @@ export async function handedFile(folder: string, name: string): Promise<string> 
 }
 
 /** Finds the name of the wave's file when no output says it. No shard job has run then, so only the first job wrote the directory. */
-export async function findWaveName(folder: string): Promise<string> {
-  const files = await readdir(folder).catch(() => []);
+export async function findWaveName(directory: string): Promise<string> {
+  const files = await readdir(directory).catch(() => []);
   return basename(files.find((file) => /^wave-[0-9a-f]{64}\.json$/.test(file)) ?? "wave", ".json");
 }
 

@@ -24,24 +24,28 @@ const IGNORED = /(~|\.(orig|bak|swp|rpm|cfg|retry|pyc|pyo|rst|md|txt))$/;
 const EXTENSIONS = ["", ".yml", ".yaml", ".json"];
 
 /** Reads inventories, each a file or a directory, and their `group_vars` and `host_vars`, in Ansible's order. */
-export function inventoryFiles(paths: readonly string[], playbookFolders: readonly string[]): InventoryFiles {
+export function inventoryFiles(paths: readonly string[], playbookDirectories: readonly string[]): InventoryFiles {
   try {
     const ignored: string[] = [];
-    const folders = paths.map((path) => (isFolder(path) ? path : dirname(path)));
-    const all = [...folders, ...playbookFolders];
-    const position = (folder: string): number => all.findIndex((other) => resolve(other) === resolve(folder));
+    const directories = paths.map((path) => (isDirectory(path) ? path : dirname(path)));
+    const all = [...directories, ...playbookDirectories];
+    const position = (directory: string): number => all.findIndex((other) => resolve(other) === resolve(directory));
     const lists = paths.flatMap((path) => filesUnder(path, (file) => !IGNORED.test(file), ignored));
-    const variables = all.flatMap((folder, index) =>
-      position(folder) < index
+    const variables = all.flatMap((directory, index) =>
+      position(directory) < index
         ? []
-        : variableFiles(folder, ignored).map((file) => ({ ...file, isBesidePlaybook: index >= folders.length })),
+        : variableFiles(directory, ignored).map((file) => ({ ...file, isBesidePlaybook: index >= directories.length })),
     );
     const above =
-      playbookFolders.length > 0 ? [] : folders.flatMap((folder) => [join(folder, ".."), join(folder, "../..")]);
+      playbookDirectories.length > 0
+        ? []
+        : directories.flatMap((directory) => [join(directory, ".."), join(directory, "../..")]);
     return {
       files: [...lists.map((file) => ({ ...file, about: null })), ...variables],
       ignored,
-      nearby: above.flatMap((folder) => Object.keys(VARIABLES).map((name) => join(folder, name))).filter(existsSync),
+      nearby: above
+        .flatMap((directory) => Object.keys(VARIABLES).map((name) => join(directory, name)))
+        .filter(existsSync),
     };
   } catch (error) {
     const hint = "give the inventory's file or directory, as ansible -i has it";
@@ -49,13 +53,13 @@ export function inventoryFiles(paths: readonly string[], playbookFolders: readon
   }
 }
 
-function variableFiles(folder: string, ignored: string[]): InventoryFile[] {
+function variableFiles(dir: string, ignored: string[]): InventoryFile[] {
   const isRead = (path: string): boolean => /\.(ya?ml|json)$|[\\/][^.\\/~]+$/.test(path);
-  const present = namesIn(folder);
+  const present = namesIn(dir);
   return Object.entries(VARIABLES).flatMap(([directory, kind]) => {
-    const names = present.includes(directory) ? namesIn(join(folder, directory)) : [];
+    const names = present.includes(directory) ? namesIn(join(dir, directory)) : [];
     return names.flatMap((entry) => {
-      const path = join(folder, directory, entry);
+      const path = join(dir, directory, entry);
       const name = entry.replace(/\.(ya?ml|json)$/, "");
       if (EXTENSIONS.map((extension) => name + extension).find((one) => names.includes(one)) === entry)
         return filesUnder(path, isRead, ignored).map((file) => ({ ...file, about: { kind, name } }));
@@ -70,7 +74,7 @@ function filesUnder(
   isRead: (path: string) => boolean,
   ignored: string[],
 ): { path: string; text: string }[] {
-  if (!isFolder(path)) return [{ path, text: readFileSync(path, "utf8") }];
+  if (!isDirectory(path)) return [{ path, text: readFileSync(path, "utf8") }];
   const inside = namesIn(path)
     .filter((name) => !Object.hasOwn(VARIABLES, name) && name !== "vars_plugins")
     .map((name) => join(path, name));
@@ -78,13 +82,13 @@ function filesUnder(
   return inside.filter(isRead).flatMap((file) => filesUnder(file, isRead, ignored));
 }
 
-function isFolder(path: string): boolean {
+function isDirectory(path: string): boolean {
   return statSync(path).isDirectory();
 }
 
 /** Sorted, without hidden files and dangling links. */
-function namesIn(folder: string): readonly string[] {
-  return readdirSync(folder)
-    .filter((name) => !name.startsWith(".") && existsSync(join(folder, name)))
+function namesIn(directory: string): readonly string[] {
+  return readdirSync(directory)
+    .filter((name) => !name.startsWith(".") && existsSync(join(directory, name)))
     .sort();
 }

@@ -1,4 +1,4 @@
-import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import { runGitSync } from "../git/start-git.ts";
 
 /** Tells whether git would store a file with LF in place of CRLF. git is asked once, at the first question. */
@@ -14,7 +14,7 @@ function convertedPaths(root: string): ReadonlySet<string> {
   const git = (...words: string[]): string =>
     runGitSync(root, ["-c", "core.fsmonitor=false", ...words]).out.toString("utf8");
   const isAutomatic = /^(true|yes|on|1|input|)\n$/i.test(git("config", "core.autocrlf"));
-  const rows = git("ls-files", "-z", "--eol", "--cached", "--others", "--", ...DESIRED_FOLDERS).split("\0");
+  const rows = git("ls-files", "-z", "--eol", "--cached", "--others", "--", ...DESIRED_DIRECTORIES).split("\0");
   return new Set(
     rows.flatMap((row) => {
       const [, index = "", tree, attribute = "", path = ""] =

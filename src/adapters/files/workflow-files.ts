@@ -1,16 +1,18 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
-import { workTreeOf } from "../git/git-folder.ts";
+import { workTreeOf } from "../git/git-directory.ts";
 
 /** The files of .github/workflows in a working tree, sorted; none where there is no such folder. */
 export async function workflowFiles(
   root: string,
 ): Promise<readonly { readonly file: string; readonly text: string }[]> {
-  const folder = join(workTreeOf(root), ".github", "workflows");
+  const directory = join(workTreeOf(root), ".github", "workflows");
   try {
-    const names = (await readdir(folder)).filter((name) => /\.ya?ml$/.test(name)).sort();
-    return await Promise.all(names.map(async (file) => ({ file, text: await readFile(join(folder, file), "utf8") })));
+    const names = (await readdir(directory)).filter((name) => /\.ya?ml$/.test(name)).sort();
+    return await Promise.all(
+      names.map(async (file) => ({ file, text: await readFile(join(directory, file), "utf8") })),
+    );
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return [];

@@ -5,8 +5,8 @@ import { settingOf } from "./git-settings.ts";
  * Who runs this, for the record: who started the workflow, else the name that commits carry here, else the login. One line of
  * at most 200 characters.
  */
-export async function actorName(folder: string, environment: NodeJS.ProcessEnv): Promise<string> {
-  const names = [environment.GITHUB_ACTOR ?? "", await gitName(folder), login(environment)];
+export async function actorName(directory: string, environment: NodeJS.ProcessEnv): Promise<string> {
+  const names = [environment.GITHUB_ACTOR ?? "", await gitName(directory), login(environment)];
   return names.map(oneLine).find((name) => name !== "") ?? "unknown";
 }
 
@@ -18,8 +18,8 @@ function oneLine(name: string): string {
 }
 
 /** Empty where git is missing or has no name: then somebody else's word counts. */
-async function gitName(folder: string): Promise<string> {
-  return (await settingOf(folder, "user.name").catch(() => undefined)) ?? "";
+async function gitName(directory: string): Promise<string> {
+  return (await settingOf(directory, "user.name").catch(() => undefined)) ?? "";
 }
 
 function login(environment: NodeJS.ProcessEnv): string {

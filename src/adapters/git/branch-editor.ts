@@ -6,17 +6,17 @@ import type { BranchEditor, FileWrite } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { storedWrites } from "../files/desired-entries.ts";
 import { buildCommits } from "../observed/build-commits.ts";
-import { prefixOf } from "./git-folder.ts";
+import { prefixOf } from "./git-directory.ts";
 import { gitHistory } from "./git-history.ts";
 import { converse, REMOTE, refusalOf } from "./git-remote.ts";
 
 /** Pushes nothing where somebody pushed meanwhile. No working tree is touched: what is on that branch need not be trusted. */
 export function branchEditor(
-  folder: string,
+  directory: string,
   repository: Pick<Repository, "at" | "lineage">,
   clock: Clock,
 ): BranchEditor {
-  const { merged } = gitHistory(folder);
+  const { merged } = gitHistory(directory);
 
   async function filesAt(commit: string) {
     const files = await repository.at(commit);
@@ -27,11 +27,11 @@ export function branchEditor(
 
   async function committed(parent: string, writes: readonly FileWrite[], message: string): Promise<string> {
     const fromRoot = storedWrites(writes, await filesAt(parent)).map(({ path, text }) => ({
-      path: prefixOf(folder) + path,
+      path: prefixOf(directory) + path,
       text,
     }));
     const commit = { message, at: clock.now(), parent, tree: "parent" as const, writes: textsOf(fromRoot) };
-    const built = await buildCommits(folder, [commit]);
+    const built = await buildCommits(directory, [commit]);
     if (built.kind === "failed") throw new Trouble(built.message, built);
     return built.ids[0] as string;
   }
@@ -55,7 +55,7 @@ export function branchEditor(
         const { writes, result } = edit(await filesAt(start), randomBytes(16).toString("hex"));
         if (writes.length === 0) return { kind: "done", result };
         const commit = await committed(start, writes, message);
-        const pushed = await converse(folder, ["push", "--quiet", REMOTE, `${commit}:refs/heads/${name}`]);
+        const pushed = await converse(directory, ["push", "--quiet", REMOTE, `${commit}:refs/heads/${name}`]);
         if (pushed.code === 0) return { kind: "done", result };
         const refusal = refusalOf(pushed);
         throw new Trouble(`${name} could not be pushed: ${refusal.message}`, refusal);

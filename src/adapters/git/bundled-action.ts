@@ -13,12 +13,12 @@ const FILES = {
 };
 
 /** Stores the action of this installation as a commit. It has no parent and a fixed date, so one build always gives the same id. */
-export async function commitBundledAction(folder: string, installation: string, version: string): Promise<string> {
+export async function commitBundledAction(directory: string, installation: string, version: string): Promise<string> {
   const writes = new Map<string, string>();
   for (const [name, source] of Object.entries(FILES))
     writes.set(name, await readFile(join(installation, source), "utf8"));
   const message = `The action of rollcall ${version}\n`;
-  const built = await buildCommits(folder, [
+  const built = await buildCommits(directory, [
     { message, at: new Date("2000-01-01T00:00:00Z"), parent: null, tree: "empty", writes },
   ]);
   if (built.kind === "failed") throw new Trouble(built.message, built);
@@ -26,9 +26,15 @@ export async function commitBundledAction(folder: string, installation: string, 
 }
 
 /** Each build gets its own tag, so that the pins in older branches stay reachable. */
-export async function pushBundledAction(folder: string, commit: string): Promise<string> {
+export async function pushBundledAction(directory: string, commit: string): Promise<string> {
   const tag = `rollcall-action/${commit.slice(0, 12)}`;
-  const pushed = await converse(folder, ["push", "--quiet", "--no-follow-tags", REMOTE, `${commit}:refs/tags/${tag}`]);
+  const pushed = await converse(directory, [
+    "push",
+    "--quiet",
+    "--no-follow-tags",
+    REMOTE,
+    `${commit}:refs/tags/${tag}`,
+  ]);
   if (pushed.code === 0) return tag;
   const refusal = refusalOf(pushed);
   throw new Trouble(`the action could not be pushed, so no workflow was written: ${refusal.message}`, refusal);

@@ -1,4 +1,4 @@
-import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
@@ -65,7 +65,7 @@ export class DesiredCommits {
 }
 
 async function list(root: string, commit: string): Promise<Listed> {
-  const entries = await treeOf(root, commit, DESIRED_FOLDERS);
+  const entries = await treeOf(root, commit, DESIRED_DIRECTORIES);
   const links = await readBlobs(
     root,
     entries.flatMap(({ mode, id }) => (mode === "120000" ? id : [])),

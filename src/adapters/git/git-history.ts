@@ -1,15 +1,15 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { ChangedFile, History, MergeTexts } from "../../ports/history.ts";
-import { workTreeOf } from "./git-folder.ts";
+import { workTreeOf } from "./git-directory.ts";
 import { commitOf, parentsOf } from "./git-objects.ts";
 import { askGit, demandGit, line, runGit } from "./git-process.ts";
 
 /** The past of a fleet repository, which may be a folder inside a larger one. */
-export function gitHistory(folder: string): History {
-  const root = resolve(folder);
+export function gitHistory(directory: string): History {
+  const root = resolve(directory);
   return {
     async commit(ref) {
       const id = await commitOf(root, ref);
@@ -22,7 +22,7 @@ export function gitHistory(folder: string): History {
       return (await askGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...stored)) || null;
     },
     async changes(since, head, most) {
-      const range = ["--first-parent", `--max-count=${most}`, `${since}..${head}`, "--", ...DESIRED_FOLDERS];
+      const range = ["--first-parent", `--max-count=${most}`, `${since}..${head}`, "--", ...DESIRED_DIRECTORIES];
       return (await demandGit(root, ["rev-list", ...range])).toString().split("\n").filter(Boolean);
     },
     changedFiles: (since, head, path) => changedFiles(root, since, head, path),
@@ -56,26 +56,26 @@ async function merged(root: string, base: string, head: string): Promise<string 
   return line(root, ...author, "commit-tree", "-p", base, "-p", head, "-m", `Merge ${head} into ${base}`, tree);
 }
 
-export async function newestBefore(folder: string, head: string, moment: Date): Promise<string | null> {
+export async function newestBefore(directory: string, head: string, moment: Date): Promise<string | null> {
   const words = ["--first-parent", "--max-count=1", `--before=${moment.toISOString()}`, head];
-  return (await askGit(folder, "rev-list", ...words)) || null;
+  return (await askGit(directory, "rev-list", ...words)) || null;
 }
 
 /** The oldest commit that is there, and when it was made (RFC 3339): a cut clone or a compacted record has none before it. */
-export async function beginningOf(folder: string, head: string): Promise<{ commit: string; at: string }> {
+export async function beginningOf(directory: string, head: string): Promise<{ commit: string; at: string }> {
   const words = ["--first-parent", "--max-parents=0", "--no-commit-header", "--format=%H %cI", head];
-  const [commit = head, at = ""] = ((await askGit(folder, "rev-list", ...words)) ?? "").split(" ");
+  const [commit = head, at = ""] = ((await askGit(directory, "rev-list", ...words)) ?? "").split(" ");
   return { commit, at };
 }
 
 async function merge(root: string, { base, ours, theirs }: MergeTexts): Promise<Uint8Array | null> {
-  const folder = await mkdtemp(join(tmpdir(), "rollcall-merge-"));
+  const directory = await mkdtemp(join(tmpdir(), "rollcall-merge-"));
   try {
-    const [first, second, third] = [join(folder, "ours"), join(folder, "base"), join(folder, "theirs")];
+    const [first, second, third] = [join(directory, "ours"), join(directory, "base"), join(directory, "theirs")];
     await Promise.all([writeFile(first, ours), writeFile(second, base), writeFile(third, theirs)]);
     const { code, out } = await runGit(root, ["merge-file", "-p", first, second, third]);
     return code === 0 ? out : null;
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 }

@@ -1,5 +1,5 @@
 import { Trouble } from "../../kit/expected-error.ts";
-import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetFileEdit, Lineage } from "../../ports/repository.ts";
@@ -15,23 +15,23 @@ type FilesAt = (commit: string) => Promise<DesiredFiles | undefined>;
 
 /** `Repository.main()`: asked of the remote, which may have a new default branch since the clone was made. */
 export async function fetchedMain(
-  folder: string,
+  directory: string,
   localMain: () => Promise<{ readonly ref: string; readonly commit: string } | null>,
 ): Promise<{ branch: string; commit: string } | null> {
-  if (!(await hasRemote(folder))) {
+  if (!(await hasRemote(directory))) {
     const main = await localMain();
     return main && { branch: main.ref.replace(/^refs\/(heads|remotes)\//, ""), commit: main.commit };
   }
-  const main = await remoteMain(folder);
+  const main = await remoteMain(directory);
   if (main === null) return null;
   const tracking = `refs/remotes/${REMOTE}/${main.branch}`;
-  if ((await commitOf(folder, tracking)) !== main.commit) {
-    const answer = await fetchRefs(folder, [`+refs/heads/${main.branch}:${tracking}`]);
+  if ((await commitOf(directory, tracking)) !== main.commit) {
+    const answer = await fetchRefs(directory, [`+refs/heads/${main.branch}:${tracking}`]);
     if (answer.code !== 0) throw trouble(refusalOf(answer));
   }
-  const commit = await commitOf(folder, tracking);
+  const commit = await commitOf(directory, tracking);
   if (commit === undefined) throw new Error(`git fetched ${tracking} and does not have it`);
-  await rememberDefaultBranch(folder, main.branch);
+  await rememberDefaultBranch(directory, main.branch);
   return { branch: `${REMOTE}/${main.branch}`, commit };
 }
 
@@ -40,9 +40,9 @@ function trouble({ code, message, hint }: { code: string; message: string; hint:
 }
 
 /** What the remote's HEAD is; of one that points nowhere yet, `main` or `master` where they are. */
-async function remoteMain(folder: string): Promise<{ readonly branch: string; readonly commit: string } | null> {
+async function remoteMain(directory: string): Promise<{ readonly branch: string; readonly commit: string } | null> {
   const names = ["HEAD", "refs/heads/main", "refs/heads/master"];
-  const answer = await converse(folder, ["ls-remote", "--quiet", "--symref", REMOTE, ...names]);
+  const answer = await converse(directory, ["ls-remote", "--quiet", "--symref", REMOTE, ...names]);
   if (answer.code !== 0) throw trouble(refusalOf(answer));
   const lines = answer.out.toString("utf8").split("\n");
   const head = lines.flatMap((line) => /^ref: refs\/heads\/(\S+)\tHEAD$/.exec(line)?.[1] ?? [])[0];
@@ -63,42 +63,42 @@ async function remoteMain(folder: string): Promise<{ readonly branch: string; re
  * where `head` is the recorded commit itself.
  */
 export async function lineageOf(
-  folder: string,
+  directory: string,
   head: string,
   recorded: string | null,
   filesAt: FilesAt,
 ): Promise<Lineage> {
   if (recorded === head)
     return { shallow: false, descends: true, same: true, newest: null, recordedFleetFile: undefined };
-  const known = recorded === null || (await isHere(folder, recorded));
-  const descends = recorded === null || (known && (await isAncestor(folder, recorded, head)));
+  const known = recorded === null || (await isHere(directory, recorded));
+  const descends = recorded === null || (known && (await isAncestor(directory, recorded, head)));
   const same =
     recorded !== null &&
     known &&
-    (await askGit(folder, "diff-tree", "-r", "--quiet", recorded, head, "--", ...DESIRED_FOLDERS)) !== undefined;
-  const newest = await newestChange(folder, head, filesAt);
-  const shallow = (!descends && (await lacksHistory(folder, head))) || (!same && newest === "cut");
+    (await askGit(directory, "diff-tree", "-r", "--quiet", recorded, head, "--", ...DESIRED_DIRECTORIES)) !== undefined;
+  const newest = await newestChange(directory, head, filesAt);
+  const shallow = (!descends && (await lacksHistory(directory, head))) || (!same && newest === "cut");
   const recordedFleetFile =
-    recorded !== null && known && !same ? await fleetFileAt(folder, recorded, filesAt) : undefined;
+    recorded !== null && known && !same ? await fleetFileAt(directory, recorded, filesAt) : undefined;
   return { shallow, descends, same, newest: newest === "cut" ? null : newest, recordedFleetFile };
 }
 
-async function isAncestor(folder: string, older: string, newer: string): Promise<boolean> {
-  return (await askGit(folder, "merge-base", "--is-ancestor", older, newer)) !== undefined;
+async function isAncestor(directory: string, older: string, newer: string): Promise<boolean> {
+  return (await askGit(directory, "merge-base", "--is-ancestor", older, newer)) !== undefined;
 }
 
 /** "cut": the history ends, in this clone, before the answer. */
-async function newestChange(folder: string, head: string, filesAt: FilesAt): Promise<Lineage["newest"] | "cut"> {
-  const words = ["rev-list", "--first-parent", "--max-count=1", head, "--", ...DESIRED_FOLDERS];
-  const commit = (await demandGit(folder, words)).toString().trim();
-  if (commit === "") return (await lacksHistory(folder, head)) ? "cut" : null;
-  const [parent] = await parentsOf(folder, commit);
+async function newestChange(directory: string, head: string, filesAt: FilesAt): Promise<Lineage["newest"] | "cut"> {
+  const words = ["rev-list", "--first-parent", "--max-count=1", head, "--", ...DESIRED_DIRECTORIES];
+  const commit = (await demandGit(directory, words)).toString().trim();
+  if (commit === "") return (await lacksHistory(directory, head)) ? "cut" : null;
+  const [parent] = await parentsOf(directory, commit);
   // At the edge of a shallow clone a commit looks as if it had made every file that it holds.
-  if (parent !== undefined && !(await isHere(folder, parent))) return "cut";
+  if (parent !== undefined && !(await isHere(directory, parent))) return "cut";
   return {
     commit,
-    fleetFile: await fleetFileAt(folder, commit, filesAt),
-    parentFleetFile: parent === undefined ? undefined : await fleetFileAt(folder, parent, filesAt),
+    fleetFile: await fleetFileAt(directory, commit, filesAt),
+    parentFleetFile: parent === undefined ? undefined : await fleetFileAt(directory, parent, filesAt),
   };
 }
 
@@ -106,43 +106,46 @@ async function newestChange(folder: string, head: string, filesAt: FilesAt): Pro
  * Is something of the history of `head` missing here? Not asked of `--is-shallow-repository`, which also says so when only
  * another branch was cut.
  */
-async function lacksHistory(folder: string, head: string): Promise<boolean> {
-  const ends = (await demandGit(folder, ["rev-list", "--max-parents=0", head])).toString().split("\n").filter(Boolean);
-  for (const end of ends) if ((await parentsOf(folder, end)).length > 0) return true;
+async function lacksHistory(directory: string, head: string): Promise<boolean> {
+  const ends = (await demandGit(directory, ["rev-list", "--max-parents=0", head]))
+    .toString()
+    .split("\n")
+    .filter(Boolean);
+  for (const end of ends) if ((await parentsOf(directory, end)).length > 0) return true;
   return false;
 }
 
-async function fleetFileAt(folder: string, commit: string, filesAt: FilesAt): Promise<FileContent | undefined> {
-  const [entry] = await treeOf(folder, commit, STORED_NAMES);
+async function fleetFileAt(directory: string, commit: string, filesAt: FilesAt): Promise<FileContent | undefined> {
+  const [entry] = await treeOf(directory, commit, STORED_NAMES);
   if (entry === undefined || !STORED_NAMES.includes(entry.path)) return undefined;
   // A link is followed as everywhere, which needs the other files too.
   if (entry.mode === "120000") return (await filesAt(commit))?.read(FLEET_FILE);
-  return (await readBlobs(folder, [entry.id])).get(entry.id);
+  return (await readBlobs(directory, [entry.id])).get(entry.id);
 }
 
 const MOST_EDITS = 100;
 
 export async function fleetFileEdits(
-  folder: string,
+  directory: string,
   since: string,
   head: string,
   filesAt: FilesAt,
 ): Promise<readonly FleetFileEdit[]> {
   // Without --full-history, git skips a merged branch whose fleet.yaml equals that of main.
   const options = ["--full-history", `--max-count=${MOST_EDITS}`, "--end-of-options"];
-  const listed = await askGit(folder, "rev-list", ...options, `${since}..${head}`, "--", ...STORED_NAMES);
+  const listed = await askGit(directory, "rev-list", ...options, `${since}..${head}`, "--", ...STORED_NAMES);
   const edits: FleetFileEdit[] = [];
   for (const commit of (listed ?? "").split("\n").filter(Boolean)) {
-    const commits = [commit, ...(await parentsOf(folder, commit))];
-    const [after, ...parents] = await Promise.all(commits.map((one) => fleetFileAt(folder, one, filesAt)));
+    const commits = [commit, ...(await parentsOf(directory, commit))];
+    const [after, ...parents] = await Promise.all(commits.map((one) => fleetFileAt(directory, one, filesAt)));
     if (parents.length > 0 && !parents.includes(undefined)) edits.push({ after, parents });
   }
   return edits;
 }
 
 /** Sets `origin/HEAD`, which a runner's checkout and `git remote add` leave unset. Without it, only `main` is found offline. */
-export async function rememberDefaultBranch(folder: string, branch: string): Promise<void> {
+export async function rememberDefaultBranch(directory: string, branch: string): Promise<void> {
   const tracking = `refs/remotes/${REMOTE}/${branch}`;
-  if (branch !== "main" && (await commitOf(folder, tracking)) !== undefined)
-    await askGit(folder, "symbolic-ref", `refs/remotes/${REMOTE}/HEAD`, tracking);
+  if (branch !== "main" && (await commitOf(directory, tracking)) !== undefined)
+    await askGit(directory, "symbolic-ref", `refs/remotes/${REMOTE}/HEAD`, tracking);
 }

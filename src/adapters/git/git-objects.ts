@@ -16,35 +16,35 @@ export interface TreeEntry {
 }
 
 /** Full id of the commit that a name stands for. */
-export async function commitOf(folder: string, name: string): Promise<string | undefined> {
-  return name === "" ? undefined : (await readerOf(folder).ask("info", `${name}^{commit}`))?.id;
+export async function commitOf(directory: string, name: string): Promise<string | undefined> {
+  return name === "" ? undefined : (await readerOf(directory).ask("info", `${name}^{commit}`))?.id;
 }
 
-export async function isHere(folder: string, commit: string): Promise<boolean> {
-  return (await commitOf(folder, commit)) !== undefined;
+export async function isHere(directory: string, commit: string): Promise<boolean> {
+  return (await commitOf(directory, commit)) !== undefined;
 }
 
 /** The bytes of a commit, as its id and its signature cover them. */
-export async function commitText(folder: string, commit: string): Promise<Buffer> {
-  const found = await readerOf(folder).ask("contents", `${commit}^{commit}`);
+export async function commitText(directory: string, commit: string): Promise<Buffer> {
+  const found = await readerOf(directory).ask("contents", `${commit}^{commit}`);
   if (found === undefined) throw new Error(`git has no commit ${commit}`);
   return found.bytes;
 }
 
 /** As the commit itself says, whatever a shallow clone has cut off. */
-export async function parentsOf(folder: string, commit: string): Promise<string[]> {
-  const [header = ""] = (await commitText(folder, commit)).toString("latin1").split("\n\n", 1);
+export async function parentsOf(directory: string, commit: string): Promise<string[]> {
+  const [header = ""] = (await commitText(directory, commit)).toString("latin1").split("\n\n", 1);
   return header.split("\n").flatMap((line) => /^parent ([0-9a-f]+)$/.exec(line)?.[1] ?? []);
 }
 
 /** All files of a commit, sorted by path. With `names`: only what stands at or below them, named from `folder`, or as `from` says. */
 export async function treeOf(
-  folder: string,
+  directory: string,
   commit: string,
   names?: readonly string[],
   from: "folder" | "top" = names === undefined ? "top" : "folder",
 ): Promise<TreeEntry[]> {
-  const reader = readerOf(folder);
+  const reader = readerOf(directory);
   const below = async (tree: string, prefix: string, only?: readonly string[]): Promise<TreeEntry[]> => {
     const bytes = (await reader.ask("contents", tree))?.bytes;
     if (bytes === undefined) return [];
@@ -83,11 +83,11 @@ const BUDGET = 256 * 1024 * 1024;
 
 /** The contents of blobs, by id; what is unusually large, or too much for the memory, is read when somebody asks for it. */
 export async function readBlobs(
-  folder: string,
+  directory: string,
   ids: readonly string[],
   budget = BUDGET,
 ): Promise<ReadonlyMap<string, FileContent>> {
-  const reader = readerOf(folder);
+  const reader = readerOf(directory);
   const sizes = new Map(
     await Promise.all([...new Set(ids)].map(async (id) => [id, (await reader.ask("info", id))?.size ?? 0] as const)),
   );
@@ -100,10 +100,10 @@ export async function readBlobs(
   const read = new Map(
     await Promise.all(eager.map(async (id) => [id, (await reader.ask("contents", id))?.bytes] as const)),
   );
-  const later = laterBlobs(folder, new Map([...sizes].filter(([id]) => read.get(id) === undefined)));
+  const later = laterBlobs(directory, new Map([...sizes].filter(([id]) => read.get(id) === undefined)));
   return new Map(
     [...sizes].map(([id, size]) => {
-      if (size > GROUP) return [id, largeBlob(folder, id, size)];
+      if (size > GROUP) return [id, largeBlob(directory, id, size)];
       const bytes = read.get(id);
       return [id, contentOf(size, bytes === undefined ? () => later(id) : () => bytes)];
     }),
@@ -144,7 +144,7 @@ function blobHash(size: number, digits: number): Hash {
 const GROUP = 16 * 1024 * 1024;
 
 /** Reads one with its neighbours, since whoever asks for it mostly goes on to them. Only the last group is kept. */
-function laterBlobs(folder: string, sizes: ReadonlyMap<string, number>): (id: string) => Uint8Array {
+function laterBlobs(directory: string, sizes: ReadonlyMap<string, number>): (id: string) => Uint8Array {
   const groups = new Map<string, string[]>();
   let [group, bytes]: [string[], number] = [[], 0];
   for (const [id, size] of sizes) {
@@ -155,17 +155,17 @@ function laterBlobs(folder: string, sizes: ReadonlyMap<string, number>): (id: st
   }
   let last: ReadonlyMap<string, Uint8Array> = new Map();
   return (id) => {
-    if (!last.has(id)) last = new Map(together(folder, groups.get(id) ?? []));
+    if (!last.has(id)) last = new Map(together(directory, groups.get(id) ?? []));
     const found = last.get(id);
     if (found === undefined) throw new Error(`git has no blob ${id}`);
     return found;
   };
 }
 
-function together(folder: string, ids: readonly string[]): [string, Uint8Array][] {
+function together(directory: string, ids: readonly string[]): [string, Uint8Array][] {
   const input = `${ids.join("\n")}\n`;
-  const { code, out, err } = runGitSync(folder, ["--no-replace-objects", "cat-file", "--batch"], { input });
-  if (code !== 0) throw gitTrouble(folder, err);
+  const { code, out, err } = runGitSync(directory, ["--no-replace-objects", "cat-file", "--batch"], { input });
+  if (code !== 0) throw gitTrouble(directory, err);
   let rest = out;
   return ids.flatMap((id) => {
     const answer = firstAnswer(rest, true);

@@ -13,11 +13,11 @@ export interface GitProcessOptions {
  * English, whatever the caller's language (what it says is read), and never asks a person.
  */
 export async function runGit(
-  folder: string,
+  directory: string,
   words: readonly string[],
   { input }: GitProcessOptions = {},
 ): Promise<GitAnswer> {
-  const child = startGit(folder, words);
+  const child = startGit(directory, words);
   const exit = new Promise<number | null>((resolve, reject) => {
     child.on("error", reject);
     child.on("close", resolve);
@@ -43,14 +43,14 @@ function chunksOf(stream: Readable): Buffer[] {
 }
 
 /** What a question printed, less the last line break; undefined when git says no. */
-export async function askGit(folder: string, ...words: readonly string[]): Promise<string | undefined> {
-  const { code, out } = await runGit(folder, words);
+export async function askGit(directory: string, ...words: readonly string[]): Promise<string | undefined> {
+  const { code, out } = await runGit(directory, words);
   return code === 0 ? out.toString("utf8").replace(/\n$/, "") : undefined;
 }
 
 /** What git must be able to say; mostly one line. */
-export async function line(folder: string, ...words: readonly string[]): Promise<string> {
-  return (await demandGit(folder, words)).toString().trim();
+export async function line(directory: string, ...words: readonly string[]): Promise<string> {
+  return (await demandGit(directory, words)).toString().trim();
 }
 
 /**
@@ -58,21 +58,21 @@ export async function line(folder: string, ...words: readonly string[]): Promise
  * word is an answer.
  */
 export async function demandGit(
-  folder: string,
+  directory: string,
   words: readonly string[],
   options: GitProcessOptions = {},
 ): Promise<Buffer> {
-  const { code, out, err } = await runGit(folder, words, options);
+  const { code, out, err } = await runGit(directory, words, options);
   if (code === 0 || (code === 1 && err === "")) return out;
-  throw gitTrouble(folder, err.trim() || `git ${words[0]} ended with ${code}`);
+  throw gitTrouble(directory, err.trim() || `git ${words[0]} ended with ${code}`);
 }
 
-export function gitTrouble(folder: string, complaint: string): Trouble {
+export function gitTrouble(directory: string, complaint: string): Trouble {
   const message = gitWords(complaint);
   if (DISK_FULL.test(complaint)) return new Trouble(message, { code: "disk-full", hint: DISK_FULL_HINT });
   return new Trouble(message, {
     code: "git-failed",
-    hint: `run git -C ${quote(folder)} status and fix what it reports`,
+    hint: `run git -C ${quote(directory)} status and fix what it reports`,
   });
 }
 

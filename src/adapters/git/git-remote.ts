@@ -21,8 +21,8 @@ export interface GitRefusal {
   readonly hint: string;
 }
 
-export async function hasRemote(folder: string): Promise<boolean> {
-  return (await settingOf(folder, `remote.${REMOTE}.url`)) !== undefined;
+export async function hasRemote(directory: string): Promise<boolean> {
+  return (await settingOf(directory, `remote.${REMOTE}.url`)) !== undefined;
 }
 
 interface ConversationOptions {
@@ -37,11 +37,11 @@ interface ConversationOptions {
  * moved is either up to date or fails its lease.
  */
 export function converse(
-  folder: string,
+  directory: string,
   words: readonly string[],
   options: ConversationOptions = {},
 ): Promise<GitAnswer> {
-  return retryOutage(folder, () => converseOnce(folder, words, options), outageIn);
+  return retryOutage(directory, () => converseOnce(directory, words, options), outageIn);
 }
 
 /** These also keep git from reaching the remote, but waiting does not fix them. */
@@ -54,23 +54,23 @@ function outageIn(answer: GitAnswer): string | null {
 }
 
 function converseOnce(
-  folder: string,
+  directory: string,
   words: readonly string[],
   { limit = CONVERSATION_LIMIT, settings = [] }: ConversationOptions,
 ): Promise<GitAnswer> {
-  return runGitWithTimeout(folder, words, ["http.lowSpeedLimit=1", "http.lowSpeedTime=60", ...settings], limit);
+  return runGitWithTimeout(directory, words, ["http.lowSpeedLimit=1", "http.lowSpeedTime=60", ...settings], limit);
 }
 
 /** Fetches without a trace besides the refs that are named: no tags, no FETCH_HEAD, no housekeeping, no submodules. */
 export async function fetchRefs(
-  folder: string,
+  directory: string,
   refspecs: readonly string[],
   options: readonly string[] = [],
   limit = CONVERSATION_LIMIT,
 ) {
   const quiet = ["--quiet", "--no-tags", "--no-write-fetch-head", "--no-auto-maintenance", "--no-recurse-submodules"];
   const words = ["fetch", ...quiet, "--no-filter", "--refmap=", ...options, REMOTE, ...refspecs];
-  return converse(folder, words, { limit });
+  return converse(directory, words, { limit });
 }
 
 /**
@@ -78,12 +78,12 @@ export async function fetchRefs(
  * repository a shallow one in git's eyes, and cuts main as well where the tip was branched off from main's: a person's clone
  * takes it, as with any `git fetch` there. One that is shallow already (a runner's) takes no more than it needs.
  */
-export async function fetchTip(folder: string, refspecs: readonly string[], tip: string): Promise<GitAnswer> {
-  const shallow = (await askGit(folder, "rev-parse", "--is-shallow-repository")) === "true";
+export async function fetchTip(directory: string, refspecs: readonly string[], tip: string): Promise<GitAnswer> {
+  const shallow = (await askGit(directory, "rev-parse", "--is-shallow-repository")) === "true";
   return fetchRefs(
-    folder,
+    directory,
     refspecs,
-    shallow && !(await isHere(folder, tip)) ? ["--depth=1"] : [],
+    shallow && !(await isHere(directory, tip)) ? ["--depth=1"] : [],
     LONG_CONVERSATION_LIMIT,
   );
 }

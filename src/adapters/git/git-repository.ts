@@ -1,13 +1,13 @@
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { parseJson } from "../../kit/parse-json.ts";
-import { DESIRED_FOLDERS } from "../../model/desired-folders.ts";
+import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Lineage, Repository, RepositoryStanding } from "../../ports/repository.ts";
 import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
-import { gitFolderOf } from "./git-folder.ts";
+import { gitDirectoryOf } from "./git-directory.ts";
 import { fetchedMain, fleetFileEdits, lineageOf } from "./git-lineage.ts";
 import { commitOf, readBlobs, treeOf } from "./git-objects.ts";
 import { askGit, line, runGit } from "./git-process.ts";
@@ -19,8 +19,8 @@ import { readOrigin } from "./remote-origin.ts";
  * The git side of a fleet repository, which may be a folder inside a larger one. The working tree is read from the disk;
  * a commit costs no process of its own, however many files it has (but one for every 16 MiB of what does not fit into memory).
  */
-export function gitRepository(folder: string): Repository {
-  const root = resolve(folder);
+export function gitRepository(directory: string): Repository {
+  const root = resolve(directory);
   const commits = new DesiredCommits(root);
   const lineages = new Map<string, Lineage>();
   let tree: WorkingTree | undefined;
@@ -66,8 +66,8 @@ const OUTSIDE: RepositoryStanding = {
   unpushed: false,
 };
 
-function inGit(folder: string): boolean {
-  return gitFolderOf(folder) !== null;
+function inGit(directory: string): boolean {
+  return gitDirectoryOf(directory) !== null;
 }
 
 /** `differing`: desired files whose bytes are not those of the commit, read when it is asked for. */
@@ -82,7 +82,7 @@ async function standing(
   const apart = head !== null && main !== null && head !== main.commit;
   const merged = head !== null && main !== null && (!apart || (await none(head, "--not", main.ref)));
   // The main branch has commits that HEAD lacks and that change desired files.
-  const isBehind = apart && !(await none(main.ref, "--not", head, "--", ...DESIRED_FOLDERS));
+  const isBehind = apart && !(await none(main.ref, "--not", head, "--", ...DESIRED_DIRECTORIES));
   // Histories that have nothing in common are compared as they are.
   const behind = isBehind ? ((await askGit(root, "merge-base", head, main.ref)) ?? main.commit) : null;
   // With commits of others that it lacks, a push is refused.
@@ -117,32 +117,32 @@ async function mainBranchOf(root: string): Promise<{ readonly ref: string; reado
 }
 
 /** A file of main as far as main is known here. */
-export async function fileOfMain(folder: string, path: string): Promise<FileContent | undefined> {
-  const main = gitFolderOf(folder) === null ? null : await mainBranchOf(folder);
-  return main === null ? undefined : fileAt(folder, main.commit, path);
+export async function fileOfMain(directory: string, path: string): Promise<FileContent | undefined> {
+  const main = gitDirectoryOf(directory) === null ? null : await mainBranchOf(directory);
+  return main === null ? undefined : fileAt(directory, main.commit, path);
 }
 
 /** Of a symbolic ref the one that it stands for. Most repositories keep it as a file, which costs no process to read. */
 async function targetOf(root: string, ref: string): Promise<string> {
-  const kept = await readFile(join(gitFolderOf(root) ?? root, ref), "utf8").catch(() => "");
+  const kept = await readFile(join(gitDirectoryOf(root) ?? root, ref), "utf8").catch(() => "");
   return /^ref: (refs\/\S+)\n$/.exec(kept)?.[1] ?? line(root, "for-each-ref", "--format=%(symref)", ref);
 }
 
 /** fleet.yaml at the commit where HEAD left the default branch. */
-export async function branchPointFleetFile(folder: string): Promise<FileContent | undefined> {
-  const main = inGit(folder) ? await mainBranchOf(folder) : null;
-  const base = main === null ? undefined : await askGit(folder, "merge-base", "HEAD", main.commit);
-  return base === undefined ? undefined : fileAt(folder, base, "roster/fleet.yaml");
+export async function branchPointFleetFile(directory: string): Promise<FileContent | undefined> {
+  const main = inGit(directory) ? await mainBranchOf(directory) : null;
+  const base = main === null ? undefined : await askGit(directory, "merge-base", "HEAD", main.commit);
+  return base === undefined ? undefined : fileAt(directory, base, "roster/fleet.yaml");
 }
 
 async function fileAt(
-  folder: string,
+  directory: string,
   commit: string,
   path: string,
   from: "folder" | "top" = "folder",
 ): Promise<FileContent | undefined> {
-  const [entry] = await treeOf(folder, commit, [path, path.replace(/\.yaml$/, ".yml")], from);
-  return entry?.mode.startsWith("100") ? (await readBlobs(folder, [entry.id])).get(entry.id) : undefined;
+  const [entry] = await treeOf(directory, commit, [path, path.replace(/\.yaml$/, ".yml")], from);
+  return entry?.mode.startsWith("100") ? (await readBlobs(directory, [entry.id])).get(entry.id) : undefined;
 }
 
 async function lastReconciled(root: string, branch: string): Promise<string | null> {

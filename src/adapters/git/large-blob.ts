@@ -14,14 +14,14 @@ const STREAMING = ["core.bigFileThreshold=1m", "core.packedGitWindowSize=8m", "c
 const blobs = new Map<string, FileContent>();
 
 /** A blob that is too large for memory. It is extracted to a temporary file when it is first read. */
-export function largeBlob(folder: string, id: string, size: number): FileContent {
+export function largeBlob(directory: string, id: string, size: number): FileContent {
   let descriptor: number | undefined;
   let digest: string | undefined;
   const range = (offset: number, length: number): Uint8Array => {
-    descriptor ??= extract(folder, id);
+    descriptor ??= extract(directory, id);
     return readRange(descriptor, offset, length);
   };
-  const key = `${id} ${folder}`;
+  const key = `${id} ${directory}`;
   const content: FileContent = blobs.get(key) ?? {
     get sha256(): string {
       digest ??= hexDigest(createHash("sha256"), content);
@@ -36,13 +36,13 @@ export function largeBlob(folder: string, id: string, size: number): FileContent
 }
 
 /** The file is unlinked at once, so it disappears however the process ends. */
-function extract(folder: string, id: string): number {
+function extract(directory: string, id: string): number {
   const path = join(tmpdir(), `rollcall-${randomUUID()}`);
   const descriptor = openSync(path, "wx+", 0o600);
   unlinkSync(path);
   const words = [...STREAMING.flatMap((setting) => ["-c", setting]), "--no-replace-objects", "cat-file", "blob", id];
-  const { code, err } = runGitSync(folder, words, { output: descriptor });
+  const { code, err } = runGitSync(directory, words, { output: descriptor });
   if (code === 0) return descriptor;
   closeSync(descriptor);
-  throw gitTrouble(folder, `cannot extract a large file to ${tmpdir()}: ${err}`);
+  throw gitTrouble(directory, `cannot extract a large file to ${tmpdir()}: ${err}`);
 }

@@ -13,10 +13,10 @@ const ATTRIBUTES = `# Manifests have LF line ends on every system. Files for nod
 `;
 
 /** A folder with git history: made where it is missing, left alone where it is inside a repository. */
-export async function newRepository(folder: string): Promise<void> {
-  await mkdir(folder, { recursive: true });
-  if (![".gitattributes", "roster"].some((name) => existsSync(join(folder, name))))
-    writeFileSync(join(folder, ".gitattributes"), ATTRIBUTES);
-  if ((await askGit(folder, "rev-parse", "--show-toplevel")) === undefined)
-    await demandGit(folder, ["init", "--quiet", "--initial-branch=main"]);
+export async function newRepository(directory: string): Promise<void> {
+  await mkdir(directory, { recursive: true });
+  if (![".gitattributes", "roster"].some((name) => existsSync(join(directory, name))))
+    writeFileSync(join(directory, ".gitattributes"), ATTRIBUTES);
+  if ((await askGit(directory, "rev-parse", "--show-toplevel")) === undefined)
+    await demandGit(directory, ["init", "--quiet", "--initial-branch=main"]);
 }

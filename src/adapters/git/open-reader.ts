@@ -24,9 +24,9 @@ const IDLE = 10_000;
 const readers = new Map<string, OpenReader>();
 
 /** The reader of a repository as it is reached from `folder`. */
-export function readerOf(folder: string): OpenReader {
-  const open = readers.get(folder) ?? new OpenReader(folder, () => readers.delete(folder));
-  readers.set(folder, open);
+export function readerOf(directory: string): OpenReader {
+  const open = readers.get(directory) ?? new OpenReader(directory, () => readers.delete(directory));
+  readers.set(directory, open);
   return open;
 }
 
@@ -47,11 +47,11 @@ class OpenReader {
   #complaint = "";
   #idle: NodeJS.Timeout | undefined;
 
-  constructor(folder: string, closed: () => void) {
+  constructor(directory: string, closed: () => void) {
     this.#closed = closed;
     // Replaced objects are not what was signed or reviewed.
     const words = ["--no-replace-objects", "cat-file", "--batch-command"];
-    this.#child = startGit(folder, words);
+    this.#child = startGit(directory, words);
     this.#child.stdout.on("data", (piece: Buffer) => this.#take(piece));
     this.#child.stderr.setEncoding("utf8").on("data", (text: string) => {
       this.#complaint = `${this.#complaint}${text}`.slice(0, 4000);

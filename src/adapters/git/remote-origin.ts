@@ -9,25 +9,25 @@ import { settingOf } from "./git-settings.ts";
 const LOOKUP_LIMIT_MS = 10_000;
 
 /** Describes the remote as git reaches it, through `insteadOf` and SSH host aliases. Returns null if there is none. */
-export async function readOrigin(folder: string): Promise<Origin | null> {
-  const url = await askGit(folder, "remote", "get-url", REMOTE);
+export async function readOrigin(directory: string): Promise<Origin | null> {
+  const url = await askGit(directory, "remote", "get-url", REMOTE);
   if (url === undefined) return null;
   const target = sshTargetOf(url);
-  const realHost = target === null ? null : await resolveHost(folder, target);
+  const realHost = target === null ? null : await resolveHost(directory, target);
   return { names: remoteNames(url, realHost), usesSsh: target !== null };
 }
 
 /** Asks git's own ssh command for the host behind a name. `-G` prints the configuration without connecting, and git uses it too. */
-async function resolveHost(folder: string, { destination, port }: SshTarget): Promise<string | null> {
+async function resolveHost(directory: string, { destination, port }: SshTarget): Promise<string | null> {
   // ssh would read such a name as an option.
   if (destination.startsWith("-")) return null;
   const env = gitProcessEnvironment();
-  const command = env.GIT_SSH_COMMAND || (await settingOf(folder, "core.sshcommand"));
+  const command = env.GIT_SSH_COMMAND || (await settingOf(directory, "core.sshcommand"));
   const words = ["-G", ...(port === null ? [] : ["-p", port]), destination];
   const program = command ? "sh" : env.GIT_SSH || "ssh";
   const programWords = command ? ["-c", `${command} "$@"`, "ssh", ...words] : words;
   return new Promise((resolve) => {
-    const child = execFile(program, programWords, { cwd: folder, env, timeout: LOOKUP_LIMIT_MS }, (error, stdout) =>
+    const child = execFile(program, programWords, { cwd: directory, env, timeout: LOOKUP_LIMIT_MS }, (error, stdout) =>
       resolve(error === null ? (/^hostname (\S+)/m.exec(stdout)?.[1] ?? null) : null),
     );
     child.stdin?.end();

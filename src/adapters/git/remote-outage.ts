@@ -11,7 +11,7 @@ const deadlines = new Map<string, number>();
 
 /** Repeats `attempt` until `outageIn` finds no outage in its answer, or the time is up. */
 export async function retryOutage<Answer>(
-  folder: string,
+  directory: string,
   attempt: () => Promise<Answer>,
   outageIn: (answer: Answer) => string | null,
 ): Promise<Answer> {
@@ -20,11 +20,11 @@ export async function retryOutage<Answer>(
     const answer = await attempt();
     const cause = outageIn(answer);
     if (cause === null) {
-      deadlines.delete(folder);
+      deadlines.delete(directory);
       return answer;
     }
-    const deadline = deadlines.get(folder) ?? started + 1000 * (await retrySeconds(folder));
-    deadlines.set(folder, deadline);
+    const deadline = deadlines.get(directory) ?? started + 1000 * (await retrySeconds(directory));
+    deadlines.set(directory, deadline);
     const left = deadline - performance.now();
     if (left <= 0) return answer;
     if (pause === FIRST_PAUSE_MS)
@@ -36,6 +36,6 @@ export async function retryOutage<Answer>(
   }
 }
 
-async function retrySeconds(folder: string): Promise<number> {
-  return Number((await askGit(folder, "config", "--type=int", "rollcall.remoteRetrySeconds")) ?? DEFAULT_SECONDS);
+async function retrySeconds(directory: string): Promise<number> {
+  return Number((await askGit(directory, "config", "--type=int", "rollcall.remoteRetrySeconds")) ?? DEFAULT_SECONDS);
 }

@@ -11,8 +11,8 @@ export interface GitAnswer {
   readonly timedOut: boolean;
 }
 
-export function startGit(folder: string, args: readonly string[]): ChildProcessWithoutNullStreams {
-  return spawn("git", args, { cwd: folder, env: gitProcessEnvironment() });
+export function startGit(directory: string, args: readonly string[]): ChildProcessWithoutNullStreams {
+  return spawn("git", args, { cwd: directory, env: gitProcessEnvironment() });
 }
 
 interface SyncOptions {
@@ -25,12 +25,12 @@ interface SyncOptions {
 
 /** Runs git for a caller that cannot wait, such as a file that is read on first use. */
 export function runGitSync(
-  folder: string,
+  directory: string,
   args: readonly string[],
   { input = "", output, env = gitProcessEnvironment() }: SyncOptions = {},
 ): GitAnswer {
   const { status, stdout, stderr, error } = spawnSync("git", args, {
-    cwd: folder,
+    cwd: directory,
     env,
     input,
     stdio: ["pipe", output ?? "pipe", "pipe"],
@@ -52,7 +52,7 @@ const CALLERS_SETTINGS = Object.fromEntries(
 
 /** Runs git with extra `name=value` settings, and ends it once it has printed nothing for `limitMs`. */
 export async function runGitWithTimeout(
-  folder: string,
+  directory: string,
   args: readonly string[],
   settings: readonly string[],
   limitMs: number,
@@ -61,7 +61,7 @@ export async function runGitWithTimeout(
   const environment = gitProcessEnvironment();
   let answer: GitAnswer | undefined;
   const git = simpleGit({
-    baseDir: folder,
+    baseDir: directory,
     allowEnvironment: Object.keys(environment),
     unsafe: CALLERS_SETTINGS,
     config: [...settings],

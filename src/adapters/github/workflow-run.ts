@@ -20,11 +20,11 @@ export function workflowEvent(): WorkflowEvent {
  * stdout is one JSON document, and has no room for commands to the runner.
  */
 export function workflowRun({
-  folder,
+  directory,
   quiet,
   prefix = "",
 }: {
-  folder: string | null;
+  directory: string | null;
   quiet: boolean;
   prefix?: string;
 }): WorkflowRun {
@@ -55,11 +55,11 @@ export function workflowRun({
       if (GITHUB_OUTPUT) await written(`the output ${name}`, () => core.setOutput(name, value));
     },
     async document(file, content) {
-      if (folder === null) return;
+      if (directory === null) return;
       const text = typeof content === "string" ? content : `${JSON.stringify(content, null, 2)}\n`;
       await written(file, async () => {
-        await mkdir(folder, { recursive: true });
-        await writeFile(join(folder, basename(file)), text);
+        await mkdir(directory, { recursive: true });
+        await writeFile(join(directory, basename(file)), text);
       });
     },
     annotate: ({ level, title = "rollcall", text, file, line }) =>

@@ -1,4 +1,4 @@
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { textContent } from "../../model/text-content.ts";
 import { putDirectories, putFile } from "../../simulation/files/file-operations.ts";
 import { FileTree } from "../../simulation/files/file-tree.ts";
@@ -18,7 +18,7 @@ export interface NodeSeed {
   readonly groups?: readonly string[];
 }
 
-const FOLDERS = [
+const DIRECTORIES = [
   "/etc/systemd/system",
   "/home",
   "/lib/systemd/system",
@@ -29,7 +29,7 @@ const FOLDERS = [
   "/usr/bin",
   "/usr/local/lib",
   "/var/lib",
-  STATE_FOLDER,
+  STATE_DIRECTORY,
 ];
 const GROUPS = ["adm", "daemon", "nogroup", "shadow", "sudo", "www-data"];
 
@@ -59,7 +59,7 @@ let plain: FileTree | undefined;
 function plainDebian(): FileTree {
   if (plain === undefined) {
     const node = new MemoryNode(new FileTree());
-    for (const folder of FOLDERS) putDirectories(node, folder);
+    for (const directory of DIRECTORIES) putDirectories(node, directory);
     plain = node.files;
   }
   return plain;

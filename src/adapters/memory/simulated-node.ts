@@ -20,7 +20,7 @@ export function simulatedNode(needs: SimulatedPrerequisites): MemoryNode {
   const node = debianNode({ name, users, groups, repository: packages.flatMap(offered), installed });
   if (needs.machineId !== null) putUnread(node, "/etc/machine-id", needs.machineId);
   for (const user of managers) node.lingering.add(user);
-  for (const folder of needs.folders) putDirectories(node, folder);
+  for (const directory of needs.directories) putDirectories(node, directory);
   for (const path of needs.files) putUnread(node, path);
   for (const unit of needs.units) putFile(node, unitPath(node, unit), unitText(unit.name));
   for (const user of [null, ...managers]) reloadDaemon(node, user);

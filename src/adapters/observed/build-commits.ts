@@ -23,10 +23,10 @@ export type BuiltCommits = { readonly kind: "built"; readonly ids: readonly stri
  * Makes commits through one `git fast-import`, which takes unchanged folders as they are: one node's change makes as many
  * objects as its path is deep. Neither index nor working tree nor any ref is touched.
  */
-export async function buildCommits(folder: string, commits: readonly NewCommit[]): Promise<BuiltCommits> {
+export async function buildCommits(directory: string, commits: readonly NewCommit[]): Promise<BuiltCommits> {
   const commands = commits.flatMap((commit, index) => commitCommands(commit, index + 1));
   const input = ["feature done\n", ...commands, "done\n"].join("");
-  const answer = await runGit(folder, ["fast-import", "--quiet", "--done"], { input });
+  const answer = await runGit(directory, ["fast-import", "--quiet", "--done"], { input });
   const ids = answer.out.toString("latin1").split("\n").filter(Boolean);
   if (answer.code === 0 && ids.length === commits.length) return { kind: "built", ids };
   const refusal = refusalOf(answer);

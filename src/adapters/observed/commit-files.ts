@@ -11,14 +11,14 @@ const TEXT = new TextDecoder("utf-8", { ignoreBOM: true });
  * none for a commit that was read last.
  */
 export class CommitFiles {
-  readonly #folder: string;
+  readonly #directory: string;
   #files: ObservedFiles = NO_FILES;
   /** By path, of the files that were read last; and what blobs hold. */
   #ids: ReadonlyMap<string, string> = new Map();
   #contents: ReadonlyMap<string, FileContent> = new Map();
 
-  constructor(folder: string) {
-    this.#folder = folder;
+  constructor(directory: string) {
+    this.#directory = directory;
   }
 
   async at(commit: string | null): Promise<ObservedFiles> {
@@ -46,12 +46,12 @@ export class CommitFiles {
   }
 
   async #load(commit: string): Promise<ObservedFiles> {
-    const listed = await treeOf(this.#folder, commit, undefined, "top");
+    const listed = await treeOf(this.#directory, commit, undefined, "top");
     // Links and submodules are nothing that rollcall writes.
     const files = listed.filter(({ type, mode }) => type === "blob" && mode !== "120000");
     const known = this.#contents;
     const news = await readBlobs(
-      this.#folder,
+      this.#directory,
       files.flatMap(({ id }) => (known.has(id) ? [] : id)),
     );
     const contents = new Map(files.map(({ id }) => [id, news.get(id) ?? known.get(id)] as const));

@@ -53,14 +53,14 @@ interface Wish {
  * alone: working tree, index and HEAD are never touched. Reaches the remote with the checkout's own configuration.
  */
 export function gitObservedStore(
-  folder: string,
+  directory: string,
   { branch, clock, signing = UNSIGNED }: GitStoreOptions,
 ): ObservedStore & ObservedCompaction {
   const names = refNames(branch);
-  const refs = recordRefs(folder, names);
-  const parts = { observed: new CommitFiles(folder), live: new CommitFiles(folder) };
-  const signed = new SignedRecord(folder, signing);
-  const ports: StorePorts = { folder, refs, clock, parts, names, signed, alone: oneAtATime() };
+  const refs = recordRefs(directory, names);
+  const parts = { observed: new CommitFiles(directory), live: new CommitFiles(directory) };
+  const signed = new SignedRecord(directory, signing);
+  const ports: StorePorts = { directory, refs, clock, parts, names, signed, alone: oneAtATime() };
   const write = (wish: Wish) => ports.alone(() => written(ports, wish));
   return {
     read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readThen(ports, then))),
@@ -85,7 +85,7 @@ async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
   const fetched = await ports.refs.fetch();
   if (fetched.kind === "failed") throw new Trouble(fetched.message, fetched);
   const { tips } = fetched;
-  const lock = await readLock(ports.folder, tips.lock);
+  const lock = await readLock(ports.directory, tips.lock);
   const isOpen = !(await ports.signed.isRequired());
   const files = {
     observed: await believed(ports, "observed", tips),
@@ -97,14 +97,14 @@ async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
 
 /** Signs of life have no history. */
 async function readThen(ports: StorePorts, then: Date): ReturnType<ObservedStore["read"]> {
-  const { refs, folder } = ports;
+  const { refs, directory } = ports;
   const fetched = await refs.fetch();
   if (fetched.kind === "failed") throw new Trouble(fetched.message, fetched);
   const { observed: tip } = fetched.tips;
-  const observed = tip === null ? null : await newestBefore(folder, tip, then);
+  const observed = tip === null ? null : await newestBefore(directory, tip, then);
   const files = await believed(ports, "observed", { ...fetched.tips, observed });
   if (tip === null || observed !== null) return { observed: files, live: NO_FILES };
-  const first = await beginningOf(folder, tip);
+  const first = await beginningOf(directory, tip);
   const isCut = tellsOf(await ports.parts.observed.at(first.commit), then);
   return { observed: files, live: NO_FILES, ...(isCut && { begins: first.at }) };
 }
@@ -133,7 +133,7 @@ async function written(ports: StorePorts, wish: Wish): Promise<RecordAnswer> {
 
 /** `known`: tips to begin from without a conversation. Where they are outdated, the lease of the push finds it. */
 async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Promise<RecordAnswer | Raced> {
-  const { folder, refs, clock, parts, signed } = ports;
+  const { directory, refs, clock, parts, signed } = ports;
   const fetched = known === null ? await refs.fetch() : { kind: "fetched" as const, tips: known };
   if (fetched.kind === "failed") return fetched;
   const { tips } = fetched;
@@ -148,13 +148,13 @@ async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Pr
   const lock = isLost ? null : withFormat(own, branchFormat(files, writes));
   const isOutdone = (files.foreign ?? []).length > 0;
   const isDue = isOutdone || (await signed.wantsSignature(files.commit));
-  if (writes.size === 0 && !isDue && !(await losesHistory(folder, wish, files.commit)))
+  if (writes.size === 0 && !isDue && !(await losesHistory(directory, wish, files.commit)))
     return known === null ? { kind: "unchanged", files } : tryToWrite(ports, wish, null);
   const at = clock.now();
   const base = { files, parent: isOutdone ? tips[wish.target] : files.commit };
   const commits = [await commitFor(ports, wish, base, writes, at)];
   if (lock !== null) commits.push(lockCommit(lock.record, at));
-  const built = await buildCommits(folder, commits);
+  const built = await buildCommits(directory, commits);
   if (built.kind === "failed") return built;
   const [unsigned = "", renewal = ""] = built.ids;
   const commit = await signed.signed(unsigned);
@@ -192,13 +192,13 @@ async function renewalOf(
 }
 
 /** A new root is also news when nothing else is, as long as there is something before it. */
-async function losesHistory(folder: string, { target, root }: Wish, commit: string | null): Promise<boolean> {
-  return root && target !== "live" && commit !== null && (await parentsOf(folder, commit)).length > 0;
+async function losesHistory(directory: string, { target, root }: Wish, commit: string | null): Promise<boolean> {
+  return root && target !== "live" && commit !== null && (await parentsOf(directory, commit)).length > 0;
 }
 
 /** `parent`: the tip, also one that counts for nothing: what was written there stays to be seen, and is outdone. */
 async function commitFor(
-  { folder, signed }: StorePorts,
+  { directory, signed }: StorePorts,
   { message, root, lock }: Wish,
   { files, parent }: { readonly files: ObservedFiles; readonly parent: string | null },
   writes: ObservedWrites,
@@ -207,7 +207,7 @@ async function commitFor(
   const text = `${message}\n${await signed.trailers(lock)}`;
   const base = files.commit;
   if (!root && base === parent) return { message: text, at, parent, tree: "parent", writes };
-  const tree = base === null ? undefined : (await readerOf(folder).ask("info", `${base}^{tree}`))?.id;
+  const tree = base === null ? undefined : (await readerOf(directory).ask("info", `${base}^{tree}`))?.id;
   return { message: text, at, parent: root ? null : parent, tree: tree ?? "empty", writes };
 }
 
@@ -219,7 +219,7 @@ async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockAn
     const known = attempt === 1 ? ports.refs.known() : null;
     const fetched = known === null ? await ports.refs.fetch() : { kind: "fetched" as const, tips: known };
     if (fetched.kind === "failed") return fetched;
-    const seen = await readLock(ports.folder, fetched.tips.lock);
+    const seen = await readLock(ports.directory, fetched.tips.lock);
     if (attempt === 1) meant = tokenOf(seen);
     // A reason counts against the holder it was given for, not against whoever was quicker to take it over.
     const takeOver = tokenOf(seen) === meant ? request.takeOver : null;
@@ -236,14 +236,14 @@ function tokenOf(seen: SeenLock): string | null {
 
 /** One attempt at the lock, from what was seen at `tips`. Where the record has moved since, it fails, so that who has the lock need not ask again. */
 async function lockFrom(ports: StorePorts, request: LockRequest, tips: Tips, seen: SeenLock) {
-  const { folder, refs, clock } = ports;
+  const { directory, refs, clock } = ports;
   const now = clock.now();
   const dead = seen.kind === "record" && isKnownDead(seen.record.process);
   const freedom = freedomOf(seen, request, now, dead);
   if (freedom.kind === "refused") return freedom;
   const v = seen.kind === "record" ? seen.record.v : 1;
   const record = { ...newLock(request, epochOf(seen) + 1, now, freedom.tookOver), v };
-  const built = await buildCommits(folder, [lockCommit(record, now)]);
+  const built = await buildCommits(directory, [lockCommit(record, now)]);
   if (built.kind === "failed") return built;
   const [commit = ""] = built.ids;
   const unmoved = (["observed", "live"] as const).flatMap((ref) => {

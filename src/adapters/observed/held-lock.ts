@@ -10,7 +10,7 @@ import type { RecordRefs } from "./record-refs.ts";
 
 /** What a lock shares with the store that gave it. */
 export interface LockPorts {
-  readonly folder: string;
+  readonly directory: string;
   readonly refs: RecordRefs;
   readonly clock: Clock;
   /** One at a time: a renewal must not cross a record's. */
@@ -108,7 +108,7 @@ export class GitHeldLock implements HeldLock {
   async renewal(tip: string | null): Promise<{ readonly record: LockRecord } | { readonly lost: string }> {
     if (this.#lost !== null) return { lost: this.#lost };
     if (tip === this.#commit) return { record: this.#renewed() };
-    const seen = await readLock(this.#ports.folder, tip);
+    const seen = await readLock(this.#ports.directory, tip);
     if (
       tip !== null &&
       seen.kind === "record" &&
@@ -141,13 +141,13 @@ export class GitHeldLock implements HeldLock {
   }
 
   async #put(change: (record: LockRecord) => LockRecord): Promise<Put> {
-    const { folder, refs, clock } = this.#ports;
+    const { directory, refs, clock } = this.#ports;
     return untilWon<Put>(async (attempt) => {
       // Most often nobody else has touched the ref, and one conversation is enough.
       const own = attempt === 1 ? null : await this.#asFetched();
       if (own !== null) return own;
       const record = change(this.#renewed());
-      const built = await buildCommits(folder, [lockCommit(record, clock.now())]);
+      const built = await buildCommits(directory, [lockCommit(record, clock.now())]);
       if (built.kind === "failed") return built;
       const [commit = ""] = built.ids;
       const answer = await refs.swap([{ ref: "lock", from: this.#commit, to: commit }]);

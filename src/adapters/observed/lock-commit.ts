@@ -14,9 +14,9 @@ export type SeenLock =
   | { readonly kind: "damaged"; readonly epoch: number };
 
 /** The record is the message of a commit without files and without parents: a lock has no history. */
-export async function readLock(folder: string, commit: string | null): Promise<SeenLock> {
+export async function readLock(directory: string, commit: string | null): Promise<SeenLock> {
   if (commit === null) return { kind: "absent" };
-  const text = (await commitText(folder, commit)).toString("utf8");
+  const text = (await commitText(directory, commit)).toString("utf8");
   const json = jsonOf(text.slice(text.indexOf("\n\n") + 2));
   const parsed = lockRecordSchema.safeParse(json);
   if (parsed.success) return { kind: "record", record: parsed.data };

@@ -9,34 +9,34 @@ import { type RecordSigning, SignedRecord } from "./signed-record.ts";
 const FULL_ID = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 
 /** Leaves no branch, tag or FETCH_HEAD behind. */
-export function remoteCommits(folder: string, signing: RecordSigning): RemoteCommits {
-  const record = new SignedRecord(folder, signing);
-  const files = new CommitFiles(folder);
+export function remoteCommits(directory: string, signing: RecordSigning): RemoteCommits {
+  const record = new SignedRecord(directory, signing);
+  const files = new CommitFiles(directory);
 
   async function fetched(commit: string, fetch: () => Promise<unknown>): Promise<boolean> {
     if (!FULL_ID.test(commit)) return false;
-    if (await isHere(folder, commit)) return true;
-    if (!(await hasRemote(folder))) return false;
+    if (await isHere(directory, commit)) return true;
+    if (!(await hasRemote(directory))) return false;
     await fetch();
-    return isHere(folder, commit);
+    return isHere(directory, commit);
   }
 
   return {
-    fetch: (commit) => fetched(commit, () => fetchRefs(folder, [commit])),
+    fetch: (commit) => fetched(commit, () => fetchRefs(directory, [commit])),
 
     async pullRequest({ headSha: head, baseBranch }) {
       const ref = `refs/remotes/${REMOTE}/${baseBranch}`;
-      const answer = await fetchRefs(folder, [`+refs/heads/${baseBranch}:${ref}`]);
+      const answer = await fetchRefs(directory, [`+refs/heads/${baseBranch}:${ref}`]);
       if (answer.code !== 0) return { problem: `${baseBranch} cannot be fetched: ${refusalOf(answer).message}` };
-      if (!(await fetched(head, () => fetchRefs(folder, [head]))))
+      if (!(await fetched(head, () => fetchRefs(directory, [head]))))
         return { problem: "its newest commit cannot be fetched" };
-      const base = (await demandGit(folder, ["rev-parse", ref])).toString().trim();
-      const merge = await gitHistory(folder).merged(base, head);
+      const base = (await demandGit(directory, ["rev-parse", ref])).toString().trim();
+      const merge = await gitHistory(directory).merged(base, head);
       return merge === null ? { problem: `it conflicts with ${baseBranch}` } : { merge, base, head };
     },
 
     async observed(commit) {
-      const isHereNow = await fetched(commit, () => fetchTip(folder, [commit], commit));
+      const isHereNow = await fetched(commit, () => fetchTip(directory, [commit], commit));
       return isHereNow && (await record.counts(commit)) ? files.at(commit) : undefined;
     },
   };

@@ -21,12 +21,12 @@ import {
 } from "./record-refs.ts";
 
 /** A remote may be added while a process runs: the next fetch finds it, and then it is what counts. */
-export function recordRefs(folder: string, names: RefNames): RecordRefs {
+export function recordRefs(directory: string, names: RefNames): RecordRefs {
   let home: RefHome | null = null;
   let known: Tips | null = null;
   /** All refs were found where they are known to be by the last thing that was done. */
   let isCertain = false;
-  const find = async () => ((await hasRemote(folder)) ? remoteRefs(folder, names) : localRefs(folder, names));
+  const find = async () => ((await hasRemote(directory)) ? remoteRefs(directory, names) : localRefs(directory, names));
   return {
     known: () => known,
     async fetch() {
@@ -55,25 +55,25 @@ export function recordRefs(folder: string, names: RefNames): RecordRefs {
  * fetched.
  */
 export async function lockStands(
-  folder: string,
+  directory: string,
   branch: string,
   own: Pick<HeldLock, "runId" | "epoch">,
 ): Promise<LockStanding> {
   const names = refNames(branch);
   const known = trackingNames(names);
-  const answer = await fetchRefs(folder, [`+${names.lock}:${known.lock}`]);
+  const answer = await fetchRefs(directory, [`+${names.lock}:${known.lock}`]);
   if (answer.code !== 0) return { kind: "unknown", why: refusalOf(answer).message };
-  const seen = await readLock(folder, (await tipsOf(folder, known)).lock);
+  const seen = await readLock(directory, (await tipsOf(directory, known)).lock);
   const isOwn = lockHolder(seen)?.runId === own.runId && epochOf(seen) === own.epoch;
   return isOwn ? { kind: "held" } : { kind: "lost", by: holderOf(seen) };
 }
 
 /** The refs on the remote. What is known of them here stands in remote-tracking refs, which `git log` can show too. */
-function remoteRefs(folder: string, names: RefNames): RefHome {
+function remoteRefs(directory: string, names: RefNames): RefHome {
   const known = trackingNames(names);
   return {
-    fetch: () => fetchTips(folder, names, known),
-    swap: (changes) => push(folder, names, known, changes),
+    fetch: () => fetchTips(directory, names, known),
+    swap: (changes) => push(directory, names, known, changes),
   };
 }
 
@@ -83,21 +83,21 @@ function trackingNames(names: RefNames): RefNames {
 }
 
 /** One conversation when nothing is new, two otherwise. */
-async function fetchTips(folder: string, names: RefNames, known: RefNames): Promise<FetchAnswer> {
+async function fetchTips(directory: string, names: RefNames, known: RefNames): Promise<FetchAnswer> {
   return untilWon<FetchAnswer>(async () => {
-    const asked = await askTips(folder, names);
+    const asked = await askTips(directory, names);
     if (asked.kind !== "fetched") return asked;
     if (asked.tips.observed === null) {
-      const moved = await takeAlong(folder, names, known, asked.tips);
+      const moved = await takeAlong(directory, names, known, asked.tips);
       if (moved !== null) return moved;
     }
-    const here = await tipsOf(folder, known);
+    const here = await tipsOf(directory, known);
     const news = RECORD_REFS.filter((ref) => asked.tips[ref] !== null && asked.tips[ref] !== here[ref]);
     if (news.length === 0) return asked;
     const refspecs = news.map((ref) => `+${names[ref]}:${known[ref]}`);
     const first = here.observed === null ? asked.tips.observed : null;
-    const answer = first === null ? await fetchRefs(folder, refspecs) : await fetchTip(folder, refspecs, first);
-    if (answer.code === 0) return { kind: "fetched", tips: await after(folder, known, asked.tips) };
+    const answer = first === null ? await fetchRefs(directory, refspecs) : await fetchTip(directory, refspecs, first);
+    if (answer.code === 0) return { kind: "fetched", tips: await after(directory, known, asked.tips) };
     // Another process of this machine fetches into the same repository, or a ref went away since it was listed.
     const again = isCollision(answer) || /couldn't find remote ref|shallow file has changed/i.test(answer.err);
     const refusal = refusalOf(answer);
@@ -110,20 +110,20 @@ async function fetchTips(folder: string, names: RefNames, known: RefNames): Prom
  * ours. Nothing of it stays behind, where it would be old one day. null: there is none.
  */
 async function takeAlong(
-  folder: string,
+  directory: string,
   names: RefNames,
   known: RefNames,
   remote: Tips,
 ): Promise<FetchAnswer | Raced | null> {
-  const here = await tipsOf(folder, names);
+  const here = await tipsOf(directory, names);
   if (here.observed === null) return null;
   // A run that was refused for lack of this state has left a lock ref on the remote.
   const changes = RECORD_REFS.flatMap((ref) => (here[ref] === null ? [] : [{ ref, from: remote[ref], to: here[ref] }]));
   const refs = changes.map(({ ref }) => names[ref].replace(/^refs\/heads\//, ""));
-  const pushed = await push(folder, names, known, changes);
+  const pushed = await push(directory, names, known, changes);
   if (pushed.kind === "swapped") {
     // One that is checked out stays, as git wants it.
-    await runGit(folder, ["branch", "--quiet", "-D", ...refs]);
+    await runGit(directory, ["branch", "--quiet", "-D", ...refs]);
     return { kind: "fetched", tips: here };
   }
   if (pushed.kind === "raced") return pushed;
@@ -136,14 +136,14 @@ async function takeAlong(
 }
 
 /** The fetch may have brought newer tips than were listed before it. */
-async function after(folder: string, known: RefNames, listed: Tips): Promise<Tips> {
-  const here = await tipsOf(folder, known);
+async function after(directory: string, known: RefNames, listed: Tips): Promise<Tips> {
+  const here = await tipsOf(directory, known);
   const tip = (ref: (typeof RECORD_REFS)[number]) => (listed[ref] === null ? null : here[ref]);
   return { observed: tip("observed"), live: tip("live"), lock: tip("lock") };
 }
 
-async function askTips(folder: string, names: RefNames): Promise<FetchAnswer> {
-  const answer = await converse(folder, ["ls-remote", "--quiet", REMOTE, ...Object.values(names)]);
+async function askTips(directory: string, names: RefNames): Promise<FetchAnswer> {
+  const answer = await converse(directory, ["ls-remote", "--quiet", REMOTE, ...Object.values(names)]);
   if (answer.code !== 0) return refusalOf(answer);
   const lines = answer.out.toString("utf8").split("\n");
   const ids = new Map(lines.map((line) => line.split("\t", 2).reverse() as [string, string]));
@@ -156,7 +156,7 @@ async function askTips(folder: string, names: RefNames): Promise<FetchAnswer> {
  * asked: they are for what people push.
  */
 async function push(
-  folder: string,
+  directory: string,
   names: RefNames,
   known: RefNames,
   changes: readonly RefChange[],
@@ -174,9 +174,9 @@ async function push(
   // git itself notes here what it pushed, so that nothing sweeps that away and the next fetch is short.
   const tracked = changes.map(({ ref }) => `remote.${REMOTE}.fetch=+${names[ref]}:${known[ref]}`);
   const settings = ["core.logAllRefUpdates=false", ...tracked];
-  const answer = await converse(folder, ["push", ...quiet, ...leases, REMOTE, ...refspecs], { settings });
+  const answer = await converse(directory, ["push", ...quiet, ...leases, REMOTE, ...refspecs], { settings });
   if (answer.code === 0) return { kind: "swapped" };
-  const now = await askTips(folder, names);
+  const now = await askTips(directory, names);
   const rejected = rejections(answer.out);
   const meaning = meaningOf(changes, answer, now.kind === "fetched" ? now.tips : null, rejected);
   return meaning.kind === "failed" && rejected === "" ? perhapsTaken(meaning) : meaning;

@@ -41,14 +41,14 @@ export const UNSIGNED: RecordSigning = {
 const MOST_FOREIGN = 1000;
 
 export class SignedRecord {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #signing: RecordSigning;
   /** Verdicts on commits, by signers' file and fleet: neither changes while a run goes on. */
   readonly #judged = new Map<string, string | null>();
   #objection: Promise<GitRefusal | null> | undefined;
 
-  constructor(folder: string, signing: RecordSigning) {
-    this.#folder = folder;
+  constructor(directory: string, signing: RecordSigning) {
+    this.#directory = directory;
     this.#signing = signing;
   }
 
@@ -65,7 +65,7 @@ export class SignedRecord {
       const why = await this.#objectionTo(commit, { ...rules, signers: rules.signers });
       if (why === null) return { commit, foreign };
       foreign.push({ commit, why });
-      const [parent] = await parentsOf(this.#folder, commit);
+      const [parent] = await parentsOf(this.#directory, commit);
       commit = parent === undefined || (await this.#reached(parent, ref)) ? parent : undefined;
     }
     return { commit: null, foreign };
@@ -95,20 +95,22 @@ export class SignedRecord {
   async wantsSignature(tip: string | null): Promise<boolean> {
     const { signers, signsAnyway } = await this.#signing.rules();
     if (tip === null || signers !== null || !signsAnyway) return false;
-    return withoutSignature((await commitText(this.#folder, tip)).toString("latin1")) === null;
+    return withoutSignature((await commitText(this.#directory, tip)).toString("latin1")) === null;
   }
 
   /** The same commit with a signature, as `git commit -S` makes it; itself where no signature is needed. */
   async signed(commit: string): Promise<string | GitRefusal> {
     const rules = await this.#signing.rules();
     if (rules.signers === null && !rules.signsAnyway) return commit;
-    const text = await commitText(this.#folder, commit);
+    const text = await commitText(this.#directory, commit);
     const answer = await this.#signing.sign(text, rules);
     if (answer?.kind !== "signed") return rules.signers === null ? commit : refusalOf(answer);
     const header = `gpgsig ${answer.signature.trimEnd().replaceAll("\n", "\n ")}\n`;
     const end = text.indexOf("\n\n") + 1;
     const input = Buffer.concat([text.subarray(0, end), Buffer.from(header), text.subarray(end)]);
-    const { code, out, err } = await runGit(this.#folder, ["hash-object", "-t", "commit", "-w", "--stdin"], { input });
+    const { code, out, err } = await runGit(this.#directory, ["hash-object", "-t", "commit", "-w", "--stdin"], {
+      input,
+    });
     if (code !== 0) throw new Error(`git cannot store a signed commit: ${err}`);
     const signed = out.toString("latin1").trim();
     // Whether this key counts was asked before anything was written.
@@ -119,7 +121,7 @@ export class SignedRecord {
   async #objectionTo(commit: string, rules: { readonly signers: Uint8Array; readonly fleet: string }) {
     const known = this.#judged.get(commit);
     if (known !== undefined) return known;
-    const why = await this.#judge(await commitText(this.#folder, commit), rules);
+    const why = await this.#judge(await commitText(this.#directory, commit), rules);
     this.#judged.set(commit, why);
     return why;
   }
@@ -137,10 +139,10 @@ export class SignedRecord {
 
   /** A shallow clone has the newest commit alone; more is fetched only when that one does not count. */
   async #reached(commit: string, ref: string): Promise<boolean> {
-    if (await isHere(this.#folder, commit)) return true;
-    if (!(await hasRemote(this.#folder))) return false;
-    await fetchRefs(this.#folder, [ref], [`--deepen=${MOST_FOREIGN}`]);
-    return isHere(this.#folder, commit);
+    if (await isHere(this.#directory, commit)) return true;
+    if (!(await hasRemote(this.#directory))) return false;
+    await fetchRefs(this.#directory, [ref], [`--deepen=${MOST_FOREIGN}`]);
+    return isHere(this.#directory, commit);
   }
 
   /** A signature is tried before anything is done: a key may be missing, locked, or not listed. */

@@ -17,10 +17,10 @@ interface Here {
  * Main and the record as they were last fetched, for who must act while the remote is away. What is written goes nowhere: the next run
  * reads the nodes again.
  */
-export function withoutRemote(folder: string, { repository, simulator, clock }: Here) {
-  const files = new CommitFiles(folder);
+export function withoutRemote(directory: string, { repository, simulator, clock }: Here) {
+  const files = new CommitFiles(directory);
   const last = async (branch: string): Promise<ObservedFiles> => {
-    const commit = await commitOf(folder, `refs/remotes/${REMOTE}/${branch}`);
+    const commit = await commitOf(directory, `refs/remotes/${REMOTE}/${branch}`);
     return commit === undefined ? NO_FILES : files.at(commit);
   };
   return {
@@ -28,7 +28,7 @@ export function withoutRemote(folder: string, { repository, simulator, clock }: 
       ...repository,
       async main() {
         const { mainBranch: branch } = await repository.standing();
-        const commit = branch === null ? undefined : await commitOf(folder, branch);
+        const commit = branch === null ? undefined : await commitOf(directory, branch);
         return branch === null || commit === undefined ? null : { branch, commit };
       },
     } satisfies Repository,

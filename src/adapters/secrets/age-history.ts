@@ -1,4 +1,4 @@
-import { SECRETS_FOLDER } from "../../model/secret/managed-secret.ts";
+import { SECRETS_DIRECTORY } from "../../model/secret/managed-secret.ts";
 import { askGit } from "../git/git-process.ts";
 import { readerOf } from "../git/open-reader.ts";
 import type { AgeSourceOptions } from "./age.ts";
@@ -18,7 +18,7 @@ export async function earlierAgeValues(options: AgeSourceOptions, commits: reado
   const values = new Set<string>();
   for (const blob of blobs) {
     const object = await readerOf(options.root).ask("contents", blob);
-    const found = object && (await decrypt(`${SECRETS_FOLDER}${blob}.age`, { env: [], folder: null }, object.bytes));
+    const found = object && (await decrypt(`${SECRETS_DIRECTORY}${blob}.age`, { env: [], folder: null }, object.bytes));
     if (found?.kind === "value") values.add(found.value);
   }
   return [...values];

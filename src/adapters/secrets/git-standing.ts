@@ -13,10 +13,10 @@ export type GitStanding =
 
 /** Asked in the file's own folder, so that a work tree other than the fleet's counts too. `path` holds no links. */
 export function gitStanding(path: string, environment: NodeJS.ProcessEnv): GitStanding {
-  const folder = dirname(path);
-  if (!inWorkTree(folder)) return { kind: "kept-out" };
+  const directory = dirname(path);
+  if (!inWorkTree(directory)) return { kind: "kept-out" };
   const options = ["--literal-pathspecs", "ls-files", "-t", "-z", "--cached", "--others", "--exclude-standard"];
-  const { code, out, err } = runGitSync(folder, [...options, "--", basename(path)], {
+  const { code, out, err } = runGitSync(directory, [...options, "--", basename(path)], {
     env: gitEnvironment(environment),
   });
   if (code !== 0) return { kind: "unknown", message: err.trim().split("\n")[0] ?? "" };
@@ -25,6 +25,6 @@ export function gitStanding(path: string, environment: NodeJS.ProcessEnv): GitSt
   return { kind: output.startsWith("? ") ? "not-ignored" : "tracked" };
 }
 
-function inWorkTree(folder: string): boolean {
-  return existsSync(join(folder, ".git")) || (dirname(folder) !== folder && inWorkTree(dirname(folder)));
+function inWorkTree(directory: string): boolean {
+  return existsSync(join(directory, ".git")) || (dirname(directory) !== directory && inWorkTree(dirname(directory)));
 }

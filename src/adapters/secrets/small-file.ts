@@ -20,8 +20,8 @@ export async function locate(path: string, what: string): Promise<FoundFile> {
 }
 
 /** Whether a path with all links followed is below a folder, links in the folder's own name followed too. */
-export async function isBelow(path: string, folder: string): Promise<boolean> {
-  return path.startsWith(`${await realpath(folder)}${sep}`);
+export async function isBelow(path: string, directory: string): Promise<boolean> {
+  return path.startsWith(`${await realpath(directory)}${sep}`);
 }
 
 /** The bytes of a regular file, at most `limit` and one more. Nothing else is waited for: no pipe, no device. */

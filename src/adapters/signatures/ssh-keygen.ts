@@ -55,13 +55,13 @@ export async function withFiles<Name extends string, Result>(
   files: Readonly<Record<Name, string | Uint8Array>>,
   work: (paths: Readonly<Record<Name, string>>) => Promise<Result>,
 ): Promise<Result> {
-  const folder = await mkdtemp(join(tmpdir(), "rollcall-signature-"));
+  const directory = await mkdtemp(join(tmpdir(), "rollcall-signature-"));
   try {
     const entries = Object.entries(files) as [Name, string | Uint8Array][];
-    const paths = entries.map(([name]) => [name, join(folder, name)] as const);
-    for (const [name, data] of entries) await writeFile(join(folder, name), data, { mode: 0o600 });
+    const paths = entries.map(([name]) => [name, join(directory, name)] as const);
+    for (const [name, data] of entries) await writeFile(join(directory, name), data, { mode: 0o600 });
     return await work(Object.fromEntries(paths) as Record<Name, string>);
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   }
 }

@@ -1,6 +1,6 @@
 import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../../model/node/node-facts.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import type { Verdict } from "../../shell/change-script.ts";
 import type { RunOutcome } from "../../shell/outcome-file.ts";
@@ -34,7 +34,7 @@ export function changeResult(
       return failure("unsupported-node", `${verdict.programs} is missing on the node; rollcall needs it`);
     case "full":
     case "unwritable":
-      return stateFolderFailure(verdict.kind === "full", said);
+      return stateDirectoryFailure(verdict.kind === "full", said);
     default:
       return failure(
         "unknown",
@@ -44,12 +44,12 @@ export function changeResult(
 }
 
 /** The node answered, but could not write to its state directory. */
-export function stateFolderFailure(isFull: boolean, said: string): NodeFailure {
+export function stateDirectoryFailure(isFull: boolean, said: string): NodeFailure {
   return isFull
-    ? failure("failed", `disk-full: the file system of ${STATE_FOLDER} has no room; nothing was changed`)
+    ? failure("failed", `disk-full: the file system of ${STATE_DIRECTORY} has no room; nothing was changed`)
     : failure(
         "unsupported-node",
-        `${STATE_FOLDER} cannot be written${said}; rollcall needs root (become: sudo) and free disk space`,
+        `${STATE_DIRECTORY} cannot be written${said}; rollcall needs root (become: sudo) and free disk space`,
       );
 }
 

@@ -21,7 +21,7 @@ import { lastWords, loginCommand, type Reply, replyFailure } from "../../shell/r
 import { changeScript, confirmScript, factsFrom, longestAnswer, observeScript } from "../../shell/requests.ts";
 import { longestStepSeconds, stepsPerProgress } from "../../shell/runner.ts";
 import { removeUploadsScript, UPLOAD_SECTION, uploadScript, uploadsOf } from "../../shell/upload.ts";
-import { changeResult, stateFolderFailure } from "./change-result.ts";
+import { changeResult, stateDirectoryFailure } from "./change-result.ts";
 import { isFailure } from "./connect-failure.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
@@ -243,7 +243,7 @@ async function upload(pool: ConnectionPool, target: NodeTarget, content: FileCon
   const failure = replyFailure(reply, target.become, false);
   if (failure !== undefined) return { kind: "failure", ...failure, message: `an upload failed: ${failure.message}` };
   const result = reply.frame.sections.get(UPLOAD_SECTION)?.trim();
-  return result === "received" ? null : stateFolderFailure(result === "full", lastWords(reply));
+  return result === "received" ? null : stateDirectoryFailure(result === "full", lastWords(reply));
 }
 
 /** One round trip. A connection that had died while it was idle is replaced: nothing had been sent on it. `anew`: one of its own. */

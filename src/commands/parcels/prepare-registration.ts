@@ -7,7 +7,7 @@ import type { Speaker } from "../../desired/edit/node-statements.ts";
 import { overlay } from "../../desired/edit/overlay.ts";
 import { unknownParcel } from "../../desired/edit/parcel-edits.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
-import { parcelFolder, parcelManifest, registrationFile, signatureFile } from "../../desired/layout.ts";
+import { parcelDirectory, parcelManifest, registrationFile, signatureFile } from "../../desired/layout.ts";
 import { judgeDraft } from "../../desired/load-desired.ts";
 import { type ManifestChanges, registeredManifest, registrationText } from "../../desired/parcels/manifest-text.ts";
 import type { Parcel, Registration } from "../../desired/parcels/parcel.ts";
@@ -60,7 +60,7 @@ export function prepareRegistration(files: DesiredFiles, wish: RegistrationWish)
   const names = entry === undefined ? [] : [...parcelNames(entry, draft), ...draftsBefore(entry, draft)];
   const isSaid = ({ code, key }: Diagnostic) =>
     code === "unregistered" || names.some((finding) => finding.code === code && finding.key === key);
-  const own = judgeDraft(draft).diagnostics.filter((one) => one.file.startsWith(parcelFolder(id)) && !isSaid(one));
+  const own = judgeDraft(draft).diagnostics.filter((one) => one.file.startsWith(parcelDirectory(id)) && !isSaid(one));
   if (entry === undefined || draft.fleet === null) return { diagnostics: own.length > 0 ? own : draft.diagnostics };
   if (draft.fleet.value.withdrawn.some(({ parcel }) => parcel === id)) return refuse(path, withdrawn(id));
   const facts = gateFacts(entry.value, draft);

@@ -4,7 +4,7 @@ import { type EditOutcome, guardedEdit } from "../../desired/edit/guarded-edit.t
 import { generationIn } from "../../desired/generation-fence.ts";
 import {
   ALLOWED_SIGNERS,
-  parcelFolder,
+  parcelDirectory,
   parcelManifest,
   registrationFile,
   signatureFile,
@@ -209,7 +209,7 @@ const REASON_MISSING: Refusal = {
  */
 function signAgain(files: DesiredFiles, main: DesiredFiles, wish: RegistrationWish): Prepared | Blocked {
   const { id, canary, concurrent, risk, allowed } = wish;
-  const changed = parcelFence(main, files).filter(({ file }) => file.startsWith(parcelFolder(id)));
+  const changed = parcelFence(main, files).filter(({ file }) => file.startsWith(parcelDirectory(id)));
   if (changed.length > 0) return { diagnostics: changed };
   if (canary !== null || concurrent !== null || risk !== null || allowed.length > 0) {
     const message = `the parcel ${id} is registered in ${main.origin} and never changes`;

@@ -9,7 +9,7 @@ interface NewRepository {
   readonly editor: DesiredEditor;
   readonly repository: Pick<Repository, "remote">;
   /** As the caller would type it; `.` for the current one. */
-  readonly folder: string;
+  readonly directory: string;
   /** The fleet repository that the folder lies in; null: none. */
   readonly around: string | null;
   /** Public key of who signs SSH certificates; null: nobody. */
@@ -20,8 +20,8 @@ interface NewRepository {
 
 /** `init [DIR]`: a fleet repository that is valid, with what to do next. Files that are there stay as they are. */
 export async function runInit(options: NewRepository): Promise<CommandResult> {
-  const { editor, repository, folder, around, authority, example } = options;
-  if (around !== null) return alreadyAFleet(`${folder} is in the fleet repository ${around}`);
+  const { editor, repository, directory, around, authority, example } = options;
+  if (around !== null) return alreadyAFleet(`${directory} is in the fleet repository ${around}`);
   const home = await repository.remote();
   const answer = await editor.exclusively((files, freshId) => {
     if (files.read(FLEET_FILE) !== undefined) return { writes: [], result: null };
@@ -34,11 +34,11 @@ export async function runInit(options: NewRepository): Promise<CommandResult> {
     return refused({ code: "busy", message: answer.message, hint: answer.hint }, EXIT.refused);
   const created = answer.result;
   if (created === null)
-    return alreadyAFleet(`${folder === "." ? "this directory" : folder} is a fleet repository already`);
+    return alreadyAFleet(`${directory === "." ? "this directory" : directory} is a fleet repository already`);
   return {
     exitCode: EXIT.ok,
-    document: { ok: true, folder, created },
-    text: (paint) => renderInit(folder, created, example, paint),
+    document: { ok: true, folder: directory, created },
+    text: (paint) => renderInit(directory, created, example, paint),
   };
 }
 

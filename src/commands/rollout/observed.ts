@@ -54,20 +54,20 @@ export async function runCompact(
 function outlived(files: ObservedFiles, nodes: ReadonlySet<string>, before: Date): Dropped {
   const faults: { readonly path: string; readonly message: string }[] = [];
   const logs = readSegments(files, faults);
-  const damaged = new Set(faults.map(({ path }) => folderOf(path)));
-  const rollouts = outlivedRollouts(logs, before).filter((id) => !damaged.has(logFolder(id)));
-  const folders = new Set(rollouts.map(logFolder));
-  const segments = files.paths.filter((path) => folders.has(folderOf(path)));
+  const damaged = new Set(faults.map(({ path }) => directoryOf(path)));
+  const rollouts = outlivedRollouts(logs, before).filter((id) => !damaged.has(logDirectory(id)));
+  const directories = new Set(rollouts.map(logDirectory));
+  const segments = files.paths.filter((path) => directories.has(directoryOf(path)));
   return { rollouts, paths: [...segments, ...forgotten(files, nodes)].sort() };
 }
 
-function logFolder(id: string): string {
+function logDirectory(id: string): string {
   const [unit = "", digest12 = ""] = id.split("@");
   const parsed = parseUnit(unit);
   return `rollouts/${parsed?.kind}/${parsed?.name}/${digest12}`;
 }
 
-function folderOf(path: string): string {
+function directoryOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/"));
 }
 

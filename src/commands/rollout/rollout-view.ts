@@ -78,8 +78,8 @@ async function desired(repository: RolloutPorts["repository"]) {
 
 /** The rollouts of one unit in files that may be newer than the view. */
 export function rolloutsOf(files: ObservedFiles, unit: string): readonly Rollout[] {
-  const folder = `rollouts/${unit.replace(":", "/")}/`;
-  const paths = files.paths.filter((path) => path.startsWith(folder));
+  const directory = `rollouts/${unit.replace(":", "/")}/`;
+  const paths = files.paths.filter((path) => path.startsWith(directory));
   return foldAll(readSegments({ commit: files.commit, paths, read: (path) => files.read(path) }, []));
 }
 

@@ -6,7 +6,7 @@ import {
   recipientsIn,
   revisionOf,
   SECRET_NAME,
-  SECRETS_FOLDER,
+  SECRETS_DIRECTORY,
   secretFile,
   withoutRevision,
 } from "../../model/secret/managed-secret.ts";
@@ -121,7 +121,9 @@ export async function runSecretList({ repository }: Pick<Ports, "repository">): 
 function secretNames({ paths }: DesiredFiles): readonly string[] {
   return paths
     .flatMap((path) =>
-      path.startsWith(SECRETS_FOLDER) && path.endsWith(".age") ? path.slice(SECRETS_FOLDER.length, -".age".length) : [],
+      path.startsWith(SECRETS_DIRECTORY) && path.endsWith(".age")
+        ? path.slice(SECRETS_DIRECTORY.length, -".age".length)
+        : [],
     )
     .filter((name) => SECRET_NAME.test(name));
 }

@@ -1,7 +1,7 @@
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { readDraft } from "../draft.ts";
-import { FLEET_FILE, fileKind, parcelFolder, parcelManifest, registrationFile } from "../layout.ts";
+import { FLEET_FILE, fileKind, parcelDirectory, parcelManifest, registrationFile } from "../layout.ts";
 import { starterFiles, starterPatch, starterUpgrade } from "../parcels/starter.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
@@ -26,7 +26,7 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
       const hint = "Use 2 to 64 letters, digits, dots, dashes or underscores, such as 2026-11-timeout-30.";
       return refuse(path, { code: "invalid-name", message: `${JSON.stringify(id)} cannot be a parcel's id`, hint });
     }
-    if (files.paths.some((one) => one.startsWith(parcelFolder(id)))) {
+    if (files.paths.some((one) => one.startsWith(parcelDirectory(id)))) {
       const hint = "Choose another id: a parcel happens once.";
       return refuse(path, { code: "parcel-exists", message: `there is already a parcel ${id}`, hint });
     }
@@ -34,7 +34,7 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
     if (draft.kind === "patch") return { writes: [{ path, text: starterPatch(id) }] };
     if (draft.kind === "upgrade") return upgradeDraft(id, draft.profile, files);
     const { manifest, payload } = starterFiles(id, readDraft(files).nodes[0]?.stem ?? "all");
-    const example = { path: `${parcelFolder(id)}payload/example.conf`, text: payload };
+    const example = { path: `${parcelDirectory(id)}payload/example.conf`, text: payload };
     return { writes: [{ path, text: manifest }, example] };
   };
 }
@@ -61,7 +61,7 @@ export function withdrawParcel(id: string, word: { readonly reason: string } & S
     const path = parcelManifest(id);
     if (files.read(path) === undefined) return refuse(path, unknownParcel(id, files));
     if (files.read(registrationFile(id)) === undefined) {
-      const hint = `Delete the directory ${parcelFolder(id)} instead.`;
+      const hint = `Delete the directory ${parcelDirectory(id)} instead.`;
       return refuse(path, {
         code: "unregistered",
         message: `the parcel ${id} is a draft: no run applies it before it is registered`,

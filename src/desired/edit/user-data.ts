@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Node } from "../desired-state.ts";
 
 export interface FirstBoot extends Pick<Node, "name" | "user" | "become"> {
@@ -30,7 +30,7 @@ export function userData({ name, user, become, opens, hostKey }: FirstBoot): str
       ssh_deletekeys: true,
       ssh_keys: { ed25519_private: hostKey.private, ed25519_public: hostKey.public },
     }),
-    part(`What is finished leaves a file in ${STATE_FOLDER}/bootstrap, for whoever is at the console.`, {
+    part(`What is finished leaves a file in ${STATE_DIRECTORY}/bootstrap, for whoever is at the console.`, {
       runcmd: stages(user, become, hostKey.public),
     }),
   ].join("");
@@ -49,7 +49,7 @@ function stages(user: string, become: FirstBoot["become"], hostKey: string): rea
   const key = hostKey.split(" ").slice(0, 2).join(" ");
   const login = user === "root" || become === "none" ? `id ${user}` : `su -s /bin/sh -c 'sudo -n true' ${user}`;
   return [
-    `mkdir -p -m 0700 ${STATE_FOLDER} && mkdir -p ${STATE_FOLDER}/bootstrap && cd ${STATE_FOLDER}/bootstrap || exit`,
+    `mkdir -p -m 0700 ${STATE_DIRECTORY} && mkdir -p ${STATE_DIRECTORY}/bootstrap && cd ${STATE_DIRECTORY}/bootstrap || exit`,
     `stage() { [ -e "$1.done" ] || { sh -c "$2" && : >"$1.done"; }; }`,
     ...(become === "sudo"
       ? ['stage sudo "command -v sudo || { apt-get update -q && apt-get install -qy sudo; }"']

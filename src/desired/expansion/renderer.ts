@@ -9,7 +9,7 @@ import { Template } from "../../templates/jinja/template.ts";
 import { limitError, syntaxError, TemplateError } from "../../templates/jinja/template-error.ts";
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";
 import { isList } from "../../templates/jinja/value.ts";
-import { roleFilesFolder } from "../layout.ts";
+import { roleFilesDirectory } from "../layout.ts";
 
 /** Compiles each template once, and renders it once for each distinct set of the values that it reads. */
 export class Renderer {
@@ -41,9 +41,9 @@ export class Renderer {
   /** The content of a file, which can include the other files of its role. `file` is empty for inline content. */
   content(content: FileContent, file: string, role: string): Template {
     const load = (name: string, from: string): TemplateSource | undefined => {
-      const paths = [from.replace(/[^/]*$/, ""), roleFilesFolder(role)]
-        .filter((folder) => folder !== "")
-        .map((folder) => folder + name.replace(/^\.\//, ""));
+      const paths = [from.replace(/[^/]*$/, ""), roleFilesDirectory(role)]
+        .filter((directory) => directory !== "")
+        .map((directory) => directory + name.replace(/^\.\//, ""));
       const [found] = paths.flatMap((path) => {
         const part = path.includes("/../") ? undefined : this.#files.read(path);
         return part === undefined ? [] : templateSource(part, path);

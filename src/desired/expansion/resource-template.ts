@@ -10,7 +10,7 @@ import { limitError, TemplateError, typeError } from "../../templates/jinja/temp
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues, typeName } from "../../templates/jinja/value.ts";
 import type { Entry } from "../draft.ts";
-import { roleFilesFolder } from "../layout.ts";
+import { roleFilesDirectory } from "../layout.ts";
 import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
 import { readResource, readShippedResource } from "../roles/read-role.ts";
 import { withSecretMarks } from "../secret-marks.ts";
@@ -89,7 +89,7 @@ export class ResourceTemplate {
 
   #compileContent(): void {
     if (!this.#isTemplate) return;
-    const file = this.#content === undefined ? `${roleFilesFolder(this.#role.stem)}${this.#fields.source}` : "";
+    const file = this.#content === undefined ? `${roleFilesDirectory(this.#role.stem)}${this.#fields.source}` : "";
     const content = typeof this.#content === "string" ? textContent(this.#content) : this.#files.read(file);
     if (content !== undefined) this.#renderer.content(content, file, this.#role.stem);
   }
@@ -185,7 +185,7 @@ export class ResourceTemplate {
     const role = this.#role.stem;
     return String(
       scope.render(
-        () => this.#renderer.content(content, `${roleFilesFolder(role)}${record.source}`, role),
+        () => this.#renderer.content(content, `${roleFilesDirectory(role)}${record.source}`, role),
         below(this.#origin, "source"),
         item,
       ),

@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
-import { parcelFolder, parcelManifest } from "../layout.ts";
+import { parcelDirectory, parcelManifest } from "../layout.ts";
 import { problemAt, problemOf } from "../problem-at.ts";
 import { checkAgainst } from "../schema/check.ts";
 import { upgradeSchema } from "../schema/parcel.ts";
@@ -55,7 +55,7 @@ export function convertManifest(
       continue;
     }
     diagnostics.push(...unsupportedActions(found.path, found.text));
-    files.set(`${parcelFolder(id)}templates/${template}`, convertTemplate(found.text));
+    files.set(`${parcelDirectory(id)}templates/${template}`, convertTemplate(found.text));
   }
   return { id, writes: [...files].map(([path, text]) => ({ path, text })), diagnostics };
 }

@@ -2,7 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { changedPaths } from "../generation-fence.ts";
-import { fileKind, parcelFolder, parcelManifest, registrationFile, signatureFile } from "../layout.ts";
+import { fileKind, parcelDirectory, parcelManifest, registrationFile, signatureFile } from "../layout.ts";
 import { problemOf } from "../problem-at.ts";
 import { restoreCommand } from "./read-parcel.ts";
 
@@ -18,7 +18,7 @@ export function parcelFence(base: DesiredFiles, head: DesiredFiles): readonly Di
     return file.kind === "parcel" && base.read(registrationFile(file.name)) !== undefined ? file.name : [];
   });
   return registered.flatMap((id) => {
-    const own = changed.filter((path) => path.startsWith(parcelFolder(id)) && path !== signatureFile(id));
+    const own = changed.filter((path) => path.startsWith(parcelDirectory(id)) && path !== signatureFile(id));
     if (own.length === 0) return [];
     if (head.read(parcelManifest(id)) === undefined) return [deleted(id, base)];
     return own.map((path) => changedFile(id, path, base, head));
@@ -42,7 +42,7 @@ function changedFile(id: string, path: string, base: DesiredFiles, head: Desired
   const what = now === undefined ? "was deleted" : base.read(path) === undefined ? "was added" : "was changed";
   const problem = problemOf(path, {
     code: "parcel-immutable",
-    message: `${path.slice(parcelFolder(id).length)} ${what}, but the parcel ${id} is registered in ${base.origin} and never changes; another change needs a new one`,
+    message: `${path.slice(parcelDirectory(id).length)} ${what}, but the parcel ${id} is registered in ${base.origin} and never changes; another change needs a new one`,
     hint: restored(id, base.origin),
   });
   return { ...problem, line: firstChangedLine(base.read(path), now) };

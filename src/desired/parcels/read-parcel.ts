@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { standInProblem } from "../git-pointer.ts";
-import { parcelFolder, registrationFile } from "../layout.ts";
+import { parcelDirectory, registrationFile } from "../layout.ts";
 import { problemAt, problemOf } from "../problem-at.ts";
 import { type Checked, checkAgainst } from "../schema/check.ts";
 import {
@@ -28,18 +28,18 @@ export function readParcel(source: YamlSource, id: string, files: DesiredFiles):
   const content = files.read(source.file);
   if (manifest.value === null || content === undefined) return { value: null, diagnostics };
   const shipped = shippedFiles(id, files, source);
-  const folder = `${parcelFolder(id)}${FOLDERS[manifest.value.kind]}`;
-  diagnostics.push(...ownProblems(source, manifest.value, shipped), ...standIns(folder, shipped));
+  const directory = `${parcelDirectory(id)}${DIRECTORIES[manifest.value.kind]}`;
+  diagnostics.push(...ownProblems(source, manifest.value, shipped), ...standIns(directory, shipped));
   if (registration.value !== null) diagnostics.push(...changedFiles(source, manifest.value, shipped));
   const read = { digest: content.sha256, files: shipped, registration: registration.value, refusal: null };
   return { value: parcelOf(manifest.value, read), diagnostics };
 }
 
 /** What git stores in another form than its author sees. */
-function standIns(folder: string, shipped: readonly PayloadFile[]): readonly Diagnostic[] {
+function standIns(directory: string, shipped: readonly PayloadFile[]): readonly Diagnostic[] {
   return shipped.flatMap(({ name, content }) => {
-    const problem = standInProblem(`${folder}/${name}`, content);
-    return problem === null ? [] : [problemOf(`${folder}/${name}`, problem)];
+    const problem = standInProblem(`${directory}/${name}`, content);
+    return problem === null ? [] : [problemOf(`${directory}/${name}`, problem)];
   });
 }
 
@@ -153,7 +153,7 @@ function readRegistration(id: string, files: DesiredFiles): Checked<Registration
 }
 
 /** Where a parcel keeps what it ships. */
-const FOLDERS = {
+const DIRECTORIES = {
   command: "payload",
   upgrade: "templates",
   group: "payload",
@@ -166,17 +166,17 @@ export function shippedFiles(
   files: DesiredFiles,
   manifest: Pick<YamlSource, "value">,
 ): readonly PayloadFile[] {
-  const folder = `${parcelFolder(id)}${FOLDERS[writtenKind(manifest) === "upgrade" ? "upgrade" : "command"]}/`;
+  const directory = `${parcelDirectory(id)}${DIRECTORIES[writtenKind(manifest) === "upgrade" ? "upgrade" : "command"]}/`;
   return files.paths.flatMap((path) => {
-    const content = path.startsWith(folder) ? files.read(path) : undefined;
-    return content === undefined ? [] : [{ name: path.slice(folder.length), content }];
+    const content = path.startsWith(directory) ? files.read(path) : undefined;
+    return content === undefined ? [] : [{ name: path.slice(directory.length), content }];
   });
 }
 
 /** Also files that git does not know. */
 export function restoreCommand(id: string, commit: string): string {
-  const folder = parcelFolder(id);
-  return `git restore --staged --worktree --source ${commit} -- ${folder} && git clean -fdq ${folder}`;
+  const directory = parcelDirectory(id);
+  return `git restore --staged --worktree --source ${commit} -- ${directory} && git clean -fdq ${directory}`;
 }
 
 /** What was registered names each file by its hash: nothing may come, go or change afterwards. */
@@ -191,7 +191,7 @@ function changedFiles(
     const [registered, now] = [payload[name], found.get(name)];
     if (registered === now) return [];
     const what = now === undefined ? "is missing" : registered === undefined ? "was added" : "was changed";
-    const message = `${FOLDERS[kind]}/${name} ${what} since the parcel was registered`;
+    const message = `${DIRECTORIES[kind]}/${name} ${what} since the parcel was registered`;
     // As it was then, whether the change is committed or not.
     const registration = `$(git log -1 --format=%h -- ${registrationFile(id)})`;
     const hint = `Before the merge: rollcall register ${id}; after it: ${restoreCommand(id, registration)}`;

@@ -6,7 +6,7 @@ import type { PathRecord } from "../../resources/paths/path-owner.ts";
 import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
 import type { Draft, Entry } from "../draft.ts";
-import { parcelFolder, profileFile } from "../layout.ts";
+import { parcelDirectory, profileFile } from "../layout.ts";
 import { type ProblemText, problemOf } from "../problem-at.ts";
 import { at, nodesByRole, type Rule } from "../rules/rule.ts";
 import type { NodeFile } from "../schema/node.ts";
@@ -87,7 +87,7 @@ function templates(
     const rendered = renderTemplate(file.content.bytes(), configScope(node.value, profile, overrides));
     for (const { line, column, ...text } of rendered.kind === "problems" ? rendered.problems : []) {
       const known = found.get(`${line}:${column}`);
-      const problem = { ...problemOf(`${parcelFolder(stem)}templates/${template}`, text), line, column };
+      const problem = { ...problemOf(`${parcelDirectory(stem)}templates/${template}`, text), line, column };
       if (known === undefined) found.set(`${line}:${column}`, { problem, nodes: [node.stem] });
       else known.nodes.push(node.stem);
     }
@@ -126,7 +126,7 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly Entry<NodeFil
 
 /** `place`: how a sentence begins that says what to write there. */
 function dispute(record: ResourceRecord, file: string, whose: string, place: string): ProblemText | null {
-  const why = provides(record, "directory") ? openFolder(record as PathRecord, file) : null;
+  const why = provides(record, "directory") ? openDirectory(record as PathRecord, file) : null;
   if (why !== null) {
     const message = `no upgrade replaces ${file}: its directory ${why}, as ${whose} declares`;
     const hint = `${place} give the directory to root alone, and the service another one for what it writes.`;
@@ -139,7 +139,7 @@ function dispute(record: ResourceRecord, file: string, whose: string, place: str
 }
 
 /** What is wrong with a folder above the file, as the node judges it (shell/functions/upgrades.ts); null: nothing. */
-function openFolder({ path, state, owner, mode }: PathRecord, file: string): string | null {
+function openDirectory({ path, state, owner, mode }: PathRecord, file: string): string | null {
   if (!file.startsWith(`${path}/`)) return null;
   if (state === "absent") return "is to be removed";
   if (owner !== "root" && owner !== "0") return `belongs to ${owner}`;

@@ -2,7 +2,7 @@ import { addTo } from "../../kit/group-by.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { ResourceRecord } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import { roleFilesFolder } from "../layout.ts";
+import { roleFilesDirectory } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
 
 const REFERENCES = ["restart_on", "reload_on", "run_on"];
@@ -20,12 +20,14 @@ export function expandComposites<Placed extends { readonly record: ResourceRecor
   const partsOf = new Map<string, string[]>();
   const expanded = resources.flatMap((resource) => {
     const list = (source: string): readonly string[] => {
-      const folder = `${roleFilesFolder(role)}${source}/`;
-      const found = files.paths.filter((path) => path.startsWith(folder)).map((path) => path.slice(folder.length));
+      const directory = `${roleFilesDirectory(role)}${source}/`;
+      const found = files.paths
+        .filter((path) => path.startsWith(directory))
+        .map((path) => path.slice(directory.length));
       if (found.length === 0)
         report(resource, {
           code: "source-missing",
-          message: `there are no files in ${folder}`,
+          message: `there are no files in ${directory}`,
           hint: "Add them, or fix the directory's name.",
         });
       return found.sort();

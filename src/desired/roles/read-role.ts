@@ -4,7 +4,7 @@ import type { Declared, ResourceType } from "../../resources/contract.ts";
 import { RESOURCE_CATALOGUE } from "../../resources/index.ts";
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";
 import { mapValues } from "../../templates/jinja/value.ts";
-import { roleFilesFolder } from "../layout.ts";
+import { roleFilesDirectory } from "../layout.ts";
 import { problemAt } from "../problem-at.ts";
 import { type Checked, checkAgainst } from "../schema/check.ts";
 import { didYouMean } from "../schema/nearest.ts";
@@ -133,8 +133,10 @@ export function withShippedFiles(
   const { resources, diagnostics } = shippedResources(manifest.resources, source, role, files);
   const value = { ...manifest, resources, complete: manifest.complete && diagnostics.length === 0 };
   if (manifest.unexpanded !== undefined) {
-    const folder = roleFilesFolder(role);
-    const own = files.paths.filter((path) => path.startsWith(folder)).map((path) => [path, files.read(path)?.sha256]);
+    const directory = roleFilesDirectory(role);
+    const own = files.paths
+      .filter((path) => path.startsWith(directory))
+      .map((path) => [path, files.read(path)?.sha256]);
     return { value: { ...value, unexpanded: { ...manifest.unexpanded, files: Object.fromEntries(own) } }, diagnostics };
   }
   if (manifest.resources.every(({ record }) => !("source" in record))) alone.set(manifest, value);

@@ -3,7 +3,7 @@ import { some } from "../../kit/text.ts";
 import { nodeScope } from "../../templates/node-scope.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
 import type { Entry } from "../draft.ts";
-import { roleFilesFolder } from "../layout.ts";
+import { roleFilesDirectory } from "../layout.ts";
 import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
@@ -58,6 +58,6 @@ function placed(role: Entry<RoleFile>, resource: PlacedResource, source: string 
   const message = code === "undefined-variable" ? `${finding.message} for ${some(nodes)}` : finding.message;
   const key = ["resources", resource.index, source === null ? "content" : "source"];
   const where = at(role, key, { code, message, hint });
-  if (source !== null) return { ...where, file: roleFilesFolder(role.stem) + source, line, column };
+  if (source !== null) return { ...where, file: roleFilesDirectory(role.stem) + source, line, column };
   return { ...where, message: `line ${line}, column ${column} of the text: ${message}` };
 }

@@ -2,7 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasJinja } from "../../templates/jinja/template.ts";
 import type { Draft } from "../draft.ts";
 import type { Expansion } from "../expansion/expand-roles.ts";
-import { fileKind, roleFilesFolder } from "../layout.ts";
+import { fileKind, roleFilesDirectory } from "../layout.ts";
 import { problemOf } from "../problem-at.ts";
 
 /** A file under `files/` that no resource names is shipped nowhere: a warning, since somebody thought it would be. */
@@ -40,5 +40,5 @@ export const unusedFiles = ({ files, roles, names }: Draft, { usedFiles }: Expan
 };
 
 function sources(role: string, records: readonly object[]): Set<string> {
-  return new Set(records.map((record) => `${roleFilesFolder(role)}${"source" in record ? record.source : ""}`));
+  return new Set(records.map((record) => `${roleFilesDirectory(role)}${"source" in record ? record.source : ""}`));
 }

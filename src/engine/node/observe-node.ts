@@ -3,7 +3,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
 import { withOnRelease } from "../../model/node/owned-resource.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { changesBy, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.ts";
 import { type OwnedReading, releasedItems, releaseQuestions } from "../../plan/drift/released.ts";
@@ -96,7 +96,7 @@ export function accepted(work: NodeWork, observation: Observation): Observation 
 }
 
 export function newerStateFailure(newerState: string): NodeFailure {
-  return { kind: "failure", outcome: "unsupported-node", message: `${STATE_FOLDER}/${newerState}; update rollcall` };
+  return { kind: "failure", outcome: "unsupported-node", message: `${STATE_DIRECTORY}/${newerState}; update rollcall` };
 }
 
 /** The node obeys another fleet until a visit takes it over, whatever else there is to do. */

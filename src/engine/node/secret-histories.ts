@@ -1,7 +1,7 @@
 import { parseJson } from "../../kit/parse-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { answerTo, type ProbeQuery } from "../../model/node/probe.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { historyPath } from "../../plan/drift/secret-history.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 
@@ -22,12 +22,12 @@ export const SECRET_HISTORIES: ProbeQuery = {
   key: "all",
   probe: defineProbe({
     name: "secret-histories",
-    script: `for rc_file in ${STATE_FOLDER}/secrets-*; do
+    script: `for rc_file in ${STATE_DIRECTORY}/secrets-*; do
 if [ -f "$rc_file" ] && IFS= read -r rc_line <"$rc_file"; then rc_answer all "$rc_file $rc_line"; fi
 done`,
     simulate: ({ files }) =>
-      files.list(STATE_FOLDER).flatMap((name) => {
-        const path = `${STATE_FOLDER}/${name}`;
+      files.list(STATE_DIRECTORY).flatMap((name) => {
+        const path = `${STATE_DIRECTORY}/${name}`;
         const entry = name.startsWith("secrets-") ? files.get(path) : undefined;
         return entry?.type === "file" ? `${path} ${new TextDecoder().decode(entry.content.bytes()).trim()}` : [];
       }),

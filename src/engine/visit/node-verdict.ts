@@ -3,7 +3,7 @@ import { type Step, stepName } from "../../model/node/node-effect.ts";
 import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-question.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { rotatedSecrets, secretChange } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
@@ -63,7 +63,7 @@ export function verdict(given: Done): NodeOutcome {
   const broken = brokenDependent(ran, (earlier ?? before).facts, after, redact) ?? failedHealthCheck(after, redact);
   if (broken !== null) return outcome(after, "not-converged", broken, blocked);
   if (!done.recorded) {
-    return outcome(after, "failed", `${STATE_FOLDER}/owned could not be written; is its disk full or read-only?`);
+    return outcome(after, "failed", `${STATE_DIRECTORY}/owned could not be written; is its disk full or read-only?`);
   }
   return outcome(
     after,
@@ -113,7 +113,7 @@ function recordTrouble({ facts, reading }: ObservedNode): string {
   const rejected = facts.owned.rejected + reading.rejected;
   if (rejected === 0) return "";
   const lines = rejected === 1 ? "1 entry is" : `${rejected} entries are`;
-  return `${lines} ignored in ${STATE_FOLDER}/owned: not written by rollcall`;
+  return `${lines} ignored in ${STATE_DIRECTORY}/owned: not written by rollcall`;
 }
 
 /** Roles that were not begun, and that had something to do. */

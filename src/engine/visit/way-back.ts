@@ -1,10 +1,10 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { WayBack } from "../../model/node/node-effect.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Undone, UndoRecord } from "../../model/node/undone.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import { undoFolder } from "../../shell/undo/undo-folder.ts";
+import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type ObservedNode, observedNode, questionsOf } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -186,7 +186,7 @@ function backOutcome(
 }
 
 function byHand({ unit }: WayBack, { runId }: RunContext): string {
-  return `to roll back, as root on the node: sh ${STATE_FOLDER}/${undoFolder(unit)}/*-${runId}/do`;
+  return `to roll back, as root on the node: sh ${STATE_DIRECTORY}/${undoDirectory(unit)}/*-${runId}/do`;
 }
 
 function saying(outcome: NodeOutcome, more: string): NodeOutcome {

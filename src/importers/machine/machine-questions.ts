@@ -14,10 +14,10 @@ export function machineQuestions(survey: MachineSurvey, read: Pick<NodeFacts, "t
     survey.packages.includes(/^\/etc\/([^/]+)\/[\w.@+/-]+$/.exec(path)?.[1] ?? ""),
   );
   const files = [...new Set([...survey.conffiles, ...ofPackages, ...namedPaths(read), ...survey.unitFiles])];
-  const folders = [...new Set([...files.flatMap(ancestorsOf), ...homesOf(survey.unitFiles, read)])];
+  const directories = [...new Set([...files.flatMap(ancestorsOf), ...homesOf(survey.unitFiles, read)])];
   return {
     ...NO_QUESTIONS,
-    paths: [...files, ...folders].map((path) => ({ path, hash: false, entries: false })),
+    paths: [...files, ...directories].map((path) => ({ path, hash: false, entries: false })),
     texts: [...files, ...ACCOUNT_FILES],
     units: unitNames(survey, files).map((name) => ({ name, user: null })),
   };
@@ -29,7 +29,7 @@ function unitNames(survey: MachineSurvey, files: readonly string[]): readonly st
     const name = /^\/etc\/systemd\/system\/([^/]+?)(\.d\/.*)?$/.exec(path)?.[1] ?? "";
     return /@\.\w+$/.test(name) || !/^[\w:.\\@-]+\.(service|socket|timer|path|mount)$/.test(name) ? [] : name;
   });
-  const folders = files.flatMap((path) => /^\/etc\/([\w@.-]+)\//.exec(path)?.[1] ?? []);
-  const likely = [...survey.packages, ...folders].filter((name) => /^[\w.-]+$/.test(name) && name !== "systemd");
+  const directories = files.flatMap((path) => /^\/etc\/([\w@.-]+)\//.exec(path)?.[1] ?? []);
+  const likely = [...survey.packages, ...directories].filter((name) => /^[\w.-]+$/.test(name) && name !== "systemd");
   return [...new Set([...own, ...likely.map((name) => `${name}.service`)])];
 }

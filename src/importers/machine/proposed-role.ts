@@ -1,6 +1,6 @@
 import { plain } from "../../desired/edit/yaml-text.ts";
-import { roleFilesFolder, roleManifest } from "../../desired/layout.ts";
-import { folderOf } from "../../kit/paths.ts";
+import { roleFilesDirectory, roleManifest } from "../../desired/layout.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import { type Account, accountOf } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
@@ -55,9 +55,9 @@ export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedR
   for (const what of survey.localFiles ?? [])
     if (!paths.includes(what)) missed.push({ what, reason: "local", detail: "" });
   const shipped = new Set(survey.conffiles);
-  const folders = files.flatMap(({ id }) => {
+  const dirs = files.flatMap(({ id }) => {
     const path = id.slice("file:".length);
-    return shipped.has(path) || EVERYWHERE.has(folderOf(path)) ? [] : folderOf(path);
+    return shipped.has(path) || EVERYWHERE.has(directoryOf(path)) ? [] : directoryOf(path);
   });
   const units = [...new Map([...facts.units.values()].map((unit) => [unit.id, unit])).values()];
   const services = units.flatMap((unit) => {
@@ -67,7 +67,7 @@ export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedR
     return unitResource(unit, own, new Set(survey.unitFiles)) ?? [];
   });
   const homes = homesOf(survey.unitFiles, facts).filter((path) => facts.paths.get(path)?.found?.type === "directory");
-  const directories = [...new Set([...folders, ...homes])].map((path) =>
+  const directories = [...new Set([...dirs, ...homes])].map((path) =>
     resource("directory", "path", path, ownership(path, facts, "0755")),
   );
   const accounts = serviceAccounts(survey.unitFiles, facts).map(accountResource);
@@ -123,7 +123,7 @@ function fileResource(path: string, facts: NodeFacts): ProposedResource | Missed
 function isWorldReadable(path: string, facts: NodeFacts): boolean {
   const allows = (at: string, bit: number): boolean =>
     (Number.parseInt(facts.paths.get(at)?.found?.mode ?? "7", 8) & bit) !== 0;
-  return allows(path, 4) && ancestorsOf(path).every((folder) => allows(folder, 1));
+  return allows(path, 4) && ancestorsOf(path).every((directory) => allows(directory, 1));
 }
 
 /** The directories above a path, without the root. */
@@ -177,7 +177,9 @@ export function roleWrites(
   ].join("\n");
   const files = resources.flatMap(({ keys, bytes }) => {
     const source = keys.find(([key]) => key === "source")?.[1];
-    return bytes === null || typeof source !== "string" ? [] : [{ path: roleFilesFolder(role) + source, text: bytes }];
+    return bytes === null || typeof source !== "string"
+      ? []
+      : [{ path: roleFilesDirectory(role) + source, text: bytes }];
   });
   return [{ path: roleManifest(role), text }, ...files];
 }

@@ -10,7 +10,7 @@ export interface SimulatedPrerequisites {
   readonly machineId: string | null;
   readonly packages: readonly SimulatedPackage[];
   /** Folders that lead to declared paths, there from the beginning. */
-  readonly folders: readonly string[];
+  readonly directories: readonly string[];
   /** Regular files that are there from the beginning, since something is to take them away. */
   readonly files: readonly string[];
   /** Units whose file neither a manifest nor a package of it brings. */

@@ -1,7 +1,7 @@
 /** One tmux server a node shows its agents; each agent is a service of its own (DESIGN §3.6). */
 export const TERMINALS_SERVICE = "rollcall-agents.service";
-export const TERMINALS_FOLDER = "/run/rollcall-agents";
-export const TERMINALS_SOCKET = `${TERMINALS_FOLDER}/tmux.sock`;
+export const TERMINALS_DIRECTORY = "/run/rollcall-agents";
+export const TERMINALS_SOCKET = `${TERMINALS_DIRECTORY}/tmux.sock`;
 /** The login that the server runs as: who has it can type into every agent. */
 export const TERMINALS_USER = "rollcall-tmux";
 /** Before a program: whoever has that login could make its process pass for another program, so root does not run what it runs. */

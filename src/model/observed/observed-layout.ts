@@ -26,14 +26,14 @@ export function liveReportPath(node: string): string {
 }
 
 /** Folder of a rollout's event segments, one file a run: `rollouts/role/edge/0123456789ab`. */
-export function rolloutFolder(unit: string, digest: string): string {
+export function rolloutDirectory(unit: string, digest: string): string {
   const parsed = parseUnit(unit);
   if (parsed === undefined) throw new Error(`${unit} is not a unit`);
   return `rollouts/${parsed.kind}/${parsed.name}/${digest.slice(0, 12)}`;
 }
 
 export function segmentPath(unit: string, digest: string, runId: string): string {
-  return `${rolloutFolder(unit, digest)}/${runId}.jsonl`;
+  return `${rolloutDirectory(unit, digest)}/${runId}.jsonl`;
 }
 
 const OF_NODE = /^(?:nodes\/[^/]+\/([^/]+)\/(?:state|report)\.json|reports\/[^/]+\/([^/]+)\.json)$/;

@@ -1,15 +1,15 @@
 // `age:NAME` is a secret that `rollcall secret` manages. Once loaded, its reference is `age:NAME@REVISION`, so that a
 // rotation changes the digests of the nodes that use it.
 
-export const SECRETS_FOLDER = "roster/secrets/";
-export const RECIPIENTS_FILE = `${SECRETS_FOLDER}recipients`;
+export const SECRETS_DIRECTORY = "roster/secrets/";
+export const RECIPIENTS_FILE = `${SECRETS_DIRECTORY}recipients`;
 export const SECRET_NAME = /^[A-Za-z0-9][\w-]{0,99}$/;
 
 /** The reason of a finding: the run has a value of a secret that the node had before its current one. */
 export const STALE_SECRET = "stale-secret";
 
 export function secretFile(name: string): string {
-  return `${SECRETS_FOLDER}${name}.age`;
+  return `${SECRETS_DIRECTORY}${name}.age`;
 }
 
 export function revisionOf(sha256: string): string {

@@ -1,11 +1,11 @@
 import { addTo } from "../../kit/group-by.ts";
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-question.ts";
 import type { SimulatedPackage, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
-import { foldersAbove } from "../../resources/paths/unsafe-path.ts";
+import { directoriesAbove } from "../../resources/paths/unsafe-path.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 
@@ -44,7 +44,7 @@ export function simulatedPrerequisites(
     name,
     machineId,
     packages: packagesOf(all, leaving, units.packages),
-    folders: foldersOf(known, wanted, leaving),
+    directories: directoriesOf(known, wanted, leaving),
     files: [
       ...leaving.filter(({ record }) => provides(record, "file")).map(pathOf),
       ...presupposed.flatMap((one) => one.files),
@@ -95,7 +95,7 @@ function assumeCreatedDirectories(node: MemoryNode, resources: readonly Declared
   const created = createdPaths(resources);
   if (created.length === 0) return;
   const paths = [...created, ...resources.flatMap((one) => declaredPath(one) ?? [])];
-  const directories = new Set([...directoryPaths(resources), ...paths.flatMap(foldersAbove)]);
+  const directories = new Set([...directoryPaths(resources), ...paths.flatMap(directoriesAbove)]);
   for (const path of created) if (directories.has(path)) node.assumedDirectories.set(path, []);
 }
 
@@ -103,10 +103,10 @@ function assumeCreatedDirectories(node: MemoryNode, resources: readonly Declared
 function assumeParents(node: MemoryNode, resources: readonly Declared[], among: readonly Declared[]): void {
   const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
   for (const path of resources.filter((one) => !isToGo(one)).flatMap((one) => declaredPath(one) ?? [])) {
-    const nearest = foldersAbove(path).findLast((above) => declared.has(above));
-    if (nearest === undefined || nearest === folderOf(path)) continue;
-    if (node.files.get(nearest) === undefined) addTo(node.assumedDirectories, nearest, folderOf(path));
-    else putDirectories(node, folderOf(path));
+    const nearest = directoriesAbove(path).findLast((above) => declared.has(above));
+    if (nearest === undefined || nearest === directoryOf(path)) continue;
+    if (node.files.get(nearest) === undefined) addTo(node.assumedDirectories, nearest, directoryOf(path));
+    else putDirectories(node, directoryOf(path));
   }
 }
 
@@ -141,7 +141,11 @@ function packagesOf(
  * Of everything that leads to a declared path, what nobody declares; and what is to be taken away as a folder. Where something
  * was proved, its folder stood, though only what comes declares it.
  */
-function foldersOf(known: readonly Declared[], wanted: readonly Declared[], leaving: readonly Declared[]): string[] {
+function directoriesOf(
+  known: readonly Declared[],
+  wanted: readonly Declared[],
+  leaving: readonly Declared[],
+): string[] {
   const proved = known.filter((resource) => !isToGo(resource));
   const removed = leaving.filter(({ record }) => provides(record, "directory")).map(pathOf);
   return sorted([...undeclaredParents(proved, known), ...undeclaredParents(wanted, [...known, ...wanted]), ...removed]);
@@ -152,9 +156,9 @@ function undeclaredParents(resources: readonly Declared[], among: readonly Decla
   const paths = resources.flatMap(({ record }) =>
     ["path", "unit_file"].map((key) => field(record, key)).filter(isText),
   );
-  const parents = paths.map(folderOf).filter((folder) => !declared.has(folder));
+  const parents = paths.map(directoryOf).filter((directory) => !declared.has(directory));
   // What stands in a declared folder is there only once that folder is.
-  return parents.filter((folder) => ![...declared].some((other) => folder.startsWith(`${other}/`)));
+  return parents.filter((directory) => ![...declared].some((other) => directory.startsWith(`${other}/`)));
 }
 
 interface UnitSources {

@@ -2,7 +2,7 @@ import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { writtenPaths } from "../../shell/operations/index.ts";
 
-const UNIT_FOLDERS =
+const UNIT_DIRECTORIES =
   /^(\/etc|\/run|\/usr\/local\/lib|\/usr\/lib|\/lib)\/systemd\/(system|user)\/|\/\.config\/systemd\/user\//;
 const UNIT_VERBS = new Set<NodeEffect["do"]>([
   "enable-unit",
@@ -51,7 +51,7 @@ export function withDaemonReloads(steps: readonly Step[], facts: NodeFacts): Ste
 }
 
 function writesUnitFile(effect: NodeEffect): boolean {
-  return writtenPaths(effect).some((path) => UNIT_FOLDERS.test(path));
+  return writtenPaths(effect).some((path) => UNIT_DIRECTORIES.test(path));
 }
 
 function isUnitVerb(effect: NodeEffect): effect is Extract<NodeEffect, { unit: unknown }> {

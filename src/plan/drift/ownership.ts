@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import type { Declared, ResourceRecord } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
@@ -31,7 +31,7 @@ export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
   }
   return {
     declaredBy: (resource) => claimsOf(resource).flatMap((claim) => byClaim.get(claim) ?? [])[0],
-    purges: (resource) => purged.has(folderOf(declaredPath(resource) ?? "")),
+    purges: (resource) => purged.has(directoryOf(declaredPath(resource) ?? "")),
     needs: (resource) =>
       claimsOf(resource).some(
         (claim) => needed.has(claim) || (provides(resource.record, "directory") && holdsSome(claim, needed)),

@@ -5,7 +5,7 @@ import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { STALE_SECRET, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { textContent } from "../../model/text-content.ts";
@@ -28,7 +28,7 @@ interface History {
 const KEPT = 20;
 
 export function historyPath(pathOrId: string): string {
-  return `${STATE_FOLDER}/secrets-${sha256Hex(pathOrId).slice(0, 24)}`;
+  return `${STATE_DIRECTORY}/secrets-${sha256Hex(pathOrId).slice(0, 24)}`;
 }
 
 export function subjectOf({ record }: Declared): string {

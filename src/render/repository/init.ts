@@ -18,9 +18,9 @@ const EXAMPLE_NODES = [
 ];
 
 /** What was made, and the way to the first machine, as commands that run as printed once their capitals are filled in. */
-export function renderInit(folder: string, created: readonly string[], example: boolean, paint: Paint): string {
+export function renderInit(directory: string, created: readonly string[], example: boolean, paint: Paint): string {
   const steps = [
-    ...(folder === "." ? [] : [`cd ${quote(folder.replace(/^-/, "./-"))}`]),
+    ...(directory === "." ? [] : [`cd ${quote(directory.replace(/^-/, "./-"))}`]),
     ...(example ? EXAMPLE_NODES : FIRST_NODE),
     "rollcall check --diff                                  # what would change; nothing is changed",
     'git add -A && git commit -m "first machine"',

@@ -2,7 +2,7 @@ import { unifiedDiff } from "../../plan/drift/unified-diff.ts";
 import type { Paint } from "../text/colour.ts";
 import { contentLines } from "../text/content-diff.ts";
 
-const FOLDER = ".github/workflows";
+const DIRECTORY = ".github/workflows";
 
 /** One workflow file, before and after. */
 export interface WorkflowChange {
@@ -37,7 +37,7 @@ export function renderWorkflows(changes: readonly WorkflowChange[], asked: Asked
 
 function linesOf(change: WorkflowChange, written: boolean, paint: Paint): readonly string[] {
   const { file, before, after, fresh, isOurs, isNewer } = change;
-  const path = `${FOLDER}/${file}`;
+  const path = `${DIRECTORY}/${file}`;
   if (after === null) return [`${paint.red("changed by hand")} ${path}`, ...differences(path, before, fresh, paint)];
   const what = after === before ? "up to date" : written ? "wrote" : "would write";
   const kept = isOurs ? "" : ", with your changes";
@@ -57,8 +57,8 @@ function endOf(
   paint: Paint,
 ): readonly string[] {
   // For git, a path that starts with :/ is relative to the repository's root.
-  const folder = inSubdirectory ? `:/${FOLDER}` : FOLDER;
-  const paths = stuck.map(({ file }) => `${folder}/${file}`).join(" ");
+  const directory = inSubdirectory ? `:/${DIRECTORY}` : DIRECTORY;
+  const paths = stuck.map(({ file }) => `${directory}/${file}`).join(" ");
   if (stuck.length > 0)
     return [
       "",
@@ -66,7 +66,7 @@ function endOf(
       `next: ${paint.cyan(`git rm ${paths} && ${again}`)}, then make your changes again`,
     ];
   if (changes.every(({ before, after }) => before === after)) return [];
-  const commit = `git add ${folder} && git commit -m "ci: rollcall's workflows"`;
+  const commit = `git add ${directory} && git commit -m "ci: rollcall's workflows"`;
   return ["", `next: ${paint.cyan(write ? commit : again)}`];
 }
 

@@ -163,13 +163,13 @@ export const handedOver = (pattern: string): string =>
 
 /** The board that the step `id` left behind, as a site; only where the repository's variable ROLLCALL_PAGES says so. */
 export function site(id: string): string {
-  const folder = `steps.${id}.outputs.folder`;
+  const directory = `steps.${id}.outputs.folder`;
   return lines(
     "- id: site",
     "  name: Pack the board for GitHub Pages",
-    `  if: ${x(`!cancelled() && vars.ROLLCALL_PAGES == 'true' && ${folder} != ''`)}`,
+    `  if: ${x(`!cancelled() && vars.ROLLCALL_PAGES == 'true' && ${directory} != ''`)}`,
     "  env:",
-    `    FOLDER: ${x(folder)}`,
+    `    FOLDER: ${x(directory)}`,
     // The checkout may have a folder of any name.
     '  run: cd "$RUNNER_TEMP" && mkdir site && cp "$FOLDER/board.html" site/index.html && tar -cf artifact.tar -C site .',
     `- if: ${x("!cancelled() && steps.site.outcome == 'success'")}`,

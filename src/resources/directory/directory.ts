@@ -18,12 +18,12 @@ import type {
 import { drifted } from "../drift-finding.ts";
 import { agreeExceptFor } from "../key-problems.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
-import { attributeFinding, missingFolder, withAttributeDefaults } from "../paths/path-comparison.ts";
+import { attributeFinding, missingDirectory, withAttributeDefaults } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { pathOwner, statedOwnerKeys } from "../paths/path-owner.ts";
 import { error, pathProblems } from "../paths/path-problems.ts";
 import { removeTree } from "../paths/tree-operations.ts";
-import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
+import { directoryQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import type { DirectoryContent } from "./directory-content.ts";
@@ -106,7 +106,7 @@ export const directory: ResourceType<DirectoryRecord> = {
   questions: (record) => ({
     ...NO_QUESTIONS,
     probes: record.state === "absent" ? [] : contentQueries(record),
-    paths: [{ path: record.path, hash: false, entries: record.state === "absent" }, ...folderQuestions(record.path)],
+    paths: [{ path: record.path, hash: false, entries: record.state === "absent" }, ...directoryQuestions(record.path)],
   }),
   observe: ({ record }, facts) => observe(record, facts),
   compare: (resource, facts, context) =>
@@ -222,7 +222,7 @@ function compare({ record }: Declared<DirectoryRecord>, facts: NodeFacts, contex
   if (fact === undefined) return unsatisfiable("not-observed");
   if (record.state === "absent") return compareAbsent(record, fact.found, context);
   const wanted = effective(record, facts);
-  const obstacle = record.parents ? null : missingFolder(record.path, facts, context);
+  const obstacle = record.parents ? null : missingDirectory(record.path, facts, context);
   const own = fact.found === null ? (obstacle ?? install(wanted)) : comparePresent(wanted, fact.found);
   return withContent(own, record, facts, context);
 }

@@ -7,7 +7,7 @@ import { quote } from "../../shell/text.ts";
 import { makeDirectory, removeDirectory } from "../../simulation/files/file-operations.ts";
 import type { OwnedPath } from "../paths/path-comparison.ts";
 import { standsAt } from "../paths/path-comparison.ts";
-import { foldersAbove } from "../paths/unsafe-path.ts";
+import { directoriesAbove } from "../paths/unsafe-path.ts";
 
 interface Parent {
   readonly path: string;
@@ -17,7 +17,7 @@ interface Parent {
 
 /** Creates the directories above a path that do not exist yet, outermost first. */
 export function parentOperations(child: OwnedPath, facts: NodeFacts): readonly NodeEffect[] {
-  return foldersAbove(child.path)
+  return directoriesAbove(child.path)
     .filter((path) => !standsAt(path, facts))
     .map((path) => makeParent({ ...child, path, child: child.path }));
 }

@@ -10,7 +10,7 @@ import { defineProbe, setValue } from "../../simulation/assumptions.ts";
 import { removeDirectory, writeFile } from "../../simulation/files/file-operations.ts";
 import asOwner from "../paths/as-owner.sh";
 import type { OwnedPath } from "../paths/path-comparison.ts";
-import { foldersAbove } from "../paths/unsafe-path.ts";
+import { directoriesAbove } from "../paths/unsafe-path.ts";
 import script from "./download.sh";
 import probeScript from "./unpacked.sh";
 
@@ -99,7 +99,7 @@ rc_my_remove_unpacked ${words(input.path, input.key, input.kept.join("\n"))}`,
   functions,
   simulate: (node, input) => {
     // Directories that were assumed to come with the archive go with it, innermost first.
-    const assumed = [...node.assumedDirectories.values()].flat().flatMap((path) => [...foldersAbove(path), path]);
+    const assumed = [...node.assumedDirectories.values()].flat().flatMap((path) => [...directoriesAbove(path), path]);
     for (const path of assumed.sort().reverse()) if (path.startsWith(`${input.path}/`)) removeDirectory(node, path);
     return setValue(node, unpackedKey(input), undefined);
   },

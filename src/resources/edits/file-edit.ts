@@ -13,7 +13,7 @@ import type { CompareContext, Declared, Finding, Problem, ResourceRecord, Resour
 import { drifted } from "../drift-finding.ts";
 import { exclusiveKeys } from "../key-problems.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
-import { missingFolder, notRegular, standsAt } from "../paths/path-comparison.ts";
+import { missingDirectory, notRegular, standsAt } from "../paths/path-comparison.ts";
 import {
   DIRECTORY_IN_THE_WAY,
   EXISTS_REASON,
@@ -270,7 +270,7 @@ function compareEdit(
   if ("reason" in edit)
     return unsatisfiable(edit.reason, ...edit.at.slice(0, 5).map((index) => `${path}:${index + 1}`));
   if (edit.length === 0) return null;
-  const obstacle = found === null ? missingFolder(path, facts, context) : null;
+  const obstacle = found === null ? missingDirectory(path, facts, context) : null;
   if (obstacle !== null) return obstacle;
   return state === "absent"
     ? drifted("remove", ["exists"])

@@ -5,7 +5,7 @@ import {
   attributeFinding,
   differingAttributes,
   fileToRemove,
-  missingFolder,
+  missingDirectory,
   notRegular,
   type OwnedPath,
 } from "../paths/path-comparison.ts";
@@ -41,7 +41,7 @@ export function compareEnv(resource: Declared<ComparedEnv>, facts: NodeFacts, co
   const fact = facts.paths.get(record.path);
   if (fact === undefined) return unsatisfiable("not-observed");
   if (record.state === "absent") return fileToRemove(fact.found);
-  const obstacle = fact.found === null ? missingFolder(record.path, facts, context) : notRegular(fact.found);
+  const obstacle = fact.found === null ? missingDirectory(record.path, facts, context) : notRegular(fact.found);
   if (obstacle !== null) return obstacle;
   if (content === null) return withoutContent(resource, facts, fact.found);
   if (fact.found === null) return write(record, ["missing"], Object.keys(record.vars));

@@ -10,7 +10,7 @@ import { commonKeys } from "../common-keys.ts";
 import type { Binding, Declared, ResourceType } from "../contract.ts";
 import { fileEffects } from "../paths/file-effects.ts";
 import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
-import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
+import { directoryQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { compareEnv, observeEnv } from "./env-comparison.ts";
 import { ENV_DOCS } from "./env-docs.ts";
@@ -63,7 +63,7 @@ export const env: ResourceType<EnvRecord> = {
         hash: Object.values(record.vars).some((value) => typeof value !== "string"),
         entries: false,
       },
-      ...folderQuestions(record.path),
+      ...directoryQuestions(record.path),
     ],
     texts: record.state === "present" ? [record.path] : [],
   }),

@@ -15,13 +15,13 @@ import {
   attributeFinding,
   differingAttributes,
   fileToRemove,
-  missingFolder,
+  missingDirectory,
   notRegular,
   withAttributeDefaults,
 } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { pathOwner, statedOwnerKeys } from "../paths/path-owner.ts";
-import { folderQuestions, onSafePath } from "../paths/unsafe-path.ts";
+import { directoryQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCandidate, validationRuns } from "../validate-key.ts";
@@ -103,7 +103,7 @@ export const file: ResourceType<FileRecord> = {
     ...NO_QUESTIONS,
     paths: [
       { path: record.path, hash: record.state === "present" && !isAttributesOnly(record), entries: false },
-      ...folderQuestions(record.path),
+      ...directoryQuestions(record.path),
     ],
   }),
   observe: ({ record }, facts) => observe(record, facts),
@@ -152,7 +152,7 @@ function compare(resource: Declared<FileRecord>, facts: NodeFacts, context: Comp
   if (record.state === "absent") return fileToRemove(fact.found);
   if (isAttributesOnly(record)) return compareAttributes(resource.record, fact.found, context);
   if (content === null) throw new Error(`${record.id} of role ${resource.role} is present and has no content`);
-  if (fact.found === null) return missingFolder(record.path, facts, context) ?? write(record, content, ["missing"]);
+  if (fact.found === null) return missingDirectory(record.path, facts, context) ?? write(record, content, ["missing"]);
   if (record.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
   return comparePresent(record, content, fact.found);
 }

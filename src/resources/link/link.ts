@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { absolutePath, boolean } from "../../model/scalar.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
@@ -12,7 +12,7 @@ import { commonKeys, presence, singleLine, withDefaultId } from "../common-keys.
 import type { CompareContext, Finding, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { agreeExceptFor, requiredWhenPresent } from "../key-problems.ts";
-import { missingFolder, notRegular } from "../paths/path-comparison.ts";
+import { missingDirectory, notRegular } from "../paths/path-comparison.ts";
 import {
   DIRECTORY_IN_THE_WAY,
   EXISTS_REASON,
@@ -92,7 +92,7 @@ export const link: ResourceType<LinkRecord> = {
   describe: ({ target }, { verb }) => (verb === "write" ? `→ ${target}` : ""),
   seed: (node, { path }, isLeaving) => {
     if (!isLeaving) return;
-    putDirectories(node, folderOf(path));
+    putDirectories(node, directoryOf(path));
     putLink(node, path, "/unknown");
   },
   replay: replayPath,
@@ -108,7 +108,7 @@ function compare(
   if (found === null)
     return state === "absent"
       ? null
-      : (missingFolder(path, facts, context) ?? drifted("write", ["missing"], { target }));
+      : (missingDirectory(path, facts, context) ?? drifted("write", ["missing"], { target }));
   if (found.type === "directory" || found.type === "other") return notRegular(found);
   if (found.type === "file" && !force) return unsatisfiable("file-in-the-way");
   if (state === "absent") return drifted("remove", ["exists"]);

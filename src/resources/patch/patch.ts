@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ResourceType } from "../contract.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -64,5 +64,5 @@ export const patch: ResourceType<PatchRecord> = {
 };
 
 function receiptPath({ receipt }: PatchRecord): string {
-  return `${STATE_FOLDER}/${receipt}/done`;
+  return `${STATE_DIRECTORY}/${receipt}/done`;
 }

@@ -6,7 +6,7 @@ import { drifted } from "../drift-finding.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { declaredPath, isDeclaredPresent, wholeContent } from "./declared-path.ts";
 import type { StatedAttributes } from "./path-comparison.ts";
-import { differingStated, missingFolder, standsAt } from "./path-comparison.ts";
+import { differingStated, missingDirectory, standsAt } from "./path-comparison.ts";
 import { setAttributes } from "./tree-operations.ts";
 
 /** A directory that an archive or a checkout fills. Attributes that are not stated are not managed. */
@@ -17,7 +17,7 @@ interface FilledDirectory extends StatedAttributes {
 export function directoryObstacle(path: string, facts: NodeFacts, context: CompareContext): Finding | null {
   const found = facts.paths.get(path)?.found;
   if (found === undefined) return unsatisfiable("not-observed");
-  if (found === null) return missingFolder(path, facts, context);
+  if (found === null) return missingDirectory(path, facts, context);
   if (found.type === "link") return unsatisfiable("link-in-the-way");
   return found.type === "directory" ? null : unsatisfiable("special-in-the-way");
 }

@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -26,12 +26,12 @@ export function fileToRemove(found: PathFact["found"]): Finding | null {
 }
 
 /** Nothing is there: can something be put there? */
-export function missingFolder(path: string, facts: NodeFacts, context: CompareContext): Finding | null {
-  const folder = facts.paths.get(folderOf(path));
-  if (folder === undefined || context.earlierDrift) return null;
-  if (folder.found === null) return unsatisfiable("parent-missing");
+export function missingDirectory(path: string, facts: NodeFacts, context: CompareContext): Finding | null {
+  const directory = facts.paths.get(directoryOf(path));
+  if (directory === undefined || context.earlierDrift) return null;
+  if (directory.found === null) return unsatisfiable("parent-missing");
   // A link may lead to a folder; that is seen when something is put there.
-  return folder.found.type === "file" || folder.found.type === "other" ? unsatisfiable("parent-missing") : null;
+  return directory.found.type === "file" || directory.found.type === "other" ? unsatisfiable("parent-missing") : null;
 }
 
 /** Never written through, and never replaced unasked: /etc/resolv.conf, a masked unit (pitfalls 10, 31). */

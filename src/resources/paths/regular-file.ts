@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -13,7 +13,7 @@ import { drifted } from "../drift-finding.ts";
 import type { ReasonDoc } from "../resource-docs.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import type { OwnedPath } from "./path-comparison.ts";
-import { differingAttributes, fileToRemove, missingFolder, notRegular } from "./path-comparison.ts";
+import { differingAttributes, fileToRemove, missingDirectory, notRegular } from "./path-comparison.ts";
 import {
   ATTRIBUTE_REASONS,
   DIRECTORY_IN_THE_WAY,
@@ -22,7 +22,7 @@ import {
   NOT_OBSERVED,
   PATH_OBSTACLES,
 } from "./path-docs.ts";
-import { folderQuestions } from "./unsafe-path.ts";
+import { directoryQuestions } from "./unsafe-path.ts";
 
 /** A regular file that a resource owns, whatever its content is made from. */
 export interface RegularFile extends OwnedPath {
@@ -40,7 +40,7 @@ export function pathQueries(
   path: string,
   wanted: { readonly hash?: boolean; readonly entries?: boolean } = {},
 ): NodeQuestions {
-  return { ...NO_QUESTIONS, paths: [{ path, hash: false, entries: false, ...wanted }, ...folderQuestions(path)] };
+  return { ...NO_QUESTIONS, paths: [{ path, hash: false, entries: false, ...wanted }, ...directoryQuestions(path)] };
 }
 
 export function observePath(path: string, facts: NodeFacts): Observed | null {
@@ -60,7 +60,7 @@ export function compareRegularFile(
   const found = facts.paths.get(path)?.found;
   if (found === undefined) return unsatisfiable("not-observed");
   if (content === null) return fileToRemove(found);
-  if (found === null) return missingFolder(path, facts, context) ?? drifted("write", ["missing"]);
+  if (found === null) return missingDirectory(path, facts, context) ?? drifted("write", ["missing"]);
   const reasons = [...(found.sha256 === content.sha256 ? [] : ["content"]), ...differingAttributes(file, found)];
   return notRegular(found) ?? (reasons.length === 0 ? null : drifted("write", reasons));
 }
@@ -71,7 +71,7 @@ export function putRegularFile({ path, content, mode, owner, group }: RegularFil
 
 export function seedRegularFile(node: MemoryNode, path: string, isLeaving: boolean): void {
   if (isLeaving) putUnread(node, path);
-  else putDirectories(node, folderOf(path));
+  else putDirectories(node, directoryOf(path));
 }
 
 export const REGULAR_FILE_REASONS: readonly ReasonDoc[] = [

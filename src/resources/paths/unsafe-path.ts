@@ -1,17 +1,17 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { PathQuestion } from "../../model/node/node-question.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
 /** The folders that lead to a path, as questions: whose they are decides whether root may write there. */
-export function folderQuestions(path: string): readonly PathQuestion[] {
-  return foldersAbove(path).map((folder) => ({ path: folder, hash: false, entries: false }));
+export function directoryQuestions(path: string): readonly PathQuestion[] {
+  return directoriesAbove(path).map((directory) => ({ path: directory, hash: false, entries: false }));
 }
 
-export function foldersAbove(path: string): readonly string[] {
-  const folder = folderOf(path);
-  return folder === "/" ? [] : [...foldersAbove(folder), folder];
+export function directoriesAbove(path: string): readonly string[] {
+  const directory = directoryOf(path);
+  return directory === "/" ? [] : [...directoriesAbove(directory), directory];
 }
 
 /**
@@ -33,15 +33,15 @@ export function onSafePath(
 function unsafePart(path: string, { paths }: NodeFacts): string | null {
   let owner = "root";
   let isShared = false;
-  for (const folder of foldersAbove(path)) {
-    const found = paths.get(folder)?.found ?? null;
+  for (const directory of directoriesAbove(path)) {
+    const found = paths.get(directory)?.found ?? null;
     if (found === null) return null;
     if (found.owner !== "root" && found.owner !== owner) {
-      if (owner !== "root") return folder;
+      if (owner !== "root") return directory;
       owner = found.owner;
     }
     // Where root alone can change names, a link leads where root wants it.
-    if (found.type === "link") return isShared || owner !== "root" ? folder : null;
+    if (found.type === "link") return isShared || owner !== "root" ? directory : null;
     const mode = Number.parseInt(found.mode, 8);
     // What an ACL gives at most is what these bits say of the group, whichever that is.
     isShared ||= owner !== "root" || (mode & 0o022) !== 0;

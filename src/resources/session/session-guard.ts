@@ -1,11 +1,11 @@
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import { HOLDER, TERMINALS_FOLDER, TERMINALS_SERVICE, TERMINALS_USER } from "../../model/node/terminals.ts";
+import { HOLDER, TERMINALS_DIRECTORY, TERMINALS_SERVICE, TERMINALS_USER } from "../../model/node/terminals.ts";
 import type { Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
 /** Only root may write here: what stands in them runs as root, or holds secrets. */
 const OURS = ["/etc/rollcall/agents", "/usr/local/lib/rollcall"] as const;
-export const PRIVATE_FOLDERS: readonly string[] = ["/etc/rollcall", ...OURS];
+export const PRIVATE_DIRECTORIES: readonly string[] = ["/etc/rollcall", ...OURS];
 
 /**
  * Why nothing may be done about any agent of the node: a path that others could have prepared, or a server or holder session that is not
@@ -26,9 +26,9 @@ type Found = PathFact["found"];
 
 function isSafe(path: string, home: string, found: Found): boolean {
   if (found === null) return true;
-  if (path === TERMINALS_FOLDER) return isPrivate(found, "directory", TERMINALS_USER);
-  if (path === home || PRIVATE_FOLDERS.includes(path)) return isPrivate(found, "directory", "root");
-  return !OURS.some((folder) => path.startsWith(`${folder}/`)) || isPrivate(found, "file", "root");
+  if (path === TERMINALS_DIRECTORY) return isPrivate(found, "directory", TERMINALS_USER);
+  if (path === home || PRIVATE_DIRECTORIES.includes(path)) return isPrivate(found, "directory", "root");
+  return !OURS.some((directory) => path.startsWith(`${directory}/`)) || isPrivate(found, "file", "root");
 }
 
 /** It belongs to that login, and neither its group nor others may write to it. */

@@ -2,7 +2,7 @@ import * as z from "zod";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
-import { agentService, HOLDER, TERMINALS_FOLDER, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
+import { agentService, HOLDER, TERMINALS_DIRECTORY, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
 import { absolutePath } from "../../model/scalar.ts";
 import type { Declared, Finding, Observed, ResourceType } from "../contract.ts";
 import { dueRestart } from "../due-restart.ts";
@@ -11,7 +11,7 @@ import { singleAction } from "../single-action.ts";
 import { compareHolder } from "./holder-comparison.ts";
 import { type ComparedSession, compareSession } from "./session-comparison.ts";
 import { SESSION_DOCS } from "./session-docs.ts";
-import { PRIVATE_FOLDERS } from "./session-guard.ts";
+import { PRIVATE_DIRECTORIES } from "./session-guard.ts";
 
 /** A running agent with its terminal; of {@link HOLDER}, the server that draws them. */
 export interface SessionRecord extends ComparedSession {
@@ -54,7 +54,7 @@ export const session: ResourceType<SessionRecord> = {
     ...NO_QUESTIONS,
     terminals: true,
     units: [...new Set([serviceOf(name), TERMINALS_SERVICE])].map((unit) => ({ name: unit, user: null })),
-    paths: [...PRIVATE_FOLDERS, TERMINALS_FOLDER, home].map((path) => ({ path, hash: false, entries: false })),
+    paths: [...PRIVATE_DIRECTORIES, TERMINALS_DIRECTORY, home].map((path) => ({ path, hash: false, entries: false })),
   }),
   observe: ({ record }, facts) => observe(record, facts),
   compare: ({ record }, facts, context) =>

@@ -15,8 +15,8 @@ export interface TriggeredUnit {
 }
 
 /** Where the managers look for units, first match wins (systemd.unit(5)). */
-const SYSTEM_FOLDERS = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map((top) => `${top}/systemd/system`);
-const USER_FOLDERS = ["/etc", "/run", "/usr/local/share", "/usr/local/lib", "/usr/share", "/usr/lib", "/lib"].map(
+const SYSTEM_DIRECTORIES = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map((top) => `${top}/systemd/system`);
+const USER_DIRECTORIES = ["/etc", "/run", "/usr/local/share", "/usr/local/lib", "/usr/share", "/usr/lib", "/lib"].map(
   (top) => `${top}/systemd/user`,
 );
 
@@ -77,12 +77,12 @@ export function isOwnUnitFile(path: string, unit: TriggeredUnit, fact: UnitFact 
     return true;
   // As the name of each folder of theirs has it.
   if (!path.includes("/systemd/")) return false;
-  const folder = path.slice(0, path.lastIndexOf("/"));
+  const directory = path.slice(0, path.lastIndexOf("/"));
   const file = path.slice(path.lastIndexOf("/") + 1);
-  if (isUnitFolder(folder, unit)) return fileNames(unit.name).includes(file);
-  const above = folder.slice(0, folder.lastIndexOf("/"));
-  const dropIns = folder.slice(folder.lastIndexOf("/") + 1);
-  return file.endsWith(".conf") && isUnitFolder(above, unit) && dropInFolders(unit.name).includes(dropIns);
+  if (isUnitDirectory(directory, unit)) return fileNames(unit.name).includes(file);
+  const above = directory.slice(0, directory.lastIndexOf("/"));
+  const dropIns = directory.slice(directory.lastIndexOf("/") + 1);
+  return file.endsWith(".conf") && isUnitDirectory(above, unit) && dropInDirectories(unit.name).includes(dropIns);
 }
 
 /** Own unit files among the resources of the role. */
@@ -134,11 +134,12 @@ function readAtStart(
  */
 export function endsMask(path: string, mask: string): boolean {
   if (path === mask) return true;
-  const [folder, maskFolder] = [path, mask].map((file) => file.slice(0, file.lastIndexOf("/")));
-  if (folder === undefined || maskFolder === undefined) return false;
-  if (path.slice(folder.length) !== mask.slice(maskFolder.length)) return false;
-  return [SYSTEM_FOLDERS, USER_FOLDERS].some(
-    (folders) => folders.includes(folder) && folders.indexOf(folder) < folders.indexOf(maskFolder),
+  const [directory, maskDirectory] = [path, mask].map((file) => file.slice(0, file.lastIndexOf("/")));
+  if (directory === undefined || maskDirectory === undefined) return false;
+  if (path.slice(directory.length) !== mask.slice(maskDirectory.length)) return false;
+  return [SYSTEM_DIRECTORIES, USER_DIRECTORIES].some(
+    (directories) =>
+      directories.includes(directory) && directories.indexOf(directory) < directories.indexOf(maskDirectory),
   );
 }
 
@@ -146,12 +147,12 @@ export function changingPaths(context: CompareContext): readonly string[] {
   return [...context.changing].flatMap((claim) => (claim.startsWith("path:") ? [claim.slice("path:".length)] : []));
 }
 
-function isUnitFolder(folder: string, unit: TriggeredUnit): boolean {
-  if (unit.user === undefined) return SYSTEM_FOLDERS.includes(folder);
+function isUnitDirectory(directory: string, unit: TriggeredUnit): boolean {
+  if (unit.user === undefined) return SYSTEM_DIRECTORIES.includes(directory);
   return (
-    USER_FOLDERS.includes(folder) ||
-    folder.endsWith("/.config/systemd/user") ||
-    folder.endsWith("/.local/share/systemd/user")
+    USER_DIRECTORIES.includes(directory) ||
+    directory.endsWith("/.config/systemd/user") ||
+    directory.endsWith("/.local/share/systemd/user")
   );
 }
 
@@ -162,7 +163,7 @@ function fileNames(unit: string): readonly string[] {
 }
 
 /** `a-b.service` also reads `a-.service.d` and `service.d` (systemd.unit(5)). */
-function dropInFolders(unit: string): readonly string[] {
+function dropInDirectories(unit: string): readonly string[] {
   const suffix = unit.slice(unit.lastIndexOf(".") + 1);
   const stem = unit.slice(0, unit.lastIndexOf(".")).replace(/@.*$/, "");
   const prefixes = [...stem.matchAll(/-/g)].map(({ index }) => `${stem.slice(0, index + 1)}.${suffix}`);

@@ -1,4 +1,4 @@
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Artifact, UpgradeEffect } from "../../model/upgrade-effect.ts";
 import { UNWATCHED } from "../../model/upgrade-effect.ts";
 import type { UpgradeRecord } from "./upgrade-record.ts";
@@ -10,7 +10,7 @@ export function backupOf({ parcel, direction }: UpgradeRecord): string {
 
 /** There as long as nobody has seen the new version healthy. */
 export function unwatchedPath(upgrade: UpgradeRecord): string {
-  return `${STATE_FOLDER}/upgrade-backup/${backupOf(upgrade)}/${UNWATCHED}`;
+  return `${STATE_DIRECTORY}/upgrade-backup/${backupOf(upgrade)}/${UNWATCHED}`;
 }
 
 /** All configs of the service, changed by the upgrade or not. */

@@ -2,7 +2,7 @@ import { parseJson } from "../../kit/parse-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import packageOf from "../../shell/functions/package-of.sh";
 import { defineProbe } from "../../simulation/assumptions.ts";
 import type { UpgradeRecord } from "./upgrade-record.ts";
@@ -29,7 +29,7 @@ export function packageNotes(upgrade: UpgradeRecord, facts: NodeFacts): readonly
 }
 
 export function backupManifest({ parcel }: UpgradeRecord): string {
-  return `${STATE_FOLDER}/upgrade-backup/${parcel}/forward/manifest.json`;
+  return `${STATE_DIRECTORY}/upgrade-backup/${parcel}/forward/manifest.json`;
 }
 
 /** The checksum that the program had before the upgrade; null if the node has no backup. */

@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import { type Account, sharesHome } from "../../model/node/accounts.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -36,6 +36,6 @@ export function removalOperations(
   // Old keys must not open a later account of the same name.
   const keyFiles = login.own
     .filter(({ path, found }) => (found?.type === "file" || found?.type === "link") && !kept.includes(path))
-    .filter(({ path }) => facts.paths.get(folderOf(path))?.found?.type === "directory");
+    .filter(({ path }) => facts.paths.get(directoryOf(path))?.found?.type === "directory");
   return [removal, ...keyFiles.map(({ path }): NodeEffect => ({ do: "remove-file", path }))];
 }

@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
 import type { Account } from "../../model/node/accounts.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
@@ -53,7 +53,7 @@ export function differingKeyFiles(
 
 /** The directory of a key file, if it is below the account's home. */
 function ownDirectory(record: KeyHolder, path: string): readonly string[] {
-  return folderOf(path).startsWith(`${defaultHome(record)}/`) ? [folderOf(path)] : [];
+  return directoryOf(path).startsWith(`${defaultHome(record)}/`) ? [directoryOf(path)] : [];
 }
 
 export function keyOperations(
@@ -85,7 +85,9 @@ export function writeKeyFile(
 ): readonly NodeEffect[] {
   const isInHome = path.startsWith(`${defaultHome(holder)}/`);
   const owned = isInHome ? { owner: holder.name, group } : { owner: "root", group: "root" };
-  const directories = isInHome ? ownDirectory(holder, path) : [folderOf(path)].filter((one) => !standsAt(one, facts));
+  const directories = isInHome
+    ? ownDirectory(holder, path)
+    : [directoryOf(path)].filter((one) => !standsAt(one, facts));
   return [
     ...directories.map(
       (one): NodeEffect => ({ do: "make-directory", path: one, mode: isInHome ? "0700" : "0755", ...owned }),

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
 import { ACCOUNT_FILES, type Account, accountOf } from "../../model/node/accounts.ts";
 import type { NodeEffect } from "../../model/node/node-effect.ts";
@@ -150,7 +150,7 @@ function questions(record: UserRecord): NodeQuestions {
   return {
     ...NO_QUESTIONS,
     texts: [...ACCOUNT_FILES, file],
-    paths: [defaultHome(record), folderOf(file), file].map((path) => ({ path, hash: false, entries: false })),
+    paths: [defaultHome(record), directoryOf(file), file].map((path) => ({ path, hash: false, entries: false })),
     probes: [loginQuery(record)],
   };
 }

@@ -57,7 +57,7 @@ function both(operands: readonly Value[], at: number, world: World, scope: Scope
   );
 }
 
-const FOLDER: Advice = {
+const DIRECTORY: Advice = {
   reason: "a directory is often there before the change",
   hint: "ask for a file in it, or for what the file holds",
 };
@@ -84,7 +84,7 @@ function unary(operator: string, operand: Value, world: World, scope: Scope): Wo
   const kind: QuestionKind = operand.temporary ? "environment" : operator === "-d" ? "weak" : "fact";
   return askTest(
     `${operator} ${path}`,
-    { kind, advice: operator === "-d" ? FOLDER : undefined },
+    { kind, advice: operator === "-d" ? DIRECTORY : undefined },
     [operand],
     world,
     scope,

@@ -18,7 +18,7 @@ import { filesOf } from "./read-files.ts";
 interface Place {
   readonly dialect: "sh" | "bash";
   /** Where relative paths lead: into the payload after `cd "$PAYLOAD"`, elsewhere after another `cd`. */
-  folder: "start" | "payload" | "elsewhere";
+  directory: "start" | "payload" | "elsewhere";
   /** Files that the step wrote before, and functions that it defined. */
   readonly own: Set<string>;
   /** How many commands run this one: `sudo env timeout 5 …`. */
@@ -32,7 +32,7 @@ const MOST_CALLERS = 12;
 const ON_PATH = /^(\/usr)?(\/local)?\/s?bin\//;
 
 export function shellReferences(text: string, dialect: "sh" | "bash", found: References): void {
-  inText(text, { dialect, folder: "start", own: new Set(), callers: 0 }, found);
+  inText(text, { dialect, directory: "start", own: new Set(), callers: 0 }, found);
 }
 
 function inText(text: string, place: Place, found: References): void {
@@ -74,7 +74,7 @@ function call(words: readonly string[], place: Place, found: References): void {
   if (first === undefined) return;
   const name = first.replace(ON_PATH, "");
   if (name === "cd") {
-    place.folder = args[0]?.startsWith("$PAYLOAD") ? "payload" : "elsewhere";
+    place.directory = args[0]?.startsWith("$PAYLOAD") ? "payload" : "elsewhere";
     return;
   }
   if (!isBuiltin(name) && !place.own.has(name) && !name.startsWith("$")) found.programs.add(name);
@@ -84,7 +84,7 @@ function call(words: readonly string[], place: Place, found: References): void {
   if (inner?.kind === "text") inText(inner.text, inside, found);
   if (inner?.kind === "words") {
     call(inner.words, inside, found);
-    place.folder = inside.folder;
+    place.directory = inside.directory;
     return;
   }
   const { read, written } = filesOf(name, args);
@@ -97,11 +97,11 @@ function readFile(file: string, place: Place, found: References): void {
   if (
     !/^[\w.][\w./@+-]*$/.test(file) ||
     /^\.{0,2}\/?$/.test(file) ||
-    place.folder === "elsewhere" ||
+    place.directory === "elsewhere" ||
     place.own.has(file)
   )
     return;
-  if (place.folder === "payload") found.payload.add(file.replace(/^\.\//, ""));
+  if (place.directory === "payload") found.payload.add(file.replace(/^\.\//, ""));
   else found.relative.add(file);
 }
 

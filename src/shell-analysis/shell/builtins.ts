@@ -21,7 +21,7 @@ export const BUILTINS: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   [".", source],
   ["source", source],
   ["wait", (operands, world) => [{ ...world, status: waited(operands, world) }]],
-  ["cd", changeFolder],
+  ["cd", changeDirectory],
   ["read", read],
   ["unset", (operands, world) => [{ ...world, status: 0, variables: without(world.variables, operands.map(shown)) }]],
   ["echo", printed],
@@ -117,14 +117,14 @@ function waited(operands: readonly Value[], world: World): Status {
   return job === undefined ? 0 : (job.job ?? world.lastJob ?? 0);
 }
 
-function changeFolder([folder]: readonly Value[], world: World, scope: Scope): World[] {
-  if (folder === undefined || isEverywhere(shown(folder)) || folder.origin === "$HOME")
+function changeDirectory([directory]: readonly Value[], world: World, scope: Scope): World[] {
+  if (directory === undefined || isEverywhere(shown(directory)) || directory.origin === "$HOME")
     return [{ ...world, status: 0 }];
   const advice = {
     reason: "a directory is often there before the change",
     hint: "ask for a file in it, or for what the file holds",
   };
-  return askNode(world, scope, `test -d ${shown(folder)}`, { kind: "weak", advice });
+  return askNode(world, scope, `test -d ${shown(directory)}`, { kind: "weak", advice });
 }
 
 function read(operands: readonly Value[], world: World, scope: Scope): World[] {

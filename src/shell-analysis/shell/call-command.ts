@@ -8,7 +8,7 @@ import { BUILTINS, missingInSh } from "./builtins.ts";
 export const MOST_DEPTH = 12;
 
 /** A program from here is the one of the tables that has its name. */
-const PROGRAM_FOLDER = /^\/(usr|lib)\/(.*\/)?|^\/(.*\/)?s?bin\//;
+const PROGRAM_DIRECTORY = /^\/(usr|lib)\/(.*\/)?|^\/(.*\/)?s?bin\//;
 
 /** Runs what the words call: a function, a builtin, or a program. */
 export function callCommand(words: readonly Value[], world: World, around: Scope): World[] {
@@ -16,7 +16,7 @@ export function callCommand(words: readonly Value[], world: World, around: Scope
   checkWork(1, scope);
   const [first, ...operands] = words;
   if (first === undefined) return [{ ...world, status: world.substitution ?? 0 }];
-  const name = first.origin === "$SHELL" ? "sh" : shown(first).replace(PROGRAM_FOLDER, "");
+  const name = first.origin === "$SHELL" ? "sh" : shown(first).replace(PROGRAM_DIRECTORY, "");
   if (first.text !== undefined && /\s/.test(first.text.trim()))
     return [
       withStatus(world, 127, { reason: `no program has the name "${first.text}"`, hint: "leave out the quotes" }),

@@ -1,5 +1,5 @@
+import { DIRECTORY_FUNCTIONS } from "./directories.ts";
 import fileFunctionsScript from "./file-functions.sh";
-import { FOLDER_FUNCTIONS } from "./folders.ts";
 
 /**
  * `rc_keep BUT TARGET FILE…` begins new files with the attributes, the SELinux label and the ACL of those that they replace; `mode,` for BUT
@@ -27,6 +27,6 @@ export function notKept(keepsAcl: true | undefined): string {
  * `rc_my_write PATH OWNER GROUP MODE SHA256 BUT` puts what `rc_text_SHA256` prints in the file's place; `rc_my_make PATH OWNER GROUP MODE ACL`
  * makes a directory, or sets right what is there, and takes away its ACL where ACL is `drop`; `rc_my_remove_file PATH`, `rc_my_remove_folder PATH`.
  */
-export const FILE_FUNCTIONS = `${FOLDER_FUNCTIONS}
+export const FILE_FUNCTIONS = `${DIRECTORY_FUNCTIONS}
 ${KEEP}
 ${fileFunctionsScript}`;

@@ -1,5 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import { PAYLOAD_FOLDER } from "../../model/node/state-folder.ts";
+import { PAYLOAD_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { quote } from "../text.ts";
 import script from "./steps.sh";
@@ -8,7 +8,7 @@ import script from "./steps.sh";
  * `rc_my_step SECONDS SHELL LOGIN PARCEL NODE DIGEST`, the text on descriptor 5: in an argument every user of the node could read it,
  * and `pgrep -f` would find the shell that carries it. The shell reads all of it before it runs any, and begins where its payload is.
  */
-export const STEP_FUNCTIONS = `rc_payloads=${PAYLOAD_FOLDER}
+export const STEP_FUNCTIONS = `rc_payloads=${PAYLOAD_DIRECTORY}
 ${script}`;
 
 /** The text as a document on descriptor 5, after the command that reads it. */

@@ -1,5 +1,5 @@
 import dependentUnits from "./dependent-units.sh";
-import { FOLDER_FUNCTIONS } from "./folders.ts";
+import { DIRECTORY_FUNCTIONS } from "./directories.ts";
 import packageOf from "./package-of.sh";
 import programFunctionsScript from "./program-functions.sh";
 import unpackBinary from "./unpack-binary.sh";
@@ -14,7 +14,7 @@ import upgradeFunctionsScript from "./upgrade-functions.sh";
  * A backup is a folder with a copy of each file and a `manifest.json`, written last, a line a file. `stopped` in it says that the upgrade has
  * touched the service: from then on the backup is how it was before, and nothing writes to it.
  */
-export const UPGRADE_FUNCTIONS = `${FOLDER_FUNCTIONS}
+export const UPGRADE_FUNCTIONS = `${DIRECTORY_FUNCTIONS}
 ${dependentUnits}
 ${packageOf}
 ${upgradeFunctionsScript}`;

@@ -1,6 +1,6 @@
 import * as simulatedCommands from "../../simulation/commands.ts";
 import type { EffectBlock } from "../block.ts";
-import { FOLDER_FUNCTIONS } from "../functions/folders.ts";
+import { DIRECTORY_FUNCTIONS } from "../functions/directories.ts";
 import { onFive, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { runStep } from "../parcels/run-step.ts";
 import { quote } from "../text.ts";
@@ -34,7 +34,7 @@ export const COMMAND_OPERATIONS = {
   },
   "run-step": {
     shell: runStep,
-    functions: [FOLDER_FUNCTIONS, STEP_FUNCTIONS],
+    functions: [DIRECTORY_FUNCTIONS, STEP_FUNCTIONS],
     simulate: simulatedCommands.runStep,
     inverse: undeclaredRollback,
     runsProgram: true,

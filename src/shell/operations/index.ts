@@ -1,7 +1,7 @@
 import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 import { contentFunctions } from "../functions/write-file.ts";
 import { ACCESS_CONFIG_OPERATIONS } from "./access-config.ts";
@@ -63,7 +63,7 @@ export function writtenPaths(effect: NodeEffect): readonly string[] {
 export function overwritesOf(steps: readonly Step[]): readonly Overwrite[] {
   return steps
     .flatMap(({ effects }) => effects.flatMap((effect) => operationOf(effect).overwrites?.(inputOf(effect)) ?? []))
-    .filter(({ path }) => !path.startsWith(`${STATE_FOLDER}/`));
+    .filter(({ path }) => !path.startsWith(`${STATE_DIRECTORY}/`));
 }
 
 export function runsProgram(effect: NodeEffect): boolean {

@@ -1,6 +1,6 @@
 import type { PackageChange } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import * as simulatedFiles from "../../simulation/files/file-operations.ts";
 import * as simulatedPackages from "../../simulation/packages/packages.ts";
 import type { EffectBlock } from "../block.ts";
@@ -65,7 +65,7 @@ export const PACKAGE_OPERATIONS = {
     shell: patchPackages,
     functions: [PACKAGE_FUNCTIONS, PATCH_FUNCTIONS],
     simulate: (node, { receipt }) => {
-      simulatedFiles.putFile(node, `${STATE_FOLDER}/${receipt}/done`, "simulated\n");
+      simulatedFiles.putFile(node, `${STATE_DIRECTORY}/${receipt}/done`, "simulated\n");
       return null;
     },
     inverse: () => "installs updates",

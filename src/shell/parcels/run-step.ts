@@ -4,7 +4,7 @@ import backupCopy from "../functions/backup-copy.sh";
 import { hasPayload, shipPayload } from "../functions/payloads.ts";
 import { callStep } from "../functions/steps.ts";
 import { quote } from "../text.ts";
-import { undoStack } from "../undo/undo-folder.ts";
+import { undoStack } from "../undo/undo-directory.ts";
 
 /**
  * A step of a parcel (DESIGN §3.3). What it is about to change is copied first; a second run after a cut keeps the copies of the first,

@@ -6,7 +6,7 @@ import { parseOutcome, runRecord } from "../outcome-file.ts";
 import { newerOwned, parseOwned } from "../owned-record.ts";
 import { newerPending, parsePending } from "../pending-record.ts";
 import { latin1Bytes } from "../text.ts";
-import { PRINT_UNDO_RECORDS, parseUndoRecords } from "../undo/undo-folder.ts";
+import { PRINT_UNDO_RECORDS, parseUndoRecords } from "../undo/undo-directory.ts";
 import script from "./identity.sh";
 import rpmReboot from "./rpm-reboot.sh";
 

@@ -7,7 +7,7 @@ import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
 import guardLoop from "./guard.sh";
 import startGuard from "./start-guard.sh";
-import { guardName, undoStack } from "./undo-folder.ts";
+import { guardName, undoStack } from "./undo-directory.ts";
 import { DROP_WAYS_BACK, TAKE_BACK } from "./undo-script.ts";
 
 /** Sets `rc_word` and `rc_whose` to what `$rc_stack/state` says. */

@@ -2,7 +2,7 @@ import type { ChangeRequest, WayBack } from "../../model/node/node-effect.ts";
 import { EARLIER_PASS } from "../../model/node/node-effect.ts";
 import { quote } from "../text.ts";
 import { armGuard } from "./guard-script.ts";
-import { undoFolder, undoStack } from "./undo-folder.ts";
+import { undoDirectory, undoStack } from "./undo-directory.ts";
 import { TAKE_BACK, undoScript } from "./undo-script.ts";
 
 /**
@@ -70,7 +70,7 @@ ${guard === null ? "" : armGuard(unit, guard)}`;
 
 function settle({ unit, onFailure, guard }: WayBack): string {
   return `${onFailure ? `[ -z "$rc_failed" ] || { ${stackOf(unit)}; rc_go_back; return; }` : ""}
-${guard?.until === "finish" ? `[ -n "$rc_failed" ] || rc_store ${quote(`${undoFolder(unit)}/state`)} "confirmed $rc_run"` : ""}`;
+${guard?.until === "finish" ? `[ -n "$rc_failed" ] || rc_store ${quote(`${undoDirectory(unit)}/state`)} "confirmed $rc_run"` : ""}`;
 }
 
 const DROP_EARLIER = `rc_depth=0

@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import type { EffectFailure } from "../../model/node/node-facts.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
@@ -79,7 +79,7 @@ export function removeDirectory(node: MemoryNode, path: string): OperationResult
 /** Makes the folders that lead to `path`, and `path` itself, as root's and 0755. */
 export function putDirectories(node: MemoryNode, path: string): void {
   if (node.files.follow(path) !== undefined) return;
-  putDirectories(node, folderOf(path));
+  putDirectories(node, directoryOf(path));
   put(node, path, { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false });
   if (node.files.get(path) !== undefined) putAssumedBelow(node, path);
 }
@@ -90,7 +90,7 @@ function putAssumedBelow(node: MemoryNode, path: string): void {
 
 /** Puts a file and the folders that lead to it on a node, as somebody would who works on it by hand. */
 export function putFile(node: MemoryNode, path: string, text: string): void {
-  putDirectories(node, folderOf(path));
+  putDirectories(node, directoryOf(path));
   const owned = { mode: "0644", owner: "root", group: "root", immutable: false, readable: true };
   put(node, path, { type: "file", content: textContent(text), ...owned, modifiedMs: node.nowMs });
 }
@@ -118,9 +118,9 @@ function setOwnerAndMode(node: MemoryNode, path: string, change: Owner & { reado
 }
 
 /** Why no name can be made, replaced or removed in a folder. */
-function directoryWriteFailure(node: MemoryNode, { folder }: Extract<Place, { kind: "place" }>): OperationResult {
-  if (node.files.get(folder)?.immutable === true) return immutable(folder);
-  return isReadOnly(node, folder) ? readOnly(folder) : null;
+function directoryWriteFailure(node: MemoryNode, { directory }: Extract<Place, { kind: "place" }>): OperationResult {
+  if (node.files.get(directory)?.immutable === true) return immutable(directory);
+  return isReadOnly(node, directory) ? readOnly(directory) : null;
 }
 
 /** The old file is there until the rename, so both must fit. */
@@ -140,11 +140,13 @@ function noDirectory(path: string): NonNullable<OperationResult> {
 }
 
 function parentMissing(path: string): NonNullable<OperationResult> {
-  return failed("parent-missing", `${folderOf(path)} does not exist or is not a directory; declare it above`);
+  return failed("parent-missing", `${directoryOf(path)} does not exist or is not a directory; declare it above`);
 }
 
 function isReadOnly(node: MemoryNode, real: string): boolean {
-  return [...node.readOnly].some((folder) => real === folder || real.startsWith(folder === "/" ? "/" : `${folder}/`));
+  return [...node.readOnly].some(
+    (directory) => real === directory || real.startsWith(directory === "/" ? "/" : `${directory}/`),
+  );
 }
 
 function unknownOwner(node: MemoryNode, { owner, group }: Owner): OperationResult {
@@ -171,6 +173,6 @@ export function adoptAssumed(node: MemoryNode, path: string): void {
   const entry = node.assumed.get(path);
   node.assumed.delete(path);
   if (entry === undefined || node.files.get(path) !== undefined) return;
-  putDirectories(node, folderOf(path));
+  putDirectories(node, directoryOf(path));
   put(node, path, entry);
 }

@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
 /** One thing at a path. Values: what changes is the tree. */
@@ -27,7 +27,7 @@ const ROOT: Entry = { type: "directory", mode: "0755", owner: "root", group: "ro
 
 /** Where a path leads once links in its folders are followed; its last part is not followed, as lstat does not. */
 export type Place =
-  | { readonly kind: "place"; readonly path: string; readonly folder: string }
+  | { readonly kind: "place"; readonly path: string; readonly directory: string }
   /** Some folder on the way is not there, or is not a folder. */
   | { readonly kind: "no-folder" };
 
@@ -67,17 +67,17 @@ export class FileTree {
   }
 
   place(path: string): Place {
-    if (path === "/") return { kind: "place", path, folder: "/" };
-    const folder = this.#realFolder(folderOf(path), 0);
-    if (folder === null) return { kind: "no-folder" };
-    return { kind: "place", path: below(folder, lastPart(path)), folder };
+    if (path === "/") return { kind: "place", path, directory: "/" };
+    const directory = this.#realDirectory(directoryOf(path), 0);
+    if (directory === null) return { kind: "no-folder" };
+    return { kind: "place", path: below(directory, lastPart(path)), directory };
   }
 
   /** Puts an entry at a place that `place` found. */
   put(real: string, entry: Entry): void {
     if (entry.type === "link") this.#links.add(real);
     else this.#links.delete(real);
-    this.#dropIns ||= real.endsWith(".conf") && folderOf(real).endsWith(".d");
+    this.#dropIns ||= real.endsWith(".conf") && directoryOf(real).endsWith(".d");
     this.#entries.set(real, entry);
   }
 
@@ -125,21 +125,21 @@ export class FileTree {
     return false;
   }
 
-  #realFolder(path: string, depth: number): string | null {
+  #realDirectory(path: string, depth: number): string | null {
     const entry = this.#entries.get(path);
     if (entry?.type === "directory") return path;
     if (entry?.type === "link")
-      return depth > MOST_LINKS ? null : this.#realFolder(linkTarget(path, entry.target), depth + 1);
+      return depth > MOST_LINKS ? null : this.#realDirectory(linkTarget(path, entry.target), depth + 1);
     if (entry !== undefined || !this.#passesLink(path)) return null;
-    const parent = this.#realFolder(folderOf(path), depth + 1);
-    return parent === null ? null : this.#realFolder(below(parent, lastPart(path)), depth + 1);
+    const parent = this.#realDirectory(directoryOf(path), depth + 1);
+    return parent === null ? null : this.#realDirectory(below(parent, lastPart(path)), depth + 1);
   }
 }
 
 /** The absolute, plain path that a link at `path` leads to. */
 export function linkTarget(path: string, target: string): string {
   const parts: string[] = [];
-  for (const part of (target.startsWith("/") ? target : `${folderOf(path)}/${target}`).split("/")) {
+  for (const part of (target.startsWith("/") ? target : `${directoryOf(path)}/${target}`).split("/")) {
     if (part === "..") parts.pop();
     else if (part !== "" && part !== ".") parts.push(part);
   }
@@ -154,6 +154,6 @@ function isBelow(path: string, prefix: string): boolean {
   return path.length > prefix.length && path.startsWith(prefix);
 }
 
-function below(folder: string, name: string): string {
-  return folder === "/" ? `/${name}` : `${folder}/${name}`;
+function below(directory: string, name: string): string {
+  return directory === "/" ? `/${name}` : `${directory}/${name}`;
 }

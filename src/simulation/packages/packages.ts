@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import type { PackageFact } from "../../model/node/node-facts.ts";
 import { putDirectories } from "../files/file-operations.ts";
 import type { InstalledPackage, MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
@@ -63,7 +63,7 @@ export function unpack(node: MemoryNode, wanted: RepositoryPackage): OperationRe
   const key = `${wanted.name}:${wanted.architecture}`;
   const before = node.packages.get(key);
   for (const file of wanted.files) {
-    putDirectories(node, folderOf(file.path));
+    putDirectories(node, directoryOf(file.path));
     const place = node.files.place(file.path);
     if (place.kind !== "place" || (file.conffile && isEdited(node, file.path, before))) continue;
     const { content, mode } = file;

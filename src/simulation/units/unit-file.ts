@@ -12,7 +12,7 @@ export interface UnitDefinition {
   /** ConditionPathExists=: a start does nothing when one is not met. */
   readonly conditionPaths: readonly string[];
   /** Links that enabling makes: `multi-user.target.wants`, `reboot.target.requires`. */
-  readonly linkFolders: readonly string[];
+  readonly linkDirectories: readonly string[];
   readonly aliases: readonly string[];
   readonly also: readonly string[];
   /** A service that nothing could start: systemd calls it `bad-setting`. */
@@ -35,7 +35,7 @@ export function parseUnit(name: string, text: string): UnitDefinition {
     restart: last("Service.Restart", "no"),
     environmentFiles: list("Service.EnvironmentFile"),
     conditionPaths: list("Unit.ConditionPathExists"),
-    linkFolders: [
+    linkDirectories: [
       ...words("Install.WantedBy").map((target) => `${target}.wants`),
       ...words("Install.RequiredBy").map((target) => `${target}.requires`),
     ],

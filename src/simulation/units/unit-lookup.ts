@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-question.ts";
 import { contentText } from "../../model/text-content.ts";
 import { type Entry, lastPart, linkTarget } from "../files/file-tree.ts";
@@ -35,8 +35,8 @@ export type FoundUnit =
 
 /** The unit as its files say now, whatever is running. Undefined: there is no manager to ask. */
 export function findUnit(node: MemoryNode, name: UnitName): FoundUnit | undefined {
-  const folders = unitDirectories(node, name.user);
-  return folders === undefined ? undefined : find(node, folders, name.name, false);
+  const directories = unitDirectories(node, name.user);
+  return directories === undefined ? undefined : find(node, directories, name.name, false);
 }
 
 /** The folders that the manager of `user` reads; undefined when it cannot be reached (pitfall 16). */
@@ -68,14 +68,14 @@ function stateByLinks(node: MemoryNode, user: string | null, id: string, definit
   if (linksTo(node, linkRoot(node, user), id).length > 0) return "enabled";
   if (user === null && linksTo(node, RUNTIME_ROOT, id).length > 0) return "enabled-runtime";
   if (node.files.get(`${linkRoot(node, user)}/${id}`)?.type === "link") return "linked";
-  if (definition.linkFolders.length + definition.aliases.length > 0) return "disabled";
+  if (definition.linkDirectories.length + definition.aliases.length > 0) return "disabled";
   return definition.also.length > 0 ? "indirect" : "static";
 }
 
 /** The links that enabling makes. */
 export function enablingLinks(root: string, id: string, definition: UnitDefinition): string[] {
   return [
-    ...definition.linkFolders.map((folder) => `${root}/${folder}/${id}`),
+    ...definition.linkDirectories.map((directory) => `${root}/${directory}/${id}`),
     ...definition.aliases.map((alias) => `${root}/${alias}`),
   ];
 }
@@ -86,7 +86,7 @@ export function linksTo(node: MemoryNode, root: string, id: string): string[] {
     if (!path.startsWith(`${root}/`)) return false;
     if (isDependencyLink(path, id)) return true;
     const entry = node.files.get(path);
-    const alias = folderOf(path) === root && lastPart(path) !== id;
+    const alias = directoryOf(path) === root && lastPart(path) !== id;
     return alias && entry?.type === "link" && lastPart(entry.target) === id;
   });
 }
@@ -120,26 +120,26 @@ export function needsReload(node: MemoryNode, name: UnitName, found = findUnit(n
 /** The digest of a unit whose files are gone or masked. */
 export const NO_FILES = "";
 
-function find(node: MemoryNode, folders: readonly string[], name: string, viaAlias: boolean): FoundUnit {
-  const path = fragment(node, folders, name);
+function find(node: MemoryNode, directories: readonly string[], name: string, viaAlias: boolean): FoundUnit {
+  const path = fragment(node, directories, name);
   const entry = path === undefined ? undefined : node.files.get(path);
   if (path === undefined || entry === undefined) return { kind: "not-found", id: name };
   const target = entry.type === "link" ? linkTarget(path, entry.target) : path;
   const [own, fileName] = [lastPart(target), lastPart(path)];
-  const isAlias = own !== fileName && folders.some((folder) => target === `${folder}/${own}`);
-  if (isAlias && !viaAlias) return find(node, folders, own, true);
+  const isAlias = own !== fileName && directories.some((directory) => target === `${directory}/${own}`);
+  if (isAlias && !viaAlias) return find(node, directories, own, true);
   const file = node.files.follow(path);
   const isMask = target === "/dev/null" || (file?.type === "file" && file.content.size === 0);
   if (isMask) return { kind: "masked", id: name, fragmentPath: path };
   if (file?.type !== "file") return { kind: "not-found", id: name };
-  return { kind: "found", id: name, unit: load(node, folders, name, path, file) };
+  return { kind: "found", id: name, unit: load(node, directories, name, path, file) };
 }
 
 /** The first of its files on the managers' way: its own in any folder, then its template's. */
-function fragment(node: MemoryNode, folders: readonly string[], name: string): string | undefined {
+function fragment(node: MemoryNode, directories: readonly string[], name: string): string | undefined {
   for (const fileName of candidates(name)) {
-    const folder = folders.find((one) => node.files.get(`${one}/${fileName}`) !== undefined);
-    if (folder !== undefined) return `${folder}/${fileName}`;
+    const directory = directories.find((one) => node.files.get(`${one}/${fileName}`) !== undefined);
+    if (directory !== undefined) return `${directory}/${fileName}`;
   }
   return undefined;
 }
@@ -150,9 +150,9 @@ function candidates(name: string): string[] {
   return instance === null ? [name] : [name, `${instance[1]}${instance[2]}`];
 }
 
-function load(node: MemoryNode, folders: readonly string[], name: string, path: string, main: File): LoadedUnit {
+function load(node: MemoryNode, directories: readonly string[], name: string, path: string, main: File): LoadedUnit {
   if (!node.files.hasDropIns) return loadedUnit(name, path, [main], []);
-  const more = dropIns(node, folders, name).flatMap((dropIn) => {
+  const more = dropIns(node, directories, name).flatMap((dropIn) => {
     const file = node.files.follow(dropIn);
     return file?.type === "file" ? [{ dropIn, file }] : [];
   });
@@ -165,13 +165,13 @@ function load(node: MemoryNode, folders: readonly string[], name: string, path: 
   );
 }
 
-function dropIns(node: MemoryNode, folders: readonly string[], name: string): string[] {
+function dropIns(node: MemoryNode, directories: readonly string[], name: string): string[] {
   return candidates(name).flatMap((fileName) =>
-    folders.flatMap((folder) => {
-      const place = node.files.place(`${folder}/${fileName}.d/x`);
+    directories.flatMap((directory) => {
+      const place = node.files.place(`${directory}/${fileName}.d/x`);
       if (place.kind === "no-folder") return [];
-      const names = node.files.list(place.folder).filter((file) => file.endsWith(".conf"));
-      return names.map((file) => `${place.folder}/${file}`);
+      const names = node.files.list(place.directory).filter((file) => file.endsWith(".conf"));
+      return names.map((file) => `${place.directory}/${file}`);
     }),
   );
 }

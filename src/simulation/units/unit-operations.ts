@@ -1,4 +1,4 @@
-import { folderOf } from "../../kit/paths.ts";
+import { directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-question.ts";
 import { putDirectories, putLink } from "../files/file-operations.ts";
 import type { LoadedUnit, MemoryNode, OperationResult, UnitRuntime } from "../memory-node.ts";
@@ -66,7 +66,7 @@ export function enableUnit(node: MemoryNode, name: UnitName, reenable = false): 
   if (state === "transient" || state === "generated") return failed(`Unit ${name.name} is transient or generated.`);
   if (reenable) for (const link of linksTo(node, linkRoot(node, name.user), found.id)) node.files.remove(link);
   for (const link of enablingLinks(linkRoot(node, name.user), found.id, found.unit.definition)) {
-    putDirectories(node, folderOf(link));
+    putDirectories(node, directoryOf(link));
     putLink(node, link, found.unit.fragmentPath);
   }
   for (const other of found.unit.definition.also) {

@@ -1,6 +1,6 @@
 import { NO_HEALTH_DATA } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-question.ts";
-import { STATE_FOLDER } from "../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { UNWATCHED, type Watched } from "../../model/upgrade-effect.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
 import type { Entry } from "../files/file-tree.ts";
@@ -128,7 +128,7 @@ export function restoreCheckOutput(node: MemoryNode, backup: string): void {
 }
 
 export function unwatched(backup: string): string {
-  return `${STATE_FOLDER}/upgrade-backup/${backup}/${UNWATCHED}`;
+  return `${STATE_DIRECTORY}/upgrade-backup/${backup}/${UNWATCHED}`;
 }
 
 /** With mode and owner of what is there. */

@@ -1,7 +1,7 @@
 import type { Agent, Fleet } from "../../desired/desired-state.ts";
 import {
   HOLDER,
-  TERMINALS_FOLDER,
+  TERMINALS_DIRECTORY,
   TERMINALS_SERVICE,
   TERMINALS_SOCKET,
   TERMINALS_USER,
@@ -31,7 +31,7 @@ After=${accountService(TERMINALS_USER)}
 StartLimitIntervalSec=0
 [Service]
 User=${TERMINALS_USER}
-RuntimeDirectory=${TERMINALS_FOLDER.slice("/run/".length)}
+RuntimeDirectory=${TERMINALS_DIRECTORY.slice("/run/".length)}
 WorkingDirectory=/
 Environment=LC_ALL=C.UTF-8 SHELL=/bin/sh
 ExecStart=/usr/bin/tmux -D -f /dev/null -S ${TERMINALS_SOCKET}

@@ -20,7 +20,7 @@ import { parcelVerifier } from "../../../src/adapters/signatures/verify-signatur
 import { runValidate } from "../../../src/commands/repository/validate.ts";
 import { runGenerationBump } from "../../../src/commands/roster/generation.ts";
 import { runNodeAdd, runNodeRemove, runNodeSet } from "../../../src/commands/roster/node-edit.ts";
-import { gitFleet, temporaryFolder } from "../../desired/git-fleet.ts";
+import { gitFleet, temporaryDirectory } from "../../desired/git-fleet.ts";
 import { FLEET, node, role } from "../../desired/text-files.ts";
 import { typescriptArguments } from "../../loader/typescript-process.ts";
 
@@ -133,7 +133,7 @@ describe("an edit in a working tree", () => {
   });
 
   it("works in a folder without git", async () => {
-    const root = temporaryFolder();
+    const root = temporaryDirectory();
     expect(await runGenerationBump(bumping(root), { generation: null, above: null })).toMatchObject({
       exitCode: 1,
     });

@@ -1,10 +1,10 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { temporaryFolder } from "../../desired/git-fleet.ts";
+import { temporaryDirectory } from "../../desired/git-fleet.ts";
 
 /** The git commands that some work starts, as git's own trace has them. */
 export async function countGit(work: () => Promise<void>): Promise<string[]> {
-  const trace = join(temporaryFolder(), "trace");
+  const trace = join(temporaryDirectory(), "trace");
   process.env.GIT_TRACE = trace;
   try {
     await work();

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
-import { gitFleet, temporaryFolder } from "../../desired/git-fleet.ts";
+import { gitFleet, temporaryDirectory } from "../../desired/git-fleet.ts";
 import { countGit } from "./count-git.ts";
 
 const text = (files: DesiredFiles | undefined, path: string) => {
@@ -84,7 +84,7 @@ describe("desired files", () => {
   });
 
   it("are none where there are none", async () => {
-    const empty = temporaryFolder();
+    const empty = temporaryDirectory();
     expect((await gitRepository(empty).workingTree()).paths).toEqual([]);
     expect(await gitRepository(empty).at("HEAD")).toBeUndefined();
     const fleet = gitFleet();
@@ -123,7 +123,7 @@ describe("desired files", () => {
 
 describe("standing", () => {
   it("outside git", async () => {
-    const standing = await gitRepository(temporaryFolder()).standing();
+    const standing = await gitRepository(temporaryDirectory()).standing();
     expect(standing).toEqual({
       git: false,
       head: null,
@@ -179,7 +179,7 @@ describe("standing", () => {
   it("is the same in a linked work tree", async () => {
     const fleet = gitFleet();
     const head = fleet.commit({ "roster/a": "1" });
-    const linked = temporaryFolder();
+    const linked = temporaryDirectory();
     fleet.git("worktree", "add", "--quiet", "--detach", linked);
     writeFileSync(`${linked}/roster/a`, "2");
     expect(await gitRepository(linked).standing()).toMatchObject({ head, merged: true, dirty: ["roster/a"] });
@@ -244,7 +244,7 @@ describe("standing", () => {
     const upstream = gitFleet();
     upstream.commit({ "roster/fleet.yaml": "a" });
     upstream.git("branch", "--move", "trunk");
-    const clone = temporaryFolder();
+    const clone = temporaryDirectory();
     upstream.git("clone", "--quiet", upstream.root, clone);
     expect(await gitRepository(clone).standing()).toMatchObject({ mainBranch: "origin/trunk", merged: true });
   });

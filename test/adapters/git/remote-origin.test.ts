@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import { copiedFleet } from "../../../src/commands/copied-fleet.ts";
 import type { Fleet } from "../../../src/desired/desired-state.ts";
-import { emptyFolder } from "../../git-remote/bare-remote.ts";
+import { emptyDirectory } from "../../git-remote/bare-remote.ts";
 import { gitIn } from "../../git-remote/git-in.ts";
 
 // The real ssh only prints this configuration. It connects to none of these hosts.
@@ -22,12 +22,12 @@ Host lab.example.org
 `;
 
 function cloneOf(url: string, ssh = "ssh") {
-  const folder = emptyFolder();
-  writeFileSync(join(folder, "ssh config"), SSH_CONFIG);
-  gitIn(folder, "init", "--quiet");
-  gitIn(folder, "remote", "add", "--", "origin", url);
-  gitIn(folder, "config", "core.sshCommand", `${ssh} -F "${folder}/ssh config"`);
-  return gitRepository(folder);
+  const directory = emptyDirectory();
+  writeFileSync(join(directory, "ssh config"), SSH_CONFIG);
+  gitIn(directory, "init", "--quiet");
+  gitIn(directory, "remote", "add", "--", "origin", url);
+  gitIn(directory, "config", "core.sshCommand", `${ssh} -F "${directory}/ssh config"`);
+  return gitRepository(directory);
 }
 
 it.each([

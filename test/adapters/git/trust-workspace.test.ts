@@ -2,11 +2,11 @@ import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { trustWorkspace } from "../../../src/adapters/git/trust-workspace.ts";
-import { emptyFolder } from "../../git-remote/bare-remote.ts";
+import { emptyDirectory } from "../../git-remote/bare-remote.ts";
 import { gitIn } from "../../git-remote/git-in.ts";
 
 function settingsAdded(environment: (workspace: string) => NodeJS.ProcessEnv) {
-  const workspace = realpathSync(emptyFolder());
+  const workspace = realpathSync(emptyDirectory());
   gitIn(workspace, "init", "--quiet", "fleet");
   const given = environment(workspace);
   trustWorkspace(join(workspace, "fleet/infra"), given);

@@ -10,16 +10,16 @@ const content = textContent("heartbeat_interval_seconds: 60\n");
 const write = (at: string): NodeEffect => {
   return { do: "write-file", path: at, content, mode: "0640", owner: "root", group: "gyrum" };
 };
-const folders = ["/etc/gyrum", "/etc/gyrum/conf.d", "/srv/gyrum"];
+const directories = ["/etc/gyrum", "/etc/gyrum/conf.d", "/srv/gyrum"];
 const files = [1, 2, 3, 4, 5, 6, 7, 8].map((number) => `/etc/gyrum/conf.d/${number}.yaml`);
 const questions = asking({
   packages: ["gyrum-prober", "tool"],
-  paths: [...folders, ...files].map(path),
+  paths: [...directories, ...files].map(path),
   units: [prober],
 });
 const STEPS = [
   step([{ do: "install-package", name: "gyrum-prober", version: null, repair: false }]),
-  ...folders.map((at) => step([{ do: "make-directory", path: at, mode: "0755", owner: "root", group: "gyrum" }])),
+  ...directories.map((at) => step([{ do: "make-directory", path: at, mode: "0755", owner: "root", group: "gyrum" }])),
   ...files.map((at) => step([{ do: "note-pending", unit: prober, how: "restart", because: [at] }, write(at)])),
   step([
     { do: "enable-unit", unit: prober },

@@ -141,8 +141,8 @@ describe("the file tree", () => {
 
   it("lists a folder's own names", () => {
     const tree = new FileTree();
-    const folder = { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false } as const;
-    for (const at of ["/b", "/a", "/a/x", "/a/x/y"]) tree.put(at, folder);
+    const directory = { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false } as const;
+    for (const at of ["/b", "/a", "/a/x", "/a/x/y"]) tree.put(at, directory);
     expect([tree.list("/"), tree.list("/a"), tree.list("/b")]).toEqual([["a", "b"], ["x"], []]);
   });
 });

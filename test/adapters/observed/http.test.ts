@@ -89,10 +89,10 @@ describe("over HTTP", () => {
     [502, "remote-unreachable"],
   ])("an answer %i to a push is %s, and no credential is in it", async (status, code) => {
     const remote = await httpRemote();
-    const folder = fleetCheckout(remote);
-    gitIn(folder, "remote", "set-url", "origin", withToken(remote.url));
+    const directory = fleetCheckout(remote);
+    gitIn(directory, "remote", "set-url", "origin", withToken(remote.url));
     remote.intercept = (request) => (request.url?.includes("git-receive-pack") ? status : undefined);
-    const answer = await record(storeIn(folder), put({ a: "1" }));
+    const answer = await record(storeIn(directory), put({ a: "1" }));
     expect(answer).toMatchObject({ kind: "failed", code });
     expect(JSON.stringify(answer)).not.toContain("hunter2");
     expect(Object.keys(remote.refs())).toEqual(["refs/heads/main"]);
@@ -103,22 +103,22 @@ describe("over HTTP", () => {
     [503, "remote-unreachable"],
   ])("an answer %i to a read is %s, for the main branch too", async (status, code) => {
     const remote = await httpRemote();
-    const folder = fleetCheckout(remote);
-    gitIn(folder, "remote", "set-url", "origin", withToken(remote.url));
+    const directory = fleetCheckout(remote);
+    gitIn(directory, "remote", "set-url", "origin", withToken(remote.url));
     remote.intercept = () => status;
-    const error: unknown = await storeIn(folder)
+    const error: unknown = await storeIn(directory)
       .read()
       .catch((caught: unknown) => caught);
     expect(error).toMatchObject({ code });
     expect(String(error)).not.toContain("hunter2");
-    await expect(gitRepository(folder).main()).rejects.toMatchObject({ code });
+    await expect(gitRepository(directory).main()).rejects.toMatchObject({ code });
   });
 
   it("a server that is gone cannot be reached", async () => {
     const remote = await httpRemote();
-    const folder = fleetCheckout(remote);
+    const directory = fleetCheckout(remote);
     await remote.close();
-    expect(await record(storeIn(folder), put({ a: "1" }))).toMatchObject({
+    expect(await record(storeIn(directory), put({ a: "1" }))).toMatchObject({
       kind: "failed",
       code: "remote-unreachable",
     });
@@ -126,14 +126,14 @@ describe("over HTTP", () => {
 
   it("the header that the checkout is configured with is what opens the door", async () => {
     const remote = await httpRemote();
-    const folder = fleetCheckout(remote);
+    const directory = fleetCheckout(remote);
     const basic = Buffer.from("x-access-token:hunter2-secret").toString("base64");
     remote.intercept = (request) => (request.headers.authorization === `basic ${basic}` ? undefined : 401);
-    expect(await record(storeIn(folder), put({ a: "1" }))).toMatchObject({ code: "remote-unauthorized" });
+    expect(await record(storeIn(directory), put({ a: "1" }))).toMatchObject({ code: "remote-unauthorized" });
     const { origin } = new URL(remote.url);
-    gitIn(folder, "config", "--local", `http.${origin}/.extraheader`, `AUTHORIZATION: basic ${basic}`);
-    expect((await record(storeIn(folder), put({ a: "1" }))).kind).toBe("recorded");
-    expect(await gitRepository(folder).main()).toMatchObject({ branch: "origin/main" });
+    gitIn(directory, "config", "--local", `http.${origin}/.extraheader`, `AUTHORIZATION: basic ${basic}`);
+    expect((await record(storeIn(directory), put({ a: "1" }))).kind).toBe("recorded");
+    expect(await gitRepository(directory).main()).toMatchObject({ branch: "origin/main" });
   });
 
   it("a read of what is known is one conversation", async () => {

@@ -9,31 +9,31 @@ import { put, record, storeIn } from "./stores.ts";
 
 const text = (content: FileContent | undefined) => content && new TextDecoder().decode(content.bytes());
 
-function commit(folder: string, path: string, content: string): string {
-  writeFileSync(join(folder, path), content);
-  gitIn(folder, "add", "--all");
-  gitIn(folder, "-c", "user.name=T", "-c", "user.email=t@example.org", "commit", "--quiet", "--message", path);
-  return gitIn(folder, "rev-parse", "HEAD");
+function commit(directory: string, path: string, content: string): string {
+  writeFileSync(join(directory, path), content);
+  gitIn(directory, "add", "--all");
+  gitIn(directory, "-c", "user.name=T", "-c", "user.email=t@example.org", "commit", "--quiet", "--message", path);
+  return gitIn(directory, "rev-parse", "HEAD");
 }
 
 it("main is fetched anew, and known locally without a remote", async () => {
   const remote = bareRemote();
-  const folder = fleetCheckout(remote);
+  const directory = fleetCheckout(remote);
   const other = clone(remote);
   const pushed = commit(other, "README.md", "new");
   gitIn(other, "push", "--quiet", "origin", "main");
-  expect(await gitRepository(folder).main()).toEqual({ branch: "origin/main", commit: pushed });
+  expect(await gitRepository(directory).main()).toEqual({ branch: "origin/main", commit: pushed });
   const alone = fleetCheckout(null);
   const tip = gitIn(alone, "rev-parse", "HEAD");
   expect(await gitRepository(alone).main()).toEqual({ branch: "main", commit: tip });
 });
 
 it("lineage names the newest change of desired files and what it came from", async () => {
-  const folder = fleetCheckout(null);
-  const first = gitIn(folder, "rev-parse", "HEAD~1");
-  const second = gitIn(folder, "rev-parse", "HEAD");
-  const head = commit(folder, "README.md", "not desired");
-  const repository = gitRepository(folder);
+  const directory = fleetCheckout(null);
+  const first = gitIn(directory, "rev-parse", "HEAD~1");
+  const second = gitIn(directory, "rev-parse", "HEAD");
+  const head = commit(directory, "README.md", "not desired");
+  const repository = gitRepository(directory);
   const { newest, recordedFleetFile, ...rest } = await repository.lineage(head, first);
   expect(rest).toEqual({ shallow: false, descends: true, same: false });
   expect(newest?.commit).toBe(second);
@@ -49,9 +49,9 @@ it("lineage names the newest change of desired files and what it came from", asy
 
 it("a clone that was cut says so, but only of what it lacks", async () => {
   const remote = bareRemote();
-  const folder = fleetCheckout(remote);
-  const first = gitIn(folder, "rev-parse", "HEAD~1");
-  const head = gitIn(folder, "rev-parse", "HEAD");
+  const directory = fleetCheckout(remote);
+  const first = gitIn(directory, "rev-parse", "HEAD~1");
+  const head = gitIn(directory, "rev-parse", "HEAD");
   const shallow = gitRepository(clone(remote, "--depth=1"));
   expect(await shallow.lineage(head, first)).toMatchObject({ shallow: true, newest: null });
   expect(await shallow.lineage(head, null)).toMatchObject({ shallow: true });
@@ -60,8 +60,8 @@ it("a clone that was cut says so, but only of what it lacks", async () => {
 
 it("a clone in which only the record was cut is whole", async () => {
   const remote = bareRemote();
-  const folder = fleetCheckout(remote);
-  for (const each of ["1", "2"]) await record(storeIn(folder), put({ a: each }));
+  const directory = fleetCheckout(remote);
+  for (const each of ["1", "2"]) await record(storeIn(directory), put({ a: each }));
   const other = clone(remote, "--single-branch");
   // Somebody's own hand: rollcall does not cut where nothing is cut yet.
   gitIn(other, "fetch", "--quiet", "--depth=1", "origin", "observed");

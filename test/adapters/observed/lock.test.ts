@@ -11,16 +11,16 @@ import { typescriptArguments } from "../../loader/typescript-process.ts";
 import { countGit } from "../git/count-git.ts";
 import { held, LEASE, movedClock, put, record, request, storeIn } from "./stores.ts";
 
-function lockIn(folder: string): LockRecord {
-  return lockRecordSchema.parse(JSON.parse(gitIn(folder, "log", "-1", "--format=%B", "refs/heads/observed-lock")));
+function lockIn(directory: string): LockRecord {
+  return lockRecordSchema.parse(JSON.parse(gitIn(directory, "log", "-1", "--format=%B", "refs/heads/observed-lock")));
 }
 
 /** Two controllers with checkouts of their own, and one clock. */
 function twoControllers() {
   const remote = bareRemote();
-  const folder = fleetCheckout(remote);
+  const directory = fleetCheckout(remote);
   const clock = movedClock();
-  return { remote, folder, clock, one: storeIn(folder, clock), two: storeIn(clone(remote), clock) };
+  return { remote, directory, clock, one: storeIn(directory, clock), two: storeIn(clone(remote), clock) };
 }
 
 describe("the lock", () => {
@@ -131,9 +131,9 @@ describe("the lock", () => {
   });
 
   it("lasts, without a remote to ask, as long as its lease", async () => {
-    const { one, clock, folder } = twoControllers();
+    const { one, clock, directory } = twoControllers();
     const lock = await held(one, "r1");
-    gitIn(folder, "remote", "set-url", "origin", `${folder}/gone.git`);
+    gitIn(directory, "remote", "set-url", "origin", `${directory}/gone.git`);
     clock.minutes(5);
     expect(await lock.keep()).toEqual({ lost: null });
     clock.minutes(5);
@@ -204,10 +204,10 @@ describe("clocks that are wrong", () => {
 
 describe("a holder on this machine", () => {
   it("that was killed is taken over from at once; one that lives is not", async () => {
-    const { folder, remote } = twoControllers();
+    const { directory, remote } = twoControllers();
     const child = spawn(process.execPath, [
       ...typescriptArguments(new URL("lock-holder-child.ts", import.meta.url)),
-      folder,
+      directory,
     ]);
     onTestFinished(() => void child.kill("SIGKILL"));
     const complaints: Buffer[] = [];

@@ -7,9 +7,9 @@ import { addLine, held, record, storeIn } from "./stores.ts";
 
 async function runInProgress(retrySeconds: number) {
   const remote = await httpRemote();
-  const folder = fleetCheckout(remote);
-  gitIn(folder, "config", "rollcall.remoteRetrySeconds", String(retrySeconds));
-  const store = storeIn(folder);
+  const directory = fleetCheckout(remote);
+  gitIn(directory, "config", "rollcall.remoteRetrySeconds", String(retrySeconds));
+  const store = storeIn(directory);
   const lock = await held(store, "r1");
   remote.requests.length = 0;
   return { remote, write: () => record(store, addLine("log", "once"), lock) };

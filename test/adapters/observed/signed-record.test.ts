@@ -39,12 +39,12 @@ function fleet(signers: string, id = "0123456789abcdef") {
     parents = pushedCommits(remote.path, [{ ref: "refs/heads/main", message: "main", parents, files }]);
   };
   merge(signers);
-  const store = (environment: NodeJS.ProcessEnv, folder = clone(remote)) =>
-    gitObservedStore(folder, {
+  const store = (environment: NodeJS.ProcessEnv, directory = clone(remote)) =>
+    gitObservedStore(directory, {
       branch: "observed",
       clock: movedClock(),
       signing: recordSigning(
-        (path) => fileOfMain(folder, path),
+        (path) => fileOfMain(directory, path),
         () => environment,
       ),
     });
@@ -55,13 +55,13 @@ type Fleet = ReturnType<typeof fleet>;
 
 /** What one push can do that nobody reviewed. */
 function forge({ remote }: Fleet, files: Readonly<Record<string, string>>, ...commit: string[]): string {
-  const folder = clone(remote);
-  gitIn(folder, "switch", "--quiet", "observed");
-  for (const [path, text] of Object.entries(files)) writeFileSync(join(folder, path), text);
-  gitIn(folder, "add", "-A");
-  gitIn(folder, ...SOMEBODY, ...commit, "commit", "--quiet", "-m", "chore(reconcile): generation 1 ends");
-  gitIn(folder, "push", "--quiet", "origin", "observed");
-  return gitIn(folder, "rev-parse", "HEAD").trim();
+  const directory = clone(remote);
+  gitIn(directory, "switch", "--quiet", "observed");
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(directory, path), text);
+  gitIn(directory, "add", "-A");
+  gitIn(directory, ...SOMEBODY, ...commit, "commit", "--quiet", "-m", "chore(reconcile): generation 1 ends");
+  gitIn(directory, "push", "--quiet", "origin", "observed");
+  return gitIn(directory, "rev-parse", "HEAD").trim();
 }
 
 const signedBy = ({ file }: { file: string }) => [
@@ -96,14 +96,14 @@ describe("a record that somebody else wrote", () => {
   it("under a signature that was taken from a true commit is ignored", async () => {
     const own = fleet(ada.line);
     await record(own.by(ada), put({ "failed.json": "web-01 is broken\n" }));
-    const folder = clone(own.remote);
+    const directory = clone(own.remote);
     const written = (input: string, ...words: string[]) =>
-      execFileSync("git", words, { cwd: folder, input, encoding: "utf8" }).trim();
+      execFileSync("git", words, { cwd: directory, input, encoding: "utf8" }).trim();
     const blob = written("web-01 is fixed\n", "hash-object", "-w", "--stdin");
     const tree = written(`100644 blob ${blob}\tfailed.json\n`, "mktree");
-    const taken = gitIn(folder, "cat-file", "commit", "origin/observed").replace(/^tree .*/, `tree ${tree}`);
+    const taken = gitIn(directory, "cat-file", "commit", "origin/observed").replace(/^tree .*/, `tree ${tree}`);
     const forged = written(`${taken}\n`, "hash-object", "-t", "commit", "-w", "--stdin");
-    gitIn(folder, "push", "--quiet", "--force", "origin", `${forged}:observed`);
+    gitIn(directory, "push", "--quiet", "--force", "origin", `${forged}:observed`);
     const { observed } = await own.store({}).read();
     expect([observed.paths, observed.foreign]).toEqual([
       [],
@@ -114,10 +114,10 @@ describe("a record that somebody else wrote", () => {
   it("and that lost its past is as if it were not there", async () => {
     const own = fleet(ada.line);
     await record(own.by(ada), put({ a: "1" }));
-    const folder = clone(own.remote);
-    gitIn(folder, "switch", "--quiet", "--orphan", "forged");
-    gitIn(folder, ...SOMEBODY, "commit", "--quiet", "--allow-empty", "-m", "forged");
-    gitIn(folder, "push", "--quiet", "--force", "origin", "forged:observed", "forged:observed-live");
+    const directory = clone(own.remote);
+    gitIn(directory, "switch", "--quiet", "--orphan", "forged");
+    gitIn(directory, ...SOMEBODY, "commit", "--quiet", "--allow-empty", "-m", "forged");
+    gitIn(directory, "push", "--quiet", "--force", "origin", "forged:observed", "forged:observed-live");
     const { observed, live } = await own.store({}).read();
     expect([observed.paths, live.paths, observed.foreign?.length, live.foreign?.length]).toEqual([[], [], 1, 1]);
     expect(await own.by(ada).publish(put({ "heartbeats.json": "{}" }))).toMatchObject({ kind: "recorded" });

@@ -28,8 +28,8 @@ export function movedClock(start = "2026-11-30T12:00:00Z"): MovedClock {
 
 export const LEASE = 10 * 60_000;
 
-export function storeIn(folder: string, clock: Clock = movedClock()) {
-  return gitObservedStore(folder, { branch: "observed", clock });
+export function storeIn(directory: string, clock: Clock = movedClock()) {
+  return gitObservedStore(directory, { branch: "observed", clock });
 }
 
 export type Store = ReturnType<typeof storeIn>;

@@ -38,9 +38,9 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(base, { recursive: true, force: true }));
 
-function resolve(ref: string, environment: NodeJS.ProcessEnv = {}, folder = root): Promise<SecretResolution> {
+function resolve(ref: string, environment: NodeJS.ProcessEnv = {}, directory = root): Promise<SecretResolution> {
   const settings = { PATH: process.env.PATH, ...environment };
-  return openSecrets({ root, environment: settings }).resolve(secretRef.parse(ref), { env: LISTED, folder });
+  return openSecrets({ root, environment: settings }).resolve(secretRef.parse(ref), { env: LISTED, folder: directory });
 }
 
 describe("a secret whose value is the name of a node and of a role", () => {

@@ -5,25 +5,25 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { parcelSigner } from "../../../src/adapters/signatures/sign-parcel.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
 import { newKey } from "../../commands/parcels/parcel-trial.ts";
-import { temporaryFolder } from "../../desired/git-fleet.ts";
+import { temporaryDirectory } from "../../desired/git-fleet.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const STATEMENT = "rollcall parcel\n";
 
-let folder = "";
+let directory = "";
 let key: ReturnType<typeof newKey>;
 let other: ReturnType<typeof newKey>;
 let socket = "";
 beforeEach(() => {
   [key, other] = [newKey("octocat"), newKey("other")];
-  socket = `${temporaryFolder()}/agent`;
-  folder = temporaryFolder();
-  vi.stubEnv("TMPDIR", folder);
+  socket = `${temporaryDirectory()}/agent`;
+  directory = temporaryDirectory();
+  vi.stubEnv("TMPDIR", directory);
   vi.stubEnv("SSH_AUTH_SOCK", undefined);
 });
 afterEach(() => {
   vi.unstubAllEnvs();
-  expect(readdirSync(folder), "no file is left behind").toEqual([]);
+  expect(readdirSync(directory), "no file is left behind").toEqual([]);
 });
 
 async function signed(): Promise<string> {
@@ -77,7 +77,7 @@ describe("signing", () => {
   it("says what is wrong with a key file", async () => {
     chmodSync(other.file, 0o644);
     for (const [file, why] of [
-      [`${folder}/none`, "No such file"],
+      [`${directory}/none`, "No such file"],
       [other.file, "too open"],
     ] as const) {
       const answer = await parcelSigner({}).sign(STATEMENT, file, bytes(""));

@@ -21,7 +21,7 @@ export interface Behaviour {
 
 /** Keys and folders for servers in this process; one for a test file. */
 export class SshBench {
-  readonly #folder = mkdtempSync(join(tmpdir(), "rollcall-sshd-"));
+  readonly #directory = mkdtempSync(join(tmpdir(), "rollcall-sshd-"));
   readonly #closing: (() => void)[] = [];
   readonly #way: NodeTransport;
 
@@ -32,7 +32,7 @@ export class SshBench {
   }
 
   generate(name: string): void {
-    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", name, "-f", join(this.#folder, name)]);
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", name, "-f", join(this.#directory, name)]);
   }
 
   /** An agent that holds the key; answers with its socket. It ends with the bench. */
@@ -49,7 +49,7 @@ export class SshBench {
   }
 
   file(name: string): string {
-    return join(this.#folder, name);
+    return join(this.#directory, name);
   }
 
   /** An sshd on a port of its own; its connections are counted. */
@@ -101,7 +101,7 @@ export class SshBench {
 
   close(): void {
     for (const close of this.#closing) close();
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }
 

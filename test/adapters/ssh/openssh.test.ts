@@ -56,11 +56,11 @@ it("writes no key to a disk, and leaves no folder behind", async () => {
   const texts: string[] = [];
   const { port } = await bench.serve({
     exec: (channel, command) => {
-      const [folder = ""] = readdirSync(bench.file("temporary"));
-      const files = readdirSync(bench.file(`temporary/${folder}`), { withFileTypes: true }).filter((one) =>
+      const [directory = ""] = readdirSync(bench.file("temporary"));
+      const files = readdirSync(bench.file(`temporary/${directory}`), { withFileTypes: true }).filter((one) =>
         one.isFile(),
       );
-      texts.push(...files.map(({ name }) => readFileSync(bench.file(`temporary/${folder}/${name}`), "utf8")));
+      texts.push(...files.map(({ name }) => readFileSync(bench.file(`temporary/${directory}/${name}`), "utf8")));
       realShell(channel, command);
     },
   });

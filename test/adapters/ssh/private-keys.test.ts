@@ -5,16 +5,16 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readPrivateKeys } from "../../../src/adapters/ssh/keys/private-keys.ts";
 
-let folder: string;
+let directory: string;
 const keys: Record<string, string> = {};
 
 function generate(name: string, ...options: string[]): void {
-  execFileSync("ssh-keygen", ["-q", "-C", name, "-f", join(folder, name), ...options]);
-  keys[name] = readFileSync(join(folder, name), "utf8");
+  execFileSync("ssh-keygen", ["-q", "-C", name, "-f", join(directory, name), ...options]);
+  keys[name] = readFileSync(join(directory, name), "utf8");
 }
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "rollcall-keys-"));
+  directory = mkdtempSync(join(tmpdir(), "rollcall-keys-"));
   generate("ed25519", "-t", "ed25519", "-N", "");
   generate("ecdsa", "-t", "ecdsa", "-N", "");
   generate("rsa", "-t", "rsa", "-b", "2048", "-N", "");
@@ -23,9 +23,9 @@ beforeAll(() => {
   generate("encrypted", "-t", "ed25519", "-N", "secret");
   generate("encrypted-pem", "-t", "rsa", "-b", "2048", "-m", "PEM", "-N", "secret");
   generate("encrypted-pkcs8", "-t", "ecdsa", "-m", "PKCS8", "-N", "secret");
-  keys.public = readFileSync(join(folder, "ed25519.pub"), "utf8");
+  keys.public = readFileSync(join(directory, "ed25519.pub"), "utf8");
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const sources = async (environment: NodeJS.ProcessEnv): Promise<readonly string[]> => {
   const read = await readPrivateKeys(environment);
@@ -49,10 +49,10 @@ describe("readPrivateKeys", () => {
   it("offers what was named first, then the agent", async () => {
     const environment = {
       SSH_AUTH_SOCK: "/nowhere/agent",
-      ROLLCALL_SSH_KEY_FILE: join(folder, "rsa"),
+      ROLLCALL_SSH_KEY_FILE: join(directory, "rsa"),
       ROLLCALL_SSH_KEY: keys.ed25519,
     };
-    const file = `ROLLCALL_SSH_KEY_FILE ${join(folder, "rsa")}`;
+    const file = `ROLLCALL_SSH_KEY_FILE ${join(directory, "rsa")}`;
     expect(await sources(environment)).toEqual(["ROLLCALL_SSH_KEY", file, "SSH_AUTH_SOCK"]);
   });
 
@@ -77,11 +77,11 @@ describe("readPrivateKeys", () => {
   });
 
   it("says that a file cannot be read, even when an agent is there", async () => {
-    writeFileSync(join(folder, "empty"), "");
+    writeFileSync(join(directory, "empty"), "");
     const agent = { SSH_AUTH_SOCK: "/nowhere/agent" };
     const missing = await readPrivateKeys({ ...agent, ROLLCALL_SSH_KEY_FILE: "/nowhere/key" });
     expect(missing).toEqual({ kind: "trouble", message: expect.stringContaining("ENOENT") });
-    expect(await readPrivateKeys({ ...agent, ROLLCALL_SSH_KEY_FILE: join(folder, "empty") })).toMatchObject({
+    expect(await readPrivateKeys({ ...agent, ROLLCALL_SSH_KEY_FILE: join(directory, "empty") })).toMatchObject({
       kind: "trouble",
     });
   });

@@ -28,10 +28,10 @@ function playbookOf(services, serial) {
   return [{ hosts: "all", become: true, gather_facts: false, serial, tasks, handlers }];
 }
 
-function ansibleTool(name, folder, env, hasCanary) {
-  const playbook = join(folder, "site.json");
+function ansibleTool(name, directory, env, hasCanary) {
+  const playbook = join(directory, "site.json");
   const play = async () => {
-    const { code, stdout, stderr } = await runProcess("ansible-playbook", ["-i", join(folder, "hosts"), playbook], {
+    const { code, stdout, stderr } = await runProcess("ansible-playbook", ["-i", join(directory, "hosts"), playbook], {
       env,
       timeoutMs: 1_800_000,
     });
@@ -49,13 +49,13 @@ function ansibleTool(name, folder, env, hasCanary) {
 }
 
 /** Tuned Ansible and mitogen, as far as they are installed. */
-export function ansibleTools(fleet, folder) {
+export function ansibleTools(fleet, directory) {
   if (spawnSync("ansible-playbook", ["--version"], { stdio: "ignore" }).status !== 0) return [];
   const hosts = fleet.nodes.map(({ name, address, port }) => `${name} ansible_host=${address} ansible_port=${port}\n`);
-  writeFileSync(join(folder, "hosts"), hosts.join(""));
+  writeFileSync(join(directory, "hosts"), hosts.join(""));
   const tuned = {
     ...process.env,
-    HOME: folder,
+    HOME: directory,
     ANSIBLE_FORKS: "50",
     ANSIBLE_PIPELINING: "1",
     ANSIBLE_PYTHON_INTERPRETER: "/usr/bin/python3",
@@ -70,5 +70,7 @@ export function ansibleTools(fleet, folder) {
     ...(mitogen ? [["Ansible with mitogen", { ...tuned, ...strategy }]] : []),
     ["Tuned Ansible", tuned],
   ];
-  return variants.flatMap(([name, env]) => [false, true].map((hasCanary) => ansibleTool(name, folder, env, hasCanary)));
+  return variants.flatMap(([name, env]) =>
+    [false, true].map((hasCanary) => ansibleTool(name, directory, env, hasCanary)),
+  );
 }

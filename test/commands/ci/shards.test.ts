@@ -13,29 +13,33 @@ import type { NodeOutcome } from "../../../src/model/node/node-outcome.ts";
 
 /** Two parts of a wave in a folder, as the job before leaves them. */
 async function handed() {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-handed-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-handed-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const outputs = new Map<string, string>();
   const run = {
-    ...workflowRun({ folder, quiet: true }),
+    ...workflowRun({ directory, quiet: true }),
     output: async (name: string, value: string) => void outputs.set(name, value),
   };
   const shards = ["n1", "n2"].map((node) => ({ nodes: [node] }) as unknown as Shard);
   const wave = { unit: "role:site", digest: "d", shards };
   await handOver(run, wave, { runId: "r", epoch: 3 }, new Date("2026-12-24T02:00:00Z"));
   const names = JSON.parse(outputs.get("shards") ?? "[]") as string[];
-  return { folder, run, names, wave: outputs.get("wave") ?? "" };
+  return { directory, run, names, wave: outputs.get("wave") ?? "" };
 }
 
 it("a job takes only the very file that the job before named", async () => {
-  const { folder, names, wave } = await handed();
+  const { directory, names, wave } = await handed();
   const [one = "", other = ""] = names;
-  expect(JSON.parse(await handedFile(folder, wave))).toMatchObject({ run_id: "r", epoch: 3, shards: [["n1"], ["n2"]] });
-  expect(await handedFile(folder, one)).toContain('"n1"');
-  renameSync(join(folder, `${other}.json`), join(folder, `${one}.json`));
-  await expect(handedFile(folder, one)).rejects.toMatchObject({ code: "not-handed-over" });
-  await expect(handedFile(folder, other)).rejects.toMatchObject({ code: "not-handed-over" });
-  expect(readdirSync(folder)).toHaveLength(2);
+  expect(JSON.parse(await handedFile(directory, wave))).toMatchObject({
+    run_id: "r",
+    epoch: 3,
+    shards: [["n1"], ["n2"]],
+  });
+  expect(await handedFile(directory, one)).toContain('"n1"');
+  renameSync(join(directory, `${other}.json`), join(directory, `${one}.json`));
+  await expect(handedFile(directory, one)).rejects.toMatchObject({ code: "not-handed-over" });
+  await expect(handedFile(directory, other)).rejects.toMatchObject({ code: "not-handed-over" });
+  expect(readdirSync(directory)).toHaveLength(2);
 });
 
 it("a result that is none counts as none", () => {
@@ -54,7 +58,7 @@ it.each([
     const started: string[] = [];
     const forge = { dispatch: async (name: string) => started.push(name) && { kind: "ok", value: { run: null } } };
     const ports = {
-      run: workflowRun({ folder: tmpdir(), quiet: true }),
+      run: workflowRun({ directory: tmpdir(), quiet: true }),
       repository: { main: async () => null },
       forge,
     };

@@ -6,7 +6,7 @@ import { moveRole } from "../../laws/world/merges.ts";
 import { World } from "../../laws/world/world.ts";
 import { run } from "../../stories/story.ts";
 
-const FOLDER = { type: "directory", path: "/srv/site" };
+const DIRECTORY = { type: "directory", path: "/srv/site" };
 const INDEX = { type: "file", path: "/srv/site/index", content: "hello\n" };
 const SEED = { type: "command", id: "seed", run: "seed", creates: "/srv/seeded", idempotent: "false", reason: "why" };
 const NOTE = { type: "file", path: "/etc/note", content: "x" };
@@ -72,7 +72,7 @@ describe("a drift report", () => {
 
   // host-state/3.deterministic, host-state/0.shared-representation
   it("is the same for each look at the same node, of a check and of a dry run", async () => {
-    const one = desk([FOLDER, INDEX, SEED]);
+    const one = desk([DIRECTORY, INDEX, SEED]);
     const looks = [await one.check(), await one.check(), await one.dryRun()];
     const [first, ...others] = looks.map((look) =>
       reportsOf(look).map(({ items }) => items.map((item) => ({ ...item, discovered_at: null }))),
@@ -85,8 +85,8 @@ describe("a drift report", () => {
 describe("a run", () => {
   // host-state/2.order, host-state/4.apply-order
   it.each([
-    ["as written", [FOLDER, INDEX, NOTE]],
-    ["and otherwise when written otherwise", [NOTE, FOLDER, INDEX]],
+    ["as written", [DIRECTORY, INDEX, NOTE]],
+    ["and otherwise when written otherwise", [NOTE, DIRECTORY, INDEX]],
   ])("acts in the order of the manifest: %s", async (_what, resources) => {
     const one = desk(resources);
     const answer = await one.apply();

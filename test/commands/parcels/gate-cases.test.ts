@@ -59,10 +59,10 @@ function findings(result: ReturnType<typeof register>): readonly Diagnostic[] {
 
 const codes = (result: ReturnType<typeof register>) => [...new Set(findings(result).map(({ code }) => code))].sort();
 
-const folder = new URL("../../cases/parcels/", import.meta.url);
-const suites = readdirSync(folder).map((file) => ({
+const directory = new URL("../../cases/parcels/", import.meta.url);
+const suites = readdirSync(directory).map((file) => ({
   file,
-  cases: z.array(caseSchema).parse(parse(readFileSync(new URL(file, folder), "utf8"))),
+  cases: z.array(caseSchema).parse(parse(readFileSync(new URL(file, directory), "utf8"))),
 }));
 
 describe.each(suites)("$file", ({ cases }) => {

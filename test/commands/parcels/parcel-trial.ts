@@ -10,7 +10,7 @@ import { type RegisterFlags, wishOf } from "../../../src/commands/parcels/regist
 import { runValidate } from "../../../src/commands/repository/validate.ts";
 import type { Diagnostic } from "../../../src/kit/diagnostic.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
-import { type GitFleet, gitFleet, temporaryFolder } from "../../desired/git-fleet.ts";
+import { type GitFleet, gitFleet, temporaryDirectory } from "../../desired/git-fleet.ts";
 import { node } from "../../desired/text-files.ts";
 
 export const PARCEL = `id: change
@@ -25,7 +25,7 @@ const AT = { by: "octocat", at: "2026-12-01T10:00:00Z" };
 
 /** A key pair of its own; `line` is for allowed_signers. */
 export function newKey(name: string, limits = 'namespaces="rollcall-parcel"') {
-  const file = join(temporaryFolder(), name);
+  const file = join(temporaryDirectory(), name);
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", name, "-f", file]);
   const [type, key] = readFileSync(`${file}.pub`, "utf8").split(" ");
   return { file, line: `${name} ${limits} ${type} ${key}\n` };

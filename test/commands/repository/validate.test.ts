@@ -15,8 +15,8 @@ const validate = (root: string) =>
 describe("validate", () => {
   it("finds nothing wrong with the example fleet of this repository", async () => {
     const copy = mkdtempSync(join(tmpdir(), "rollcall-example-"));
-    for (const folder of ["roster", "host-roles"])
-      cpSync(`test/sample-fleet/${folder}`, join(copy, folder), { recursive: true });
+    for (const directory of ["roster", "host-roles"])
+      cpSync(`test/sample-fleet/${directory}`, join(copy, directory), { recursive: true });
     const { exitCode, document, text } = await validate(copy);
     rmSync(copy, { recursive: true });
     expect([exitCode, document]).toEqual([0, { ok: true, generation: expect.any(Number), diagnostics: [] }]);

@@ -10,7 +10,7 @@ const FLEET = "version: 2\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
 const at = (digit: string) => `acme/rollcall@${digit.repeat(40)}`;
 
 /** The files of .github/workflows, as `workflows --write` leaves them. */
-class Folder {
+class Directory {
   readonly files = new Map<string, string>();
   /** More of fleet.yaml. */
   more = "";
@@ -36,21 +36,21 @@ class Folder {
 }
 
 it("writes four files, and an upgrade keeps what people changed in them", async () => {
-  const folder = new Folder();
-  expect(await folder.write("1.0.0", at("1"), "A_TOKEN")).toMatchObject({ exitCode: 0 });
-  expect([...folder.files.keys()]).toEqual(["pull-request.yml", "reconcile.yml", "audit.yml", "comment.yml"]);
-  expect((await folder.write("1.0.0", at("1"), "A_TOKEN")).text).not.toContain("wrote");
+  const directory = new Directory();
+  expect(await directory.write("1.0.0", at("1"), "A_TOKEN")).toMatchObject({ exitCode: 0 });
+  expect([...directory.files.keys()]).toEqual(["pull-request.yml", "reconcile.yml", "audit.yml", "comment.yml"]);
+  expect((await directory.write("1.0.0", at("1"), "A_TOKEN")).text).not.toContain("wrote");
 
   for (const round of [2, 3]) {
     if (round === 2) {
-      folder.change("reconcile.yml", "runs-on: ubuntu-24.04", "runs-on: [self-hosted, fleet]");
-      folder.change("reconcile.yml", "    steps:\n", "    steps:\n      - run: wg-quick up fleet\n");
+      directory.change("reconcile.yml", "runs-on: ubuntu-24.04", "runs-on: [self-hosted, fleet]");
+      directory.change("reconcile.yml", "    steps:\n", "    steps:\n      - run: wg-quick up fleet\n");
     }
     const secrets = ["A_TOKEN", `TOKEN_${round}`];
-    const upgraded = await folder.write(`${round}.0.0`, at(String(round)), ...secrets);
+    const upgraded = await directory.write(`${round}.0.0`, at(String(round)), ...secrets);
     expect(upgraded).toMatchObject({ exitCode: 0, text: expect.stringContaining("reconcile.yml, with your changes") });
     expect(upgraded.text).not.toContain("take over");
-    const text = folder.files.get("reconcile.yml");
+    const text = directory.files.get("reconcile.yml");
     expect(text).toContain("runs-on: [self-hosted, fleet]\n");
     expect(text).toContain("- run: wg-quick up fleet\n");
     expect(text).toContain(`uses: ${at(String(round))} # v${round}.0.0\n`);
@@ -59,65 +59,67 @@ it("writes four files, and an upgrade keeps what people changed in them", async 
 });
 
 it("a signer takes the place of the key, also in files that people changed", async () => {
-  const folder = new Folder();
-  await folder.write("1.0.0", at("1"));
-  folder.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
-  folder.more = "ssh_signer: https://ca.example.org/1.0/ssh/sign\n";
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  directory.more = "ssh_signer: https://ca.example.org/1.0/ssh/sign\n";
   for (const version of ["1.0.0", "2.0.0"]) {
-    expect(await folder.write(version, at("1"))).toMatchObject({ exitCode: 0 });
+    expect(await directory.write(version, at("1"))).toMatchObject({ exitCode: 0 });
     for (const file of ["reconcile.yml", "audit.yml", "comment.yml"]) {
-      const text = folder.files.get(file);
+      const text = directory.files.get(file);
       expect(text).toContain("ssh-signer: https://ca.example.org/1.0/ssh/sign\n");
       expect(text).toContain("id-token: write\n");
       expect(text).not.toContain("ROLLCALL_SSH_KEY");
     }
   }
-  expect(folder.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
-  folder.more = "";
-  await folder.write("2.0.0", at("1"));
-  for (const text of folder.files.values()) expect(text).not.toMatch(/signer/);
+  expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  directory.more = "";
+  await directory.write("2.0.0", at("1"));
+  for (const text of directory.files.values()) expect(text).not.toMatch(/signer/);
 });
 
 it("jobs for large waves come and go with shard_size, also in a file that people changed", async () => {
-  const folder = new Folder();
-  await folder.write("1.0.0", at("1"));
-  folder.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
-  folder.more = "shard_size: 10000\n";
-  expect(await folder.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
-  expect(folder.files.get("reconcile.yml")).toMatch(/--shard-size\n +10000\n[\s\S]* {2}shard:\n[\s\S]* {2}collect:\n/);
-  folder.more = "";
-  await folder.write("2.0.0", at("1"));
-  expect(folder.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
-  expect(folder.files.get("reconcile.yml")).not.toContain("shard");
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  directory.more = "shard_size: 10000\n";
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("reconcile.yml")).toMatch(
+    /--shard-size\n +10000\n[\s\S]* {2}shard:\n[\s\S]* {2}collect:\n/,
+  );
+  directory.more = "";
+  await directory.write("2.0.0", at("1"));
+  expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  expect(directory.files.get("reconcile.yml")).not.toContain("shard");
 });
 
 it("shows what is new where people changed an older text, and writes nothing where both changed a line", async () => {
-  const folder = new Folder();
-  await folder.write("1.0.0", at("1"));
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
   // As if that version had written another digest, that is another text.
-  const [, digest = ""] = /\((\w{16})\)/.exec(folder.files.get("audit.yml") ?? "") ?? [];
-  folder.change("audit.yml", digest, "0".repeat(16));
-  folder.change("audit.yml", "timeout-minutes: 60", "timeout-minutes: 90");
-  const { text } = await folder.write("2.0.0", at("2"));
+  const [, digest = ""] = /\((\w{16})\)/.exec(directory.files.get("audit.yml") ?? "") ?? [];
+  directory.change("audit.yml", digest, "0".repeat(16));
+  directory.change("audit.yml", "timeout-minutes: 60", "timeout-minutes: 90");
+  const { text } = await directory.write("2.0.0", at("2"));
   expect(text).toContain("take over what you need");
   expect(text).toContain("-    timeout-minutes: 90");
-  expect(folder.files.get("audit.yml")).toContain("timeout-minutes: 90");
+  expect(directory.files.get("audit.yml")).toContain("timeout-minutes: 90");
 
-  folder.change("comment.yml", "# v2.0.0", "# v2.0.0, which we like");
-  const before = new Map(folder.files);
-  const refused = await folder.write("3.0.0", at("3"));
+  directory.change("comment.yml", "# v2.0.0", "# v2.0.0, which we like");
+  const before = new Map(directory.files);
+  const refused = await directory.write("3.0.0", at("3"));
   expect(refused).toMatchObject({ exitCode: 1, text: expect.stringContaining("nothing was written") });
   expect(refused.text).toContain("next: git rm .github/workflows/comment.yml && rollcall workflows --write");
-  expect(folder.files).toEqual(before);
+  expect(directory.files).toEqual(before);
 });
 
 it("upgrades an edited reconcile.yml with shards that 0.2.0 wrote", async () => {
-  const folder = new Folder();
-  folder.more = "shard_size: 1\n";
-  folder.files.set("reconcile.yml", stamped(readFileSync("test/workflows/reconcile-0.2.0.yml", "utf8"), "0.2.0"));
-  folder.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
-  const { exitCode, text } = await folder.write("0.3.0", at("2"), "API_TOKEN");
+  const directory = new Directory();
+  directory.more = "shard_size: 1\n";
+  directory.files.set("reconcile.yml", stamped(readFileSync("test/workflows/reconcile-0.2.0.yml", "utf8"), "0.2.0"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  const { exitCode, text } = await directory.write("0.3.0", at("2"), "API_TOKEN");
   expect([exitCode, text]).toEqual([0, expect.stringContaining("take over what you need")]);
-  expect(folder.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
-  expect(folder.files.get("reconcile.yml")).not.toContain(at("1"));
+  expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  expect(directory.files.get("reconcile.yml")).not.toContain(at("1"));
 });

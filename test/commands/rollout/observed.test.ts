@@ -3,7 +3,7 @@ import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import { runCompact } from "../../../src/commands/rollout/observed.ts";
 import { runRolloutSignal } from "../../../src/commands/rollout/rollout-signal.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import { nodeReportPath, nodeStatePath, rolloutFolder } from "../../../src/model/observed/observed-layout.ts";
+import { nodeReportPath, nodeStatePath, rolloutDirectory } from "../../../src/model/observed/observed-layout.ts";
 import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { appendEvents } from "../../../src/observed/append-events.ts";
 import { nodeStateText } from "../../../src/observed/record-files.ts";
@@ -44,35 +44,35 @@ const logged = ({ digest, generation, at = OLD, bodies = DONE }: Logged, files: 
 };
 
 const state = (node: string) => nodeStateText({ v: 1, node, machine_id: null, markers: [] });
-const folderOf = (digest: string) => rolloutFolder("role:edge", digest);
+const directoryOf = (digest: string) => rolloutDirectory("role:edge", digest);
 
 /** A fleet with this on its record, and the doors of a controller to it. `remote` is null where the record lives in the checkout. */
 async function fleet(where: "remote" | "local", rollouts: readonly Logged[]) {
   const remote = where === "remote" ? bareRemote() : null;
-  const folder = fleetCheckout(remote, FLEET);
+  const directory = fleetCheckout(remote, FLEET);
   const clock = movedClock(NOW);
-  await record(storeIn(folder, clock), (files) => new Map(rollouts.flatMap((each) => [...logged(each, files)])));
-  const doors = { repository: gitRepository(folder), store: () => storeIn(folder, clock), clock };
-  const at = remote?.path ?? folder;
+  await record(storeIn(directory, clock), (files) => new Map(rollouts.flatMap((each) => [...logged(each, files)])));
+  const doors = { repository: gitRepository(directory), store: () => storeIn(directory, clock), clock };
+  const at = remote?.path ?? directory;
   const git = (...words: string[]) => gitIn(at, ...words);
   /** Path and blob of each file of the record. */
   const listed = () => git("ls-tree", "-r", "refs/heads/observed").split("\n").filter(Boolean);
-  return { remote, folder, clock, doors, git, listed };
+  return { remote, directory, clock, doors, git, listed };
 }
 
 const oldOnes = [1, 2, 3].map((generation) => ({ digest: digestOf(`${generation}`), generation }));
 
 describe.each(["remote", "local"] as const)("observed compact (%s)", (where) => {
   it("says what it drops, and keeps the rest byte for byte under a new root", async () => {
-    const { doors, folder, clock, git, listed } = await fleet(where, oldOnes);
+    const { doors, directory, clock, git, listed } = await fleet(where, oldOnes);
     const odd = "not UTF-16 \u{1f600}, not JSON {\r\n";
     const nodes = { [nodeStatePath("a")]: state("a"), [nodeStatePath("b")]: state("b"), [nodeReportPath("gone")]: odd };
-    await record(storeIn(folder, clock), put({ ...nodes, "board.md": odd, "incidents/1.json": odd }));
+    await record(storeIn(directory, clock), put({ ...nodes, "board.md": odd, "incidents/1.json": odd }));
     const before = listed();
 
     const result = await runCompact(doors, OPTIONS);
     const rollouts = [`role:edge@${digestOf("1").slice(0, 12)}`];
-    const paths = [nodeStatePath("b"), nodeReportPath("gone"), `${folderOf(digestOf("1"))}/run-1.jsonl`].sort();
+    const paths = [nodeStatePath("b"), nodeReportPath("gone"), `${directoryOf(digestOf("1"))}/run-1.jsonl`].sort();
     expect(result).toMatchObject({ exitCode: 0, document: { ok: true, compacted: true, rollouts, paths } });
     const text = result.text(PLAIN);
     for (const said of [...rollouts, nodeStatePath("b"), nodeReportPath("gone")]) expect(text).toContain(said);
@@ -95,26 +95,26 @@ describe.each(["remote", "local"] as const)("observed compact (%s)", (where) => 
   });
 
   it("is refused while somebody else holds the lock, and frees its own", async () => {
-    const { doors, folder, clock, git } = await fleet(where, oldOnes);
-    const lock = await held(storeIn(folder, clock), "reconcile-1");
+    const { doors, directory, clock, git } = await fleet(where, oldOnes);
+    const lock = await held(storeIn(directory, clock), "reconcile-1");
     const tip = git("rev-parse", "refs/heads/observed");
     expect(await runCompact(doors, OPTIONS)).toMatchObject({ exitCode: 2, document: { error: { code: "locked" } } });
     expect(git("rev-parse", "refs/heads/observed")).toBe(tip);
     await lock.release();
     expect((await runCompact(doors, OPTIONS)).exitCode).toBe(0);
-    await held(storeIn(folder, clock), "reconcile-2");
+    await held(storeIn(directory, clock), "reconcile-2");
     const byHand = await runCompact(doors, { ...OPTIONS, takeOver: "it hangs" });
     expect(byHand.document).toMatchObject({ ok: true, took_over: expect.stringMatching(/reconcile-2.*it hangs/) });
   });
 
   it("writes nothing once the lock was taken from it", async () => {
-    const { doors, folder, clock, git } = await fleet(where, oldOnes);
+    const { doors, directory, clock, git } = await fleet(where, oldOnes);
     const tip = git("rev-parse", "refs/heads/observed");
-    const store = storeIn(folder, clock);
+    const store = storeIn(directory, clock);
     const robbed: typeof store = {
       ...store,
       async reroot(edit, options) {
-        await held(storeIn(folder, clock), "thief", { takeOver: "for the test" });
+        await held(storeIn(directory, clock), "thief", { takeOver: "for the test" });
         return store.reroot(edit, options);
       },
     };
@@ -135,9 +135,9 @@ describe("observed compact", () => {
   });
 
   it("keeps a log of which a line cannot be read", async () => {
-    const { doors, folder, clock, listed } = await fleet("local", oldOnes);
-    const path = `${folderOf(digestOf("1"))}/run-1.jsonl`;
-    await record(storeIn(folder, clock), (files) => new Map([[path, `${files.read(path)}{"event":\n`]]));
+    const { doors, directory, clock, listed } = await fleet("local", oldOnes);
+    const path = `${directoryOf(digestOf("1"))}/run-1.jsonl`;
+    await record(storeIn(directory, clock), (files) => new Map([[path, `${files.read(path)}{"event":\n`]]));
     const before = listed();
     expect(await runCompact(doors, OPTIONS)).toMatchObject({ document: { compacted: true, rollouts: [], paths: [] } });
     expect(listed()).toEqual(before);
@@ -151,10 +151,10 @@ describe("a signal that meets a compaction", () => {
   it("first loses nothing: its rollout is spoken of again, and stays", async () => {
     const ended = { ...STOPPED, bodies: [...(STOPPED.bodies ?? []), { event: "superseded", by: "x" } as const] };
     const newer = { digest: digestOf("f"), generation: 5 };
-    const { doors, folder, clock, remote } = await fleet("remote", [...oldOnes, ended, newer]);
+    const { doors, directory, clock, remote } = await fleet("remote", [...oldOnes, ended, newer]);
     if (remote === null) throw new Error("it has a remote");
     const other = clone(remote);
-    const store = storeIn(folder, clock);
+    const store = storeIn(directory, clock);
     let said: Promise<{ readonly exitCode: number }> | undefined;
     const asked: string[][] = [];
     // The signal lands after the compaction has decided what goes, and before its push.
@@ -177,10 +177,10 @@ describe("a signal that meets a compaction", () => {
     const result = await runCompact({ ...doors, store: () => met }, OPTIONS);
     expect(result).toMatchObject({ exitCode: 0, document: { compacted: true } });
     expect(asked).toHaveLength(2);
-    expect(asked[0]).toContain(`${folderOf(CURRENT)}/run-${CURRENT[0]}.jsonl`);
-    const log = remote.file("observed", `${folderOf(CURRENT)}/signal-1.jsonl`) ?? "";
+    expect(asked[0]).toContain(`${directoryOf(CURRENT)}/run-${CURRENT[0]}.jsonl`);
+    const log = remote.file("observed", `${directoryOf(CURRENT)}/signal-1.jsonl`) ?? "";
     expect(JSON.parse(log)).toMatchObject({ event: "signal", signal: "retry", actor: "hubot" });
-    expect(remote.file("observed", `${folderOf(CURRENT)}/run-${CURRENT[0]}.jsonl`)).toContain('"created"');
+    expect(remote.file("observed", `${directoryOf(CURRENT)}/run-${CURRENT[0]}.jsonl`)).toContain('"created"');
     expect(remote.git("rev-list", "--count", "observed")).toBe("1");
   });
 
@@ -204,6 +204,6 @@ describe("a signal that meets a compaction", () => {
     const result = await runRolloutSignal(doorsOfOther, { ...word, say: "retry", runId: "signal-1" });
     expect(result).toMatchObject({ exitCode: 0, document: { recorded: true, state: "running" } });
     expect(remote.git("rev-list", "--count", "observed")).toBe("2");
-    expect(remote.file("observed", `${folderOf(CURRENT)}/signal-1.jsonl`)).toContain('"retry"');
+    expect(remote.file("observed", `${directoryOf(CURRENT)}/signal-1.jsonl`)).toContain('"retry"');
   });
 });

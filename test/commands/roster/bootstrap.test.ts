@@ -8,22 +8,22 @@ import type { Repository } from "../../../src/ports/repository.ts";
 import { bootstrapSteps } from "../../../src/render/repository/bootstrap.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { textFiles } from "../../desired/text-files.ts";
-import { emptyFolder } from "../../git-remote/bare-remote.ts";
+import { emptyDirectory } from "../../git-remote/bare-remote.ts";
 import { gitIn } from "../../git-remote/git-in.ts";
 
 it("the commit that it prints takes the new machine, and never the user-data with its private key", () => {
-  const folder = emptyFolder();
-  gitIn(folder, "init", "--quiet");
-  gitIn(folder, "config", "user.name", "Test");
-  gitIn(folder, "config", "user.email", "test@example.org");
-  mkdirSync(join(folder, "roster/nodes"), { recursive: true });
+  const directory = emptyDirectory();
+  gitIn(directory, "init", "--quiet");
+  gitIn(directory, "config", "user.name", "Test");
+  gitIn(directory, "config", "user.email", "test@example.org");
+  mkdirSync(join(directory, "roster/nodes"), { recursive: true });
   for (const path of ["roster/known_hosts", "roster/nodes/web-04.yaml", "user-data.yaml", "staged.yaml"])
-    writeFileSync(join(folder, path), "x\n");
-  gitIn(folder, "add", "staged.yaml");
+    writeFileSync(join(directory, path), "x\n");
+  gitIn(directory, "add", "staged.yaml");
   const printed = bootstrapSteps({ name: "web-04", port: 22, replaced: null }, [], PLAIN);
   const commit = printed.split("\n").find((line) => line.includes("git commit")) ?? "";
-  execFileSync("sh", ["-ec", commit], { cwd: folder });
-  expect(gitIn(folder, "ls-tree", "-r", "--name-only", "HEAD").split("\n")).toEqual([
+  execFileSync("sh", ["-ec", commit], { cwd: directory });
+  expect(gitIn(directory, "ls-tree", "-r", "--name-only", "HEAD").split("\n")).toEqual([
     "roster/known_hosts",
     "roster/nodes/web-04.yaml",
   ]);

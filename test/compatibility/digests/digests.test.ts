@@ -10,17 +10,17 @@ import { digestForm } from "../../../src/desired/roles/digest-form.ts";
 import { boolean } from "../../../src/model/scalar.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "rollcall-digests-"));
-const git = (...words) => execFileSync("git", ["-C", folder, ...words], { encoding: "utf8" });
+const directory = mkdtempSync(join(tmpdir(), "rollcall-digests-"));
+const git = (...words) => execFileSync("git", ["-C", directory, ...words], { encoding: "utf8" });
 const rollcall = (command) =>
-  JSON.parse(spawnSync(process.execPath, ["dist/main.js", "-C", folder, command, "--json"]).stdout);
+  JSON.parse(spawnSync(process.execPath, ["dist/main.js", "-C", directory, command, "--json"]).stdout);
 
 beforeAll(() => {
   git("init", "-q", "-b", "empty");
   git("fetch", "-q", fileURLToPath(new URL("c8a4ab4a.bundle", import.meta.url)), "refs/heads/*:refs/heads/*");
   git("checkout", "-q", "main");
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 it("finds nothing to do on a fleet that c8a4ab4a applied", () => {
   const { markers } = JSON.parse(git("show", "observed:nodes/67/n1/state.json"));

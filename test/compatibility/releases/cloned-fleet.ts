@@ -10,19 +10,19 @@ const PERSON = ["-c", "user.name=t", "-c", "user.email=t@example.org"];
 /** A release's repository on a remote, and a clone of it. There is no SSH key, so a command that wants a node fails. */
 export class ClonedFleet {
   readonly remote = bareRemote();
-  folder: string;
+  directory: string;
   /** Further variables for rollcall. */
   readonly environment: Record<string, string> = {};
 
   constructor(release: Release) {
     this.remote.git("fetch", "-q", fixturePath(release, "repository.bundle"), "refs/*:refs/*");
-    this.folder = clone(this.remote);
+    this.directory = clone(this.remote);
   }
 
   rollcall(...words: string[]): { readonly code: number | null; readonly said: string } {
-    const env = { PATH: process.env.PATH, HOME: this.folder, ...SECRETS, ...this.environment };
+    const env = { PATH: process.env.PATH, HOME: this.directory, ...SECRETS, ...this.environment };
     const { status, stdout, stderr } = spawnSync(process.execPath, [resolve("dist/main.js"), ...words], {
-      cwd: this.folder,
+      cwd: this.directory,
       env,
     });
     return { code: status, said: words.includes("--json") ? String(stdout) : `${stdout}${stderr}` };
@@ -33,15 +33,15 @@ export class ClonedFleet {
   }
 
   git(...words: string[]): string {
-    return gitIn(this.folder, ...PERSON, ...words);
+    return gitIn(this.directory, ...PERSON, ...words);
   }
 
   read(path: string): string {
-    return readFileSync(`${this.folder}/${path}`, "utf8");
+    return readFileSync(`${this.directory}/${path}`, "utf8");
   }
 
   edit(path: string, from: string | RegExp, to: string): void {
-    writeFileSync(`${this.folder}/${path}`, this.read(path).replace(from, to));
+    writeFileSync(`${this.directory}/${path}`, this.read(path).replace(from, to));
   }
 
   push(): void {

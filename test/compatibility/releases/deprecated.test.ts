@@ -43,8 +43,8 @@ it("agent logs does not connect to a node with enabled: false", () => {
 it("workflows --write replaces the first release's workflows, unless more than their pin was changed", () => {
   const fleet = new ClonedFleet("c8a4ab4a");
   const write = ["workflows", "--write", "--action", `owner/rollcall@${"a".repeat(40)}`];
-  cpSync(fixturePath("6bb5089", "workflows"), `${fleet.folder}/.github/workflows`, { recursive: true });
-  const paths = readdirSync(`${fleet.folder}/.github/workflows`).map((file) => `.github/workflows/${file}`);
+  cpSync(fixturePath("6bb5089", "workflows"), `${fleet.directory}/.github/workflows`, { recursive: true });
+  const paths = readdirSync(`${fleet.directory}/.github/workflows`).map((file) => `.github/workflows/${file}`);
   for (const path of paths) fleet.edit(path, /uses: \.(\S+)/g, `uses: owner/rollcall$1@${"b".repeat(40)}`);
   fleet.edit(".github/workflows/audit.yml", /$/, "# ours\n");
   expect(fleet.rollcall(...write).code).toBe(1);
@@ -64,10 +64,10 @@ it("the first release's action runs, and passes on ROLLCALL_TAKE_OVER_LOCK", () 
   const action = (reason: string): string => {
     const env = {
       PATH: process.env.PATH,
-      RUNNER_TEMP: `${fleet.folder}/.git`,
-      GITHUB_OUTPUT: `${fleet.folder}/.git/output`,
+      RUNNER_TEMP: `${fleet.directory}/.git`,
+      GITHUB_OUTPUT: `${fleet.directory}/.git/output`,
       ROLLCALL_CI_COMMAND: "reconcile",
-      ROLLCALL_CI_DIRECTORY: fleet.folder,
+      ROLLCALL_CI_DIRECTORY: fleet.directory,
       ROLLCALL_CI_ARGUMENTS: "--budget\n50m",
       ROLLCALL_ACCEPT_ESCALATION: "reviewed by hand",
       ROLLCALL_TAKE_OVER_LOCK: reason,

@@ -83,7 +83,7 @@ it.each(["refs/rollcall/before-migration/lock", "refs/rollcall/lock", "refs/head
 it("converts the files again if their changes were lost", () => {
   const fleet = new ClonedFleet("6bb5089");
   fleet.rollcall("migrate");
-  fleet.folder = clone(fleet.remote);
+  fleet.directory = clone(fleet.remote);
   expect(fleet.rollcall("reconcile")).toEqual({ code: 2, said: NAMES_MIGRATE });
   expect(fleet.rollcall("rollout", "list")).toEqual({ code: 2, said: NAMES_MIGRATE });
   expect(fleet.json("migrate")).toMatchObject({ needed: true, observed: null });
@@ -104,10 +104,10 @@ it("converts what an old audit published afterwards, and keeps the first backup"
 
 /** Lists a new key for observed state in the working tree, and returns its file. */
 function listSigningKey(fleet: ClonedFleet): string {
-  const key = `${fleet.folder}/.git/signing-key`;
+  const key = `${fleet.directory}/.git/signing-key`;
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
   writeFileSync(
-    `${fleet.folder}/roster/allowed_signers`,
+    `${fleet.directory}/roster/allowed_signers`,
     `runs namespaces="git" ${fleet.read(".git/signing-key.pub")}`,
   );
   fleet.git("add", "-A");
@@ -138,7 +138,7 @@ it("keeps signed state if the converted files were lost", () => {
   fleet.environment.ROLLCALL_SIGNING_KEY_FILE = listSigningKey(fleet);
   fleet.push();
   fleet.rollcall("migrate");
-  fleet.folder = clone(fleet.remote);
+  fleet.directory = clone(fleet.remote);
   expect(fleet.rollcall("migrate").code).toBe(0);
   fleet.push();
   expect(cellsOf(fleet.json("board"))).toEqual(BOARD);
@@ -158,7 +158,7 @@ it("keeps a rollout completed that passed over a node which was down", () => {
 
 it("validate works outside a git repository, as it did in the first release", () => {
   const fleet = new ClonedFleet("6bb5089");
-  rmSync(`${fleet.folder}/.git`, { recursive: true });
+  rmSync(`${fleet.directory}/.git`, { recursive: true });
   expect(fleet.rollcall("validate")).toEqual({ code: 0, said: NAMES_MIGRATE });
 });
 
@@ -179,7 +179,7 @@ it("keeps an event that it cannot read, which blocks the unit", () => {
 
 it("refuses a shallow clone, and a fleet with a run in progress", () => {
   const fleet = new ClonedFleet("6bb5089");
-  fleet.folder = clone(fleet.remote, "--depth=1");
+  fleet.directory = clone(fleet.remote, "--depth=1");
   expect(fleet.json("migrate").error.code).toBe("shallow-clone");
   const free = JSON.parse(fleet.remote.git("log", "--format=%B", "refs/rollcall/lock"));
   const held = JSON.stringify({ ...free, holder: "a workflow", expires_at: new Date(Date.now() + 600_000) });

@@ -39,7 +39,7 @@ const named = namedRows().filter(({ file }) => !NEEDS_NODES.test(file));
 const baselines = new Map<string, readonly TestResult[]>();
 
 function runTests({ file, title }: NamedRow): readonly TestResult[] {
-  const runner = Object.entries(CASE_RUNNERS).find(([folder]) => file.startsWith(folder))?.[1] ?? file;
+  const runner = Object.entries(CASE_RUNNERS).find(([directory]) => file.startsWith(directory))?.[1] ?? file;
   // Vitest shortens the names of data cases.
   const pattern = (runner === file ? title : title.slice(0, 34)).replace(/%\w|\$\w+|[^\w ]/g, ".*");
   const report = join(copy, "report.json");

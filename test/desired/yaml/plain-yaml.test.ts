@@ -7,10 +7,10 @@ import { readPlain } from "../../../src/desired/yaml/plain-yaml.ts";
 import { tokenize } from "../../../src/desired/yaml/tokens.ts";
 import { toValue } from "../../../src/desired/yaml/values.ts";
 
-const FLEET = ["test/sample-fleet"].flatMap((folder) =>
-  readdirSync(folder, { recursive: true, encoding: "utf8" })
+const FLEET = ["test/sample-fleet"].flatMap((directory) =>
+  readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".yaml"))
-    .map((path) => readFileSync(`${folder}/${path}`, "utf8")),
+    .map((path) => readFileSync(`${directory}/${path}`, "utf8")),
 );
 
 /** What the yaml package makes of a text; undefined when there is anything to report. */

@@ -12,12 +12,12 @@ const cp: NodeCommand = async (args, shell, { files }) => {
   if (options.unknown !== null) return failed(`cp: unrecognized option '${options.unknown}'`);
   const names = options.operands.map((name) => path.resolve(shell.cwd, name));
   const [target = "/"] = names.splice(-1);
-  const isFolder = (await files.stat(target).catch(() => null))?.isDirectory === true;
+  const isDirectory = (await files.stat(target).catch(() => null))?.isDirectory === true;
   for (const source of names) {
     const entry = files.entry(source);
     if (entry === undefined) return failed(`cp: cannot stat '${source}': No such file or directory`);
     const inside = options.has("parents") ? source : path.basename(source);
-    const copy = isFolder && !options.has("T") ? path.join(target, inside) : target;
+    const copy = isDirectory && !options.has("T") ? path.join(target, inside) : target;
     if (options.has("parents")) await files.mkdir(path.dirname(copy), { recursive: true });
     if (!options.has("attributes-only")) await files.cp(source, copy, { recursive: options.has("a", "r", "R") });
     if (options.has("a", "archive", "l", "p", "preserve")) await alike(files, entry, copy);

@@ -57,9 +57,9 @@ const install: NodeCommand = async (args, shell, system) => {
     return owned;
   };
   if (options.has("d")) {
-    return forEachFile("install", options.operands, shell.cwd, async (folder) => {
-      await system.files.mkdir(folder, { recursive: true });
-      return finish(folder);
+    return forEachFile("install", options.operands, shell.cwd, async (directory) => {
+      await system.files.mkdir(directory, { recursive: true });
+      return finish(directory);
     });
   }
   const [source, target] = options.operands;
@@ -75,13 +75,13 @@ const mkdir: NodeCommand = async (args, shell, system) => {
   const options = readOptions(args, { short: "pm:v", long: ["parents", "mode="] });
   const parents = options.has("p", "parents");
   const mode = options.value("m", "mode");
-  return forEachFile("mkdir", options.operands, shell.cwd, async (folder) => {
-    const before = await system.files.lstat(folder).catch(() => null);
-    if (before !== null && !(parents && (await system.files.stat(folder)).isDirectory)) {
-      return failed(`mkdir: cannot create directory '${folder}': File exists`);
+  return forEachFile("mkdir", options.operands, shell.cwd, async (directory) => {
+    const before = await system.files.lstat(directory).catch(() => null);
+    if (before !== null && !(parents && (await system.files.stat(directory)).isDirectory)) {
+      return failed(`mkdir: cannot create directory '${directory}': File exists`);
     }
-    await system.files.mkdir(folder, { recursive: parents });
-    if (mode !== undefined && before === null) await system.files.chmod(folder, applyMode(mode, 0o777));
+    await system.files.mkdir(directory, { recursive: parents });
+    if (mode !== undefined && before === null) await system.files.chmod(directory, applyMode(mode, 0o777));
     return DONE;
   });
 };
@@ -89,10 +89,10 @@ const mkdir: NodeCommand = async (args, shell, system) => {
 const mktemp: NodeCommand = async (args, shell, system) => {
   const options = readOptions(args, { short: "dp:tq", long: ["directory", "tmpdir="] });
   const template = options.operands[0] ?? "tmp.XXXXXXXXXX";
-  const folder = options.value("p", "tmpdir") ?? (options.operands.length === 0 ? "/tmp" : shell.cwd);
+  const dir = options.value("p", "tmpdir") ?? (options.operands.length === 0 ? "/tmp" : shell.cwd);
   const random = () => "abcdefghijkmnpqrstuvwxyz"[Math.floor(Math.random() * 24)] ?? "a";
   const file = path.resolve(
-    folder,
+    dir,
     template.replace(/X{3,}(?=[^X]*$)/, (letters) => letters.replace(/X/g, random)),
   );
   if (!(await system.files.exists(path.dirname(file)))) {
@@ -111,9 +111,9 @@ const mv: NodeCommand = async (args, shell, { files }) => {
   const sources = into === undefined ? options.operands.slice(0, -1) : options.operands;
   const target = path.resolve(shell.cwd, into ?? options.operands.at(-1) ?? ".");
   if (sources.length === 0) return failed("mv: missing file operand");
-  const folder = (await isDirectory(files, target)) && !options.has("T", "no-target-directory");
+  const directory = (await isDirectory(files, target)) && !options.has("T", "no-target-directory");
   return forEachFile("mv", sources, shell.cwd, async (source) => {
-    const place = folder ? path.join(target, path.basename(source)) : target;
+    const place = directory ? path.join(target, path.basename(source)) : target;
     const moved = await files.lstat(source);
     if (!moved.isDirectory && (await isDirectory(files, place))) {
       return failed(`mv: cannot overwrite directory '${place}' with non-directory`);

@@ -45,14 +45,14 @@ export async function setStage(example: string, main: string): Promise<Stage> {
       where: holds("/etc/nginx/shop.conf", "gzpi"),
     });
   }
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-demo-"));
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-demo-"));
   const strike = async (): Promise<void> => {
     await fleet.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   };
   try {
-    const repository = join(folder, "fleet");
-    const keyFile = join(folder, "key");
+    const repository = join(directory, "fleet");
+    const keyFile = join(directory, "key");
     mkdirSync(repository);
     writeFileSync(keyFile, fleet.clientKey.privateKey, { mode: 0o600 });
     copyFleetRepository(example, repository, fleet.nodes);

@@ -79,10 +79,11 @@ async function showComment(stage: Stage, { signal, stream, commentFile }: Audien
 async function merge({ message, adds, edits }: MergedChange, stage: Stage, audience: Audience): Promise<string | null> {
   const say = narrator(audience.stream);
   if (adds !== undefined) {
-    const folder = join(stage.repository, "parcels", adds);
-    cpSync(join(stage.drafts, adds), folder, { recursive: true });
+    const directory = join(stage.repository, "parcels", adds);
+    cpSync(join(stage.drafts, adds), directory, { recursive: true });
     say.line(`parcels/${adds}/parcel.yaml`);
-    for (const line of readFileSync(join(folder, "parcel.yaml"), "utf8").trimEnd().split("\n")) say.line(`  + ${line}`);
+    for (const line of readFileSync(join(directory, "parcel.yaml"), "utf8").trimEnd().split("\n"))
+      say.line(`  + ${line}`);
   }
   for (const { path, from, to } of edits) {
     const file = join(stage.repository, path);

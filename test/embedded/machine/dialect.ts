@@ -35,14 +35,14 @@ const ON_FIVE = /^(.*) 5<<'(RC_[0-9a-f]{16})'\n([\s\S]*?)\n\2$/gm;
 function given(line: string): string {
   const [, parcel, node, payload = "none"] = /rc_my_step \S+ \S+ \S+ (\S+) (\S+) (\S+)$/.exec(line) ?? [];
   if (parcel === undefined) return "";
-  const folder = payload === "none" ? "" : `/var/lib/rollcall-payload/${payload}`;
+  const directory = payload === "none" ? "" : `/var/lib/rollcall-payload/${payload}`;
   const words = [
     `PARCEL=${parcel}`,
     `NODE=${node}`,
     `STATE=/var/lib/rollcall/undo/parcel:${parcel}`,
-    `PAYLOAD=${folder}`,
+    `PAYLOAD=${directory}`,
   ];
-  return `${words.join(" ")}\ncd ${folder || "/"}\n`;
+  return `${words.join(" ")}\ncd ${directory || "/"}\n`;
 }
 
 /** A program is asked for its version by a shell of its own, which gets nothing of what was exported. */

@@ -103,9 +103,9 @@ export class NodeFileSystem implements IFileSystem {
     return this.#tree.list(await this.realpath(file));
   }
 
-  async readdirWithFileTypes(folder: string) {
-    const names = await this.readdir(folder);
-    return names.map((name) => ({ name, ...kindOf(this.#tree.get(path.join(folder, name))) }));
+  async readdirWithFileTypes(directory: string) {
+    const names = await this.readdir(directory);
+    return names.map((name) => ({ name, ...kindOf(this.#tree.get(path.join(directory, name))) }));
   }
 
   async rm(file: string, options?: RmOptions): Promise<void> {
@@ -221,7 +221,7 @@ export class NodeFileSystem implements IFileSystem {
       if (place.kind === "no-folder") return target;
       const entry = this.#tree.get(place.path);
       if (entry?.type !== "link") return place.path;
-      target = path.resolve(place.folder, entry.target);
+      target = path.resolve(place.directory, entry.target);
     }
     throw problem("ELOOP", "open", file);
   }

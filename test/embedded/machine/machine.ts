@@ -62,9 +62,9 @@ export class Machine {
 
   async boot(login: string): Promise<void> {
     const files = this.#filesFor({ user: "root", umask: 0o022 });
-    for (const folder of FOLDERS) await files.mkdir(folder, { recursive: true });
+    for (const directory of DIRECTORIES) await files.mkdir(directory, { recursive: true });
     for (const [link, target] of LINKS) await files.symlink(target, link);
-    for (const folder of ["/tmp", "/var/tmp"]) await files.chmod(folder, 0o1777);
+    for (const directory of ["/tmp", "/var/tmp"]) await files.chmod(directory, 0o1777);
     this.node.users.set(login, `/home/${login}`);
     this.node.groups.add(login);
     await files.mkdir(`/home/${login}`);
@@ -155,7 +155,7 @@ async function putProgram(files: NodeFileSystem, name: string): Promise<void> {
 }
 
 const UPTIME_MS = 3_600_000;
-const FOLDERS = [
+const DIRECTORIES = [
   ...[
     "/dev",
     "/etc",

@@ -110,7 +110,7 @@ describe("agents on a real node", () => {
       line = words;
       return 0;
     };
-    const ports = { repository: gitRepository(repository.folder), isInteractive: true };
+    const ports = { repository: gitRepository(repository.directory), isInteractive: true };
     await runAgentAttach({ ...ports, terminal: { attach, read: () => expect.fail() } }, `${node.name}/witness`, false);
     await node.exec("cat >/run/attach; chmod 644 /run/attach", { stdin: line });
     const { stdout } = await node.exec(`mkfifo /run/keys

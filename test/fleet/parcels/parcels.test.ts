@@ -196,7 +196,7 @@ describe("a parcel on real nodes", () => {
 
   // rollout-model/7.apply-2-signature
   it("runs only with the signature of somebody who may sign", async () => {
-    const key = join(fleet.repository.folder, "..", `signing-${process.pid}`);
+    const key = join(fleet.repository.directory, "..", `signing-${process.pid}`);
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
     const signers = `octocat namespaces="rollcall-parcel" ${readFileSync(`${key}.pub`, "utf8")}`;
     try {

@@ -14,7 +14,7 @@ const state = fc.constantFrom("started", "stopped", undefined);
 const enabled = fc.constantFrom("true", "false", undefined);
 const owner = fc.constantFrom("root", "ops", "1001", "deploy");
 const fileMode = fc.constantFrom("0644", "0600", "0755", "4750", "0000");
-const folderMode = fc.constantFrom("0755", "0700", "2775", "1777");
+const directoryMode = fc.constantFrom("0755", "0700", "2775", "1777");
 const content = fc.oneof(
   fc.constantFrom("", "a", "a\n", "\n\n", "a\r\nb\r\n", "$HOME `id` 'x' \"y\" \\n\n", "ü-日本\u{1f600}\n"),
   fc.string({ unit: "binary", maxLength: 40 }).map((text) => text.replaceAll("\0", "")),
@@ -33,24 +33,24 @@ const tree: fc.Arbitrary<Group> = fc
   .record({
     gone: fc.boolean(),
     name: fc.constantFrom("plain", "with space", "-rf", "back\\slash", "it's", "ü$(x)"),
-    outer: fc.record({ mode: folderMode, owner, group: owner }),
-    inner: fc.record({ mode: folderMode, owner, group: owner }),
+    outer: fc.record({ mode: directoryMode, owner, group: owner }),
+    inner: fc.record({ mode: directoryMode, owner, group: owner }),
     file: fc.record({ mode: fileMode, owner, group: owner, content }),
     second: fc.option(fc.record({ mode: fileMode, content }), { nil: undefined }),
   })
   .map(({ gone, name, outer, inner, file, second }) => {
-    const folder = `${ROOT}/${name}`;
+    const directory = `${ROOT}/${name}`;
     const present: Written[] = [
-      { type: "directory", path: folder, ...outer },
+      { type: "directory", path: directory, ...outer },
       // Of one account: nobody's folder holds a third one's (DESIGN §3.2).
-      { type: "directory", path: `${folder}/inner`, ...inner, owner: inner.owner === "root" ? "root" : outer.owner },
-      { type: "file", path: `${folder}/inner/a`, ...file },
-      { type: "file", path: `${folder}/b`, ...(second ?? { state: "absent" }) },
+      { type: "directory", path: `${directory}/inner`, ...inner, owner: inner.owner === "root" ? "root" : outer.owner },
+      { type: "file", path: `${directory}/inner/a`, ...file },
+      { type: "file", path: `${directory}/b`, ...(second ?? { state: "absent" }) },
     ];
     if (!gone) return present;
     return ["file", "file", "directory", "directory"].map((type, index) => ({
       type,
-      path: [`${folder}/b`, `${folder}/inner/a`, `${folder}/inner`, folder][index],
+      path: [`${directory}/b`, `${directory}/inner/a`, `${directory}/inner`, directory][index],
       state: "absent",
     }));
   });

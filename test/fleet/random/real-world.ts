@@ -209,8 +209,8 @@ export class RealWorld {
   }
 
   #write(): void {
-    for (const folder of ["roster", "host-roles"])
-      rmSync(join(this.#repository.folder, folder), { recursive: true, force: true });
+    for (const directory of ["roster", "host-roles"])
+      rmSync(join(this.#repository.directory, directory), { recursive: true, force: true });
     const fleet = {
       version: "2",
       fleet: { id: "a".repeat(32) },

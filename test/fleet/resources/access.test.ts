@@ -147,7 +147,7 @@ it("a rotated key keeps the restrictions of the old one", async () => {
   await host.sh(
     `install -d -o ops /home/ops/.ssh; sed 's/^/${options} /' ${SHARED} >/home/ops/.ssh/authorized_keys; : >${SHARED}`,
   );
-  const key = `${host.fleet.repository.folder}/.git/new-key`;
+  const key = `${host.fleet.repository.directory}/.git/new-key`;
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
   expect(await host.rollcall("key", "rotate", key)).toMatchObject({ code: 0 });
   const [type, blob] = host.fleet.repository.read(".git/new-key.pub").split(" ");

@@ -38,7 +38,7 @@ const NAMES = [
 const OBSTACLES = {
   link: "link-in-the-way",
   dangling: "link-in-the-way",
-  folder: "directory-in-the-way",
+  directory: "directory-in-the-way",
   pipe: "special-in-the-way",
 };
 

@@ -39,9 +39,9 @@ export const REAL_CASE_TYPES = readdirSync(CASES).filter((type) => existsSync(ne
 
 /** Cases of test/cases/<type>/real/*.yaml; records are read as the product reads them. */
 export function realCases(type: string): RealCase[] {
-  const folder = new URL(`${type}/real/`, CASES);
-  return readdirSync(folder).flatMap((name) => {
-    const text = readFileSync(new URL(name, folder), "utf8");
+  const directory = new URL(`${type}/real/`, CASES);
+  return readdirSync(directory).flatMap((name) => {
+    const text = readFileSync(new URL(name, directory), "utf8");
     const typed = parse(text, { schema: "core" }) as RealCase[];
     const written = parse(text, { schema: "failsafe" }) as RealCase[];
     return typed.map((one, index) => ({ ...one, declared: (written[index] as RealCase).declared }));

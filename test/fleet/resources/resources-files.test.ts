@@ -26,7 +26,7 @@ function write(path: string, bytes: string | Uint8Array = "new\n", more: object 
 }
 
 /** Nothing of ours may be left beside the files. */
-const leftovers = (folder: string): Promise<string> => sh(`find ${folder} -name '.rollcall*'`);
+const leftovers = (directory: string): Promise<string> => sh(`find ${directory} -name '.rollcall*'`);
 
 describe("any bytes, any name", () => {
   const CONTENTS: Record<string, string | Uint8Array> = {

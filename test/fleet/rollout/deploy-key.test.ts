@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
-import { emptyFolder } from "../../git-remote/bare-remote.ts";
+import { emptyDirectory } from "../../git-remote/bare-remote.ts";
 import { httpRemote } from "../../git-remote/http-remote.ts";
 import { sshGitServer } from "../../git-remote/ssh-server.ts";
 import { ADMIN_PERMISSIONS } from "../../github/admin-routes.ts";
@@ -33,7 +33,7 @@ async function afterSetup() {
   const remote = await httpRemote();
   const world = new World(Date.now());
   const github = await startGitHub(world);
-  const root = emptyFolder();
+  const root = emptyDirectory();
   mkdirSync(join(root, "acme"));
   symlinkSync(remote.path, join(root, "acme/fleet.git"));
   const sshd = await sshGitServer(fleet, root, () => world.deployKeys);
@@ -54,7 +54,7 @@ async function afterSetup() {
     GITHUB_REPOSITORY: "acme/fleet",
     GITHUB_TOKEN: world.token("admin", { login: "octocat", kind: "person", permissions: ADMIN_PERMISSIONS }),
   };
-  const words = [MAIN, "-C", repository.folder, "github", "setup", "--ssh-key", fleet.keyFile, "--apply"];
+  const words = [MAIN, "-C", repository.directory, "github", "setup", "--ssh-key", fleet.keyFile, "--apply"];
   expect(await runProcess(process.execPath, words, { env, timeoutMs: 120_000 })).toMatchObject({ code: 0 });
 
   /** Runs a workflow whose checkout knows the server's host key. `script` runs between the checkout and rollcall. */

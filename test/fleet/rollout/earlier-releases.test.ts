@@ -101,7 +101,7 @@ describe.each(EARLY_RELEASES)("a fleet that %s ran", (release) => {
 
   test("removes a role that leaves a node, and one whose manifest is deleted", async () => {
     await succeeds("node", "set", "n3", "roles-=app", "roles-=extra");
-    rmSync(`${repository.folder}/host-roles/extra.yaml`);
+    rmSync(`${repository.directory}/host-roles/extra.yaml`);
     repository.commit();
     await repository.rollcall("reconcile");
     expect(await on(3, "ls -d /srv/app /srv/extra /etc/systemd/system/app.service; systemctl is-active app")).toBe(

@@ -79,7 +79,7 @@ test("from a pull request to an issue that is closed again", async () => {
   const base = git("rev-parse", "main");
   git("checkout", "--quiet", "-b", "topic");
   repository.write({ "host-roles/site.yaml": role(2, "two") });
-  const fleetFile = readFileSync(join(repository.folder, "roster/fleet.yaml"), "utf8");
+  const fleetFile = readFileSync(join(repository.directory, "roster/fleet.yaml"), "utf8");
   repository.write({ "roster/fleet.yaml": fleetFile.replace("generation: 1", "generation: 2") });
   repository.commit();
   const head = git("rev-parse", "HEAD");

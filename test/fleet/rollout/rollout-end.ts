@@ -30,7 +30,7 @@ export class RolloutEnd {
   }
 
   async #record(): Promise<object> {
-    const store = gitObservedStore(this.#world.repository.folder, { branch: "observed", clock: systemClock });
+    const store = gitObservedStore(this.#world.repository.directory, { branch: "observed", clock: systemClock });
     const { observed, live } = await store.read();
     const { states, reports, rollouts, damaged, reconciled } = readRecord(observed, live);
     const folded = [...rollouts.values()].flatMap((events) => foldRollout(events) ?? []);

@@ -61,8 +61,8 @@ async function pushedFleet(roles: Record<string, string>) {
 
   repository.writeFleet(roles);
   // Names whose hashes lie in four different quarters.
-  const folder = join(repository.folder, "roster/nodes");
-  renameSync(join(folder, "n4.yaml"), join(folder, "web-1.yaml"));
+  const directory = join(repository.directory, "roster/nodes");
+  renameSync(join(directory, "n4.yaml"), join(directory, "web-1.yaml"));
   repository.write({
     "roster/nodes/web-1.yaml": repository.read("roster/nodes/web-1.yaml").replace('"n4"', '"web-1"'),
     "roster/fleet.yaml": repository.read("roster/fleet.yaml").replace("APP_KEY", "API_TOKEN"),

@@ -81,7 +81,7 @@ test("a copied repository contacts nobody until it is a fleet of its own", async
     expect(await theirs.rollcall(...verb), verb.join(" ")).toMatchObject(copied);
   expect(await node.exec("journalctl -u ssh --no-pager | grep -c Accepted")).toEqual(before);
   expect(await theirs.rollcall("fleet", "identity", "--new")).toMatchObject({ code: 0 });
-  const text = readFileSync(`${theirs.folder}/roster/fleet.yaml`, "utf8");
+  const text = readFileSync(`${theirs.directory}/roster/fleet.yaml`, "utf8");
   expect(text).toMatch(/fleet: \{ id: "?[0-9a-f]{32}"?, home: octocat\/fleet \}/);
   expect(text).not.toContain(THEIRS);
   expect(await theirs.rollcall("check")).toMatchObject({ code: 4, stdout: expect.stringContaining("foreign-fleet") });

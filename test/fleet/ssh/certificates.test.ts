@@ -18,7 +18,7 @@ const others: FleetRepository[] = [];
 /** The same fleet, by another key. */
 function clone(environment: Readonly<Record<string, string>>): FleetRepository {
   const other = new FleetRepository(fleet, { ROLLCALL_SSH_KEY_FILE: "", ...environment });
-  other.git("pull", "-q", repository.folder, "main");
+  other.git("pull", "-q", repository.directory, "main");
   others.push(other);
   return other;
 }

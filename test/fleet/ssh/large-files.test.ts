@@ -73,12 +73,12 @@ test.each([
 
 test("a full disk on the controller is reported as disk-full, and leaves no partial file", async () => {
   commitFile(10);
-  const disk = `${repository.folder}/.git/small-disk`;
+  const disk = `${repository.directory}/.git/small-disk`;
   mkdirSync(disk);
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "none", disk]);
   onTestFinished(() => void execFileSync("umount", ["--lazy", disk]));
-  for (const folder of ["roster", "host-roles"])
-    cpSync(`${repository.folder}/${folder}`, `${disk}/fleet/${folder}`, { recursive: true });
+  for (const directory of ["roster", "host-roles"])
+    cpSync(`${repository.directory}/${directory}`, `${disk}/fleet/${directory}`, { recursive: true });
   const commit = "git init -qb main && git add -A && git -c user.name=t -c user.email=t@example.org commit -qm fleet";
   execFileSync("sh", ["-c", commit], { cwd: `${disk}/fleet` });
   execFileSync("sh", ["-c", "cat /dev/zero >filler 2>/dev/null; true"], { cwd: disk });

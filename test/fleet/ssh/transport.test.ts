@@ -166,11 +166,11 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     });
 
     test("hashed by ssh-keygen -H", async () => {
-      const folder = mkdtempSync(join(tmpdir(), "rollcall-hashed-"));
-      copyFileSync(fleet.knownHostsFile, `${folder}/known_hosts`);
-      execFileSync("ssh-keygen", ["-q", "-H", "-f", `${folder}/known_hosts`], { stdio: "ignore" });
-      const hashed = readFileSync(`${folder}/known_hosts`, "utf8");
-      rmSync(folder, { recursive: true });
+      const directory = mkdtempSync(join(tmpdir(), "rollcall-hashed-"));
+      copyFileSync(fleet.knownHostsFile, `${directory}/known_hosts`);
+      execFileSync("ssh-keygen", ["-q", "-H", "-f", `${directory}/known_hosts`], { stdio: "ignore" });
+      const hashed = readFileSync(`${directory}/known_hosts`, "utf8");
+      rmSync(directory, { recursive: true });
       expect(hashed).toMatch(/^\|1\|/);
       expect(await observeWith(hashed)).toMatchObject({ kind: "observed" });
     });

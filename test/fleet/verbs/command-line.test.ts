@@ -49,7 +49,7 @@ describe("the loop, in order", () => {
     expect(await repository.rollcall("apply")).toMatchObject({ code: 2, stdout: expect.stringContaining("unmerged") });
     repository.commit();
     repository.write({
-      "roster/nodes/n1.yaml": `${readFileSync(`${repository.folder}/roster/nodes/n1.yaml`, "utf8")}vars: { a: "1" }\n`,
+      "roster/nodes/n1.yaml": `${readFileSync(`${repository.directory}/roster/nodes/n1.yaml`, "utf8")}vars: { a: "1" }\n`,
     });
     expect(await repository.rollcall("apply")).toMatchObject({
       code: 2,
@@ -123,7 +123,7 @@ resources:
     });
     // A node each: what fails first would keep the other one back.
     const roster = (name: string, more: string): string =>
-      readFileSync(`${repository.folder}/roster/nodes/${name}.yaml`, "utf8").replace("[gyrum-prober]", more);
+      readFileSync(`${repository.directory}/roster/nodes/${name}.yaml`, "utf8").replace("[gyrum-prober]", more);
     repository.write({
       "roster/nodes/n1.yaml": roster("n1", "[gyrum-prober, app]"),
       "roster/nodes/n2.yaml": roster("n2", "[gyrum-prober, broken]"),
@@ -156,7 +156,7 @@ resources:
     const node = fleet.nodes[0] as FleetNode;
     const begin = async (): Promise<void> => {
       await node.exec("rm -f /run/told /etc/app/env");
-      const run = repository.start(`${repository.folder}/.git/killed`, "apply", "n1");
+      const run = repository.start(`${repository.directory}/.git/killed`, "apply", "n1");
       await node.exec("until [ -e /run/told ]; do sleep 0.1; done");
       run.process.kill("SIGKILL");
       await run.ended;
@@ -176,7 +176,7 @@ resources:
 });
 
 test("key rotate gives all nodes a new key, and takes the old one only when every node opens with it", async () => {
-  const file = join(repository.folder, ".git/new-key");
+  const file = join(repository.directory, ".git/new-key");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "", "-f", file]);
   const keys = "/home/ops/.ssh/authorized_keys";
   for (const node of fleet.nodes)
@@ -207,15 +207,15 @@ test("key rotate gives all nodes a new key, and takes the old one only when ever
     stdout: expect.stringContaining("auth"),
   });
   const renewed = new FleetRepository(fleet, { ROLLCALL_SSH_KEY_FILE: file });
-  renewed.git("pull", "-q", repository.folder, "main");
+  renewed.git("pull", "-q", repository.directory, "main");
   expect(await renewed.rollcall("ask", "package:dpkg")).toMatchObject({ code: 0 });
   renewed.remove();
 });
 
 test("node leave takes rollcall's own files off a machine that left the roster, and nothing else", async () => {
   const node = fleet.nodes[1] as FleetNode;
-  const renewed = new FleetRepository(fleet, { ROLLCALL_SSH_KEY_FILE: join(repository.folder, ".git/new-key") });
-  renewed.git("pull", "-q", repository.folder, "main");
+  const renewed = new FleetRepository(fleet, { ROLLCALL_SSH_KEY_FILE: join(repository.directory, ".git/new-key") });
+  renewed.git("pull", "-q", repository.directory, "main");
   expect(await renewed.rollcall("node", "leave", "n2")).toMatchObject({
     code: 2,
     stdout: expect.stringContaining("still-declared"),
@@ -232,11 +232,11 @@ test("node leave takes rollcall's own files off a machine that left the roster, 
 
 /** Files of the node that hold the secret, and what of the controller's folder does: objects of git, and what is left of temporary files. */
 async function places(node: FleetNode): Promise<string[]> {
-  const folders = "/etc /var /root /home /tmp /usr /opt /srv /dev/shm";
-  const there = await node.exec(`/usr/bin/grep -rlaF -f /run/marks ${folders} 2>/dev/null`);
-  const { folder } = repository;
-  const objects = execFileSync("git", ["-C", folder, "cat-file", "--batch-all-objects", "--batch"], BYTES);
-  const files = execFileSync("find", [folder, "-type", "f", "-exec", "cat", "{}", "+"], BYTES);
+  const directories = "/etc /var /root /home /tmp /usr /opt /srv /dev/shm";
+  const there = await node.exec(`/usr/bin/grep -rlaF -f /run/marks ${directories} 2>/dev/null`);
+  const { directory } = repository;
+  const objects = execFileSync("git", ["-C", directory, "cat-file", "--batch-all-objects", "--batch"], BYTES);
+  const files = execFileSync("find", [directory, "-type", "f", "-exec", "cat", "{}", "+"], BYTES);
   for (const mark of MARKS) expect([objects.includes(mark), files.includes(mark)]).toEqual([false, false]);
   return there.stdout.trim().split("\n").sort();
 }

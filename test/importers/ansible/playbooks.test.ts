@@ -20,9 +20,9 @@ import { writeFiles } from "../../slow/ansible/ansible.ts";
 /** Imports the role `app` with these tasks, and expects a valid repository. */
 function imported(tasks: readonly string[], more: Readonly<Record<string, string>> = {}) {
   const outer = mkdtempSync(join(tmpdir(), "rollcall-playbooks-"));
-  const folder = join(outer, "project");
+  const directory = join(outer, "project");
   onTestFinished(() => rmSync(outer, { recursive: true }));
-  writeFiles(folder, {
+  writeFiles(directory, {
     hosts: "[web]\nb\na\n",
     "site.yml": "- { hosts: web, become: yes, roles: [app] }",
     "roles/app/tasks/main.yml": tasks.map((task) => `- ${task}\n`).join(""),
@@ -31,17 +31,17 @@ function imported(tasks: readonly string[], more: Readonly<Record<string, string
   const before = textFiles({ "roster/fleet.yaml": FLEET });
   const passwordFiles = Object.keys(more).filter((name) => name.endsWith(".password"));
   const readVault = vaultReader(
-    passwordFiles.map((name) => join(folder, name)),
+    passwordFiles.map((name) => join(directory, name)),
     variableNames,
   );
   const inventory = importInventory(
-    inventoryWithVaultNames(inventoryFiles([join(folder, "hosts")], []).files, readVault),
+    inventoryWithVaultNames(inventoryFiles([join(directory, "hosts")], []).files, readVault),
     {},
     [],
   );
   const request = {
-    source: { ...ansibleSource(folder, []), readVault },
-    playbooks: [join(folder, "site.yml")],
+    source: { ...ansibleSource(directory, []), readVault },
+    playbooks: [join(directory, "site.yml")],
     roles: [],
     extraVariables: {},
   };

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseEnvironmentFile } from "../../../src/kit/environment-file/environment-file.ts";
 import { formatEnvironmentFile } from "../../../src/kit/environment-file/environment-file-format.ts";
-import { inFolder, pipeInto, SHELLS } from "../../shell/real-shells.ts";
+import { inDirectory, pipeInto, SHELLS } from "../../shell/real-shells.ts";
 import { environmentValue } from "./environment-values.ts";
 
 const name = fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_]{0,12}$/);
@@ -43,10 +43,10 @@ describe("formatEnvironmentFile", () => {
   });
 
   it.each(SHELLS)("is sourced by %s %s as it was", { timeout: 60_000 }, (...shell) =>
-    inFolder((folder) =>
+    inDirectory((directory) =>
       fc.assert(
         fc.asyncProperty(fc.array(environmentValue, { minLength: 1, maxLength: 40 }), async (values) => {
-          const path = join(folder, "vars.env");
+          const path = join(directory, "vars.env");
           writeFileSync(path, formatted(values.map((value, index) => [`V${index}`, value])));
           const names = values.map((_value, index) => `"$V${index}"`).join(" ");
           const { stdout, stderr } = await pipeInto(shell, `. ${path}\nprintf '%s\\0' ${names}\n`);

@@ -6,8 +6,8 @@ import { type PlanDocument, planDocumentSchema } from "../../../src/model/docume
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { doorsOf, readScenario, type Scenario } from "./plan-scenario.ts";
 
-const FOLDER = "test/scenarios/plan";
-const names = readdirSync(FOLDER).filter((name) => name.endsWith(".txt"));
+const DIRECTORY = "test/scenarios/plan";
+const names = readdirSync(DIRECTORY).filter((name) => name.endsWith(".txt"));
 
 function wishOf({ arguments: asked }: Scenario) {
   return { base: asked.includes("--base") ? "base" : null, scheduleMs: 900_000 };
@@ -17,7 +17,7 @@ describe("a plan tells the story as it was accepted", () => {
   it("of more than nothing", () => expect(names.length).toBeGreaterThan(4));
 
   it.each(names)("%s", async (name) => {
-    const scenario = readScenario(readFileSync(`${FOLDER}/${name}`, "utf8"));
+    const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
     const result = await runPlan(doorsOf(scenario), wishOf(scenario), {
       diff: scenario.arguments.includes("--diff"),
     });
@@ -29,7 +29,7 @@ describe("a plan tells the story as it was accepted", () => {
   });
 
   it.each(names)("%s, and the document does not depend on the order of anything", async (name) => {
-    const scenario = readScenario(readFileSync(`${FOLDER}/${name}`, "utf8"));
+    const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
     const turned = <Value>(map: ReadonlyMap<string, Value>) => new Map([...map].reverse());
     const { states, reports, heartbeats } = scenario.record;
     const record = {

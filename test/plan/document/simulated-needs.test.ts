@@ -11,12 +11,12 @@ const needs = (before: readonly object[], after: readonly object[]) => {
 };
 
 it("what was proved in a folder, or of a unit, was there before the role declared the folder and the unit's file", () => {
-  const folder = { type: "directory", path: "/etc/shop" };
+  const directory = { type: "directory", path: "/etc/shop" };
   const file = { type: "file", path: "/etc/systemd/system/shop.service", content: "[Service]\n" };
-  const now = [folder, conf, file, service];
+  const now = [directory, conf, file, service];
   expect(needs([conf, service], now)).toMatchObject({
-    folders: ["/etc", "/etc/shop", "/etc/systemd/system"],
+    directories: ["/etc", "/etc/shop", "/etc/systemd/system"],
     units: [{ name: "shop.service" }],
   });
-  expect(needs([], now)).toMatchObject({ folders: ["/etc", "/etc/systemd/system"], units: [] });
+  expect(needs([], now)).toMatchObject({ directories: ["/etc", "/etc/systemd/system"], units: [] });
 });

@@ -30,7 +30,7 @@ async function recorded(resource: object, prepare: (web: MemoryNode) => void): P
 describe("the record of what is rollcall's", () => {
   const file = { type: "file", path: "/etc/a", content: "x" };
   const env = { type: "env", path: "/etc/env", vars: { A: "1" } };
-  const folder = { type: "directory", path: "/etc/app", mode: "0700" };
+  const directory = { type: "directory", path: "/etc/app", mode: "0700" };
   const pinned = { type: "package", name: "tool", version: "1.10" };
   const unit = { type: "systemd_unit", name: "app.service", state: "started", enabled: "true" };
   const command = { type: "command", run: "make it", creates: "/var/it" };
@@ -38,7 +38,7 @@ describe("the record of what is rollcall's", () => {
   it.each([
     ["a file", file],
     ["an environment file", env],
-    ["a directory", folder],
+    ["a directory", directory],
     ["a package", pinned],
     ["a command that ran", command],
   ])("has what was not there: %s", async (_what, resource) => {
@@ -49,7 +49,7 @@ describe("the record of what is rollcall's", () => {
     ["a file as declared", file, (web) => putFile(web, "/etc/a", "x")],
     ["a file with other content", file, (web) => putFile(web, "/etc/a", "y")],
     ["an environment file with other values", env, (web) => putFile(web, "/etc/env", "A=2\n")],
-    ["a directory with another mode", folder, (web) => putFile(web, "/etc/app/theirs", "")],
+    ["a directory with another mode", directory, (web) => putFile(web, "/etc/app/theirs", "")],
     ["a package in another version", pinned, (web) => install(web, "1.2")],
     ["a service that was down", unit, (web) => putFile(web, UNIT, TEXT)],
     ["what a command would have made", command, (web) => putFile(web, "/var/it", "")],

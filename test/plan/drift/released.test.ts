@@ -19,7 +19,7 @@ function owned(resource: object, role = "was"): OwnedResource {
 }
 
 const file = (path: string, more: object = {}) => ({ type: "file", path, content: "x", ...more });
-const folder = (path: string) => ({ type: "directory", path });
+const directory = (path: string) => ({ type: "directory", path });
 const unit = (more: object) => ({ type: "systemd_unit", name: "app.service", ...more });
 
 describe("what is recorded", () => {
@@ -56,7 +56,7 @@ describe("what is released", () => {
     ["what a command creates", file("/var/it"), { type: "command", run: "x", creates: "/var/it" }],
     ["one architecture of it", { type: "package", name: "libc6" }, { type: "package", name: "libc6:i386" }],
     ["the command", { type: "command", run: "x", creates: "/a" }, { type: "command", run: "y", creates: "/a" }],
-    ["a file in it", folder("/etc/app"), file("/etc/app/sub/a")],
+    ["a file in it", directory("/etc/app"), file("/etc/app/sub/a")],
   ];
   it.each(one)("is not what is declared as %s", (_what, was, now) => {
     expect(releasedItems([owned(was)], rolesWith(now))).toMatchObject({ released: [], rejected: 0 });
@@ -65,8 +65,8 @@ describe("what is released", () => {
   const other: readonly [string, object, object][] = [
     ["another path", file("/etc/a"), file("/etc/ab")],
     ["the same id for another path", file("/etc/a", { id: "it" }), file("/etc/b", { id: "it" })],
-    ["a folder that begins alike", folder("/etc/app"), file("/etc/application/a")],
-    ["a file that is to be absent in it", folder("/etc/app"), { type: "file", path: "/etc/app/a", state: "absent" }],
+    ["a folder that begins alike", directory("/etc/app"), file("/etc/application/a")],
+    ["a file that is to be absent in it", directory("/etc/app"), { type: "file", path: "/etc/app/a", state: "absent" }],
     ["the unit of a user", unit({ state: "started" }), unit({ state: "started", user: "app" })],
     ["another command", { type: "command", run: "x", creates: "/a" }, { type: "command", run: "x", creates: "/b" }],
     ["a package that begins alike", { type: "package", name: "libc6" }, { type: "package", name: "libc6-dev" }],

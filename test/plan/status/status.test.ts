@@ -9,10 +9,10 @@ import { type Cell, PENDING_REASONS } from "../../../src/plan/status/cell.ts";
 import { cellsOf } from "../../../src/plan/status/status.ts";
 import { contextOf, type StatusCase, statusCase, unitOf } from "./status-case.ts";
 
-const folder = new URL("../../cases/status/", import.meta.url);
-const suites = readdirSync(folder).map((name) => ({
+const directory = new URL("../../cases/status/", import.meta.url);
+const suites = readdirSync(directory).map((name) => ({
   name,
-  cases: z.array(statusCase).parse(parse(readFileSync(new URL(name, folder), "utf8"))),
+  cases: z.array(statusCase).parse(parse(readFileSync(new URL(name, directory), "utf8"))),
 }));
 
 function cellOf(given: StatusCase): Cell {

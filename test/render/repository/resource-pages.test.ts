@@ -107,11 +107,11 @@ describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the page of %s", (nam
   });
 
   it("names no reason that the code does not know", () => {
-    const folder = "src/resources";
-    const sources = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) =>
+    const directory = "src/resources";
+    const sources = readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((file) =>
       /(?<!-docs)\.ts$/.test(file),
     );
-    const code = sources.map((file) => readFileSync(`${folder}/${file}`, "utf8")).join("\n");
+    const code = sources.map((file) => readFileSync(`${directory}/${file}`, "utf8")).join("\n");
     const seen = new Set(findingsOf(name).flatMap(({ reasons }) => reasons));
     const known = (reason: string) => code.includes(`"${reason}"`) || seen.has(reason) || WORDS_OF_TOOLS.has(reason);
     expect(reasonsOf(type).filter((reason) => !known(reason))).toEqual([]);

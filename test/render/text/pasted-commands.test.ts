@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { renderInit } from "../../../src/render/repository/init.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { broken } from "../../../src/render/text/wrap.ts";
-import { emptyFolder } from "../../git-remote/bare-remote.ts";
+import { emptyDirectory } from "../../git-remote/bare-remote.ts";
 
 it.each([
   "sh /var/lib/rollcall/undo/role:web/*-run/do",
@@ -18,9 +18,9 @@ it.each([
   }
 });
 
-it.each(["my fleet's $(x)", "-fleet", "a*b"])("the cd that init prints enters %s", (folder) => {
-  const cwd = emptyFolder();
-  mkdirSync(`${cwd}/${folder}`);
-  const [command] = /cd .*/.exec(renderInit(folder, [], false, PLAIN)) ?? [];
-  expect(execFileSync("sh", ["-c", `${command} && pwd`], { cwd, encoding: "utf8" })).toContain(`/${folder}\n`);
+it.each(["my fleet's $(x)", "-fleet", "a*b"])("the cd that init prints enters %s", (directory) => {
+  const cwd = emptyDirectory();
+  mkdirSync(`${cwd}/${directory}`);
+  const [command] = /cd .*/.exec(renderInit(directory, [], false, PLAIN)) ?? [];
+  expect(execFileSync("sh", ["-c", `${command} && pwd`], { cwd, encoding: "utf8" })).toContain(`/${directory}\n`);
 });

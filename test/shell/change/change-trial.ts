@@ -49,12 +49,12 @@ export function changeBody(trial: Trial): string {
 }
 
 /** One change on this machine, with `folder` for the node's state. */
-export async function tryChange(shell: readonly string[], folder: string, trial: Trial): Promise<TrialResult> {
-  return resultOf(await answerOf(shell, changeBody(trial), folder));
+export async function tryChange(shell: readonly string[], directory: string, trial: Trial): Promise<TrialResult> {
+  return resultOf(await answerOf(shell, changeBody(trial), directory));
 }
 
-export async function tryObserve(shell: readonly string[], folder: string): Promise<IdentityFacts> {
-  return parseIdentity((await answerOf(shell, renderIdentity(), folder)).frame.sections);
+export async function tryObserve(shell: readonly string[], directory: string): Promise<IdentityFacts> {
+  return parseIdentity((await answerOf(shell, renderIdentity(), directory)).frame.sections);
 }
 
 function resultOf(answer: Answer): TrialResult {

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseOutcome, progressOf, READ_PROGRESS, runRecord } from "../../../src/shell/outcome-file.ts";
-import { answerOf, inFolder, SHELLS } from "../real-shells.ts";
+import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 const RUN = [
   "run 7 20261130T182200Z-3f9c2a",
@@ -77,14 +77,14 @@ describe("parseOutcome", () => {
 
 describe.each(SHELLS)("rc_read_progress in %s %s", (...shell) => {
   const shellProgress = (outcome: string | null): Promise<string | undefined> =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       if (outcome !== null) {
-        mkdirSync(`${folder}/runs/r`, { recursive: true });
-        writeFileSync(`${folder}/last`, "r\n");
-        writeFileSync(`${folder}/runs/r/outcome`, outcome);
+        mkdirSync(`${directory}/runs/r`, { recursive: true });
+        writeFileSync(`${directory}/last`, "r\n");
+        writeFileSync(`${directory}/runs/r/outcome`, outcome);
       }
       const body = `${READ_PROGRESS}\nrc_read_progress\nrc_section p\nprintf %s "$rc_progress"`;
-      return (await answerOf(shell, body, folder)).frame.sections.get("p");
+      return (await answerOf(shell, body, directory)).frame.sections.get("p");
     });
 
   it.each([

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { OwnedResource } from "../../../src/model/node/owned-resource.ts";
 import { ownedLine, parseOwned } from "../../../src/shell/owned-record.ts";
-import { inFolder, SHELLS } from "../real-shells.ts";
+import { inDirectory, SHELLS } from "../real-shells.ts";
 import { commandStep, tryChange, tryObserve } from "./change-trial.ts";
 
 const file = (path: string, role = "web"): OwnedResource => ({
@@ -21,21 +21,21 @@ const first = { runId: "run-1", epoch: 1, seen: null };
 
 describe.each(SHELLS)("the record of what is rollcall's in %s %s", (...shell) => {
   it("comes back as it was written, only root's, and is read beside the last run", () =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       const after = [a, b, command].map((resource) => ({ resource, only: null }));
       const owned = { before: [c], after };
-      const { facts, answer } = await tryChange(shell, folder, { ...first, steps: [commandStep("true")], owned });
+      const { facts, answer } = await tryChange(shell, directory, { ...first, steps: [commandStep("true")], owned });
       expect(answer.frame.status).toBe(0);
       expect(facts.owned).toEqual({ resources: [a, b, command], rejected: 0 });
       expect(facts.lastRun).toMatchObject({ runId: "run-1", ended: true, steps: [{ state: "done" }] });
-      expect(statSync(`${folder}/owned`).mode & 0o777).toBe(0o600);
-      expect((await tryObserve(shell, folder)).owned.resources).toEqual([a, b, command]);
+      expect(statSync(`${directory}/owned`).mode & 0o777).toBe(0o600);
+      expect((await tryObserve(shell, directory)).owned.resources).toEqual([a, b, command]);
     }));
 
   it("says before the first step what may come to be there, and after the last one what did", () =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       const steps = [
-        commandStep(`cp ${folder}/owned ${folder}/seen`, "one"),
+        commandStep(`cp ${directory}/owned ${directory}/seen`, "one"),
         commandStep("exit 3", "two"),
         commandStep("true", "two"),
         commandStep("true", "gone"),
@@ -49,30 +49,30 @@ describe.each(SHELLS)("the record of what is rollcall's in %s %s", (...shell) =>
           { resource: command, only: { step: 3, done: false } },
         ],
       };
-      const { facts } = await tryChange(shell, folder, { ...first, steps, owned });
-      const seen = readFileSync(`${folder}/seen`, "utf8").split("\n");
+      const { facts } = await tryChange(shell, directory, { ...first, steps, owned });
+      const seen = readFileSync(`${directory}/seen`, "utf8").split("\n");
       expect(parseOwned(seen).resources).toEqual([a, b, c, command]);
       expect(facts.owned.resources).toEqual([a, c]);
     }));
 
   it("is written only where it differs, and without steps too", () =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       const owned = { before: [a], after: [{ resource: a, only: null }] };
-      await tryChange(shell, folder, { ...first, steps: [], owned });
-      const { ino } = statSync(`${folder}/owned`);
+      await tryChange(shell, directory, { ...first, steps: [], owned });
+      const { ino } = statSync(`${directory}/owned`);
       const second = { runId: "run-2", epoch: 2, seen: { epoch: 1, runId: "run-1" }, steps: [] };
-      await tryChange(shell, folder, { ...second, owned });
-      expect(statSync(`${folder}/owned`).ino).toBe(ino);
+      await tryChange(shell, directory, { ...second, owned });
+      expect(statSync(`${directory}/owned`).ino).toBe(ino);
       const third = { runId: "run-3", epoch: 3, seen: { epoch: 2, runId: "run-2" }, steps: [] };
-      const { facts } = await tryChange(shell, folder, { ...third, owned: { before: [a], after: [] } });
+      const { facts } = await tryChange(shell, directory, { ...third, owned: { before: [a], after: [] } });
       expect(facts.owned).toEqual({ resources: [], rejected: 0 });
     }));
 
   it("stays as it is when a change says nothing of it", () =>
-    inFolder(async (folder) => {
-      mkdirSync(`${folder}/runs`);
-      writeFileSync(`${folder}/owned`, `${ownedLine(a)}\n`);
-      const { facts } = await tryChange(shell, folder, { ...first, steps: [commandStep("true")] });
+    inDirectory(async (directory) => {
+      mkdirSync(`${directory}/runs`);
+      writeFileSync(`${directory}/owned`, `${ownedLine(a)}\n`);
+      const { facts } = await tryChange(shell, directory, { ...first, steps: [commandStep("true")] });
       expect(facts.owned.resources).toEqual([a]);
     }));
 });

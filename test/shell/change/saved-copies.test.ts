@@ -3,48 +3,48 @@ import { describe, expect, it } from "vitest";
 import { textContent } from "../../../src/model/text-content.ts";
 import { overwriteFunctions } from "../../../src/shell/functions/saved-copies.ts";
 import { effectLibrary } from "../../../src/shell/library.ts";
-import { answerOf, inFolder, SHELLS } from "../real-shells.ts";
+import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 describe.each(SHELLS)("before files are overwritten in %s %s", (...shell) => {
   /** Announces new content as a run does, writes it, and returns what the node noted about copies. */
-  async function overwrite(folder: string, path: string, text: string, saves = "foreign", before = "") {
+  async function overwrite(directory: string, path: string, text: string, saves = "foreign", before = "") {
     const body = `${effectLibrary(5)}
 ${overwriteFunctions([{ path, sums: [textContent(text).sha256], saves: saves as "foreign" }])}
-rc_run=r1 rc_outcome=${folder}/outcome
+rc_run=r1 rc_outcome=${directory}/outcome
 mkdir -p "$rc_state"; : >"$rc_outcome"; ${before}
 rc_save_overwritten || echo failed >>"$rc_outcome"`;
-    await answerOf(shell, body, `${folder}/state`);
+    await answerOf(shell, body, `${directory}/state`);
     writeFileSync(path, text);
-    return readFileSync(`${folder}/outcome`, "utf8").replace(` ${path}\n`, "");
+    return readFileSync(`${directory}/outcome`, "utf8").replace(` ${path}\n`, "");
   }
 
   it("an edit is saved and rollcall's own content is not, whatever the name", () =>
-    inFolder(async (folder) => {
-      const path = `${folder}/it's a\\b  $c`;
-      expect(await overwrite(folder, path, "1")).toBe("");
-      expect(await overwrite(folder, path, "2")).toBe("");
+    inDirectory(async (directory) => {
+      const path = `${directory}/it's a\\b  $c`;
+      expect(await overwrite(directory, path, "1")).toBe("");
+      expect(await overwrite(directory, path, "2")).toBe("");
       writeFileSync(path, "night");
-      expect(await overwrite(folder, path, "3")).toBe("saved edit 0");
-      expect(readFileSync(`${folder}/state/saved/r1${path}`, "utf8")).toBe("night");
+      expect(await overwrite(directory, path, "3")).toBe("saved edit 0");
+      expect(readFileSync(`${directory}/state/saved/r1${path}`, "utf8")).toBe("night");
     }));
 
   it("an edit that an insertion preserved is saved when it is replaced later", () =>
-    inFolder(async (folder) => {
-      const path = `${folder}/file`;
-      await overwrite(folder, path, "1");
+    inDirectory(async (directory) => {
+      const path = `${directory}/file`;
+      await overwrite(directory, path, "1");
       writeFileSync(path, "night");
-      expect(await overwrite(folder, path, "night, added", "preserved")).toBe("");
-      expect(await overwrite(folder, path, "2")).toBe("saved edit 0");
+      expect(await overwrite(directory, path, "night, added", "preserved")).toBe("");
+      expect(await overwrite(directory, path, "2")).toBe("saved edit 0");
     }));
 
   it("a run keeps no more files than its limit", () =>
-    inFolder(async (folder) => {
-      const path = `${folder}/file`;
+    inDirectory(async (directory) => {
+      const path = `${directory}/file`;
       writeFileSync(path, "first");
-      expect(await overwrite(folder, path, "1")).toBe("saved unknown 0");
+      expect(await overwrite(directory, path, "1")).toBe("saved unknown 0");
       writeFileSync(path, "second");
-      expect(await overwrite(folder, path, "1")).toBe("saved edit 1");
+      expect(await overwrite(directory, path, "1")).toBe("saved edit 1");
       writeFileSync(path, "third");
-      expect(await overwrite(folder, path, "1", "foreign", "rc_copy_run_files=2")).toBe("saved edit run-limit");
+      expect(await overwrite(directory, path, "1", "foreign", "rc_copy_run_files=2")).toBe("saved edit run-limit");
     }));
 });

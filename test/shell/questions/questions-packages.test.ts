@@ -5,7 +5,7 @@ import type { PackageFact } from "../../../src/model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
 import { parseQuestions, renderQuestions } from "../../../src/shell/questions/index.ts";
 import { fakeTools } from "../fake-tools.ts";
-import { answerOf, inFolder, SHELLS } from "../real-shells.ts";
+import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 /** Status as dpkg 1.21 prints it: of the names asked, then of all packages with what they provide. */
 const DATABASE = `
@@ -21,7 +21,7 @@ gone-mta|deinstall ok config-files|amd64|1|demo-mta
 `.trim();
 
 /** dpkg-query over that database: names it does not know are errors, as with the real one. */
-function dpkgQuery(folder: string): string {
+function dpkgQuery(directory: string): string {
   const rows = DATABASE.split("\n").map((row) => row.split("|"));
   const cases = rows.map(
     ([name, status, architecture, version]) =>
@@ -39,7 +39,7 @@ function dpkgQuery(folder: string): string {
 if [ $# -eq 0 ]; then cat <<'ALL'\n${all}\nALL\nexit 0; fi
 status=0
 for name; do case $name in\n${arms.join("\n")}\n*) echo "no packages found matching $name" >&2; status=1 ;;\nesac; done
-echo "$@" >>${folder}/asked
+echo "$@" >>${directory}/asked
 exit $status`;
 }
 
@@ -47,14 +47,14 @@ async function ask(
   shell: readonly string[],
   names: readonly string[],
 ): Promise<{ facts: ReadonlyMap<string, PackageFact>; calls: string }> {
-  return inFolder(async (folder) => {
-    const before = fakeTools(folder, { "dpkg-query": dpkgQuery(folder), grep: null });
+  return inDirectory(async (directory) => {
+    const before = fakeTools(directory, { "dpkg-query": dpkgQuery(directory), grep: null });
     const questions = { ...NO_QUESTIONS, packages: names };
-    const { frame } = await answerOf(shell, before + renderQuestions(questions), `${folder}/state`);
+    const { frame } = await answerOf(shell, before + renderQuestions(questions), `${directory}/state`);
     expect(frame.status).toBe(0);
     return {
       facts: parseQuestions(frame.sections, questions).packages,
-      calls: readFileSync(`${folder}/calls`, "utf8"),
+      calls: readFileSync(`${directory}/calls`, "utf8"),
     };
   });
 }
@@ -92,10 +92,10 @@ describe.each(SHELLS)("packages, asked by %s %s", (...shell) => {
   });
 
   it("without a dpkg nothing is known", () =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       const questions = { ...NO_QUESTIONS, packages: ["curl"] };
-      const before = fakeTools(folder, { "dpkg-query": "exit 2" });
-      const { frame } = await answerOf(shell, before + renderQuestions(questions), `${folder}/state`);
+      const before = fakeTools(directory, { "dpkg-query": "exit 2" });
+      const { frame } = await answerOf(shell, before + renderQuestions(questions), `${directory}/state`);
       expect(parseQuestions(frame.sections, questions).packages).toEqual(new Map());
     }));
 });

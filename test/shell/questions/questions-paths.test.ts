@@ -6,26 +6,26 @@ import type { PathFact } from "../../../src/model/node/node-facts.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
 import { parseQuestions, renderQuestions } from "../../../src/shell/questions/index.ts";
 import { fakeTools } from "../fake-tools.ts";
-import { answerOf, inFolder, SHELLS } from "../real-shells.ts";
+import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 const question = (path: string) => ({ path, hash: true, entries: true });
 
 async function ask(
   shell: readonly string[],
-  folder: string,
+  directory: string,
   paths: readonly string[],
   before = "",
 ): Promise<ReadonlyMap<string, PathFact>> {
   const questions = { ...NO_QUESTIONS, paths: paths.map(question) };
-  const { frame } = await answerOf(shell, before + renderQuestions(questions), `${folder}/state`);
+  const { frame } = await answerOf(shell, before + renderQuestions(questions), `${directory}/state`);
   expect(frame.status).toBe(0);
   return parseQuestions(frame.sections, questions).paths;
 }
 
 describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
   it("names are only names", () =>
-    inFolder(async (folder) => {
+    inDirectory(async (directory) => {
       const names = [
         "a b",
         "it's",
@@ -38,9 +38,9 @@ describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
         "a|b;c",
         "my\\x2dmount.mount",
       ];
-      const paths = names.map((name) => `${folder}/${name}`);
+      const paths = names.map((name) => `${directory}/${name}`);
       for (const path of paths) writeFileSync(path, path);
-      const facts = await ask(shell, folder, paths);
+      const facts = await ask(shell, directory, paths);
       for (const path of paths) {
         expect(facts.get(path)?.found, path).toMatchObject({
           type: "file",
@@ -51,63 +51,63 @@ describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
     }));
 
   it("links, directories, modes, and what is not there", () =>
-    inFolder(async (folder) => {
-      mkdirSync(`${folder}/empty`);
-      mkdirSync(`${folder}/full/x`, { recursive: true });
-      symlinkSync("a -> b", `${folder}/link`);
-      symlinkSync(`${folder}/full`, `${folder}/to-full`);
-      writeFileSync(`${folder}/tool`, "");
-      chmodSync(`${folder}/tool`, 0o4711);
+    inDirectory(async (directory) => {
+      mkdirSync(`${directory}/empty`);
+      mkdirSync(`${directory}/full/x`, { recursive: true });
+      symlinkSync("a -> b", `${directory}/link`);
+      symlinkSync(`${directory}/full`, `${directory}/to-full`);
+      writeFileSync(`${directory}/tool`, "");
+      chmodSync(`${directory}/tool`, 0o4711);
       const facts = await ask(
         shell,
-        folder,
-        ["empty", "full", "link", "to-full", "tool", "none", "none/x"].map((name) => `${folder}/${name}`),
+        directory,
+        ["empty", "full", "link", "to-full", "tool", "none", "none/x"].map((name) => `${directory}/${name}`),
       );
-      const found = (name: string) => facts.get(`${folder}/${name}`)?.found;
+      const found = (name: string) => facts.get(`${directory}/${name}`)?.found;
       expect(found("empty")).toMatchObject({ type: "directory", empty: true, sha256: null });
       expect(found("full")).toMatchObject({ type: "directory", empty: false });
       expect(found("link")).toMatchObject({ type: "link", target: "a -> b", sha256: null });
-      expect(found("to-full")).toMatchObject({ type: "link", target: `${folder}/full`, empty: null });
+      expect(found("to-full")).toMatchObject({ type: "link", target: `${directory}/full`, empty: null });
       expect(found("tool")).toMatchObject({ type: "file", mode: "4711", sha256: sha256("") });
       expect([found("none"), found("none/x")]).toEqual([null, null]);
     }));
 
   it("thousands cost a few processes, and a handful no more than one does", () =>
-    inFolder(async (folder) => {
-      const counting = fakeTools(folder, { stat: null, sha256sum: null, find: null });
-      const calls = (): string[] => readFileSync(`${folder}/calls`, "utf8").split("\n").slice(0, -1).sort();
-      const paths = Array.from({ length: 3000 }, (_all, index) => `${folder}/${index}`);
+    inDirectory(async (directory) => {
+      const counting = fakeTools(directory, { stat: null, sha256sum: null, find: null });
+      const calls = (): string[] => readFileSync(`${directory}/calls`, "utf8").split("\n").slice(0, -1).sort();
+      const paths = Array.from({ length: 3000 }, (_all, index) => `${directory}/${index}`);
       for (const path of paths) writeFileSync(path, path);
-      await ask(shell, folder, paths.slice(0, 1), counting);
+      await ask(shell, directory, paths.slice(0, 1), counting);
       expect(calls()).toEqual(["find", "sha256sum", "stat"]);
-      writeFileSync(`${folder}/calls`, "");
-      await ask(shell, folder, paths.slice(0, 200), counting);
+      writeFileSync(`${directory}/calls`, "");
+      await ask(shell, directory, paths.slice(0, 200), counting);
       expect(calls()).toEqual(["find", "sha256sum", "stat"]);
-      writeFileSync(`${folder}/calls`, "");
-      const facts = await ask(shell, folder, paths, counting);
+      writeFileSync(`${directory}/calls`, "");
+      const facts = await ask(shell, directory, paths, counting);
       expect(calls().length).toBeLessThanOrEqual(30);
       expect(paths.filter((path) => facts.get(path)?.found?.sha256 !== sha256(path))).toEqual([]);
     }));
 
   it("(34) where a tool does not do its work there is no fact, and never an empty hash", () =>
-    inFolder(async (folder) => {
-      const path = `${folder}/f`;
+    inDirectory(async (directory) => {
+      const path = `${directory}/f`;
       writeFileSync(path, "x");
       const fails = "echo usage; exit 1";
-      expect(await ask(shell, folder, [path], fakeTools(folder, { stat: fails }))).toEqual(new Map());
+      expect(await ask(shell, directory, [path], fakeTools(directory, { stat: fails }))).toEqual(new Map());
       const found = await ask(
         shell,
-        folder,
-        [path, folder],
-        fakeTools(folder, { stat: null, sha256sum: fails, find: "exit 2" }),
+        directory,
+        [path, directory],
+        fakeTools(directory, { stat: null, sha256sum: fails, find: "exit 2" }),
       );
       expect(found.get(path)?.found).toMatchObject({ type: "file", sha256: null });
-      expect(found.get(folder)?.found).toMatchObject({ type: "directory", empty: null });
+      expect(found.get(directory)?.found).toMatchObject({ type: "directory", empty: null });
     }));
 
   it("an ACL is told, with what it says where getfacl is there", () =>
-    inFolder(async (folder) => {
-      const paths = [`${folder}/a\\b @ /c`, `${folder}/plain`];
+    inDirectory(async (directory) => {
+      const paths = [`${directory}/a\\b @ /c`, `${directory}/plain`];
       for (const path of paths) {
         mkdirSync(path.replace(/\/[^/]*$/, ""), { recursive: true });
         writeFileSync(path, "x");
@@ -117,27 +117,27 @@ describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
       const getfacl = `printf '# file: %s\\n' '${paths[0]?.replaceAll("\\", "\\\\")}'
 printf '%s\\n' '# owner: 0' user::rw- 'user:7:rwx #effective:r--' group::r-- mask::r-- other::r-- default:user:8:rwx ''`;
       const acls = async (before: string) =>
-        paths.map(async (path) => (await ask(shell, folder, paths, before)).get(path)?.found?.acl);
-      const read = fakeTools(folder, { ls, getfacl });
+        paths.map(async (path) => (await ask(shell, directory, paths, before)).get(path)?.found?.acl);
+      const read = fakeTools(directory, { ls, getfacl });
       expect(await Promise.all(await acls(read))).toEqual([["user:7:rwx", "group::r--"], undefined]);
       expect(await Promise.all(await acls(`command() { return 1; }\n${read}`))).toEqual([[], undefined]);
     }));
 
   it("asking for a file to be hashed never opens anything else", () =>
-    inFolder(async (folder) => {
-      writeFileSync(`${folder}/f`, "x");
-      symlinkSync("f", `${folder}/link`);
-      mkdirSync(`${folder}/d`);
-      const noting = fakeTools(folder, {
-        sha256sum: `for a; do echo "$a"; done >${folder}/hashed; exec /usr/bin/env -i sha256sum "$@"`,
+    inDirectory(async (directory) => {
+      writeFileSync(`${directory}/f`, "x");
+      symlinkSync("f", `${directory}/link`);
+      mkdirSync(`${directory}/d`);
+      const noting = fakeTools(directory, {
+        sha256sum: `for a; do echo "$a"; done >${directory}/hashed; exec /usr/bin/env -i sha256sum "$@"`,
       });
       await ask(
         shell,
-        folder,
-        ["f", "link", "d", "none"].map((name) => `${folder}/${name}`),
+        directory,
+        ["f", "link", "d", "none"].map((name) => `${directory}/${name}`),
         noting,
       );
-      expect(readFileSync(`${folder}/hashed`, "utf8")).toBe(`${folder}/f\n`);
+      expect(readFileSync(`${directory}/hashed`, "utf8")).toBe(`${directory}/f\n`);
     }));
 });
 

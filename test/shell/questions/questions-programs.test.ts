@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFile
 import { expect, it } from "vitest";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
 import { renderQuestions } from "../../../src/shell/questions/index.ts";
-import { answerOf, inFolder, SHELLS } from "../real-shells.ts";
+import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 const path = (name: string) => ({ path: name, hash: true, entries: true });
 const EVERYTHING = {
@@ -14,7 +14,7 @@ const EVERYTHING = {
 };
 
 /** A line of shell after which every program of this machine notes its name and arguments before it runs. */
-function watched(folder: string): string {
+function watched(directory: string): string {
   const names = (process.env.PATH ?? "").split(":").flatMap((place) => {
     try {
       return readdirSync(place);
@@ -22,15 +22,15 @@ function watched(folder: string): string {
       return [];
     }
   });
-  const watcher = `${folder}/watcher`;
+  const watcher = `${directory}/watcher`;
   writeFileSync(
     watcher,
-    `#!/bin/sh\nprintf '%s\\n--end\\n' "\${0##*/} $*" >>${folder}/calls\nPATH=\${PATH#*:}; exec "\${0##*/}" "$@"\n`,
+    `#!/bin/sh\nprintf '%s\\n--end\\n' "\${0##*/} $*" >>${directory}/calls\nPATH=\${PATH#*:}; exec "\${0##*/}" "$@"\n`,
   );
   chmodSync(watcher, 0o755);
-  mkdirSync(`${folder}/all`);
-  for (const name of new Set([...names, "systemctl", "dpkg-query"])) symlinkSync(watcher, `${folder}/all/${name}`);
-  return `PATH=${folder}/all:$PATH\n`;
+  mkdirSync(`${directory}/all`);
+  for (const name of new Set([...names, "systemctl", "dpkg-query"])) symlinkSync(watcher, `${directory}/all/${name}`);
+  return `PATH=${directory}/all:$PATH\n`;
 }
 
 /** All of them only read: what the page of each resource type names, and the log of units that failed. */
@@ -39,9 +39,9 @@ const READERS =
 
 // host-state/3.closed-queries
 it.each(SHELLS)("the questions of all resource types run readers only: %s %s", (...shell) =>
-  inFolder(async (folder) => {
-    await answerOf(shell, watched(folder) + renderQuestions(EVERYTHING), `${folder}/state`);
-    const calls = readFileSync(`${folder}/calls`, "utf8").split("\n--end\n").slice(0, -1);
+  inDirectory(async (directory) => {
+    await answerOf(shell, watched(directory) + renderQuestions(EVERYTHING), `${directory}/state`);
+    const calls = readFileSync(`${directory}/calls`, "utf8").split("\n--end\n").slice(0, -1);
     expect(calls.length).toBeGreaterThan(5);
     expect(calls.filter((call) => !READERS.test(call.replaceAll("\n", " ")))).toEqual([]);
   }),

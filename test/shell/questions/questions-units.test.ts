@@ -6,7 +6,7 @@ import { NO_QUESTIONS, type UnitName } from "../../../src/model/node/node-questi
 import { parseQuestions, renderQuestions } from "../../../src/shell/questions/index.ts";
 import runningServices from "../../../src/shell/services/running-services.sh";
 import { fakeTools } from "../fake-tools.ts";
-import { answerOf, inFolder, SHELLS } from "../real-shells.ts";
+import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 /** `systemctl show` of a unit, as systemd 252 prints it: its own order, repeated keys, Names quoted. */
 const block = (id: string, more: readonly string[]): string =>
@@ -66,11 +66,15 @@ async function ask(
   units: readonly UnitName[],
   tools: Readonly<Record<string, string | null>> = { systemctl: SYSTEMCTL },
 ): Promise<{ facts: ReadonlyMap<string, UnitFact>; calls: string[] }> {
-  return inFolder(async (folder) => {
+  return inDirectory(async (directory) => {
     const questions = { ...NO_QUESTIONS, units };
-    const { frame } = await answerOf(shell, fakeTools(folder, tools) + renderQuestions(questions), `${folder}/state`);
+    const { frame } = await answerOf(
+      shell,
+      fakeTools(directory, tools) + renderQuestions(questions),
+      `${directory}/state`,
+    );
     expect(frame.status).toBe(0);
-    const calls = readFileSync(`${folder}/calls`, "utf8").split("\n").slice(0, -1);
+    const calls = readFileSync(`${directory}/calls`, "utf8").split("\n").slice(0, -1);
     return { facts: parseQuestions(frame.sections, questions).units, calls };
   });
 }
@@ -166,7 +170,7 @@ describe.each(SHELLS)("units, asked by %s %s", (...shell) => {
         ["young.service", [], "disabled"],
       ]);
       const watch = `${runningServices}\nshow() { ${systemctl}; }; rc_manager=show; rc_running 0; rc_section ran; echo $rc_ran`;
-      const { frame } = await inFolder((folder) => answerOf(shell, watch, folder));
+      const { frame } = await inDirectory((directory) => answerOf(shell, watch, directory));
       expect(frame.sections.get("ran")).toBe(`${"a".repeat(32)} ${"d".repeat(32)}\n`);
     }
   });
@@ -204,13 +208,13 @@ while [ "$1" != env ]; do shift; done; exec "$@"`,
   });
 
   it("(11, 14) names that look like options or hold a backslash are names", () =>
-    inFolder(async (folder) => {
-      const systemctl = `for a; do printf '%s\\n' "$a"; done >>${folder}/words`;
+    inDirectory(async (directory) => {
+      const systemctl = `for a; do printf '%s\\n' "$a"; done >>${directory}/words`;
       const questions = { ...NO_QUESTIONS, units: system("-.mount", "my\\x2dunit.service", "--help.service") };
-      await answerOf(shell, fakeTools(folder, { systemctl }) + renderQuestions(questions), `${folder}/state`);
-      const words = readFileSync(`${folder}/words`, "utf8").split("\n");
+      await answerOf(shell, fakeTools(directory, { systemctl }) + renderQuestions(questions), `${directory}/state`);
+      const words = readFileSync(`${directory}/words`, "utf8").split("\n");
       expect(words.slice(words.indexOf("--"))).toEqual(["--", "-.mount", "my\\x2dunit.service", "--help.service", ""]);
-      writeFileSync(`${folder}/words`, "");
+      writeFileSync(`${directory}/words`, "");
     }));
 });
 

@@ -6,24 +6,24 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { versionCheck } from "../../../src/resources/upgrade/running-version.ts";
 
 const NOBODY = 65_534;
-let folder: string;
+let directory: string;
 let program: string;
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "rollcall-version-"));
-  chmodSync(folder, 0o755);
-  program = join(folder, "api");
+  directory = mkdtempSync(join(tmpdir(), "rollcall-version-"));
+  chmodSync(directory, 0o755);
+  program = join(directory, "api");
   copyFileSync("/bin/sh", program);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** What the node says of the process `pid`; the version command tells as whom it runs. */
 function said(pid: number): string[] {
-  const systemctl = join(folder, "systemctl");
+  const systemctl = join(directory, "systemctl");
   writeFileSync(systemctl, `#!/bin/sh\necho ${pid}\n`, { mode: 0o755 });
   const record = { profile: "api", program, versionCommand: `${program} -c 'id -u'` };
   const { step } = versionCheck(record as Parameters<typeof versionCheck>[0], "api.service");
-  const env = { PATH: `${folder}:${process.env.PATH}` };
+  const env = { PATH: `${directory}:${process.env.PATH}` };
   return spawnSync("/bin/sh", ["-c", step.run], { env, encoding: "utf8" }).stdout.trim().split(/\s+/);
 }
 
@@ -60,8 +60,8 @@ describe.runIf(process.getuid?.() === 0 && existsSync("/proc/self/exe"))("the ve
     }));
 
   it("never makes root run what a process of somebody else only calls by that name", async () => {
-    copyFileSync("/bin/sh", join(folder, "evil"));
-    const disguise = `mount --bind ${folder}/evil ${program} && exec ${program} -c '${WAITS}'`;
+    copyFileSync("/bin/sh", join(directory, "evil"));
+    const disguise = `mount --bind ${directory}/evil ${program} && exec ${program} -c '${WAITS}'`;
     const words = ["unshare", "--user", "--map-root-user", "--mount", "/bin/sh", "-c", disguise];
     await whileRunning(words, (pid) => expect(said(pid)).toEqual(["old", String(NOBODY)]));
   });

@@ -13,18 +13,18 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y -qq -o DPkg::Lock::Timeout=300
 }
 
 /** Runs one of Debian's Ansible programs in a directory, which is also its home. */
-export async function ansible(folder: string, program: string, ...words: string[]): Promise<string> {
-  const env = { HOME: folder, LC_ALL: "C.UTF-8", PATH: "/usr/bin:/bin", ANSIBLE_PIPELINING: "1" };
+export async function ansible(directory: string, program: string, ...words: string[]): Promise<string> {
+  const env = { HOME: directory, LC_ALL: "C.UTF-8", PATH: "/usr/bin:/bin", ANSIBLE_PIPELINING: "1" };
   try {
-    return (await promisify(execFile)(`/usr/bin/ansible-${program}`, words, { cwd: folder, env })).stdout;
+    return (await promisify(execFile)(`/usr/bin/ansible-${program}`, words, { cwd: directory, env })).stdout;
   } catch (error) {
     throw new Error(`${error.message}\n${error.stdout}`, { cause: error });
   }
 }
 
-export function writeFiles(folder: string, files: Readonly<Record<string, string>>): void {
+export function writeFiles(directory: string, files: Readonly<Record<string, string>>): void {
   for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), text);
   }
 }

@@ -89,10 +89,10 @@ function generate(seed: number): Record<string, string> {
 }
 
 it.each([1, 2, 3, 4, 5])("reads the inventory of seed %i as ansible-inventory does, and its JSON too", async (seed) => {
-  const folder = mkdtempSync(join(tmpdir(), "rollcall-inventory-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFiles(folder, generate(seed));
-  const text = await ansible(folder, "inventory", "-i", "inventory", "--playbook-dir", ".", "--list");
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-inventory-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFiles(directory, generate(seed));
+  const text = await ansible(directory, "inventory", "-i", "inventory", "--playbook-dir", ".", "--list");
   const { _meta, all: _all, ungrouped: _ungrouped, ...groups } = JSON.parse(text);
   const contains = (group: string, host: string): boolean =>
     groups[group]?.hosts?.includes(host) || groups[group]?.children?.some((child) => contains(child, host));
@@ -107,7 +107,7 @@ it.each([1, 2, 3, 4, 5])("reads the inventory of seed %i as ansible-inventory do
   ]);
   expect(expected.length).toBeGreaterThan(100);
   for (const files of [
-    inventoryFiles([join(folder, "inventory")], [folder]).files,
+    inventoryFiles([join(directory, "inventory")], [directory]).files,
     [{ path: "list.json", text, about: null }],
   ]) {
     const { hosts, unread } = importInventory(files, {}, []);

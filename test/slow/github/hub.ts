@@ -16,8 +16,8 @@ import { type Pull, World } from "../../github/world.ts";
 export const BRANCH = "trunk";
 export type MergeMethod = "merge" | "squash" | "rebase";
 
-export function gitIn(folder: string, ...words: string[]): string {
-  return anonymousGit(folder, "-c", "user.name=octocat", "-c", "user.email=octocat@example.org", ...words);
+export function gitIn(directory: string, ...words: string[]): string {
+  return anonymousGit(directory, "-c", "user.name=octocat", "-c", "user.email=octocat@example.org", ...words);
 }
 
 export interface Played {
@@ -31,26 +31,26 @@ export interface Played {
 export class Hub {
   readonly world = new World(Date.now());
   readonly remote: string;
-  readonly #folder: string;
+  readonly #directory: string;
   #api: GitHubServer | null = null;
   #sshd: SshGitServer | null = null;
   readonly #clock = setInterval(() => Object.assign(this.world, { now: Date.now() }), 200);
   readonly #server = createServer((request, response) => {
     const password = atob(request.headers.authorization?.split(" ")[1] ?? "").slice("x-access-token:".length);
     if (this.#admits(password, request.url?.includes("receive-pack") === true))
-      serve(this.#folder, request, response, false);
+      serve(this.#directory, request, response, false);
     else response.writeHead(403).end();
   });
 
-  constructor(folder: string) {
-    this.#folder = folder;
-    this.remote = join(folder, "acme/fleet.git");
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.remote = join(directory, "acme/fleet.git");
     this.world.defaultBranch = BRANCH;
-    gitIn(folder, "init", "--quiet", "--bare", "-b", BRANCH, this.remote);
+    gitIn(directory, "init", "--quiet", "--bare", "-b", BRANCH, this.remote);
   }
 
   async start(fleet: Fleet): Promise<void> {
-    this.#sshd = await sshGitServer(fleet, this.#folder, () => this.world.deployKeys);
+    this.#sshd = await sshGitServer(fleet, this.#directory, () => this.world.deployKeys);
     this.#api = await startGitHub(this.world);
     await once(this.#server.listen(0, "127.0.0.1"), "listening");
   }
@@ -86,10 +86,10 @@ export class Hub {
     ref = `refs/heads/${BRANCH}`,
   ): Promise<Played> {
     const id = this.world.id();
-    const folder = join(this.#folder, `run-${id}`);
+    const directory = join(this.#directory, `run-${id}`);
     // The real checkout brings github.com's host key. This file does the same for the test server.
-    mkdirSync(join(folder, ".ssh"), { recursive: true });
-    writeFileSync(join(folder, ".ssh/known_hosts"), `${this.#sshd?.knownHost}\n`);
+    mkdirSync(join(directory, ".ssh"), { recursive: true });
+    writeFileSync(join(directory, ".ssh/known_hosts"), `${this.#sshd?.knownHost}\n`);
     // act does not know these two keys.
     const text = this.git("show", `${ref}:.github/workflows/${file}`).replace(
       /^ +(queue: max|deployment: false)\n/gm,
@@ -104,8 +104,8 @@ export class Hub {
       GITHUB_TOKEN: this.world.token(`job-token-${id}`, { permissions: ["metadata:read", ...granted] }),
     };
     const repository = { id: 1, full_name: "acme/fleet", default_branch: BRANCH, private: true };
-    writeFileSync(join(folder, file), text);
-    writeFileSync(join(folder, "event.json"), JSON.stringify({ ref, repository, ...payload }));
+    writeFileSync(join(directory, file), text);
+    writeFileSync(join(directory, "event.json"), JSON.stringify({ ref, repository, ...payload }));
     const variables = {
       GITHUB_SERVER_URL: `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`,
       GITHUB_API_URL: this.apiUrl,
@@ -114,11 +114,11 @@ export class Hub {
       GITHUB_REF: ref,
       GITHUB_RUN_ID: id,
       SHA_REF: this.git("rev-parse", ref),
-      ARTIFACT: join(folder, "artifact"),
+      ARTIFACT: join(directory, "artifact"),
     };
     const words = [
       event,
-      `--directory=${folder}`,
+      `--directory=${directory}`,
       `--workflows=${file}`,
       "--eventpath=event.json",
       "--actor=octocat",
@@ -130,16 +130,16 @@ export class Hub {
       "--artifact-server-addr=127.0.0.1",
       "--container-daemon-socket=-",
       ...[...new Set(text.match(/(?<= uses: )\S+/g))].map(
-        (uses) => `--local-repository=${uses}=${this.#action(uses, folder)}`,
+        (uses) => `--local-repository=${uses}=${this.#action(uses, directory)}`,
       ),
       ...Object.entries(secrets).map(([name, value]) => `--secret=${name}=${value}`),
       ...Object.entries(variables).map(([name, value]) => `--env=${name}=${value}`),
     ];
     const env = {
       PATH: `${this.#sshd?.bin}:${process.env.PATH}`,
-      HOME: folder,
+      HOME: directory,
       ACT_DISABLE_VERSION_CHECK: "1",
-      DOCKER_HOST: `unix://${folder}/no-docker`,
+      DOCKER_HOST: `unix://${directory}/no-docker`,
     };
     const { code, stdout, stderr } = await runProcess("act", words, { env, timeoutMs: 300_000 });
     return { code, log: stdout + stderr, artifact: variables.ARTIFACT };
@@ -149,10 +149,10 @@ export class Hub {
   #action(uses: string, run: string): string {
     if (uses.startsWith("actions/"))
       return join(import.meta.dirname, uses.includes("checkout") ? "../../workflows/checkout" : "upload");
-    const folder = join(run, "action");
-    mkdirSync(folder);
-    this.git(`--work-tree=${folder}`, "restore", `--source=${uses.replace("acme/fleet@", "")}`, ":/");
-    return folder;
+    const directory = join(run, "action");
+    mkdirSync(directory);
+    this.git(`--work-tree=${directory}`, "restore", `--source=${uses.replace("acme/fleet@", "")}`, ":/");
+    return directory;
   }
 
   open(branch: string): number {
@@ -199,7 +199,7 @@ export class Hub {
   merge(number: number, method: MergeMethod): void {
     const pull = this.#pull(number);
     const before = this.git("rev-parse", BRANCH);
-    const clone = join(this.#folder, `merge-${number}`);
+    const clone = join(this.#directory, `merge-${number}`);
     this.git("clone", "--quiet", this.remote, clone);
     if (method === "rebase") gitIn(clone, "cherry-pick", `${before}..${pull.headSha}`);
     else {

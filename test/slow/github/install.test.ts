@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runProcess } from "../../fleet/run-process.ts";
-import { bareRemote, emptyFolder, fleetCheckout } from "../../git-remote/bare-remote.ts";
+import { bareRemote, emptyDirectory, fleetCheckout } from "../../git-remote/bare-remote.ts";
 import { gitIn } from "../../git-remote/git-in.ts";
 import { copyPackageSources } from "../../workflows/package-sources.ts";
 
 it("installs globally from a git URL, and then writes workflows without a release", async () => {
-  const [source, prefix] = [emptyFolder(), emptyFolder()];
+  const [source, prefix] = [emptyDirectory(), emptyDirectory()];
   const succeeds = async (file: string, ...words: string[]): Promise<void> => {
     const { code, stdout, stderr } = await runProcess(file, words, { timeoutMs: 500_000 });
     expect(code, stdout + stderr).toBe(0);

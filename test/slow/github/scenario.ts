@@ -15,14 +15,14 @@ import { BRANCH, gitIn, Hub, type MergeMethod, type Played } from "./hub.ts";
 assert.equal(execFileSync("ip", ["route"], { encoding: "utf8" }), "", "this must run without a route");
 
 const ROLES = ["alpha", "beta", "gamma", "delta", "omega"];
-const folder = mkdtempSync(join(tmpdir(), "rollcall-act-"));
-const infra = join(folder, "clone/infra");
-const hub = new Hub(folder);
+const directory = mkdtempSync(join(tmpdir(), "rollcall-act-"));
+const infra = join(directory, "clone/infra");
+const hub = new Hub(directory);
 const fleet = await startFleet({ id: "act", nodes: 2 });
 await hub.start(fleet);
 const env: NodeJS.ProcessEnv = {
   PATH: process.env.PATH,
-  HOME: folder,
+  HOME: directory,
   ROLLCALL_SSH_KEY_FILE: fleet.keyFile,
   GITHUB_API_URL: hub.apiUrl,
   GITHUB_REPOSITORY: "acme/fleet",
@@ -64,8 +64,8 @@ function push(): void {
 }
 
 async function localFleet(): Promise<void> {
-  gitIn(folder, "init", "--quiet", "-b", BRANCH, "clone");
-  await rollcall(`init ${infra}`, 0, folder);
+  gitIn(directory, "init", "--quiet", "-b", BRANCH, "clone");
+  await rollcall(`init ${infra}`, 0, directory);
   git("config", "init.defaultBranch", BRANCH);
   edit("roster/fleet.yaml", "user: deploy", "user: ops");
   edit("roster/fleet.yaml", /$/, "github: { statuses: true }\n");
@@ -89,8 +89,8 @@ async function stateLeftBehind(): Promise<void> {
   git("remote", "add", "origin", hub.remote);
   assert.match(await rollcall("workflows --write", 2), /no default branch yet/);
   git("push", "--quiet", "-u", "origin", BRANCH);
-  gitIn(folder, "clone", "--quiet", hub.remote, "colleague");
-  assert.match(await rollcall("reconcile", 2, join(folder, "colleague/infra")), /state-missing/);
+  gitIn(directory, "clone", "--quiet", hub.remote, "colleague");
+  assert.match(await rollcall("reconcile", 2, join(directory, "colleague/infra")), /state-missing/);
 }
 
 async function firstRun(): Promise<void> {
@@ -231,6 +231,6 @@ try {
   }
 } finally {
   await fleet.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   await hub.stop();
 }

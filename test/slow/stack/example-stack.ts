@@ -34,8 +34,8 @@ export class ExampleStack {
       "python3",
       "python3-psycopg2",
     ]);
-    for (const folder of ["host-roles", "roster/groups", "parcels"])
-      cpSync(new URL(`../../../${folder}`, import.meta.url), `${this.repository.folder}/${folder}`, {
+    for (const directory of ["host-roles", "roster/groups", "parcels"])
+      cpSync(new URL(`../../../${directory}`, import.meta.url), `${this.repository.directory}/${directory}`, {
         recursive: true,
       });
     const settings =

@@ -205,8 +205,8 @@ it("a patch updates a role's packages, and fails instead of replacing one", asyn
 it("node import lists requested packages with their edited files, and no dependency or kernel", async () => {
   await host.sh("dnf -qy install app conf kernel-core; echo edited >/etc/conf/kept");
   const { repository } = host.fleet;
-  rmSync(join(repository.folder, "roster/nodes"), { recursive: true });
-  rmSync(join(repository.folder, "parcels"), { recursive: true, force: true });
+  rmSync(join(repository.directory, "roster/nodes"), { recursive: true });
+  rmSync(join(repository.directory, "parcels"), { recursive: true, force: true });
   const { stdout } = await repository.rollcall("node", "import", host.node.address, "--class", "web", "--json");
   const { resources } = JSON.parse(stdout) as { resources: string[] };
   expect(resources, stdout).toContain("file:/etc/conf/kept");

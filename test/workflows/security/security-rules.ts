@@ -98,10 +98,10 @@ function localActions({ steps }: Job): string[] {
   return steps.flatMap(({ uses = "", with: inputs }) => {
     if (uses.startsWith("actions/checkout@")) refs.set(String(inputs?.path ?? "."), String(inputs?.ref ?? ""));
     if (!uses.startsWith("./")) return [];
-    const folder = [...refs.keys()]
+    const directory = [...refs.keys()]
       .filter((path) => path === "." || uses.startsWith(`./${path}/`))
       .sort((a, b) => b.length - a.length)[0];
-    const ref = folder === undefined ? undefined : refs.get(folder);
+    const ref = directory === undefined ? undefined : refs.get(directory);
     return ref === `\${{ github.event.repository.default_branch }}` ? [] : [`${uses} is not the default branch's`];
   });
 }

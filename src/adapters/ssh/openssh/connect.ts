@@ -32,7 +32,7 @@ export function opensshConnections(setting: OpensshSetting): ConnectionPool {
   const connectOnce: ConnectOnce<OpensshLink> = async (target, bastion, timeoutMs) => {
     preparing ??= prepare(setting);
     const place = await preparing;
-    const socket = join(place.folder, String(++connections));
+    const socket = join(place.directory, String(++connections));
     const { offers, certificates } = setting.keys;
     const certificate = certificates === null ? null : await certificates.for(target.user);
     if (certificate !== null && "message" in certificate) return connectFailure("auth-failed", certificate.message);
@@ -58,7 +58,7 @@ export function opensshConnections(setting: OpensshSetting): ConnectionPool {
 }
 
 interface Workplace {
-  readonly folder: string;
+  readonly directory: string;
   readonly words: readonly string[];
   remove(): Promise<void>;
 }
@@ -67,8 +67,8 @@ interface Workplace {
 async function prepare({ knownHosts, keys, keepaliveIntervalMs, configFile }: OpensshSetting): Promise<Workplace> {
   await requireSsh();
   if (configFile !== null) await refuseCommitted(configFile);
-  const folder = await mkdtemp(join(tmpdir(), "rollcall-ssh-"));
-  const file = (name: string) => join(folder, name);
+  const directory = await mkdtemp(join(tmpdir(), "rollcall-ssh-"));
+  const file = (name: string) => join(directory, name);
   await writeFile(file("known_hosts"), knownHosts.text, { mode: 0o600 });
   const named = keys.offers.flatMap(({ method }) => (method.type === "publickey" ? [method.key] : []));
   const [given] = keys.offers.flatMap(({ method }) => (method.type === "agent" ? [method.agent] : []));
@@ -90,7 +90,7 @@ async function prepare({ knownHosts, keys, keepaliveIntervalMs, configFile }: Op
     IdentityFile: "none",
   };
   return {
-    folder,
+    directory,
     words: [
       ...(configFile === null ? ["-F", "none"] : ["-F", configFile, "-o", "KnownHostsCommand=none"]),
       ...Object.entries(settings).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
@@ -100,7 +100,7 @@ async function prepare({ knownHosts, keys, keepaliveIntervalMs, configFile }: Op
     ],
     async remove() {
       stopAgent();
-      await rm(folder, { recursive: true, force: true });
+      await rm(directory, { recursive: true, force: true });
     },
   };
 }

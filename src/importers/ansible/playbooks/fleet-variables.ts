@@ -103,5 +103,5 @@ export class FleetVariables {
 
 /** Ansible shows the defaults and vars of every role to the whole play. */
 export function roleVariables(project: Project, play: Play, kind: "defaults" | "vars"): ValueMap {
-  return asMap(play.roles.map(({ folder }) => project.variables(project.roleFile(folder, `${kind}/main`))));
+  return asMap(play.roles.map(({ directory }) => project.variables(project.roleFile(directory, `${kind}/main`))));
 }

@@ -64,8 +64,10 @@ export function importPlaybooks(
     extraVariables,
   );
   const plays = request.playbooks.flatMap((path) => reader.read(path));
-  const used = new Set(plays.flatMap(({ roles }) => roles.map(({ folder }) => folder)));
-  plays.push(...request.roles.filter((folder) => !used.has(folder)).map((folder) => reader.forRole(folder)));
+  const used = new Set(plays.flatMap(({ roles }) => roles.map(({ directory }) => directory)));
+  plays.push(
+    ...request.roles.filter((directory) => !used.has(directory)).map((directory) => reader.forRole(directory)),
+  );
   noteSettings(project);
   const fleet = new FleetVariables(project, inventory, plays);
   const { roles, byPlay } = translatePlays(project, fleet, plays, extraVariables);

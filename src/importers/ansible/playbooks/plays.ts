@@ -10,7 +10,7 @@ import { asList, asMap, baseName, isComputed, isSame, OUTPUT_TAG, parentOf, slug
 
 /** One use of a role. */
 export interface RoleUse {
-  readonly folder: string;
+  readonly directory: string;
   readonly parameters: ValueMap;
   /** Such as `when` and `become_user`. */
   readonly keywords: ValueMap;
@@ -18,7 +18,7 @@ export interface RoleUse {
 
 export interface Play extends SourcePlace {
   readonly name: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly pattern: string;
   /** The playbook that was named on the command line. */
   readonly playbook: string;
@@ -49,19 +49,19 @@ export function fillIn(text: string, values: ValueMap): string {
 export function roleUses(
   project: Project,
   written: Value,
-  playbookFolder: string,
+  playbookDirectory: string,
   place: SourcePlace,
   parents: readonly RoleUse[] = [],
 ): readonly RoleUse[] {
   const uses = tryTo(() => {
     const { role, name, ...keys } = isMap(written) ? written : ({ role: written } as ValueMap);
     const parent = parents.at(-1);
-    const folder = project.findRole(String(role ?? name), playbookFolder, parent?.folder ?? null);
-    if (parents.some((one) => one.folder === folder))
-      untranslatable(`the role ${baseName(folder)} depends on itself`, "Remove the cycle.");
+    const directory = project.findRole(String(role ?? name), playbookDirectory, parent?.directory ?? null);
+    if (parents.some((one) => one.directory === directory))
+      untranslatable(`the role ${baseName(directory)} depends on itself`, "Remove the cycle.");
     const parameters = Object.fromEntries(Object.entries(keys).filter(([key]) => !KEYWORDS.has(key)));
     const use = {
-      folder,
+      directory,
       parameters: {
         ...parent?.parameters,
         ...project.inlineVariables([asMap(keys.vars), parameters], project.placeOf(written)),
@@ -74,15 +74,15 @@ export function roleUses(
       },
     };
     const [meta] = ["meta", "defaults", "vars", "handlers", "tasks"].map((part) => {
-      const path = project.roleFile(folder, `${part}/main`);
+      const path = project.roleFile(directory, `${part}/main`);
       return path === undefined || project.source.kind(path) !== "file" ? null : project.document(path);
     });
-    if (project.source.list(folder).length === 0)
-      untranslatable(`the role ${baseName(folder)} is empty`, "Check out its submodule and import again.");
+    if (project.source.list(directory).length === 0)
+      untranslatable(`the role ${baseName(directory)} is empty`, "Check out its submodule and import again.");
     const dependencies = asList(asMap(meta).dependencies);
     return [
       ...dependencies.flatMap((one) =>
-        roleUses(project, one, playbookFolder, project.placeOf(meta ?? null), [...parents, use]),
+        roleUses(project, one, playbookDirectory, project.placeOf(meta ?? null), [...parents, use]),
       ),
       use,
     ];
@@ -126,17 +126,21 @@ export class PlaybookReader {
   }
 
   /** A play without hosts, for a role that is imported alone. */
-  forRole(folder: string): Play {
+  forRole(directory: string): Play {
     const { root } = this.#project.source;
-    return this.#play({ hosts: "", roles: [folder] }, { file: this.#project.shown(folder), line: 1 }, `${root}/role`);
+    return this.#play(
+      { hosts: "", roles: [directory] },
+      { file: this.#project.shown(directory), line: 1 },
+      `${root}/role`,
+    );
   }
 
   #play(written: ValueMap, place: SourcePlace, path: string, playbook = path): Play {
     if (written.hosts === undefined)
       untranslatable("this is not a play, because it has no hosts", "Name a playbook, or a role with --role.");
     const project = this.#project;
-    const folder = parentOf(path);
-    const known = { playbook_dir: folder, ...asMap(written.vars), ...this.#extraVariables };
+    const directory = parentOf(path);
+    const known = { playbook_dir: directory, ...asMap(written.vars), ...this.#extraVariables };
     const pattern = fillIn(asList(written.hosts).join(","), known);
     const hosts = this.#noting(place, () => {
       const found = matchHosts(pattern, this.#hosts);
@@ -151,7 +155,7 @@ export class PlaybookReader {
       .filter((names) => !isComputed(names))
       .flatMap((names) =>
         this.#noting(place, () => {
-          const [found] = names.flatMap((name) => project.find([`${folder}/vars`, folder], name) ?? []);
+          const [found] = names.flatMap((name) => project.find([`${directory}/vars`, directory], name) ?? []);
           return [
             project.variables(
               found ??
@@ -168,11 +172,11 @@ export class PlaybookReader {
         reason: "serial is not imported",
         instead: "Rollouts start with a canary; set the waves under rollout.",
       });
-    const roles = asList(written.roles).flatMap((role) => roleUses(project, role, folder, place));
+    const roles = asList(written.roles).flatMap((role) => roleUses(project, role, directory, place));
     return {
       ...place,
       name: slug(`${baseName(path).replace(/\.ya?ml$/, "")} ${pattern}`),
-      folder,
+      directory,
       pattern,
       playbook,
       hosts,
@@ -193,7 +197,7 @@ export class PlaybookReader {
 
 function isSameUse(one: RoleUse, other: RoleUse): boolean {
   return (
-    one.folder === other.folder &&
+    one.directory === other.directory &&
     isSame(one.parameters, other.parameters) &&
     isSame(one.keywords.when, other.keywords.when)
   );

@@ -88,8 +88,10 @@ export class Project {
     return this.secrets.mask(asMap(variables), `${file}:${line}`);
   }
 
-  find(folders: readonly string[], name: string): string | undefined {
-    return folders.map((folder) => this.source.resolve(folder, name)).find((path) => this.source.kind(path) !== null);
+  find(directories: readonly string[], name: string): string | undefined {
+    return directories
+      .map((directory) => this.source.resolve(directory, name))
+      .find((path) => this.source.kind(path) !== null);
   }
 
   /** Such as `tasks/main` of a role, with any of its extensions. */
@@ -99,15 +101,15 @@ export class Project {
       .find((path) => this.source.kind(path) !== null);
   }
 
-  findRole(name: string, playbookFolder: string, from: string | null): string {
-    const folders = [
-      `${playbookFolder}/roles`,
+  findRole(name: string, playbookDirectory: string, from: string | null): string {
+    const directories = [
+      `${playbookDirectory}/roles`,
       ...this.source.rolePaths,
       ...(from === null ? [] : [parentOf(from)]),
-      playbookFolder,
+      playbookDirectory,
     ];
     return (
-      this.find(folders, name) ??
+      this.find(directories, name) ??
       untranslatable(
         `the role ${name} was not found`,
         "Install it with ansible-galaxy, or pass --roles-path, and import again.",
@@ -116,18 +118,18 @@ export class Project {
   }
 
   /** Every file that a name with variables in it can stand for, in the first directory that has any. */
-  candidates(folders: readonly string[], name: string): readonly FoundFile[] {
-    if (!isComputed(name)) return [this.find(folders, name) ?? []].flat().map((path) => ({ name, path }));
+  candidates(directories: readonly string[], name: string): readonly FoundFile[] {
+    if (!isComputed(name)) return [this.find(directories, name) ?? []].flat().map((path) => ({ name, path }));
     const fixed = name.split(/\{\{.*?\}\}/s);
     const prefix = (fixed[0] ?? "").replace(/[^/]*$/, "");
     const pattern = new RegExp(`^${fixed.map(escapePattern).join(".*")}$`);
     // Without a fixed directory, a wider search would match unrelated files.
-    for (const folder of prefix === "" ? folders.slice(0, 1) : folders) {
+    for (const directory of prefix === "" ? directories.slice(0, 1) : directories) {
       const names = this.source
-        .list(this.source.resolve(folder, prefix))
+        .list(this.source.resolve(directory, prefix))
         .map((file) => prefix + file)
         .filter((file) => pattern.test(file));
-      if (names.length > 0) return names.map((file) => ({ name: file, path: this.source.resolve(folder, file) }));
+      if (names.length > 0) return names.map((file) => ({ name: file, path: this.source.resolve(directory, file) }));
     }
     return [];
   }

@@ -72,7 +72,7 @@ export function rosterFiles(
 
 function variablesText(project: Project, fleet: FleetVariables, variables: ValueMap, file: string): string {
   const scope = new TaskScope(
-    { project, fleet, play: null, folders: [], roleVariables: new Map(), reads: new Set(), missing: new Set() },
+    { project, fleet, play: null, directories: [], roleVariables: new Map(), reads: new Set(), missing: new Set() },
     NO_VARIABLES,
   );
   const entries = Object.entries(variables)

@@ -20,20 +20,20 @@ export class ShippedFiles {
   /** The paths of the templates that the task names. */
   readonly templates = new Set<string>();
   readonly #project: Project;
-  readonly #folders: readonly string[];
+  readonly #directories: readonly string[];
   readonly #scope: TaskScope;
   readonly #ofRole: Map<string, Shipped>;
 
-  constructor(project: Project, folders: readonly string[], scope: TaskScope, ofRole: Map<string, Shipped>) {
+  constructor(project: Project, directories: readonly string[], scope: TaskScope, ofRole: Map<string, Shipped>) {
     this.#project = project;
-    this.#folders = folders;
+    this.#directories = directories;
     this.#scope = scope;
     this.#ofRole = ofRole;
   }
 
   find(name: string, kind: "files" | "templates"): readonly FoundFile[] {
     const found = this.#project.candidates(
-      this.#folders.flatMap((folder) => [`${folder}/${kind}`, folder]),
+      this.#directories.flatMap((directory) => [`${directory}/${kind}`, directory]),
       name,
     );
     if (kind === "templates" && !isComputed(name)) for (const { path } of found) this.templates.add(path);

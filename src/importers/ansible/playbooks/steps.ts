@@ -16,7 +16,7 @@ interface Inherited {
   /** The loop of an include. */
   readonly loop?: Value;
   /** The roles that it lies in, innermost first, and the playbook's directory. */
-  readonly folders: readonly string[];
+  readonly directories: readonly string[];
   /** The task files that it lies in, outermost first. */
   readonly files: readonly string[];
   readonly obstacle?: Untranslatable;
@@ -69,7 +69,7 @@ export class PlaySteps {
     };
     const keywords = /^(localhost|127\.0\.0\.1)$/.test(play.pattern) ? { connection: "local" } : {};
     const top = this.#inherit(
-      { environment, when: [], keywords, folders: [play.folder], files: [] },
+      { environment, when: [], keywords, directories: [play.directory], files: [] },
       { ...play.written, vars: null, remote_user: null },
       play,
     );
@@ -88,8 +88,8 @@ export class PlaySteps {
     this.sections = [
       inline("pre_tasks"),
       ...play.roles.map((use) => ({
-        name: baseName(use.folder),
-        origin: `the Ansible role ${baseName(use.folder)}`,
+        name: baseName(use.directory),
+        origin: `the Ansible role ${baseName(use.directory)}`,
         steps: this.#role(use, top, {}),
       })),
       inline("tasks"),
@@ -128,10 +128,10 @@ export class PlaySteps {
     };
   }
 
-  #role({ folder, parameters, keywords }: RoleUse, outer: Inherited, from: ValueMap): readonly Step[] {
+  #role({ directory, parameters, keywords }: RoleUse, outer: Inherited, from: ValueMap): readonly Step[] {
     const project = this.#project;
     const file = (part: string): string | undefined =>
-      project.roleFile(folder, `${part}/${String(from[`${part}_from`] ?? "main")}`);
+      project.roleFile(directory, `${part}/${String(from[`${part}_from`] ?? "main")}`);
     const inherited = this.#withParameters(this.#inherit(outer, keywords, this.#play), parameters);
     const environment = {
       ...inherited.environment,
@@ -139,10 +139,10 @@ export class PlaySteps {
       variables: {
         ...inherited.environment.variables,
         ...project.variables(file("vars")),
-        role_name: baseName(folder),
+        role_name: baseName(directory),
       },
     };
-    const inner = { ...inherited, environment, folders: [folder, ...outer.folders] };
+    const inner = { ...inherited, environment, directories: [directory, ...outer.directories] };
     if (from.tasks_from !== undefined && file("tasks") === undefined)
       untranslatable(`${String(from.tasks_from)} was not found`, "Import those tasks by hand.");
     const steps = this.#file(file("tasks"), inner);
@@ -150,7 +150,7 @@ export class PlaySteps {
       ...this.#file(file("handlers"), {
         environment,
         keywords: inner.keywords,
-        folders: inner.folders,
+        directories: inner.directories,
         files: inner.files,
         when: [],
       }),
@@ -170,7 +170,7 @@ export class PlaySteps {
       .filter(isMap)
       .flatMap((written) => {
         this.#count++;
-        const task = withKnownDirectories(readTask(written, this.#project.placeOf(written)), outer.folders);
+        const task = withKnownDirectories(readTask(written, this.#project.placeOf(written)), outer.directories);
         const step = { ...this.#inherit(outer, written, task), task };
         const steps = tryTo(() => this.#expand(step));
         if (written.register) this.#unknown(String(written.register), "is the result of an earlier task");
@@ -224,19 +224,19 @@ export class PlaySteps {
   }
 
   #includeRole(step: Step): readonly Step[] {
-    const { task, folders } = step;
-    const folder = this.#project.findRole(
+    const { task, directories } = step;
+    const directory = this.#project.findRole(
       String(task.args.name ?? task.args.role),
-      this.#play.folder,
-      folders[0] ?? null,
+      this.#play.directory,
+      directories[0] ?? null,
     );
     const isListed = (use: RoleUse): boolean =>
-      this.#play.roles.some((one) => one.folder === use.folder && isSame(one.parameters, use.parameters));
-    const uses = roleUses(this.#project, folder, this.#play.folder, task).filter(
-      (use) => use.folder === folder || !isListed(use),
+      this.#play.roles.some((one) => one.directory === use.directory && isSame(one.parameters, use.parameters));
+    const uses = roleUses(this.#project, directory, this.#play.directory, task).filter(
+      (use) => use.directory === directory || !isListed(use),
     );
     return this.#iterations(step).flatMap((one) =>
-      uses.flatMap((use) => this.#role(use, one, use.folder === folder ? task.args : {})),
+      uses.flatMap((use) => this.#role(use, one, use.directory === directory ? task.args : {})),
     );
   }
 
@@ -258,13 +258,13 @@ export class PlaySteps {
 
   /** The files that an include can name, each with the condition under which it does. */
   #choices(
-    { task, folders, files }: Step,
+    { task, directories, files }: Step,
     kind: "tasks" | "vars",
   ): readonly { path: string; when: readonly string[] }[] {
     const here = files.slice(-1).map(parentOf);
     const places = [
       ...(kind === "tasks" ? here : []),
-      ...folders.flatMap((folder) => [`${folder}/${kind}`, folder]),
+      ...directories.flatMap((directory) => [`${directory}/${kind}`, directory]),
       ...here,
     ];
     const alternatives = asList(task.written.with_first_found).flatMap((one) => (isMap(one) ? asList(one.files) : one));
@@ -328,12 +328,12 @@ export function loopVariableOf({ written }: Task): string {
 }
 
 /** Fills in the controller's directories in the arguments that name files there. */
-function withKnownDirectories(task: Task, folders: readonly string[]): Task {
+function withKnownDirectories(task: Task, directories: readonly string[]): Task {
   if (!/^(copy|template|include|import)/.test(task.module)) return task;
   const fill = (text: string): string =>
     text.replace(
       /^\{\{\s*(role_path|playbook_dir)\s*\}\}/,
-      (tag, name) => folders.at(name === "role_path" ? 0 : -1) ?? tag,
+      (tag, name) => directories.at(name === "role_path" ? 0 : -1) ?? tag,
     );
   return {
     ...task,

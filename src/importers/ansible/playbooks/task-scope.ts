@@ -45,7 +45,7 @@ export interface ScopeContext {
   /** null for a value of a group or a node, which may read any role's defaults. */
   readonly play: Play | null;
   /** Where `lookup('file', …)` searches. */
-  readonly folders: readonly string[];
+  readonly directories: readonly string[];
   /** The `vars` of the role being written. `undefined` reserves a name that must stay without a default. */
   readonly roleVariables: Map<string, Value | undefined>;
   /** Collects the names that the result reads, directly or not. */
@@ -141,8 +141,8 @@ export class TaskScope {
   }
 
   #fileVariable(name: string): string | undefined {
-    const { project, folders, play } = this.#context;
-    const path = project.find(folders, name);
+    const { project, directories, play } = this.#context;
+    const path = project.find(directories, name);
     if (path === undefined || play === null || project.source.kind(path) !== "file") return undefined;
     const text = project.text(path).trimEnd();
     const isSecret = isEncrypted(text) || isSecretName(name) || /\.key$/.test(name) || suspectedLine(text) !== null;

@@ -67,7 +67,7 @@ export function translateRole(
 /** The last handler of that name, preferring the task's own role, and all that listen to it. */
 function handlersOf(topic: string, step: Step, handlers: readonly Step[]): readonly Step[] {
   const named = handlers.filter(({ task }) => task.name === topic.replace(/^\S+ : /, ""));
-  const own = named.filter(({ folders }) => folders[0] === step.folders[0]);
+  const own = named.filter(({ directories }) => directories[0] === step.directories[0]);
   const chosen =
     own.findLast(({ environment }) => isSame(environment.parameters, step.environment.parameters)) ??
     own.at(-1) ??

@@ -40,23 +40,23 @@ export interface Translation {
   triggers?: readonly Translation[];
 }
 
-export interface RoleContext extends Omit<ScopeContext, "folders" | "reads"> {
+export interface RoleContext extends Omit<ScopeContext, "directories" | "reads"> {
   readonly earlier: EarlierTasks;
   readonly shipped: Map<string, Shipped>;
 }
 
 export function translateStep(step: Step, kind: Translation["kind"], context: RoleContext): Translation {
-  const { task, folders } = step;
+  const { task, directories } = step;
   const reads = new Set<string>();
   const hasLoop = Object.keys(task.written).some((key) => /^(loop$|with_)/.test(key));
   const environment = hasLoop ? { ...step.environment, loopVariable: loopVariableOf(task) } : step.environment;
   const scope = new TaskScope(
-    { ...context, reads, folders: folders.flatMap((folder) => [`${folder}/files`, folder]) },
+    { ...context, reads, directories: directories.flatMap((directory) => [`${directory}/files`, directory]) },
     environment,
   );
   const files = new ShippedFiles(
     context.project,
-    [...folders, ...step.files.slice(-1).map(parentOf)],
+    [...directories, ...step.files.slice(-1).map(parentOf)],
     scope,
     context.shipped,
   );

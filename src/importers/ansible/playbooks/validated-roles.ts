@@ -1,6 +1,6 @@
 import { readDraft } from "../../../desired/draft.ts";
 import { overlay } from "../../../desired/edit/overlay.ts";
-import { roleFilesFolder, roleManifest } from "../../../desired/layout.ts";
+import { roleFilesDirectory, roleManifest } from "../../../desired/layout.ts";
 import { judgeDraft } from "../../../desired/load-desired.ts";
 import { BASE_ROLE } from "../../../desired/roles/roles-of.ts";
 import type { Diagnostic } from "../../../kit/diagnostic.ts";
@@ -103,7 +103,7 @@ function writeRole(project: Project, role: TranslatedRole, requires: readonly st
     vars: variables.length === 0 ? undefined : typedForm(Object.fromEntries(variables)),
   };
   const shipped = [...new Map(kept.flatMap(({ files }) => [...files]))].map(([name, content]) => ({
-    path: roleFilesFolder(role.name) + name,
+    path: roleFilesDirectory(role.name) + name,
     text: "text" in content ? content.text : project.source.read(content.path),
   }));
   return { role, items, writes: [{ path: roleManifest(role.name), text: roleText(keys, items) }, ...shipped] };

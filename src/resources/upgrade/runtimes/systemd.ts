@@ -2,7 +2,7 @@ import * as z from "zod";
 import { sha256Hex } from "../../../kit/digest.ts";
 import type { NodeFacts, UnitFact } from "../../../model/node/node-facts.ts";
 import { NO_QUESTIONS, type UnitName } from "../../../model/node/node-question.ts";
-import { STATE_FOLDER } from "../../../model/node/state-folder.ts";
+import { STATE_DIRECTORY } from "../../../model/node/state-directory.ts";
 import { text } from "../../../model/scalar.ts";
 import { unpackedSumFile } from "../../../model/upgrade-effect.ts";
 import type { ArtifactProblem } from "../artifact.ts";
@@ -113,7 +113,7 @@ function keptPaths(upgrade: Pick<UpgradeRecord, "program" | "configs" | "kept">)
 /** The declared checksum is the archive's, so the node notes that of the binary when it unpacks it. */
 function unpackedSums(upgrade: UpgradeRecord): readonly string[] {
   return expectedArtifacts(upgrade).flatMap((one) =>
-    one.member === undefined ? [] : `${STATE_FOLDER}/${unpackedSumFile(one)}`,
+    one.member === undefined ? [] : `${STATE_DIRECTORY}/${unpackedSumFile(one)}`,
   );
 }
 

@@ -22,12 +22,12 @@ async function bumpAfter(merged: Parameters<PullRequestTrial["commit"]>[0]) {
   const { head } = trial.propose({ ...fleet(2), "host-roles/edge.yaml": edge(2, "two") });
   trial.remote.git("branch", "topic", head);
   trial.commit(merged, "others");
-  const folder = clone(trial.remote);
-  const repository = gitRepository(folder);
+  const directory = clone(trial.remote);
+  const repository = gitRepository(directory);
   const doors = {
-    ...{ repository, clock, run: new WrittenRun("hubot"), commits: remoteCommits(folder, UNSIGNED) },
+    ...{ repository, clock, run: new WrittenRun("hubot"), commits: remoteCommits(directory, UNSIGNED) },
     store: () => new MemoryStore(new MemoryRefs(), clock),
-    branch: branchEditor(folder, repository, clock),
+    branch: branchEditor(directory, repository, clock),
   };
   const heard = { forge: trial.forge.forge, number: trial.number, author: "hubot" } as Parameters<typeof bumped>[1];
   const answer = () => bumped(doors, heard);

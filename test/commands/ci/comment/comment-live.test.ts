@@ -69,7 +69,7 @@ async function scene({
       name: "same",
       machineId: null,
       packages: [],
-      folders: ["/srv", "/etc", "/root"],
+      directories: ["/srv", "/etc", "/root"],
       files: ["/etc/shadow", "/etc/db.conf"],
     },
     ...{ units: [], running: [], users: [], managers: [], groups: [] },

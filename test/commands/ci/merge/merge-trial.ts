@@ -20,7 +20,7 @@ import { planMarkLines } from "../../../../src/render/plan/plan-mark.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
 import { givenSecrets } from "../../../engine/given-secrets.ts";
-import { type BareRemote, bareRemote, emptyFolder } from "../../../git-remote/bare-remote.ts";
+import { type BareRemote, bareRemote, emptyDirectory } from "../../../git-remote/bare-remote.ts";
 import { type Files, pushedCommits } from "../../../git-remote/pushed-commits.ts";
 import { type Trial, trial } from "../../../github/forge-fixture.ts";
 import { WrittenRun } from "../../../github/written-run.ts";
@@ -92,11 +92,11 @@ export class MergeTrial {
     return new MergeTrial(await trial({ permissions: PERMISSIONS }), [], kept);
   }
 
-  keptIn(folder: string): Kept {
-    cpSync(this.remote.path, folder, { recursive: true });
+  keptIn(directory: string): Kept {
+    cpSync(this.remote.path, directory, { recursive: true });
     const nodes = new Map([...this.nodes].map(([name, node]) => [name, copyOf(node)]));
     const record = Object.assign(new MemoryRefs(), this.record);
-    return { remote: folder, head: this.head, record, nodes, nowMs: this.nowMs };
+    return { remote: directory, head: this.head, record, nodes, nowMs: this.nowMs };
   }
 
   /** Pushed straight to main. */
@@ -172,8 +172,8 @@ export class MergeTrial {
       secrets?: Readonly<Record<string, string>>;
     } = {},
   ): Promise<Ran> {
-    const folder = join(emptyFolder(), "clone");
-    this.remote.git("clone", "--quiet", `file://${this.remote.path}`, folder);
+    const directory = join(emptyDirectory(), "clone");
+    this.remote.git("clone", "--quiet", `file://${this.remote.path}`, directory);
     this.#recordNow();
     const run = new WrittenRun();
     run.commit = more.startedOn ?? null;
@@ -184,8 +184,8 @@ export class MergeTrial {
     const result = await runCiReconcile(
       {
         ...{ run, forge, forgeProblem: forge === null ? "no GitHub token is set" : "" },
-        ...{ repository: gitRepository(folder), history: gitHistory(folder) },
-        ...this.#recordFor(folder),
+        ...{ repository: gitRepository(directory), history: gitHistory(directory) },
+        ...this.#recordFor(directory),
         ...{ simulator: memorySimulator, clock: this.clock },
         signatures: parcelVerifier,
         interrupted: () => false,
@@ -211,10 +211,10 @@ export class MergeTrial {
     return { result, text: result.text(PLAIN), run };
   }
 
-  #recordFor(folder: string): Pick<Parameters<typeof runCiReconcile>[0], "commits" | "store"> {
+  #recordFor(directory: string): Pick<Parameters<typeof runCiReconcile>[0], "commits" | "store"> {
     const { clock } = this;
-    const commits = remoteCommits(folder, UNSIGNED);
-    if (this.recordsInGit) return { commits, store: (branch) => gitObservedStore(folder, { branch, clock }) };
+    const commits = remoteCommits(directory, UNSIGNED);
+    if (this.recordsInGit) return { commits, store: (branch) => gitObservedStore(directory, { branch, clock }) };
     const observed = async (commit: string) => this.#seen.get(commit);
     return { commits: { ...commits, observed }, store: () => new MemoryStore(this.record, clock) };
   }

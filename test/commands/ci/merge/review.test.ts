@@ -11,8 +11,8 @@ closeServers();
 const NAMES = ["web-01", "web-02"];
 const REMOVED = { type: "file", path: "/etc/site", state: "absent" };
 
-const folder = mkdtempSync(join(tmpdir(), "rollcall-settled-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "rollcall-settled-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 let kept: ReturnType<typeof firstRun> | null = null;
 
 /** Two nodes that have proved generation 1. */
@@ -30,7 +30,7 @@ async function firstRun() {
   });
   const first = await world.reconcile();
   expect([first.result.exitCode, first.text]).toEqual([0, expect.stringContaining("role:web")]);
-  return world.keptIn(folder);
+  return world.keptIn(directory);
 }
 
 const second = (content: string, generation = 2, version = 2) => ({

@@ -8,7 +8,7 @@ import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signa
 import { type PullRequestPorts, runCiPullRequest } from "../../../../src/commands/ci/plan/pull-request.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
-import { type BareRemote, bareRemote, emptyFolder } from "../../../git-remote/bare-remote.ts";
+import { type BareRemote, bareRemote, emptyDirectory } from "../../../git-remote/bare-remote.ts";
 import { gitEach } from "../../../git-remote/git-in.ts";
 import { type Files, pushedCommits } from "../../../git-remote/pushed-commits.ts";
 import { START, type Trial, trial } from "../../../github/forge-fixture.ts";
@@ -114,10 +114,10 @@ export class PullRequestTrial {
       forge?: null;
     },
   ) {
-    const folder = emptyFolder();
+    const directory = emptyDirectory();
     const commit = options.checkout === "main" ? this.main : options.checkout;
     gitEach(
-      folder,
+      directory,
       ["init", "--quiet"],
       ["remote", "add", "origin", `file://${this.remote.path}`],
       ["fetch", "--quiet", "origin", "refs/heads/*:refs/remotes/origin/*", commit],
@@ -130,13 +130,13 @@ export class PullRequestTrial {
       run,
       forge: options.forge === null ? null : this.forge.forge,
       forgeProblem: options.forge === null ? "no GitHub token is set" : "",
-      repository: gitRepository(folder),
-      history: gitHistory(folder),
-      store: (branch) => gitObservedStore(folder, { branch, clock }),
+      repository: gitRepository(directory),
+      history: gitHistory(directory),
+      store: (branch) => gitObservedStore(directory, { branch, clock }),
       simulator: memorySimulator,
       signatures: parcelVerifier,
       clock,
-      commits: remoteCommits(folder, UNSIGNED),
+      commits: remoteCommits(directory, UNSIGNED),
     };
     const result = await runCiPullRequest(doors, { fromRun: options.fromRun ?? false, scheduleMs: 3_600_000 });
     return { exitCode: result.exitCode, text: result.text(PLAIN), run, summary: run.summaries.at(-1) ?? "" };

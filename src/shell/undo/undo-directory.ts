@@ -1,5 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import { RUN_ID } from "../../model/node/state-folder.ts";
+import { RUN_ID } from "../../model/node/state-directory.ts";
 import type { UndoRecord } from "../../model/node/undone.ts";
 import { quote } from "../text.ts";
 
@@ -16,13 +16,13 @@ import { quote } from "../text.ts";
  *
  * A later visit of the same change puts its part on top of what a killed one left.
  */
-export function undoFolder(unit: string): string {
+export function undoDirectory(unit: string): string {
   return `undo/${unit}`;
 }
 
 /** The same in a script, quoted. */
 export function undoStack(unit: string): string {
-  return `"$rc_state"/${quote(undoFolder(unit))}`;
+  return `"$rc_state"/${quote(undoDirectory(unit))}`;
 }
 
 /** Of the services that guard it. */

@@ -18,10 +18,10 @@
  *     undo/<unit>/      how the last visit for a unit is taken back (undo/undo-folder.ts)
  *     pending/<unit>    restarts and reloads that are due (pending-record.ts)
  */
-export const STATE_FOLDER = "/var/lib/rollcall";
+export const STATE_DIRECTORY = "/var/lib/rollcall";
 
 /** What parcels ship, by digest. Beside it, since every account may read it: steps may run as any of them. */
-export const PAYLOAD_FOLDER = `${STATE_FOLDER}-payload`;
+export const PAYLOAD_DIRECTORY = `${STATE_DIRECTORY}-payload`;
 
 /** Run ids are names of folders on the node, and words of its fence. */
 export const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;

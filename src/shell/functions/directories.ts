@@ -1,4 +1,4 @@
-import folderFunctionsScript from "./folder-functions.sh";
+import folderFunctionsScript from "./directory-functions.sh";
 
 /** `rc_bare PATH…` takes away the ACL that a folder gives to all that is made in it. No umask counts there, only an explicit mode does. */
 const BARE = `rc_bare() { ! command -v setfacl >/dev/null || setfacl -b -- "$@"; }`;
@@ -14,7 +14,7 @@ const BARE = `rc_bare() { ! command -v setfacl >/dev/null || setfacl -b -- "$@";
  * owner and mode before anybody else can reach it. In the folder itself, never in /tmp: a rename cannot leave a file system, and keeps the
  * SELinux label of where the file was made (pitfalls 32, 37).
  */
-export const FOLDER_FUNCTIONS = `${BARE}
+export const DIRECTORY_FUNCTIONS = `${BARE}
 ${folderFunctionsScript}`;
 
 /**
