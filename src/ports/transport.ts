@@ -1,6 +1,6 @@
 import type { NodeTarget } from "../model/node/node.ts";
-import type { ChangeRequest } from "../model/node/node-effect.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../model/node/node-facts.ts";
+import type { ChangeRequest } from "../model/node/node-operation.ts";
 import type { OutcomeCode } from "../model/node/node-outcome.ts";
 import type { NodeQuestions } from "../model/node/node-question.ts";
 import type { ConfirmedVisit, Undone } from "../model/node/undone.ts";

@@ -1,8 +1,8 @@
 import type { z } from "zod";
 import type { FileContent } from "../model/file-content.ts";
 import type { ResourceTypeName, Severity, Verb } from "../model/node/drift-item.ts";
-import type { NodeEffect } from "../model/node/node-effect.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
+import type { NodeOperation } from "../model/node/node-operation.ts";
 import type { NodeQuestions, SecretTextQuestion, UnitName } from "../model/node/node-question.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { Reported } from "../simulation/from-report.ts";
@@ -153,11 +153,11 @@ export interface Action {
   /** For who watches, where several actions are one phase of the change. */
   readonly phase?: string;
   /** They look first whether they are done, so that a later run goes on where one stopped. */
-  readonly effects: readonly NodeEffect[];
+  readonly operations: readonly NodeOperation[];
   /** How long one of its programs may run, milliseconds; null: as long as the node's `step_timeout` says. */
   readonly timeoutMs: number | null;
   /** What takes it back; like its effects they may run twice. null: what was found on the node before says so. */
-  readonly undo: readonly NodeEffect[] | null;
+  readonly undo: readonly NodeOperation[] | null;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { NodeEffect } from "../model/node/node-effect.ts";
+import type { NodeOperation } from "../model/node/node-operation.ts";
 
 /**
  * One kind of question as shell (host-state §3: read-only, deterministic). `render` gives lines that print the answer to
@@ -20,4 +20,4 @@ export interface QuestionBlock<Name, Fact> {
  * `$rc_state` is the folder of state-folder.ts, `rc_store FILE TEXT` writes a line to a file in it atomically,
  * making its folder. Names that start with `rc_` are ours, but for `rc_my_…`, which is the body's own.
  */
-export type EffectBlock<Do extends NodeEffect["do"]> = (effect: Extract<NodeEffect, { do: Do }>) => string;
+export type OperationBlock<Do extends NodeOperation["do"]> = (operation: Extract<NodeOperation, { do: Do }>) => string;

@@ -1,8 +1,8 @@
-import type { ChangeRequest } from "../model/node/node-effect.ts";
 import type { NodeFence } from "../model/node/node-facts.ts";
+import type { ChangeRequest } from "../model/node/node-operation.ts";
 import DISK_SPACE from "./disk-space.sh";
 import { claimFence, parseFence, READ_FENCE } from "./fence.ts";
-import { effectLibrary } from "./library.ts";
+import { operationLibrary } from "./library.ts";
 import { parseOutcome, progressOf, READ_PROGRESS, type RunOutcome } from "./outcome-file.ts";
 import { longestStepSeconds, renderRunner } from "./runner.ts";
 import { renderHealthWait } from "./services/health-wait.ts";
@@ -36,7 +36,7 @@ export function renderChange(request: ChangeRequest, observation: string): strin
   const { epoch, seen, authority } = request.fence;
   return `${READ_FENCE}
 ${READ_PROGRESS}
-${effectLibrary(seconds)}
+${operationLibrary(seconds)}
 ${renderRunner(request)}
 rc_observe() {
 ${observation}

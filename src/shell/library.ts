@@ -25,6 +25,6 @@ const TIMED = `rc_kill_after_seconds=${KILL_AFTER_SECONDS}
 ${timedScript}`;
 
 /** What block.ts promises to the bodies of effects; `timeoutSeconds` is how long one program may run. */
-export function effectLibrary(timeoutSeconds: number): string {
+export function operationLibrary(timeoutSeconds: number): string {
   return `rc_timeout=${timeoutSeconds}\n${STORE}\n${TIMED}`;
 }

@@ -1,8 +1,8 @@
 import { addTo } from "../kit/group-by.ts";
 import {
-  EFFECT_FAILURES,
-  type EffectFailure,
   type NodeFence,
+  OPERATION_FAILURES,
+  type OperationFailure,
   type RunRecord,
   type StepResult,
 } from "../model/node/node-facts.ts";
@@ -138,8 +138,8 @@ const SKIPPED: Readonly<Record<string, string>> = {
   fenced: "a newer run took over the node",
 };
 
-function failureCode(code: string): EffectFailure {
-  return EFFECT_FAILURES.find((known) => known === code) ?? "command-failed";
+function failureCode(code: string): OperationFailure {
+  return OPERATION_FAILURES.find((known) => known === code) ?? "command-failed";
 }
 
 /** How it ended, for when it said nothing; a signal is worth saying always. */

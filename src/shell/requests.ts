@@ -1,5 +1,5 @@
-import type { ChangeRequest } from "../model/node/node-effect.ts";
 import { type NodeFacts, OUTPUT_LIMIT } from "../model/node/node-facts.ts";
+import type { ChangeRequest } from "../model/node/node-operation.ts";
 import { type NodeQuestions, TEXT_LIMIT } from "../model/node/node-question.ts";
 import type { ConfirmedVisit } from "../model/node/undone.ts";
 import { renderChange } from "./change-script.ts";
@@ -18,7 +18,7 @@ export function observeScript(questions: NodeQuestions, setting: ScriptSetting):
 
 /** The script that claims the node, runs the steps and asks again (DESIGN §3.2: one more round trip). */
 export function changeScript(request: ChangeRequest, setting: ScriptSetting): string {
-  const functions = operationFunctions(request.steps.flatMap((step) => step.effects));
+  const functions = operationFunctions(request.steps.flatMap((step) => step.operations));
   const change = renderChange(request, observation(request.questions));
   return wholeScript(`${functions}\n${change}`, setting);
 }

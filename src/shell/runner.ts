@@ -1,5 +1,5 @@
-import type { ChangeRequest, NodeEffect, Step } from "../model/node/node-effect.ts";
 import { NO_HEALTH_DATA } from "../model/node/node-facts.ts";
+import type { ChangeRequest, NodeOperation, Step } from "../model/node/node-operation.ts";
 import { SWEEP } from "./functions/directories.ts";
 import { overwriteFunctions } from "./functions/saved-copies.ts";
 import { KILL_AFTER_SECONDS, WORDS_KEPT } from "./library.ts";
@@ -108,21 +108,21 @@ rc_words_kept=${WORDS_KEPT}
 ${stepScript}`;
 
 function stepFunctions(step: Step, index: number): string {
-  const bodies = step.effects.map((effect, part) => {
-    const body = renderOperation(effect);
-    const enabled = unitEnabledBy(step.effects[part + 1]);
-    const isLater = effect.do === "reload-daemon" && effect.user === null && enabled !== null;
+  const bodies = step.operations.map((operation, part) => {
+    const body = renderOperation(operation);
+    const enabled = unitEnabledBy(step.operations[part + 1]);
+    const isLater = operation.do === "reload-daemon" && operation.user === null && enabled !== null;
     return `rc_effect_${index}_${part}() {\n${isLater ? `rc_my_has_file ${quote(enabled)} || ` : ""}${body}\n}\n`;
   });
-  const calls = step.effects.map((_effect, part) => `rc_effect_${index}_${part}`);
+  const calls = step.operations.map((_operation, part) => `rc_effect_${index}_${part}`);
   // Each step has a shell of its own, so that the next one has the usual time again.
   const timeout = step.timeoutMs === undefined ? "" : `rc_timeout=${Math.ceil(step.timeoutMs / 1000)}; `;
   return `${bodies.join("")}rc_step_${index}() { ${timeout}${calls.length === 0 ? "true" : calls.join(" && ")}; }`;
 }
 
 /** Enabling reloads the manager by itself: one before it is for a unit whose own name only the manager can tell. */
-function unitEnabledBy(effect: NodeEffect | undefined): string | null {
-  return effect?.do === "enable-unit" && effect.unit.user === null ? effect.unit.name : null;
+function unitEnabledBy(operation: NodeOperation | undefined): string | null {
+  return operation?.do === "enable-unit" && operation.unit.user === null ? operation.unit.name : null;
 }
 
 function stepCall(step: Step, index: number, roles: readonly string[], progress: boolean): string {

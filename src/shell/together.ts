@@ -1,17 +1,17 @@
 import { directoryOf } from "../kit/paths.ts";
-import type { NodeEffect, Step } from "../model/node/node-effect.ts";
+import type { NodeOperation, Step } from "../model/node/node-operation.ts";
 import { FILE_FUNCTIONS, notKept } from "./functions/files.ts";
 import { TOGETHER_FUNCTIONS } from "./functions/together.ts";
 import { contentFunctions, makeDirectory, writeFile } from "./functions/write-file.ts";
-import { effectLibrary } from "./library.ts";
+import { operationLibrary } from "./library.ts";
 import { pendingFile, pendingLine } from "./pending-record.ts";
 import { quote } from "./text.ts";
 
-type Placed = Extract<NodeEffect, { do: "write-file" | "make-directory" | "note-pending" }>;
+type Placed = Extract<NodeOperation, { do: "write-file" | "make-directory" | "note-pending" }>;
 /** All names of a batch must fit into the arguments of one program. */
 const STEPS_AT_MOST = 200;
 
-type Directory = Extract<NodeEffect, { do: "make-directory" }>;
+type Directory = Extract<NodeOperation, { do: "make-directory" }>;
 
 /**
  * The steps of a run in order, neighbours together where they can be (functions/together.ts). `single` runs one step by itself, as each of a
@@ -27,8 +27,8 @@ export function renderSteps(
     const singles = indexes.map(single).join("\n");
     if (kind === null || indexes.length === 1) return singles;
     const name = `rc_batch_${indexes[0]}`;
-    const effects = indexes.flatMap((index) => steps[index]?.effects ?? []);
-    functions.push(`${name}() {\n${BODIES[kind](effects)}\n}`);
+    const operations = indexes.flatMap((index) => steps[index]?.operations ?? []);
+    functions.push(`${name}() {\n${BODIES[kind](operations)}\n}`);
     return `rc_together ${every} ${name} ${indexes.join(" ")} || {\n${singles}\nrc_again=''\n}`;
   });
   return {
@@ -40,8 +40,8 @@ export function renderSteps(
 /** What is done together: files put in place, services enabled, services restarted. */
 type Kind = "placed" | "enabled" | "restarted";
 
-const BODIES: { readonly [kind in Kind]: (effects: readonly NodeEffect[]) => string } = {
-  placed: (effects) => renderBatch(effects as readonly Placed[]),
+const BODIES: { readonly [kind in Kind]: (operations: readonly NodeOperation[]) => string } = {
+  placed: (operations) => renderBatch(operations as readonly Placed[]),
   enabled: onUnits,
   restarted: onUnits,
 };
@@ -56,11 +56,11 @@ interface Batch {
 
 /** Neighbours that can be done together are in one batch. */
 function inBatches(steps: readonly Step[]): readonly Batch[] {
-  const shared = steps.flatMap(({ effects }) => effects.filter(isShared));
+  const shared = steps.flatMap(({ operations }) => operations.filter(isShared));
   const batches: Batch[] = [];
   for (const [index, step] of steps.entries()) {
     const kind = kindOf(step, shared);
-    const paths = step.effects.flatMap((effect) => ("path" in effect ? effect.path : []));
+    const paths = step.operations.flatMap((operation) => ("path" in operation ? operation.path : []));
     const last = batches.at(-1);
     const joins =
       last !== undefined &&
@@ -76,29 +76,32 @@ function inBatches(steps: readonly Step[]): readonly Batch[] {
   return batches;
 }
 
-function kindOf({ effects, independent }: Step, shared: readonly Directory[]): Kind | null {
-  if (effects.length === 0) return null;
-  if (effects.every((effect) => isPlaced(effect, shared))) return "placed";
+function kindOf({ operations, independent }: Step, shared: readonly Directory[]): Kind | null {
+  if (operations.length === 0) return null;
+  if (operations.every((operation) => isPlaced(operation, shared))) return "placed";
   if (independent !== true) return null;
-  const isAllOf = (...verbs: readonly NodeEffect["do"][]) =>
-    effects.every(
-      (effect) =>
-        (verbs.includes(effect.do) && "unit" in effect && effect.unit.user === null && !("anew" in effect)) ||
-        (effect.do === "reload-daemon" && effect.user === null),
+  const isAllOf = (...verbs: readonly NodeOperation["do"][]) =>
+    operations.every(
+      (operation) =>
+        (verbs.includes(operation.do) &&
+          "unit" in operation &&
+          operation.unit.user === null &&
+          !("anew" in operation)) ||
+        (operation.do === "reload-daemon" && operation.user === null),
     );
   if (isAllOf("enable-unit")) return "enabled";
   return isAllOf("enable-unit", "start-unit", "restart-unit", "clear-pending") ? "restarted" : null;
 }
 
 /** One job for all. Where one of them fails, each is told to start by itself then, which does nothing to those that run. */
-function onUnits(effects: readonly NodeEffect[]): string {
-  const on = (...verbs: readonly NodeEffect["do"][]) =>
-    effects.flatMap((effect) => (verbs.includes(effect.do) && "unit" in effect ? effect.unit : []));
-  const names = (...verbs: readonly NodeEffect["do"][]) => on(...verbs).map(({ name }) => quote(name));
+function onUnits(operations: readonly NodeOperation[]): string {
+  const on = (...verbs: readonly NodeOperation["do"][]) =>
+    operations.flatMap((operation) => (verbs.includes(operation.do) && "unit" in operation ? operation.unit : []));
+  const names = (...verbs: readonly NodeOperation["do"][]) => on(...verbs).map(({ name }) => quote(name));
   const [enabled, started, restarted] = [names("enable-unit"), names("start-unit"), names("restart-unit")];
   const woken = [...started, ...restarted];
   // Enabling reloads the manager by itself.
-  const isStale = enabled.length === 0 && effects.some((effect) => effect.do === "reload-daemon");
+  const isStale = enabled.length === 0 && operations.some((operation) => operation.do === "reload-daemon");
   const records = on("clear-pending").map((unit) => `"$rc_state"/${quote(pendingFile(unit))}`);
   return [
     "rc_my_manager ''",
@@ -115,16 +118,18 @@ function onUnits(effects: readonly NodeEffect[]): string {
 
 /** The same for files and folders outside a run, as one command. */
 export function placeFiles(
-  effects: readonly (Directory | Extract<NodeEffect, { do: "write-file" }>)[],
+  operations: readonly (Directory | Extract<NodeOperation, { do: "write-file" }>)[],
   portable: string,
 ): string {
-  const singles = effects.map((effect) => (effect.do === "write-file" ? writeFile(effect) : makeDirectory(effect)));
-  const batch = effects.every((effect) => isPlaced(effect, [])) ? renderBatch(effects) : "false";
+  const singles = operations.map((operation) =>
+    operation.do === "write-file" ? writeFile(operation) : makeDirectory(operation),
+  );
+  const batch = operations.every((operation) => isPlaced(operation, [])) ? renderBatch(operations) : "false";
   return `(
-${effectLibrary(1)}
+${operationLibrary(1)}
 ${FILE_FUNCTIONS}
 ${TOGETHER_FUNCTIONS}
-${contentFunctions(effects).join("\n")}
+${contentFunctions(operations).join("\n")}
 if [ -n "$rc_portable" ]; then
 ${portable}
 exit
@@ -145,13 +150,15 @@ ${singles.join(" &&\n")}
  * The body of one batch: all is written into private folders and flushed once, and then gets its name; records of what is due come before
  * the files that make it due.
  */
-function renderBatch(effects: readonly Placed[]): string {
-  const directories = effects.filter((effect) => effect.do === "make-directory");
-  const files = effects
-    .filter((effect) => effect.do === "write-file")
+function renderBatch(operations: readonly Placed[]): string {
+  const directories = operations.filter((operation) => operation.do === "make-directory");
+  const files = operations
+    .filter((operation) => operation.do === "write-file")
     .map((file) => ({ ...file, ...placeOf(file.path) }));
-  const above = new Set(effects.flatMap((effect) => ("path" in effect ? directoriesAbove(effect.path) : [])));
-  const records = recordsOf(effects);
+  const above = new Set(
+    operations.flatMap((operation) => ("path" in operation ? directoriesAbove(operation.path) : [])),
+  );
+  const records = recordsOf(operations);
   const into = [...new Set([...records, ...files].map(({ directory }) => directory))];
   const owned = [...directories.map((directory) => ({ ...directory, staged: quote(directory.path) })), ...files];
   return [
@@ -193,8 +200,8 @@ function renderBatch(effects: readonly Placed[]): string {
 const RECORDS = '"$rc_state"/pending';
 
 /** Of several records of one unit the last one says it all. */
-function recordsOf(effects: readonly Placed[]) {
-  const notes = effects.filter((effect) => effect.do === "note-pending");
+function recordsOf(operations: readonly Placed[]) {
+  const notes = operations.filter((operation) => operation.do === "note-pending");
   const lines = new Map(
     notes.map(({ unit, how, because }) => [pendingFile(unit), pendingLine(unit, { how, because })]),
   );
@@ -225,18 +232,18 @@ function call(command: string, words: readonly string[]): string[] {
 }
 
 /** With a name that is a word of shell as it is, and not in a folder that this run gives to somebody. */
-function isPlaced(effect: NodeEffect, shared: readonly Directory[]): boolean {
-  if (effect.do === "note-pending") return true;
-  if (effect.do !== "write-file" && effect.do !== "make-directory") return false;
-  if ("dropsAcl" in effect || "validate" in effect) return false;
-  return quote(effect.path) === effect.path && !shared.some(({ path }) => effect.path.startsWith(`${path}/`));
+function isPlaced(operation: NodeOperation, shared: readonly Directory[]): boolean {
+  if (operation.do === "note-pending") return true;
+  if (operation.do !== "write-file" && operation.do !== "make-directory") return false;
+  if ("dropsAcl" in operation || "validate" in operation) return false;
+  return quote(operation.path) === operation.path && !shared.some(({ path }) => operation.path.startsWith(`${path}/`));
 }
 
 /** Others than root will be able to change names in it. */
-function isShared(effect: NodeEffect): effect is Directory {
-  if (effect.do !== "make-directory") return false;
-  const [group = 0, others = 0] = effect.mode.slice(-2).split("").map(Number);
-  return effect.owner !== "root" || ((group | others) & 2) !== 0;
+function isShared(operation: NodeOperation): operation is Directory {
+  if (operation.do !== "make-directory") return false;
+  const [group = 0, others = 0] = operation.mode.slice(-2).split("").map(Number);
+  return operation.owner !== "root" || ((group | others) & 2) !== 0;
 }
 
 function directoriesAbove(path: string): readonly string[] {

@@ -1,8 +1,8 @@
 import { putDirectories } from "./files/file-operations.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "./memory-node.ts";
 
-export function setAccount(node: MemoryNode, effect: OperationOf<"set-account">): OperationResult {
-  const { name, system, home, shell, groups, needsHome } = effect;
+export function setAccount(node: MemoryNode, operation: OperationOf<"set-account">): OperationResult {
+  const { name, system, home, shell, groups, needsHome } = operation;
   const missing = (groups ?? []).find((group) => !node.groups.has(group));
   if (missing !== undefined) return { code: "command-failed", detail: `group '${missing}' does not exist` };
   const isNew = !node.users.has(name);
@@ -12,10 +12,10 @@ export function setAccount(node: MemoryNode, effect: OperationOf<"set-account">)
   node.groups.add(name);
   node.accounts.set(name, {
     shell: shell ?? known?.shell ?? (system ? "/usr/sbin/nologin" : "/bin/bash"),
-    uid: effect.uid ?? known?.uid,
-    group: effect.group ?? known?.group,
-    comment: effect.comment ?? known?.comment,
-    groups: [...new Set([...(groups ?? []), ...(groups === null || effect.appends ? (known?.groups ?? []) : [])])],
+    uid: operation.uid ?? known?.uid,
+    group: operation.group ?? known?.group,
+    comment: operation.comment ?? known?.comment,
+    groups: [...new Set([...(groups ?? []), ...(groups === null || operation.appends ? (known?.groups ?? []) : [])])],
   });
   if (isNew && needsHome) putDirectories(node, directory);
   return null;

@@ -1,13 +1,13 @@
-import type { NodeEffect, WayBack } from "../model/node/node-effect.ts";
 import type {
-  EffectFailure,
   NodeAuthority,
   NodeFence,
+  OperationFailure,
   PackageInstance,
   PendingRecord,
   RunRecord,
   StepResult,
 } from "../model/node/node-facts.ts";
+import type { NodeOperation, WayBack } from "../model/node/node-operation.ts";
 import type { OwnedResource } from "../model/node/owned-resource.ts";
 import type { TerminalSession } from "../model/node/terminals.ts";
 import type { UndoRecord } from "../model/node/undone.ts";
@@ -113,7 +113,7 @@ export class MemoryNode {
   /** The node's own time: an effect takes a millisecond, the rest is what a transport lets pass. */
   nowMs = 0;
   /** Every effect that was done, and when: kept for who asks for the order of things, by putting an empty list here. */
-  journal: { readonly atMs: number; readonly effect: NodeEffect }[] | null = null;
+  journal: { readonly atMs: number; readonly operation: NodeOperation }[] | null = null;
 
   fence: NodeFence | null = null;
   authority: NodeAuthority | null = null;
@@ -218,7 +218,7 @@ export interface LoadedUnit {
   readonly definition: UnitDefinition;
 }
 
-export type OperationOf<Do extends NodeEffect["do"]> = Extract<NodeEffect, { readonly do: Do }>;
+export type OperationOf<Do extends NodeOperation["do"]> = Extract<NodeOperation, { readonly do: Do }>;
 
 /** Why an effect failed; null: it is done. */
-export type OperationResult = { readonly code: EffectFailure; readonly detail: string } | null;
+export type OperationResult = { readonly code: OperationFailure; readonly detail: string } | null;

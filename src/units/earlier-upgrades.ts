@@ -1,7 +1,7 @@
 import type { DesiredState } from "../desired/desired-state.ts";
 import type { ConfigChange, Parcel, Upgrade } from "../desired/parcels/parcel.ts";
 import { compareText } from "../kit/compare-text.ts";
-import type { Artifact } from "../model/upgrade-effect.ts";
+import type { Artifact } from "../model/upgrade-operation.ts";
 import { namesVersion } from "../resources/upgrade/version-text.ts";
 
 type UpgradeParcel = Parcel & { readonly change: Upgrade };

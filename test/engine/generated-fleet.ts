@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { debianNode } from "../../src/adapters/memory/debian-node.ts";
 import type { DesiredState } from "../../src/desired/desired-state.ts";
 import { loadDesired } from "../../src/desired/load-desired.ts";
-import type { NodeEffect } from "../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../src/model/node/node-operation.ts";
 import { textContent } from "../../src/model/text-content.ts";
 import { perform } from "../../src/shell/operations/index.ts";
 import type { MemoryNode } from "../../src/simulation/memory-node.ts";
@@ -143,7 +143,7 @@ const tamperedText = fc.constantFrom(
 );
 
 /** What people and other programs do to nodes behind our back. */
-export const tampering: fc.Arbitrary<readonly NodeEffect[]> = fc.array(
+export const tampering: fc.Arbitrary<readonly NodeOperation[]> = fc.array(
   fc.oneof(
     fc.record({
       do: fc.constant("write-file" as const),
@@ -165,11 +165,11 @@ export const tampering: fc.Arbitrary<readonly NodeEffect[]> = fc.array(
 );
 
 /** Effects that were done by others: nobody owes a restart for them. */
-export const doneByOthers = new WeakSet<NodeEffect>();
+export const doneByOthers = new WeakSet<NodeOperation>();
 
-export function tamper(node: MemoryNode, effects: readonly NodeEffect[]): void {
-  for (const effect of effects) {
-    doneByOthers.add(effect);
-    perform(node, effect);
+export function tamper(node: MemoryNode, operations: readonly NodeOperation[]): void {
+  for (const operation of operations) {
+    doneByOthers.add(operation);
+    perform(node, operation);
   }
 }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { MemoryFleet } from "../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../src/desired/desired-state.ts";
-import type { NodeEffect } from "../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../src/model/node/node-operation.ts";
 import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { desired, type FleetSpec, fleetSpec, NODES, newNode, tamper, tampering } from "./generated-fleet.ts";
 import { run } from "./run-in-memory.ts";
@@ -9,20 +9,20 @@ import { run } from "./run-in-memory.ts";
 export interface History {
   /** What the nodes once converged to; null: they are new. */
   readonly before: FleetSpec | null;
-  readonly tampering: readonly NodeEffect[];
+  readonly tampering: readonly NodeOperation[];
   readonly after: FleetSpec;
 }
 
 export const history: fc.Arbitrary<History> = fc.record({ before: fc.option(fleetSpec), tampering, after: fleetSpec });
 
 /** Nodes with that past; the same for the same past. */
-export async function fleetWith({ before, tampering: effects }: History): Promise<MemoryFleet> {
+export async function fleetWith({ before, tampering: operations }: History): Promise<MemoryFleet> {
   const fleet = new Map(NODES.map((name) => [name, newNode(name)]));
   if (before !== null) {
     await applyUntilKnown(desired(before), fleet);
     await run("apply", desired(before), fleet);
   }
-  for (const node of fleet.values()) tamper(node, effects);
+  for (const node of fleet.values()) tamper(node, operations);
   return fleet;
 }
 

@@ -7,12 +7,12 @@ export function expectNoRestartLost(node: MemoryNode, { prober, app }: FleetSpec
   const changes = new Map<string, number>();
   const known = new Map<string, string | null>();
   const told = new Map<string, number>();
-  for (const { atMs, effect } of node.journal ?? []) {
-    if (effect.do === "reload-unit") told.set(effect.unit.name, atMs);
-    if (effect.do !== "write-file" && effect.do !== "remove-file") continue;
-    const now = effect.do === "write-file" ? effect.content.sha256 : null;
-    if ((known.get(effect.path) ?? null) !== now && !doneByOthers.has(effect)) changes.set(effect.path, atMs);
-    known.set(effect.path, now);
+  for (const { atMs, operation } of node.journal ?? []) {
+    if (operation.do === "reload-unit") told.set(operation.unit.name, atMs);
+    if (operation.do !== "write-file" && operation.do !== "remove-file") continue;
+    const now = operation.do === "write-file" ? operation.content.sha256 : null;
+    if ((known.get(operation.path) ?? null) !== now && !doneByOthers.has(operation)) changes.set(operation.path, atMs);
+    known.set(operation.path, now);
   }
   const expectFresh = (unit: string, files: readonly string[], reloads: readonly string[]): void => {
     const since = node.runtime.get(unit)?.sinceMs ?? -1;

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sshTransport } from "../../src/adapters/ssh/transport.ts";
 import type { NodeTarget } from "../../src/model/node/node.ts";
-import type { ChangeRequest, Step } from "../../src/model/node/node-effect.ts";
 import type { NodeFacts } from "../../src/model/node/node-facts.ts";
+import type { ChangeRequest, Step } from "../../src/model/node/node-operation.ts";
 import { NO_QUESTIONS } from "../../src/model/node/node-question.ts";
 import type { ChangeResult, Observation, Transport } from "../../src/ports/transport.ts";
 import type { Fleet } from "./fleet.ts";
@@ -57,7 +57,7 @@ export function targetOf(node: FleetNode, parts: Partial<NodeTarget> = {}): Node
 
 /** A step that runs a line of shell, of role `role`. */
 export function commandStep(run: string, role = "role"): Step {
-  return { role, resource: `command:${run}`, needs: [role], effects: [{ do: "run-command", run, creates: null }] };
+  return { role, resource: `command:${run}`, needs: [role], operations: [{ do: "run-command", run, creates: null }] };
 }
 
 /** The request that a controller would send after it has read `facts`. */

@@ -1,5 +1,5 @@
 import type { PlanDocument } from "../../src/model/document/plan-document.ts";
-import type { Step } from "../../src/model/node/node-effect.ts";
+import type { Step } from "../../src/model/node/node-operation.ts";
 import { LEAVING } from "../../src/plan/drift/steps.ts";
 
 export interface SentSteps {
@@ -16,14 +16,14 @@ export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): strin
     const items = plan.units.flatMap(({ groups }) =>
       groups.flatMap((group) => (group.nodes.includes(node) ? group.items : [])),
     );
-    return steps.flatMap(({ role, resource, effects }) => {
+    return steps.flatMap(({ role, resource, operations }) => {
       const shown = items.filter(
         (item) =>
           item.role === role.replace(LEAVING, "") &&
           (item.resource === resource || item.resource.endsWith(`:${resource}`)),
       );
-      const commands = effects.flatMap((effect) =>
-        effect.do === "run-step" ? effect.step.run : effect.do === "run-command" ? effect.run : [],
+      const commands = operations.flatMap((operation) =>
+        operation.do === "run-step" ? operation.step.run : operation.do === "run-command" ? operation.run : [],
       );
       if (plan.units.some(({ unit, rechecked }) => unit === `role:${role}` && rechecked?.includes(node))) return [];
       if (commands.length === 0) return shown.length === 0 ? [`${resource} was touched on ${node}, unplanned`] : [];

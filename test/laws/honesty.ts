@@ -36,8 +36,8 @@ function lieOf(world: Judged, node: string, role: string): string | null {
 }
 
 function isDone(world: Judged, node: string, role: string, text: string): boolean {
-  const effect = effectOf(text);
-  return effect === "good" || effect === "cuts" || world.text(node, role, `/srv/${role}-${text}`) !== null;
+  const operation = effectOf(text);
+  return operation === "good" || operation === "cuts" || world.text(node, role, `/srv/${role}-${text}`) !== null;
 }
 
 function wordOf(text: string): string {

@@ -100,8 +100,8 @@ async function judgedRun(world: ParcelWorld, path: readonly string[]): Promise<F
   const before = desk.clone();
   await desk.reconcile();
   desk.earlier = null;
-  const effects = desk.sent.flatMap(({ steps }) => steps.flatMap((step) => step.effects));
-  world.allowance -= effects.filter((effect) => effect.do === "run-step").length;
+  const operations = desk.sent.flatMap(({ steps }) => steps.flatMap((step) => step.operations));
+  world.allowance -= operations.filter((operation) => operation.do === "run-step").length;
   const stopped = desk.sent
     .filter(({ steps }) => steps.some(({ action }) => action === "stop_node"))
     .map(({ node }) => node);
@@ -116,7 +116,7 @@ async function judgedRun(world: ParcelWorld, path: readonly string[]): Promise<F
   };
   const of = (law: Finding["law"], whats: readonly string[]) => whats.map((what) => ({ law, what, path, told: [] }));
   return [
-    ...of("foresight", effects.length === 0 ? [] : unplanned((await before.plan()).document, desk.sent)),
+    ...of("foresight", operations.length === 0 ? [] : unplanned((await before.plan()).document, desk.sent)),
     ...of("containment", world.allowance < 0 ? ["a parcel ran on a further machine, and nobody had decided"] : []),
     ...of(
       "containment",

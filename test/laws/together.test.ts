@@ -110,9 +110,9 @@ describe("new roles of a node, where no other node waits for what they prove", (
 
   it("keep the laws, whatever one of them does and wherever their run is killed", async () => {
     const judge = new Judge();
-    for (const effect of ["good", "dies", "cuts", "fails"] as const) {
+    for (const operation of ["good", "dies", "cuts", "fails"] as const) {
       const begin = new World(fleetOf("n1 n2 | a b | safe"));
-      editRole(begin, "b", effect);
+      editRole(begin, "b", operation);
       const straight = begin.clone();
       await straight.reconcile();
       const steps = straight.told?.changes[0]?.steps ?? [];
@@ -121,7 +121,7 @@ describe("new roles of a node, where no other node waits for what they prove", (
       for (const death of [null, ...deaths]) {
         const world = begin.clone();
         await world.reconcile(death);
-        const findings = await judge.findings(world, [`${effect} b`, JSON.stringify(death)]);
+        const findings = await judge.findings(world, [`${operation} b`, JSON.stringify(death)]);
         expect(findings.map(findingText)).toEqual([]);
       }
     }

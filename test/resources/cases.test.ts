@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NodeEffect } from "../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../src/model/node/node-operation.ts";
 import type { Finding } from "../../src/resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../src/resources/index.ts";
 import { bound, caseContext, caseFacts, declare, type ResourceCase, readCases } from "./resource-case.ts";
@@ -39,8 +39,8 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
   expect(finding.reasons.length).toBeGreaterThan(0);
   if (finding.verb === "noop") expect(finding.severity).not.toBe("drift");
   else
-    expect(type.actions(resource, finding, facts).flatMap(({ effects }) => effects.map(line))).toEqual(
-      one.effects ?? "the effects of a verb are written in each case",
+    expect(type.actions(resource, finding, facts).flatMap(({ operations }) => operations.map(line))).toEqual(
+      one.operations ?? "the effects of a verb are written in each case",
     );
 }
 
@@ -53,9 +53,9 @@ function brief(finding: Finding | null): unknown {
 }
 
 /** An effect in one line: `write-file /etc/a 0644 root:root "text"`, `start-unit a.service`. */
-function line(effect: NodeEffect): string {
-  if (effect.do === "own") return `${effect.name} ${Object.values(effect.input)[0]}`;
-  const { do: kind, ...rest } = effect as NodeEffect & Record<string, unknown>;
+function line(operation: NodeOperation): string {
+  if (operation.do === "own") return `${operation.name} ${Object.values(operation.input)[0]}`;
+  const { do: kind, ...rest } = operation as NodeOperation & Record<string, unknown>;
   const words = Object.values(rest).map((value) => {
     if (typeof value !== "object" || value === null) return String(value);
     if ("bytes" in value) return JSON.stringify(new TextDecoder().decode((value as { bytes(): Uint8Array }).bytes()));

@@ -61,7 +61,7 @@ describe("the actions for a container", () => {
     // upgrade-rollout/2.same-actions
     expect([...actions.keys()]).toEqual([...ACTION_NAMES, "watch_health"]);
     // upgrade-rollout/9.reload
-    expect(actions.get("reload_daemon")?.effects).toEqual([]);
+    expect(actions.get("reload_daemon")?.operations).toEqual([]);
     expect(actions.get("stop_node")?.timeoutMs).toBe(610_000);
   });
 });

@@ -12,7 +12,9 @@ function edited(keys: object, text: string): string | undefined {
   const finding = type.compare(resource, facts, caseContext({ name: "", declared }, resource));
   if (finding === null) return text;
   if (finding.verb === "noop") return finding.reasons[0];
-  const write = type.actions(resource, finding, facts)[0]?.effects.find((effect) => effect.do === "write-file");
+  const write = type
+    .actions(resource, finding, facts)[0]
+    ?.operations.find((operation) => operation.do === "write-file");
   return new TextDecoder("utf-8", { ignoreBOM: true }).decode(write?.content.bytes());
 }
 

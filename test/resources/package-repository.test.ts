@@ -9,7 +9,7 @@ it("a key that was saved on Windows is written as apt reads it", () => {
   const declared = declare({ type: "package_repository", name: "v", url: "file:/a", suites: ["./"] });
   const resource = { ...declared, content: textContent(`\ufeff${key.replaceAll("\n", "\r\n")}`) };
   const [action] = resourceType("package_repository").actions(resource, drifted("write", ["missing"]), caseFacts());
-  expect(action?.effects[0]).toMatchObject({
+  expect(action?.operations[0]).toMatchObject({
     path: "/usr/share/keyrings/rollcall-v.asc",
     content: { sha256: textContent(key).sha256 },
   });

@@ -29,7 +29,7 @@ export interface ResourceCase {
   readonly record?: Record<string, unknown>;
   readonly observed?: unknown;
   readonly finding?: unknown;
-  readonly effects?: unknown;
+  readonly operations?: unknown;
 }
 
 interface CaseFacts {

@@ -16,7 +16,7 @@ function outcome(file, { text = "", stated = undefined, isApplied = false } = {}
   const finding = type.compare(resource, facts, context);
   if (finding === null) return null;
   if (finding.verb === "noop") return [finding.severity, ...finding.reasons].join(", ");
-  return type.actions(resource, finding, facts)[0]?.effects.find((effect) => effect.do === "write-file")?.mode;
+  return type.actions(resource, finding, facts)[0]?.operations.find((operation) => operation.do === "write-file")?.mode;
 }
 
 it.each([

@@ -47,7 +47,7 @@ function judged({ name = "scribe", state = "started", unit = UP, sessions = [OWN
     : [
         finding.severity,
         ...finding.reasons,
-        ...actions.flatMap(({ effects }) => effects.map((effect) => `→ ${effect.do}`)),
+        ...actions.flatMap(({ operations }) => operations.map((operation) => `→ ${operation.do}`)),
       ].join(" ");
 }
 

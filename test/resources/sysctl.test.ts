@@ -25,9 +25,9 @@ it("vm.dirty_bytes is rolled back through vm.dirty_ratio", () => {
   const facts = caseFacts({
     probes: Object.fromEntries(asked.map((one) => [probeKey(one), [one.key.endsWith("ratio") ? "20" : "0"]])),
   });
-  const [effect] = type.actions(resource, { verb: "write", severity: "drift", reasons: [], params: {} }, facts)[0]
-    .effects;
-  expect(inverse(effect, facts)).toMatchObject([
-    { effect: { input: { path: "/proc/sys/vm/dirty_ratio", value: "20" } } },
+  const [operation] = type.actions(resource, { verb: "write", severity: "drift", reasons: [], params: {} }, facts)[0]
+    .operations;
+  expect(inverse(operation, facts)).toMatchObject([
+    { operation: { input: { path: "/proc/sys/vm/dirty_ratio", value: "20" } } },
   ]);
 });

@@ -69,18 +69,18 @@ describe("an upgrade's actions", () => {
   // upgrade-rollout/15.one-wait upgrade-rollout/12.previous-address
   it("on the way back fetch nothing, and watch no longer than it takes to see a program end", () => {
     const back = upgrade.forVisit?.(RECORD, { undoes: true, isCanary: false }) as UpgradeRecord;
-    const effects = actionsOf(systemd, back, facts("current \nv2.0.0")).flatMap((action) => action.effects);
-    expect(effects.map((effect) => effect.do)).not.toContain("fetch-program");
-    expect(effects.at(-1)).toMatchObject({ do: "watch-service", waitMs: 3000, version: null });
+    const operations = actionsOf(systemd, back, facts("current \nv2.0.0")).flatMap((action) => action.operations);
+    expect(operations.map((operation) => operation.do)).not.toContain("fetch-program");
+    expect(operations.at(-1)).toMatchObject({ do: "watch-service", waitMs: 3000, version: null });
     const undone = actionsOf(systemd, RECORD, facts("current \nv1.4.2")).flatMap(({ undo }) => undo ?? []);
-    expect(undone.filter((effect) => "waitMs" in effect)).toMatchObject([{ do: "undo-stop", waitMs: 3000 }]);
+    expect(undone.filter((operation) => "waitMs" in operation)).toMatchObject([{ do: "undo-stop", waitMs: 3000 }]);
   });
 
   // upgrade-rollout/5.reverse upgrade-rollout/4.start-undo upgrade-rollout/4.verify-undo upgrade-rollout/17.configs-first
   // upgrade-rollout/17.reload-second upgrade-rollout/17.start-last upgrade-rollout/4.reload-undo
   it("are taken back in the order that works: stop, files, then definitions and start", () => {
     const actions = actionsOf(systemd, RECORD, facts("current \nv1.4.2"));
-    const back = actions.toReversed().flatMap(({ undo }) => (undo ?? []).map((effect) => effect.do));
+    const back = actions.toReversed().flatMap(({ undo }) => (undo ?? []).map((operation) => operation.do));
     expect(back).toEqual(["undo-start", "undo-files", "undo-files", "undo-stop", "drop-staged"]);
   });
 
@@ -104,8 +104,8 @@ describe("an upgrade's actions", () => {
       ...{ start: one("/start"), watch: one("/watch"), undoInstall: one("/undo-install") },
       ...{ undoConfigs: one("/undo-configs"), undoStart: one("/undo-start"), undoStop: one("/undo-stop") },
     };
-    const done = actionsOf(jail, RECORD, facts("")).flatMap(({ effects }) => effects);
-    expect(done.map((effect) => ("path" in effect ? effect.path : ""))).toEqual([
+    const done = actionsOf(jail, RECORD, facts("")).flatMap(({ operations }) => operations);
+    expect(done.map((operation) => ("path" in operation ? operation.path : ""))).toEqual([
       ...["/backup", "/acquire", "/verify", "/stop", "/install", "/configs", "/reload", "/start", "/watch"],
     ]);
   });

@@ -2,13 +2,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { NodeEffect } from "../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../src/model/node/node-operation.ts";
 import { fakeTools } from "./fake-tools.ts";
 import { perform } from "./perform.ts";
 
 const SHELL = ["sh", "-s"];
 const SHA = "2".repeat(64);
-const FETCH: NodeEffect = {
+const FETCH: NodeOperation = {
   ...{ do: "fetch-image", from: null },
   artifacts: [{ architecture: "any", url: `registry.example.org:5000/api@sha256:${SHA}`, sha256: SHA }],
 };
@@ -21,8 +21,8 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** With a docker that answers so. */
-const run = (effect: NodeEffect, answers: string) =>
-  perform(SHELL, directory, effect, fakeTools(directory, { docker: `case "$1 $2" in\n${answers}\nesac` }));
+const run = (operation: NodeOperation, answers: string) =>
+  perform(SHELL, directory, operation, fakeTools(directory, { docker: `case "$1 $2" in\n${answers}\nesac` }));
 
 describe("an image", () => {
   const pull = (words: string) => `'image inspect') exit 1 ;;\n'pull -q') echo "${words}" >&2; exit 1 ;;`;
@@ -50,11 +50,11 @@ describe("an image", () => {
 
 it("a daemon that does not answer is not a container that is not there", async () => {
   const silent = `*) echo "Cannot connect to the Docker daemon" >&2; exit 1 ;;`;
-  for (const effect of [
+  for (const operation of [
     { do: "stop-container", ...API },
     { do: "swap-container", ...API },
   ] as const)
-    expect(await run(effect, silent)).toMatch(/^manager-unreachable/);
+    expect(await run(operation, silent)).toMatch(/^manager-unreachable/);
 });
 
 it.each([

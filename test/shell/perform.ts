@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import type { NodeEffect } from "../../src/model/node/node-effect.ts";
-import { effectLibrary } from "../../src/shell/library.ts";
+import type { NodeOperation } from "../../src/model/node/node-operation.ts";
+import { operationLibrary } from "../../src/shell/library.ts";
 import { operationFunctions, renderOperation } from "../../src/shell/operations/index.ts";
 import { uploadsOf } from "../../src/shell/upload.ts";
 import { answerOf } from "./real-shells.ts";
@@ -9,17 +9,17 @@ import { answerOf } from "./real-shells.ts";
 export async function perform(
   shell: readonly string[],
   directory: string,
-  effects: NodeEffect | readonly NodeEffect[],
+  operations: NodeOperation | readonly NodeOperation[],
   before = "",
 ): Promise<string> {
-  const all = [effects].flat() as readonly NodeEffect[];
-  const body = `${before}${effectLibrary(5)}
+  const all = [operations].flat() as readonly NodeOperation[];
+  const body = `${before}${operationLibrary(5)}
 ${operationFunctions(all)}
-${all.map((effect, index) => `rc_body_${index}() {\n${renderOperation(effect)}\n}`).join("\n")}
+${all.map((operation, index) => `rc_body_${index}() {\n${renderOperation(operation)}\n}`).join("\n")}
 rc_code='' rc_detail=''
 [ -d "$rc_state" ] || mkdir -p "$rc_state"
 rc_log=$rc_state/log
-{ ${all.map((_effect, index) => `rc_body_${index}`).join(" && ")}; } >"$rc_log" 2>&1
+{ ${all.map((_operation, index) => `rc_body_${index}`).join(" && ")}; } >"$rc_log" 2>&1
 rc_status=$?
 rc_section result
 printf '%s %s %s\\n' "$rc_status" "$rc_code" "$rc_detail"`;

@@ -14,9 +14,9 @@ const WIDELY_SUPPORTED = "SC3013";
 
 /** Samples of the shell that is assembled from values, and so cannot be a file. */
 function generatedScripts() {
-  const effects = [{ effect: { do: "restore-file", path: "/srv/a" }, steps: [0] }];
+  const operations = [{ operation: { do: "restore-file", path: "/srv/a" }, steps: [0] }];
   const guard = { until: "confirm", waitMs: 1000 };
-  const rollback = { unit: "role:a", effects, keep: ["/srv/a", "/srv/b"], afresh: true, onFailure: true, guard };
+  const rollback = { unit: "role:a", operations, keep: ["/srv/a", "/srv/b"], afresh: true, onFailure: true, guard };
   return {
     change: changeBody({ runId: "run", epoch: 1, seen: null, steps: [commandStep("true")], waysBack: [rollback] }),
     rollback: undoScript(rollback, { runId: "run", stepTimeoutMs: 1000, fence: {} }),

@@ -16,7 +16,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import type { NodeEffect } from "../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../src/model/node/node-operation.ts";
 import { textContent } from "../../src/model/text-content.ts";
 import { fakeTools } from "./fake-tools.ts";
 import { perform } from "./perform.ts";
@@ -82,13 +82,20 @@ beforeEach(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const run = (effects: NodeEffect | readonly NodeEffect[], before = "") => perform(SHELL, directory, effects, before);
-const keep = (): NodeEffect => ({ do: "keep-backup", backup: BACKUP, paths: [api, config], profile: "api", keep: 3 });
-const fetch = (path: string, text?: string): NodeEffect => ({
+const run = (operations: NodeOperation | readonly NodeOperation[], before = "") =>
+  perform(SHELL, directory, operations, before);
+const keep = (): NodeOperation => ({
+  do: "keep-backup",
+  backup: BACKUP,
+  paths: [api, config],
+  profile: "api",
+  keep: 3,
+});
+const fetch = (path: string, text?: string): NodeOperation => ({
   ...{ do: "fetch-program", path: api },
   artifacts: artifacts(`${base}${path}`, text),
 });
-const check = (text?: string): NodeEffect => ({
+const check = (text?: string): NodeOperation => ({
   ...{
     do: "check-program",
     path: api,
@@ -97,7 +104,7 @@ const check = (text?: string): NodeEffect => ({
   },
   version: "2.0.0",
 });
-const place = (...paths: string[]): NodeEffect => ({ do: "place-staged", paths });
+const place = (...paths: string[]): NodeOperation => ({ do: "place-staged", paths });
 const saved = (...parts: string[]) => join(directory, "state/upgrade-backup", BACKUP, ...parts);
 /** Without the program that is installed, and what was fetched beside it. */
 const beside = () => readdirSync(join(directory, "bin")).filter((name) => name !== "api");
@@ -139,7 +146,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
     writeFileSync(api, "new");
     writeFileSync(config, "new");
     writeFileSync(saved("files", config), "changed");
-    const undo: NodeEffect = { do: "undo-files", backup: BACKUP, paths: [api, config] };
+    const undo: NodeOperation = { do: "undo-files", backup: BACKUP, paths: [api, config] };
     expect(await run(undo)).toMatch(/^backup-damaged .*api\.conf is not what was saved; nothing was put back/);
     expect([readFileSync(api, "utf8"), readFileSync(config, "utf8"), beside()]).toEqual(["new", "new", []]);
   });
@@ -233,7 +240,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
   // upgrade-rollout/8.write-config upgrade-rollout/4.configs-done
   it("writes a config with mode and owner of the one before, a new one with 0644, and a right one not at all", async () => {
     const fresh = join(directory, "etc/new.conf");
-    const stage = (path: string): NodeEffect => ({ do: "stage-file", path, content: textContent("new\n") });
+    const stage = (path: string): NodeOperation => ({ do: "stage-file", path, content: textContent("new\n") });
     const all = [stage(config), stage(fresh), place(config, fresh)];
     expect(await run(all, "umask 077\n")).toBe("done");
     expect([config, fresh].map((path) => [readFileSync(path, "utf8"), statSync(path).mode & 0o777])).toEqual([
@@ -248,7 +255,7 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
 
 describe("a service that was just started", () => {
   const unit = { name: "api.service", user: null };
-  const watch = (application: string | null, sync: string | null = null): NodeEffect => ({
+  const watch = (application: string | null, sync: string | null = null): NodeOperation => ({
     ...{ do: "watch-service", unit, backup: BACKUP, waitMs: 30, restarts: 3, application, sync },
     ...{ check: "version:api", version: "2.0.0" },
   });
@@ -270,8 +277,8 @@ describe("a service that was just started", () => {
     ["what", "stalled", /^unhealthy /],
   ])("and says %s and %s of itself", async (application, sync, expected) => {
     const line = (word: string | null) => (word === null ? null : `echo noise; echo ${word}`);
-    const effect = watch(application === "" ? "true" : line(application), line(sync));
-    expect(await run(effect, on(systemctl("active")))).toMatch(expected);
+    const operation = watch(application === "" ? "true" : line(application), line(sync));
+    expect(await run(operation, on(systemctl("active")))).toMatch(expected);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { boundariesOf, type Orphan } from "../../src/adapters/memory/faults.ts";
 import type { StoreCall } from "../../src/adapters/memory/observed/store-faults.ts";
-import type { Step } from "../../src/model/node/node-effect.ts";
+import type { Step } from "../../src/model/node/node-operation.ts";
 import { portrait } from "../adapters/memory/fixture.ts";
 import { settled } from "../laws/search.ts";
 import { keyOf } from "../laws/state-key.ts";
@@ -37,7 +37,7 @@ function copyOf(world: World): World {
 function endOf(world: World) {
   const done = (kinds: readonly string[]) =>
     [...world.nodes.values()].map(
-      ({ journal }) => journal?.filter(({ effect }) => kinds.includes(effect.do)).length ?? 0,
+      ({ journal }) => journal?.filter(({ operation }) => kinds.includes(operation.do)).length ?? 0,
     );
   const written = done(["write-file"]);
   return { key: keyOf(world), nodes: [...world.nodes.values()].map(portrait), written, restarts: done(RESTARTS) };
@@ -45,7 +45,7 @@ function endOf(world: World) {
 
 function isRestart(steps: readonly Step[], at: Death["at"]): boolean {
   if (typeof at !== "object") return false;
-  return steps[at.step]?.effects.some((effect) => RESTARTS.includes(effect.do)) ?? false;
+  return steps[at.step]?.operations.some((operation) => RESTARTS.includes(operation.do)) ?? false;
 }
 
 describe.each([...KINDS.keys()])("a rollout of three waves with %s, killed and run again", (kind) => {

@@ -115,7 +115,7 @@ export class Day {
   async run(run: () => Promise<Answer>): Promise<Answer> {
     const { cut, meanwhile } = this;
     const away = [...this.#off].map((node) => ({ node, fault: "unreachable" as const }));
-    const lost = { fault: "link-lost", at: { step: 0, effect: 1 }, orphan: "dies" } as const;
+    const lost = { fault: "link-lost", at: { step: 0, operation: 1 }, orphan: "dies" } as const;
     this.desk.faults = cut === null ? away : [...away, { node: cut, ...lost }];
     [this.cut, this.meanwhile] = [null, null];
     this.desk.afterVisit = meanwhile;

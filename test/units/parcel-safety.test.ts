@@ -128,7 +128,12 @@ it("a parcel that fails keeps the files of a leaving role on every node", async 
 
 it("a safe change that cut off all its nodes fails the run and spares a node that joins", async () => {
   const desk = new FleetDesk(NAMES, fleetFiles(["n1", "n2"], 1, "site\n", { risk: "safe" }));
-  desk.faults = ["n1", "n2"].map((node) => ({ node, fault: "link-lost", at: { step: 0, effect: 1 }, orphan: "dies" }));
+  desk.faults = ["n1", "n2"].map((node) => ({
+    node,
+    fault: "link-lost",
+    at: { step: 0, operation: 1 },
+    orphan: "dies",
+  }));
   await desk.reconcile();
   desk.faults = ["n1", "n2"].map((node) => ({ node, fault: "unreachable" }));
   desk.merge(nodeFile("n3"));

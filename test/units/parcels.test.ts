@@ -43,7 +43,7 @@ describe("a parcel", () => {
     await desk.reconcile();
     await desk.apply({ unit: UNIT });
     const runs = [...desk.nodes.values()].map(({ journal }) =>
-      journal?.filter(({ effect }) => effect.do === "run-step"),
+      journal?.filter(({ operation }) => operation.do === "run-step"),
     );
     expect(runs.map((steps) => steps?.length)).toEqual([1, 1, 0]);
   });
@@ -98,7 +98,7 @@ describe("a parcel", () => {
   it("whose run was cut off after apply counts as seen failing before", async () => {
     const desk = deskWith();
     desk.faults = NAMES.map((node) => ({
-      ...{ node, fault: "link-lost", at: { step: 0, effect: 1 }, orphan: "dies" },
+      ...{ node, fault: "link-lost", at: { step: 0, operation: 1 }, orphan: "dies" },
     }));
     expect(await desk.reconcile()).toMatchObject({ exit: 1 });
     desk.faults = [];
@@ -140,7 +140,7 @@ describe("a parcel", () => {
       "either apply does something else, or verify reads the wrong place",
     );
     const steps = [...desk.nodes.values()].flatMap(({ journal }) => journal ?? []);
-    const runs = steps.flatMap(({ effect }) => (effect.do === "run-step" ? effect.step.run : []));
+    const runs = steps.flatMap(({ operation }) => (operation.do === "run-step" ? operation.step.run : []));
     expect(runs).toEqual(["timedatectl set-timezone UTC", "restore"]);
   });
 
@@ -167,7 +167,7 @@ describe("a parcel", () => {
     for (const node of desk.nodes.values()) node.journal = [];
     await desk.reconcile();
     const steps = [...desk.nodes.values()].flatMap(({ journal }) => journal ?? []);
-    expect(steps.filter(({ effect }) => effect.do === "run-step")).toHaveLength(0);
+    expect(steps.filter(({ operation }) => operation.do === "run-step")).toHaveLength(0);
     const board = await desk.board();
     expect([board.exit, board.text]).toEqual([1, expect.stringContaining("claimed")]);
   });

@@ -84,7 +84,7 @@ describe("a group of two upgrades", () => {
     expect(back).toHaveLength(2);
     const stops = desk.nodes
       .get("n1")
-      ?.journal?.flatMap(({ effect }) => (effect.do === "stop-service" ? effect.unit.name : []));
+      ?.journal?.flatMap(({ operation }) => (operation.do === "stop-service" ? operation.unit.name : []));
     expect(stops).toEqual(["api.service", "db.service", "db.service", "api.service"]);
     expect(await desk.reconcile()).toMatchObject({ exit: 1 });
     expect(versions(desk)).toBe("old/old old/old old/old");
@@ -119,7 +119,9 @@ it("a node on which an upgrade could not be taken back is passed over by others,
   const desk = new FleetDesk(NAMES, rest);
   for (const node of desk.nodes.values()) runsBoth(node);
   Object.assign(desk.nodes.get("n1") ?? {}, { undoFails: true });
-  desk.faults = [{ node: "n1", fault: "effect-fails", step: 5, effect: 0, ...BROKEN, on: { kind: "change", nth: 0 } }];
+  desk.faults = [
+    { node: "n1", fault: "effect-fails", step: 5, operation: 0, ...BROKEN, on: { kind: "change", nth: 0 } },
+  ];
   await desk.reconcile();
   expect(versions(desk)).toMatch(/^\w+\/old old\/new old\/new$/);
   expect((await desk.board()).text.replace(/\s+/g, " ")).toContain("parcel:api-v1.5.0 failed there and could not be");

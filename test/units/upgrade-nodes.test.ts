@@ -70,7 +70,7 @@ describe("a node", () => {
     async (orphan) => {
       const desk = deskWith();
       desk.faults = [
-        { node: "n1", on: { kind: "change", nth: 0 }, fault: "link-lost", at: { step: 8, effect: 0 }, orphan },
+        { node: "n1", on: { kind: "change", nth: 0 }, fault: "link-lost", at: { step: 8, operation: 0 }, orphan },
       ];
       const run = await desk.reconcile();
       desk.faults = [];
@@ -104,7 +104,7 @@ describe("a node", () => {
       return entry?.type === "file" ? new TextDecoder().decode(entry.content.bytes()) : "";
     };
     expect([textOf(), versions(desk)]).toEqual(["peers = 99\n", OLD]);
-    const done = n1?.journal?.map(({ effect }) => effect.do) ?? [];
+    const done = n1?.journal?.map(({ operation }) => operation.do) ?? [];
     expect(done).not.toContain("fetch-program");
     expect(done.filter((one) => one === "reload-daemon")).toHaveLength(1);
     if (n1 !== undefined) putFile(n1, config, "peers = 1\n");
@@ -121,7 +121,7 @@ describe("a program that cannot be fetched", () => {
     const busy = {
       fault: "effect-fails",
       step: 1,
-      effect: 0,
+      operation: 0,
       code: "fetch-later",
       detail: "429",
       done: false,
@@ -167,7 +167,7 @@ describe("a node that a run is changing", () => {
   // upgrade-rollout/18.cleanup
   it("is left in that state by no run that died", async () => {
     const desk = deskWith();
-    desk.faults = [{ node: "n1", fault: "controller-killed", at: { step: 5, effect: 0 }, orphan: "dies" }];
+    desk.faults = [{ node: "n1", fault: "controller-killed", at: { step: 5, operation: 0 }, orphan: "dies" }];
     await desk.reconcile().catch(() => undefined);
     desk.faults = [{ node: "n1", fault: "unreachable" }];
     desk.nowMs += 3_600_000;

@@ -159,7 +159,7 @@ describe("the strategy", () => {
     for (const node of desk.nodes.values()) node.journal = [];
     await desk.reconcile();
     const waits = [...desk.nodes.values()].flatMap(({ journal }) =>
-      (journal ?? []).flatMap(({ effect }) => (effect.do === "watch-service" ? [effect.waitMs] : [])),
+      (journal ?? []).flatMap(({ operation }) => (operation.do === "watch-service" ? [operation.waitMs] : [])),
     );
     expect(waits.sort((a, b) => b - a)).toEqual([20_000, 10_000, 10_000, 10_000]);
   });
@@ -175,8 +175,8 @@ describe("the strategy", () => {
     expect(next.join()).toBe(`rollcall rollout rollback ${UNIT}, or rollcall rollout retry ${UNIT}`);
     expect((await desk.get(UNIT)).document.waves).toEqual([["n1", "n2", "n3", "n4"]]);
     expect(versions(desk)).toBe("v1.4.2 v1.4.2 v1.5.0 v1.5.0");
-    const watched = desk.nodes.get("n4")?.journal?.find(({ effect }) => effect.do === "watch-service");
-    expect(watched?.effect).toMatchObject({ application: null, sync: null, waitMs: 3000 });
+    const watched = desk.nodes.get("n4")?.journal?.find(({ operation }) => operation.do === "watch-service");
+    expect(watched?.operation).toMatchObject({ application: null, sync: null, waitMs: 3000 });
     expect(flat((await desk.board()).text)).toContain('OVERRIDE health: "skip_validation: its health is not checked"');
   });
 

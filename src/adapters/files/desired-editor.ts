@@ -16,7 +16,7 @@ export interface EditorOptions {
   /** How long to wait for another editor, milliseconds. */
   readonly patience?: number;
   /** Called before each rename or removal; tests end the process there. */
-  readonly beforeEffect?: (path: string) => void;
+  readonly beforeOperation?: (path: string) => void;
 }
 
 /** The editor of a working tree: one at a time, all files or none (DESIGN §3.1). */
@@ -31,7 +31,7 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
         await removeLeftovers(root);
         const files = await workingTreeFiles(root);
         const { writes, result } = edit(files, randomBytes(16).toString("hex"));
-        await writeAll(root, storedWrites(writes, files), options.beforeEffect ?? (() => {}));
+        await writeAll(root, storedWrites(writes, files), options.beforeOperation ?? (() => {}));
         return { kind: "done", result };
       } finally {
         await lock.release();
@@ -55,14 +55,14 @@ interface Staged {
 async function writeAll(
   root: string,
   writes: readonly FileWrite[],
-  beforeEffect: (path: string) => void,
+  beforeOperation: (path: string) => void,
 ): Promise<void> {
   const staged: Staged[] = [];
   const done: Staged[] = [];
   try {
     for (const write of writes) staged.push(await stage(root, write));
     for (const file of staged) {
-      beforeEffect(file.target);
+      beforeOperation(file.target);
       done.push(file);
       if (file.fresh === null) await rm(file.target, { force: true });
       else await rename(file.fresh, file.target);

@@ -1,12 +1,12 @@
-import type { Step } from "../../model/node/node-effect.ts";
-import type { EffectFailure, NodeFence } from "../../model/node/node-facts.ts";
+import type { NodeFence, OperationFailure } from "../../model/node/node-facts.ts";
+import type { Step } from "../../model/node/node-operation.ts";
 
 /**
  * A moment of a change on the node: before effect `effect` of step `step`, so that `effect` 0 is before the step is begun
  * and the number of its effects is after the last one, before the step's outcome is written down. `begin`: before the
  * script arrives; `undo`: before something is taken back; `end`: everything is done, the answer is on its way.
  */
-export type Boundary = { readonly step: number; readonly effect: number } | "begin" | "undo" | "end";
+export type Boundary = { readonly step: number; readonly operation: number } | "begin" | "undo" | "end";
 
 /** What becomes of a run whose controller is gone. */
 export type Orphan =
@@ -30,8 +30,8 @@ export type Fault = { readonly node: string; readonly on?: CallMatch } & (
   | {
       readonly fault: "effect-fails";
       readonly step: number;
-      readonly effect: number;
-      readonly code: EffectFailure;
+      readonly operation: number;
+      readonly code: OperationFailure;
       readonly detail: string;
       readonly done: boolean;
     }
@@ -67,13 +67,13 @@ export class ControllerKilled extends Error {
 
 /** Every moment of a change at which something can break, in order. */
 export function boundariesOf(steps: readonly Step[]): Boundary[] {
-  const within = steps.flatMap(({ effects }, step) =>
-    Array.from({ length: effects.length + 1 }, (_, effect) => ({ step, effect })),
+  const within = steps.flatMap(({ operations }, step) =>
+    Array.from({ length: operations.length + 1 }, (_, operation) => ({ step, operation })),
   );
   return ["begin", ...within, "end"];
 }
 
 export function sameBoundary(a: Boundary, b: Boundary): boolean {
   if (typeof a === "string" || typeof b === "string") return a === b;
-  return a.step === b.step && a.effect === b.effect;
+  return a.step === b.step && a.operation === b.operation;
 }

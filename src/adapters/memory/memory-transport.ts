@@ -1,6 +1,6 @@
 import type { NodeTarget } from "../../model/node/node.ts";
-import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
 import type { ConfirmedVisit } from "../../model/node/undone.ts";
 import type {
@@ -148,7 +148,9 @@ export class MemoryTransport implements Transport {
       if (fault.fault === "link-lost") return lostLink();
       if (fault.fault === "visit-ends") return failureOf("in-work", "still running; the next run reads the result");
       this.#state = "killed";
-      throw new ControllerKilled(`killed at ${typeof at === "string" ? at : `step ${at.step}, effect ${at.effect}`}`);
+      throw new ControllerKilled(
+        `killed at ${typeof at === "string" ? at : `step ${at.step}, effect ${at.operation}`}`,
+      );
     }
     return null;
   }
@@ -188,10 +190,10 @@ function claim(node: MemoryNode, request: ChangeRequest): Exclude<ChangeResult, 
 
 function intervention(call: Call, request: ChangeRequest): RunHooks["intervene"] {
   if (call.faults.length === 0) return null;
-  return (effect, at, run): OperationResult => {
+  return (operation, at, run): OperationResult => {
     const timeoutMs = request.steps[at.step]?.timeoutMs ?? request.stepTimeoutMs;
     for (const fault of call.faults) {
-      if (fault.fault === "slow" && runsProgram(effect) && fault.programMs > timeoutMs) {
+      if (fault.fault === "slow" && runsProgram(operation) && fault.programMs > timeoutMs) {
         return { code: "step-timeout", detail: `still running after ${timeoutMs / 1000} seconds` };
       }
       if (fault.fault !== "effect-fails" || !sameBoundary(fault, at)) continue;

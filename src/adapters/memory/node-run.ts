@@ -1,5 +1,5 @@
-import type { ChangeRequest, NodeEffect, Step } from "../../model/node/node-effect.ts";
 import { NO_HEALTH_DATA, type NodeFence, type StepResult } from "../../model/node/node-facts.ts";
+import type { ChangeRequest, NodeOperation, Step } from "../../model/node/node-operation.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Undone } from "../../model/node/undone.ts";
 import { perform } from "../../shell/operations/index.ts";
@@ -10,12 +10,14 @@ import { prepareUndo, takeBack } from "./undo.ts";
 export interface RunHooks {
   readonly onStep: (index: number) => void;
   /** Does the effect, or fails in its place or after it. */
-  readonly intervene: ((effect: NodeEffect, at: EffectPlace, run: () => OperationResult) => OperationResult) | null;
+  readonly intervene:
+    | ((operation: NodeOperation, at: OperationPlace, run: () => OperationResult) => OperationResult)
+    | null;
 }
 
-export interface EffectPlace {
+export interface OperationPlace {
   readonly step: number;
-  readonly effect: number;
+  readonly operation: number;
 }
 
 /**
@@ -75,7 +77,7 @@ export class NodeRun {
     this.#own(this.#request.owned?.before);
     const failed = new Set<string>();
     for (const [index, step] of this.#request.steps.entries()) {
-      yield { step: index, effect: 0 };
+      yield { step: index, operation: 0 };
       this.fenced ||= !isOwn(this.#node.fence, { epoch, runId });
       const blocked = step.needs.some((role) => failed.has(role));
       if (this.fenced || blocked) {
@@ -105,14 +107,14 @@ export class NodeRun {
   *#step(step: Step, index: number): Generator<Boundary, OperationResult> {
     this.steps.push({ index, state: "cut-off", code: null, detail: "" });
     this.#hooks.onStep(index);
-    for (const [number, effect] of step.effects.entries()) {
-      if (number > 0) yield { step: index, effect: number };
+    for (const [number, operation] of step.operations.entries()) {
+      if (number > 0) yield { step: index, operation: number };
       const { intervene } = this.#hooks;
-      const run = () => perform(this.#node, effect);
-      const result = intervene === null ? run() : intervene(effect, { step: index, effect: number }, run);
+      const run = () => perform(this.#node, operation);
+      const result = intervene === null ? run() : intervene(operation, { step: index, operation: number }, run);
       if (result !== null) return result;
     }
-    if (step.effects.length > 0) yield { step: index, effect: step.effects.length };
+    if (step.operations.length > 0) yield { step: index, operation: step.operations.length };
     return null;
   }
 

@@ -1,5 +1,5 @@
 import type { NodeTarget } from "../../model/node/node.ts";
-import type { ChangeRequest } from "../../model/node/node-effect.ts";
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { ImaginedFault, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
@@ -89,5 +89,5 @@ function stepFault(fault: ImaginedFault, target: NodeTarget, request: ChangeRequ
   const step = request.steps.findIndex(({ resource }) => fault.resource === null || fault.resource === resource);
   if (step === -1) return [];
   const detail = "simulated failure";
-  return [{ node: fault.node, fault: "effect-fails", step, effect: 0, code: "command-failed", detail, done: false }];
+  return [{ node: fault.node, fault: "effect-fails", step, operation: 0, code: "command-failed", detail, done: false }];
 }

@@ -1,6 +1,6 @@
-import type { ChangeRequest, UndoEffect } from "../../model/node/node-effect.ts";
-import { EARLIER_PASS } from "../../model/node/node-effect.ts";
 import type { StepResult } from "../../model/node/node-facts.ts";
+import type { ChangeRequest, UndoOperation } from "../../model/node/node-operation.ts";
+import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Undone } from "../../model/node/undone.ts";
@@ -39,10 +39,10 @@ export function* takeBack(node: MemoryNode, unit: string, runId: string): Genera
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
     const begun = entry.steps.filter(({ state }) => state !== "skipped").map(({ index }) => index);
     let failed: OperationResult = null;
-    for (const { steps, effect } of entry.wayBack.effects) {
+    for (const { steps, operation } of entry.wayBack.operations) {
       if (entry.boots === node.boots && !steps.some((step) => step === EARLIER_PASS || begun.includes(step))) continue;
       yield "undo";
-      failed ??= node.undoFails ? { code: "write-failed", detail: "its disk is full" } : undo(node, effect, entry);
+      failed ??= node.undoFails ? { code: "write-failed", detail: "its disk is full" } : undo(node, operation, entry);
     }
     if (failed !== null) {
       left.unshift(entry);
@@ -66,23 +66,24 @@ export function goBackAlone(node: MemoryNode): void {
   }
 }
 
-function undo(node: MemoryNode, effect: UndoEffect, { kept }: UndoEntry): OperationResult {
-  if (effect.do === "restore-file") {
-    const place = node.files.place(effect.path);
-    const entry = kept.get(effect.path);
-    if (entry === undefined) return perform(node, { do: "remove-file", path: effect.path });
-    if (place.kind !== "place") return { code: "write-failed", detail: effect.path };
+function undo(node: MemoryNode, operation: UndoOperation, { kept }: UndoEntry): OperationResult {
+  if (operation.do === "restore-file") {
+    const place = node.files.place(operation.path);
+    const entry = kept.get(operation.path);
+    if (entry === undefined) return perform(node, { do: "remove-file", path: operation.path });
+    if (place.kind !== "place") return { code: "write-failed", detail: operation.path };
     node.files.put(place.path, entry);
     return null;
   }
-  if (effect.do === "quiet-unit") {
-    const stopped = stopUnit(node, effect.unit);
-    if (node.runtime.get(unitKey(effect.unit))?.activeState === "failed") node.runtime.delete(unitKey(effect.unit));
+  if (operation.do === "quiet-unit") {
+    const stopped = stopUnit(node, operation.unit);
+    if (node.runtime.get(unitKey(operation.unit))?.activeState === "failed")
+      node.runtime.delete(unitKey(operation.unit));
     return stopped;
   }
-  const result = perform(node, effect);
+  const result = perform(node, operation);
   // What somebody has put into a folder since it was made stays.
-  return effect.do === "remove-directory" && result?.code === "not-removable" ? null : result;
+  return operation.do === "remove-directory" && result?.code === "not-removable" ? null : result;
 }
 
 /** Other runs may have recorded things of other units since. */

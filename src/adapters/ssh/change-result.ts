@@ -1,5 +1,5 @@
-import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../../model/node/node-facts.ts";
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import type { Verdict } from "../../shell/change-script.ts";

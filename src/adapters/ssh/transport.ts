@@ -3,8 +3,8 @@ import { setTimeout } from "node:timers/promises";
 import { Trouble } from "../../kit/expected-error.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
-import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { CHECK_SECONDS, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
 import type { ConfirmedVisit } from "../../model/node/undone.ts";
 import type {
@@ -294,8 +294,8 @@ function longestLookMs({ checks, payloads }: NodeQuestions): number {
 
 /** The longest a change can be quiet: a step of several slow programs, or an older run that has to stop first. */
 function longestSilenceMs(request: ChangeRequest): number {
-  const effects = Math.max(1, ...request.steps.map((step) => step.effects.length));
-  const rounds = Math.max(2, effects * stepsPerProgress(request));
+  const operations = Math.max(1, ...request.steps.map((step) => step.operations.length));
+  const rounds = Math.max(2, operations * stepsPerProgress(request));
   return 1000 * longestStepSeconds(request) * rounds + (request.healthWait?.ms ?? 0);
 }
 

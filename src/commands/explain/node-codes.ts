@@ -1,4 +1,4 @@
-import type { EffectFailure } from "../../model/node/node-facts.ts";
+import type { OperationFailure } from "../../model/node/node-facts.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 
 /** What became of a node in a run, and what to do. A new code does not compile without its line. */
@@ -50,7 +50,7 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
 };
 
 /** Why a step failed on the node. */
-export const FAILURE_MEANINGS: Readonly<Record<EffectFailure, string>> = {
+export const FAILURE_MEANINGS: Readonly<Record<OperationFailure, string>> = {
   "edited-since":
     "A rollback would overwrite files that changed after the upgrade. Save what you need, then: rollcall rollout force UNIT --reason R.",
   "backup-damaged":

@@ -1,5 +1,5 @@
 import type { FileContent } from "../../model/file-content.ts";
-import type { Artifact } from "../../model/upgrade-effect.ts";
+import type { Artifact } from "../../model/upgrade-operation.ts";
 import type { VerifyReader } from "../../resources/procedure/verify.ts";
 import type { CommandKeys, GroupKeys, Strategy, UpgradeKeys } from "../schema/parcel.ts";
 

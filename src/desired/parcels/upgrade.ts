@@ -1,4 +1,4 @@
-import type { Artifact } from "../../model/upgrade-effect.ts";
+import type { Artifact } from "../../model/upgrade-operation.ts";
 import { ARCHITECTURES, isArchive } from "../../resources/upgrade/artifact.ts";
 import type { UpgradeKeys } from "../schema/parcel.ts";
 import type { Upgrade } from "./parcel.ts";

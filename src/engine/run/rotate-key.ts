@@ -1,7 +1,7 @@
 import { inParallel } from "../../kit/in-parallel.ts";
 import { formatAuthorizedKey, parseAuthorizedKey } from "../../kit/ssh/authorized-key.ts";
 import { ACCOUNT_FILES, accountOf } from "../../model/node/accounts.ts";
-import type { Step } from "../../model/node/node-effect.ts";
+import type { Step } from "../../model/node/node-operation.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { writeKeyFile } from "../../resources/user/authorized-keys.ts";
 import type { KeyFile, Login } from "../../resources/user/login.ts";
@@ -118,7 +118,7 @@ async function edited(
   // A link, or more than is read: what nobody has seen is not written over.
   const unread = login.own.find(({ keys }) => keys === null);
   if (unread !== undefined) return `${unread.path} is no small regular file`;
-  const effects = login.own.flatMap((file) => {
+  const operations = login.own.flatMap((file) => {
     const text = new TextDecoder().decode(seen.facts.texts.get(file.path) ?? new Uint8Array());
     const lines = text.split("\n").filter((line) => line !== "");
     const wanted = edit(lines, file, login).map((line) => `${line}\n`);
@@ -126,8 +126,8 @@ async function edited(
       ? []
       : writeKeyFile(holder, account.group, file.path, wanted.join(""), seen.facts);
   });
-  if (effects.length === 0) return null;
-  const step: Step = { role: "key", resource: `user:${name}`, needs: [], effects };
+  if (operations.length === 0) return null;
+  const step: Step = { role: "key", resource: `user:${name}`, needs: [], operations };
   const result = await plainChange(target, seen.facts, { steps: [step] }, run);
   if ("kind" in result) return result.message;
   const [done] = result;

@@ -1,6 +1,6 @@
 import { stableJson } from "../../kit/stable-json.ts";
-import { type ChangeRequest, type Step, stepName, type WayBack } from "../../model/node/node-effect.ts";
 import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
+import { type ChangeRequest, type Step, stepName, type WayBack } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";

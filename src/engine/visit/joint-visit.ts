@@ -1,5 +1,5 @@
-import type { NodeEffect, Step, WayBack } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation, Step, WayBack } from "../../model/node/node-operation.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
@@ -28,7 +28,7 @@ export interface Part {
 }
 
 /** They do what they say and no more: a package or a command may make anything, also what another unit finds or takes back. */
-const PLAIN: ReadonlySet<NodeEffect["do"]> = new Set([
+const PLAIN: ReadonlySet<NodeOperation["do"]> = new Set([
   ...(["write-file", "make-directory", "note-pending", "clear-pending"] as const),
   ...(["reload-daemon", "enable-unit", "start-unit", "restart-unit"] as const),
 ]);
@@ -49,10 +49,10 @@ export function asApart(observed: ObservedNode): ObservedNode | null {
 }
 
 /** Its role needs no other one, and it touches no service but its role's own, `units`. */
-function isPlain({ role, needs, effects, confirm }: Step, units: ReadonlySet<string> | undefined): boolean {
-  const isOwn = (effect: NodeEffect) => !("unit" in effect) || units?.has(unitKey(effect.unit)) === true;
+function isPlain({ role, needs, operations, confirm }: Step, units: ReadonlySet<string> | undefined): boolean {
+  const isOwn = (operation: NodeOperation) => !("unit" in operation) || units?.has(unitKey(operation.unit)) === true;
   const isAlone = units !== undefined && confirm !== true && needs.every((name) => name === role);
-  return isAlone && effects.every((effect) => PLAIN.has(effect.do) && isOwn(effect));
+  return isAlone && operations.every((operation) => PLAIN.has(operation.do) && isOwn(operation));
 }
 
 function unitsOf({ resources }: Assignment): ReadonlySet<string> {
@@ -104,9 +104,9 @@ function copiesFor(unit: Unit, { saved = [], done }: Convergence): readonly Save
 /** What was not there before needs no way back, unless it is to go where it fails. The run itself goes none: others are at work beside it. */
 function wayBack({ unit, target, attempt }: Part, steps: readonly Step[], facts: NodeFacts): WayBack | null {
   if (unit.independent === true) return null;
-  const isReload = (effect: NodeEffect) => effect.do === "reload-daemon";
+  const isReload = (operation: NodeOperation) => operation.do === "reload-daemon";
   const own = steps.map((step) =>
-    step.role === ownerOf(unit.id) ? step : { ...step, effects: step.effects.filter(isReload) },
+    step.role === ownerOf(unit.id) ? step : { ...step, operations: step.operations.filter(isReload) },
   );
   const planned = planRollback(own, facts, { unit, digest: target.digest, earlier: attempt.earlier });
   return planned === null ? null : { ...planned, onFailure: false };

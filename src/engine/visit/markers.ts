@@ -3,7 +3,7 @@ import { addressOf } from "../../desired/node-address.ts";
 import { plural } from "../../kit/text.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import { isConverged } from "../../model/node/drift-report.ts";
-import type { WayBack } from "../../model/node/node-effect.ts";
+import type { WayBack } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Grade, Marker, Proof } from "../../model/observed/marker.ts";

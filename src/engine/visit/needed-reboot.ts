@@ -26,7 +26,7 @@ export async function afterNeededReboot(
   if (!after.facts.identity.rebootRequired) return ended;
   const { work, facts } = after;
   const node = work.node.name;
-  const step = { role: "reboot", resource: "reboot", needs: [], effects: [{ do: "reboot" }] } as const;
+  const step = { role: "reboot", resource: "reboot", needs: [], operations: [{ do: "reboot" }] } as const;
   const begun = await carryOutSteps(after, [step], run);
   const failed = begun.kind === "failure" ? begun.message : begun.results.find(({ state }) => state !== "done")?.code;
   if (failed !== undefined)

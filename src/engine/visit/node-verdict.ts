@@ -1,6 +1,6 @@
 import { isConverged } from "../../model/node/drift-report.ts";
-import { type Step, stepName } from "../../model/node/node-effect.ts";
 import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts";
+import { type Step, stepName } from "../../model/node/node-operation.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";

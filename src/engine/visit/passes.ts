@@ -1,6 +1,6 @@
-import type { Step, WayBack } from "../../model/node/node-effect.ts";
-import { EARLIER_PASS } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { Step, WayBack } from "../../model/node/node-operation.ts";
+import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
 import { afterCheckpoint } from "../../plan/drift/checkpoint.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
@@ -53,9 +53,9 @@ export function nextPass(
   // will find it running. So the restarts that are known now are noted now.
   const notes = whole.steps
     .slice(steps.length)
-    .flatMap(({ effects }) => effects.filter((effect) => effect.do === "note-pending"));
+    .flatMap(({ operations }) => operations.filter((operation) => operation.do === "note-pending"));
   const noted = steps.map((step, index) =>
-    index === steps.length - 1 ? { ...step, effects: [...step.effects, ...notes] } : step,
+    index === steps.length - 1 ? { ...step, operations: [...step.operations, ...notes] } : step,
   );
   return { steps: noted, lastOf, entries, deferred, expected: whole.steps };
 }
@@ -88,8 +88,8 @@ export function rollbacksOf(
       {
         ...rollback,
         onFailure: whole.onFailure,
-        effects: rollback.effects.map(({ effect, steps }) => ({
-          effect,
+        operations: rollback.operations.map(({ operation, steps }) => ({
+          operation,
           steps: steps.map((step) => (step < done.length ? EARLIER_PASS : step - done.length)),
         })),
         keep: [...new Set([...(previous?.keep ?? []), ...rollback.keep, ...later])],

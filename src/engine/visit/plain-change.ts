@@ -1,6 +1,6 @@
 import type { NodeTarget } from "../../model/node/node.ts";
-import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import type { NodeFailure } from "../../ports/transport.ts";
 import { newerStateFailure } from "../node/observe-node.ts";

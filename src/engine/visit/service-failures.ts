@@ -1,5 +1,5 @@
-import type { Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
+import type { Step } from "../../model/node/node-operation.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
 import { healthCheckIds, passes } from "../node/health-expectation.ts";
@@ -56,17 +56,19 @@ export function brokenDependent(
   after: ObservedNode,
   redact: Redact,
 ): string | null {
-  const effects = steps.flatMap((step) => step.effects);
-  const stopped = new Set(effects.flatMap((effect) => (effect.do === "stop-unit" ? unitKey(effect.unit) : [])));
-  for (const effect of effects) {
-    if (effect.do !== "start-unit" && effect.do !== "restart-unit" && effect.do !== "reload-unit") continue;
-    const names = [before, after.facts].flatMap(({ units }) => units.get(unitKey(effect.unit))?.dependents ?? []);
+  const operations = steps.flatMap((step) => step.operations);
+  const stopped = new Set(
+    operations.flatMap((operation) => (operation.do === "stop-unit" ? unitKey(operation.unit) : [])),
+  );
+  for (const operation of operations) {
+    if (operation.do !== "start-unit" && operation.do !== "restart-unit" && operation.do !== "reload-unit") continue;
+    const names = [before, after.facts].flatMap(({ units }) => units.get(unitKey(operation.unit))?.dependents ?? []);
     for (const name of names) {
-      const key = unitKey({ name, user: effect.unit.user });
+      const key = unitKey({ name, user: operation.unit.user });
       const now = after.facts.units.get(key);
       if (now === undefined || stopped.has(key) || !wasBroken(before.units.get(key), now)) continue;
       const log = errorSummary(now.said, redact);
-      return `${name}, which depends on ${effect.unit.name}, did not stay up${log === "" ? "" : `: ${log}`}`;
+      return `${name}, which depends on ${operation.unit.name}, did not stay up${log === "" ? "" : `: ${log}`}`;
     }
   }
   return null;

@@ -1,6 +1,6 @@
-import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { Artifact } from "../../model/upgrade-effect.ts";
+import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
+import type { Artifact } from "../../model/upgrade-operation.ts";
 import type { Download } from "../../ports/download.ts";
 import type { RunContext } from "../node/run-context.ts";
 
@@ -12,20 +12,20 @@ export async function withPrograms(
 ): Promise<readonly Step[]> {
   if (fetchesNothing === null || download === undefined) return steps;
   const all = steps.map(async (step) => {
-    const effects = step.effects.map((effect) => shipped(effect, architectureOf(fetchesNothing), download));
-    return { ...step, effects: await Promise.all(effects) };
+    const operations = step.operations.map((operation) => shipped(operation, architectureOf(fetchesNothing), download));
+    return { ...step, operations: await Promise.all(operations) };
   });
   return Promise.all(all);
 }
 
-async function shipped(effect: NodeEffect, own: string, download: Download): Promise<NodeEffect> {
-  if (effect.do !== "fetch-program") return effect;
-  const artifact = effect.artifacts.find(({ architecture }) => architecture === "any" || architecture === own);
+async function shipped(operation: NodeOperation, own: string, download: Download): Promise<NodeOperation> {
+  if (operation.do !== "fetch-program") return operation;
+  const artifact = operation.artifacts.find(({ architecture }) => architecture === "any" || architecture === own);
   // The node says what is wrong.
-  if (artifact === undefined) return effect;
+  if (artifact === undefined) return operation;
   const content = await download(artifact);
-  if (typeof content === "string") return { ...effect, problem: content };
-  return { do: "stage-file", path: effect.path, content };
+  if (typeof content === "string") return { ...operation, problem: content };
+  return { do: "stage-file", path: operation.path, content };
 }
 
 /** As release files call what `uname -m` says. */

@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
-import type { WayBack } from "../../model/node/node-effect.ts";
+import type { WayBack } from "../../model/node/node-operation.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
@@ -302,7 +302,7 @@ export class Visits {
       if (observed === null || look?.outcome) return look?.outcome?.message ?? "it could not be read";
       const done = await carryOutSteps(
         observed,
-        [{ role: what, resource: what, needs: [], effects: [{ do: "run-command", run: text, creates: null }] }],
+        [{ role: what, resource: what, needs: [], operations: [{ do: "run-command", run: text, creates: null }] }],
         run,
       );
       if (done.kind === "failure") return done.message;

@@ -1,4 +1,4 @@
-import type { ChangeRequest } from "../../model/node/node-effect.ts";
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
 import { healthCheckIds } from "../node/health-expectation.ts";
 import type { NodeWork } from "../node/node-work.ts";

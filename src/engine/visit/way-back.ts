@@ -1,5 +1,5 @@
 import type { NodeTarget } from "../../model/node/node.ts";
-import type { WayBack } from "../../model/node/node-effect.ts";
+import type { WayBack } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Undone, UndoRecord } from "../../model/node/undone.ts";

@@ -217,13 +217,13 @@ export interface StepResult {
   /** Index into the request's steps. */
   readonly index: number;
   readonly state: "done" | "failed" | "skipped" | "cut-off";
-  /** Why it failed: a code of {@link EFFECT_FAILURES}; null otherwise. */
-  readonly code: EffectFailure | null;
+  /** Why it failed: a code of {@link OPERATION_FAILURES}; null otherwise. */
+  readonly code: OperationFailure | null;
   /** The failing tool's last words, at most 2,000 characters. */
   readonly detail: string;
 }
 
-export const EFFECT_FAILURES = [
+export const OPERATION_FAILURES = [
   "backup-damaged",
   "edited-since",
   "backup-missing",
@@ -259,7 +259,7 @@ export const EFFECT_FAILURES = [
   "write-failed",
   "wrong-program",
 ] as const;
-export type EffectFailure = (typeof EFFECT_FAILURES)[number];
+export type OperationFailure = (typeof OPERATION_FAILURES)[number];
 
 /** Nothing went wrong, and nobody can tell whether it went well: it is not taken back, and a person looks. */
-export const NO_HEALTH_DATA = "no-health-data" satisfies EffectFailure;
+export const NO_HEALTH_DATA = "no-health-data" satisfies OperationFailure;

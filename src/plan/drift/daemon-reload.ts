@@ -1,10 +1,10 @@
-import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { writtenPaths } from "../../shell/operations/index.ts";
 
 const UNIT_DIRECTORIES =
   /^(\/etc|\/run|\/usr\/local\/lib|\/usr\/lib|\/lib)\/systemd\/(system|user)\/|\/\.config\/systemd\/user\//;
-const UNIT_VERBS = new Set<NodeEffect["do"]>([
+const UNIT_VERBS = new Set<NodeOperation["do"]>([
   "enable-unit",
   "disable-unit",
   "start-unit",
@@ -21,39 +21,39 @@ const UNIT_VERBS = new Set<NodeEffect["do"]>([
 export function withDaemonReloads(steps: readonly Step[], facts: NodeFacts): Step[] {
   let due = facts.pending.size > 0 || [...facts.units.values()].some((unit) => unit.needDaemonReload);
   const users = new Set<string | null>([null]);
-  const reloads = (): NodeEffect[] => [...users].map((user) => ({ do: "reload-daemon", user }) as const);
+  const reloads = (): NodeOperation[] => [...users].map((user) => ({ do: "reload-daemon", user }) as const);
   const result = steps.map((step): Step => {
     // A step that does nothing else is where it belongs: its failure is told by that name.
-    if (step.effects.length > 0 && step.effects.every((effect) => effect.do === "reload-daemon")) {
+    if (step.operations.length > 0 && step.operations.every((operation) => operation.do === "reload-daemon")) {
       due = false;
       return step;
     }
-    const effects = step.effects.flatMap((effect): NodeEffect[] => {
-      if (writesUnitFile(effect)) due = true;
-      if (effect.do === "reload-daemon") {
+    const operations = step.operations.flatMap((operation): NodeOperation[] => {
+      if (writesUnitFile(operation)) due = true;
+      if (operation.do === "reload-daemon") {
         due = true;
-        users.add(effect.user);
+        users.add(operation.user);
         return [];
       }
-      if (!isUnitVerb(effect)) return [effect];
-      users.add(effect.unit.user);
-      if (!due) return [effect];
+      if (!isUnitVerb(operation)) return [operation];
+      users.add(operation.unit.user);
+      if (!due) return [operation];
       due = false;
-      return [...reloads(), effect];
+      return [...reloads(), operation];
     });
-    return { ...step, effects };
+    return { ...step, operations };
   });
   const last = result.at(-1);
-  const wroteLate = due && steps.some((step) => step.effects.some(writesUnitFile));
+  const wroteLate = due && steps.some((step) => step.operations.some(writesUnitFile));
   if (last !== undefined && wroteLate)
-    result[result.length - 1] = { ...last, effects: [...last.effects, ...reloads()] };
+    result[result.length - 1] = { ...last, operations: [...last.operations, ...reloads()] };
   return result;
 }
 
-function writesUnitFile(effect: NodeEffect): boolean {
-  return writtenPaths(effect).some((path) => UNIT_DIRECTORIES.test(path));
+function writesUnitFile(operation: NodeOperation): boolean {
+  return writtenPaths(operation).some((path) => UNIT_DIRECTORIES.test(path));
 }
 
-function isUnitVerb(effect: NodeEffect): effect is Extract<NodeEffect, { unit: unknown }> {
-  return UNIT_VERBS.has(effect.do);
+function isUnitVerb(operation: NodeOperation): operation is Extract<NodeOperation, { unit: unknown }> {
+  return UNIT_VERBS.has(operation.do);
 }

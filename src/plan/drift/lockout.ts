@@ -1,4 +1,4 @@
-import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
+import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -37,8 +37,8 @@ const CHECKED = [
 ] as const;
 
 /** What was written is checked by the program that reads it, before anything is restarted with it. */
-export function checksOf(effects: readonly NodeEffect[]): readonly NodeEffect[] {
-  const written = effects.flatMap((effect) => (effect.do === "remove-file" ? [] : writtenPaths(effect)));
+export function checksOf(operations: readonly NodeOperation[]): readonly NodeOperation[] {
+  const written = operations.flatMap((operation) => (operation.do === "remove-file" ? [] : writtenPaths(operation)));
   return written.flatMap((path) =>
     CHECKED.flatMap(([program, own]) => (own.test(path) ? [{ do: "check-config", program, path } as const] : [])),
   );
@@ -67,22 +67,27 @@ export function serviceLoading(path: string): string | undefined {
  */
 export function withConfigLoads(steps: readonly Step[]): readonly Step[] {
   const due = new Map<string, number>();
-  for (const [index, { effects }] of steps.entries()) {
-    for (const effect of effects) {
-      const service = unloadedBy(effect);
+  for (const [index, { operations }] of steps.entries()) {
+    for (const operation of operations) {
+      const service = unloadedBy(operation);
       if (service !== undefined) due.set(service, index);
       // Restarting sshd's service is not enough, because its socket may have to move.
-      if ("unit" in effect && LOADING.has(effect.do) && effect.unit.name !== "sshd.service" && !loadsFirewalld(effect))
-        due.delete(effect.unit.name.replace(/\.service$/, ""));
+      if (
+        "unit" in operation &&
+        LOADING.has(operation.do) &&
+        operation.unit.name !== "sshd.service" &&
+        !loadsFirewalld(operation)
+      )
+        due.delete(operation.unit.name.replace(/\.service$/, ""));
     }
   }
   return steps.map((step, index) => {
     const loads = [...due]
       .filter(([, last]) => last === index)
-      .map(([service]): NodeEffect => ({ do: "load-config", service, reverts: false }));
-    if (step.effects.some(loadsFirewalld) && due.get("firewalld") !== index)
+      .map(([service]): NodeOperation => ({ do: "load-config", service, reverts: false }));
+    if (step.operations.some(loadsFirewalld) && due.get("firewalld") !== index)
       loads.push({ do: "load-config", service: "firewalld", reverts: false });
-    return { ...step, effects: [...step.effects.map(withoutSshReload), ...loads] };
+    return { ...step, operations: [...step.operations.map(withoutSshReload), ...loads] };
   });
 }
 
@@ -90,21 +95,24 @@ export function withConfigLoads(steps: readonly Step[]): readonly Step[] {
  * firewalld dies of a malformed file, and systemctl returns before its rules are in force. So its files are checked and loaded before
  * such an operation, and another load after it waits for the rules.
  */
-function loadsFirewalld(effect: NodeEffect): boolean {
+function loadsFirewalld(operation: NodeOperation): boolean {
   return (
-    "unit" in effect && effect.unit.name === "firewalld.service" && LOADING.has(effect.do) && effect.do !== "stop-unit"
+    "unit" in operation &&
+    operation.unit.name === "firewalld.service" &&
+    LOADING.has(operation.do) &&
+    operation.do !== "stop-unit"
   );
 }
 
 /** A reload kills a socket-activated sshd. A restart keeps open sessions too. */
-function withoutSshReload(effect: NodeEffect): NodeEffect {
-  const isSshReload = effect.do === "reload-unit" && /^sshd?\.service$/.test(effect.unit.name);
-  return isSshReload ? { ...effect, do: "restart-unit" } : effect;
+function withoutSshReload(operation: NodeOperation): NodeOperation {
+  const isSshReload = operation.do === "reload-unit" && /^sshd?\.service$/.test(operation.unit.name);
+  return isSshReload ? { ...operation, do: "restart-unit" } : operation;
 }
 
-const LOADING: ReadonlySet<NodeEffect["do"]> = new Set(["start-unit", "restart-unit", "reload-unit", "stop-unit"]);
+const LOADING: ReadonlySet<NodeOperation["do"]> = new Set(["start-unit", "restart-unit", "reload-unit", "stop-unit"]);
 
-function unloadedBy(effect: NodeEffect): string | undefined {
-  if (effect.do === "enable-unit") return LOADED_BY.find(([name]) => effect.unit.name === `${name}.service`)?.[0];
-  return writtenPaths(effect).flatMap((path) => serviceLoading(path) ?? [])[0];
+function unloadedBy(operation: NodeOperation): string | undefined {
+  if (operation.do === "enable-unit") return LOADED_BY.find(([name]) => operation.unit.name === `${name}.service`)?.[0];
+  return writtenPaths(operation).flatMap((path) => serviceLoading(path) ?? [])[0];
 }

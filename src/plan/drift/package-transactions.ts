@@ -1,4 +1,4 @@
-import type { NodeEffect, PackageChange, Step } from "../../model/node/node-effect.ts";
+import type { NodeOperation, PackageChange, Step } from "../../model/node/node-operation.ts";
 
 /**
  * Joins the package changes of adjacent steps into one transaction, because packages that depend on each other's exact
@@ -15,25 +15,25 @@ export function withPackageTransactions(steps: readonly Step[]): readonly Step[]
   return groups.flatMap(joined);
 }
 
-function isPackageChange(effect: NodeEffect): effect is PackageChange {
-  return effect.do === "install-package" || effect.do === "remove-package";
+function isPackageChange(operation: NodeOperation): operation is PackageChange {
+  return operation.do === "install-package" || operation.do === "remove-package";
 }
 
 /** Whether recommended packages are installed is an option of the whole transaction. */
 function canJoin(first: Step, next: Step): boolean {
-  const [one, other] = [first, next].map(({ effects }) => effects.find(isPackageChange));
+  const [one, other] = [first, next].map(({ operations }) => operations.find(isPackageChange));
   const recommends = (change: PackageChange): unknown => ("recommends" in change ? change.recommends : undefined);
   return first.role === next.role && one !== undefined && other !== undefined && recommends(one) === recommends(other);
 }
 
 function joined(group: readonly Step[]): readonly Step[] {
-  const changes = group.flatMap(({ effects }) => effects.filter(isPackageChange));
+  const changes = group.flatMap(({ operations }) => operations.filter(isPackageChange));
   if (changes.length < 2) return group;
-  const before = group.flatMap(({ effects }) => effects.slice(0, effects.findIndex(isPackageChange)));
+  const before = group.flatMap(({ operations }) => operations.slice(0, operations.findIndex(isPackageChange)));
   return group.map((step, index): Step => {
-    const after = step.effects.slice(step.effects.findLastIndex(isPackageChange) + 1);
-    if (index > 0) return { ...step, effects: after };
-    const effects: NodeEffect[] = [...before, { do: "change-packages", changes, reverts: false }, ...after];
-    return { ...step, action: `and ${changes.length - 1} more`, effects };
+    const after = step.operations.slice(step.operations.findLastIndex(isPackageChange) + 1);
+    if (index > 0) return { ...step, operations: after };
+    const operations: NodeOperation[] = [...before, { do: "change-packages", changes, reverts: false }, ...after];
+    return { ...step, action: `and ${changes.length - 1} more`, operations };
   });
 }

@@ -1,6 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
-import type { Step, WayBack } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { Step, WayBack } from "../../model/node/node-operation.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { Action } from "../../resources/contract.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
@@ -9,7 +9,7 @@ import { inverse } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { LEAVING } from "./steps.ts";
 
-interface RollbackPlan extends Pick<WayBack, "effects" | "keep"> {
+interface RollbackPlan extends Pick<WayBack, "operations" | "keep"> {
   /** Resources that nothing takes back, each with the reason: then the rest stays too, unless it is guarded. */
   readonly lasting: readonly { readonly resource: string; readonly why: string }[];
 }
@@ -18,11 +18,11 @@ interface RollbackPlan extends Pick<WayBack, "effects" | "keep"> {
 function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
   const found: (RollbackStep & { readonly step: number })[] = [];
   const lasting = new Map<string, string>();
-  for (const [step, { resource, effects, undo }] of [...steps.entries()].reverse()) {
-    for (const effect of undo ?? []) found.push({ phase: "own", effect, step });
+  for (const [step, { resource, operations, undo }] of [...steps.entries()].reverse()) {
+    for (const operation of undo ?? []) found.push({ phase: "own", operation, step });
     if (undo !== undefined) continue;
-    for (const effect of effects.toReversed()) {
-      const back = inverse(effect, facts);
+    for (const operation of operations.toReversed()) {
+      const back = inverse(operation, facts);
       if (typeof back === "string") lasting.set(resource, back);
       else found.push(...back.map((one) => ({ ...one, step })));
     }
@@ -32,20 +32,20 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
     // A service may need those declared above it, so services come back in declared order.
     return phase === "service" ? latestFirst.toReversed() : latestFirst;
   });
-  const once = groupBy(ordered, ({ effect }) => JSON.stringify(effect));
+  const once = groupBy(ordered, ({ operation }) => JSON.stringify(operation));
   return {
-    effects: [...once.values()].flatMap((same) =>
-      same.slice(0, 1).map(({ effect }) => ({ effect, steps: same.map(({ step }) => step) })),
+    operations: [...once.values()].flatMap((same) =>
+      same.slice(0, 1).map(({ operation }) => ({ operation, steps: same.map(({ step }) => step) })),
     ),
-    keep: [...new Set(ordered.flatMap(({ effect }) => (effect.do === "restore-file" ? [effect.path] : [])))],
+    keep: [...new Set(ordered.flatMap(({ operation }) => (operation.do === "restore-file" ? [operation.path] : [])))],
     lasting: [...lasting].map(([resource, why]) => ({ resource, why })),
   };
 }
 
 /** Why a change with these actions cannot be rolled back, as the predicate of a sentence; null if it can. */
 export function whyIrreversible(actions: readonly Action[], facts: NodeFacts): string | null {
-  const effects = actions.flatMap((action) => (action.undo === null ? action.effects : []));
-  return effects.map((effect) => inverse(effect, facts)).find((back) => typeof back === "string") ?? null;
+  const operations = actions.flatMap((action) => (action.undo === null ? action.operations : []));
+  return operations.map((operation) => inverse(operation, facts)).find((back) => typeof back === "string") ?? null;
 }
 
 /** What of a unit decides how a visit for it is taken back. */
@@ -66,16 +66,16 @@ export function planRollback(
   facts: NodeFacts,
   { unit, digest, earlier }: UndoPolicy,
 ): WayBack | null {
-  const { effects, keep, lasting } = undoOf(steps, facts);
+  const { operations, keep, lasting } = undoOf(steps, facts);
   // Neither repaired drift nor a resource that is no longer declared should come back.
   const isHeal = earlier?.result === "converged" && earlier.digest === digest;
   const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(LEAVING));
   const isGuarded = steps.some(({ confirm }) => confirm === true);
-  if (effects.length === 0 || !(isWhole || isGuarded)) return null;
+  if (operations.length === 0 || !(isWhole || isGuarded)) return null;
   const dead = unit.reversible ? ({ until: "finish", waitMs: DEAD_RUN_MS } as const) : null;
   return {
     unit: unit.id,
-    effects,
+    operations,
     keep,
     afresh: earlier?.result !== "begun" && earlier?.result !== "differs",
     onFailure: isWhole && unit.onFailure === "rollback",

@@ -1,8 +1,8 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { parseJson } from "../../kit/parse-json.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
@@ -104,7 +104,7 @@ export function historyOperations(
   resource: Declared,
   siblings: readonly Declared[],
   facts: NodeFacts,
-): readonly NodeEffect[] {
+): readonly NodeOperation[] {
   const history = currentValues(resource, facts).length === 0 ? "newer" : readHistory(resource, facts);
   if (history === "newer") return [];
   const subject = subjectOf(resource);

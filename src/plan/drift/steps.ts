@@ -1,6 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
-import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import { TEXT_LIMIT, type UnitName, unitKey } from "../../model/node/node-question.ts";
 import type { Declared, Trigger } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -36,17 +36,18 @@ export function stepsFor(entries: readonly DriftEntry[], roles: readonly Conduct
     const notes = pending.before(entry);
     const own = stepsOf(entry, roles, current, notes);
     steps.push(...own);
-    current = own.flatMap(({ effects }) => effects).reduce(afterWriting, current);
+    current = own.flatMap(({ operations }) => operations).reduce(afterWriting, current);
     lastOf.set(entry, steps.length - 1);
   }
   return { steps: withDaemonReloads(withConfigLoads(withPackageTransactions(steps)), facts), lastOf };
 }
 
 /** An edit of a file builds on what earlier steps of the same run have made of it. */
-function afterWriting(facts: NodeFacts, effect: NodeEffect): NodeFacts {
-  if (effect.do !== "write-file" || !facts.texts.has(effect.path) || effect.content.size > TEXT_LIMIT) return facts;
-  const { path, content, mode, owner, group } = effect;
-  const acl = effect.keepsAcl ? { acl: facts.paths.get(path)?.found?.acl ?? [] } : {};
+function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
+  if (operation.do !== "write-file" || !facts.texts.has(operation.path) || operation.content.size > TEXT_LIMIT)
+    return facts;
+  const { path, content, mode, owner, group } = operation;
+  const acl = operation.keepsAcl ? { acl: facts.paths.get(path)?.found?.acl ?? [] } : {};
   const found = {
     type: "file",
     mode,
@@ -88,7 +89,7 @@ function stepsOf(
   { role, resource, finding, release }: DriftEntry,
   roles: readonly Conduct[],
   facts: NodeFacts,
-  before: readonly NodeEffect[],
+  before: readonly NodeOperation[],
 ): readonly Step[] {
   const actions = resourceType(resource.record.type).actions(resource, finding, facts);
   const leaving = `${LEAVING}${role.name}`;
@@ -96,11 +97,11 @@ function stepsOf(
   const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
   return actions.map((action, index) => ({
     ...{ role: name, resource: resource.record.id, needs },
-    effects: [
+    operations: [
       ...(index === 0 ? before : []),
-      ...action.effects,
-      ...checksOf(action.effects),
-      ...(index === actions.length - 1 && action.effects.length > 0
+      ...action.operations,
+      ...checksOf(action.operations),
+      ...(index === actions.length - 1 && action.operations.length > 0
         ? historyOperations(resource, role.resources, facts)
         : []),
     ],
@@ -149,14 +150,14 @@ class PendingNotes {
   }
 
   /** The records to leave before this entry's effects: of every unit, of any role, that it makes due. */
-  before(entry: DriftEntry): NodeEffect[] {
+  before(entry: DriftEntry): NodeOperation[] {
     return this.#triggers.flatMap((triggerOf) => {
       const trigger = triggerOf(entry.resource);
       return trigger === null ? [] : [this.#note(trigger.unit, trigger.how, entry.resource.record.id)];
     });
   }
 
-  #note(unit: UnitName, how: "restart" | "reload", id: string): NodeEffect {
+  #note(unit: UnitName, how: "restart" | "reload", id: string): NodeOperation {
     const key = unitKey(unit);
     const because = this.#because.get(key) ?? new Set();
     this.#because.set(key, because.add(id));

@@ -71,7 +71,7 @@ export const execute = defineOperation<Execution>("execute", {
   inverse: ({ key, undo, creates, unless, undoesAfterFiles }) => {
     if (undo === null) return "runs a command";
     const undone = undoesAfterFiles ? { creates: null, check: "" } : { creates, check: unless?.key ?? "" };
-    return [{ phase: undoesAfterFiles ? "service" : "command", effect: executeUndo({ key, undo, ...undone }) }];
+    return [{ phase: undoesAfterFiles ? "service" : "command", operation: executeUndo({ key, undo, ...undone }) }];
   },
   runsProgram: true,
   mayStartServices: true,

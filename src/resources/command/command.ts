@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CheckQuestion, UnitName } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS, unitKey } from "../../model/node/node-question.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
@@ -113,7 +113,7 @@ export const command: ResourceType<CommandRecord> = {
   },
   observe: (resource, facts) => ({ has_run: hasRun(resource, facts) }),
   compare,
-  actions: (resource, finding) => singleAction(finding.verb, effects(resource, finding)),
+  actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
   trigger: (resource, other) =>
     other.role === resource.role && resource.record.run_on?.includes(other.record.id)
       ? { unit: triggerName(resource), how: "restart" }
@@ -215,7 +215,7 @@ function notIdempotent({ run, creates, reason }: CommandRecord, isDone: boolean)
   return { ...drifted(isDone ? "noop" : "run", ["not-idempotent"], params), severity: "warn" };
 }
 
-function effects(resource: Declared<CommandRecord>, { reasons, params }: Finding): readonly NodeEffect[] {
+function operations(resource: Declared<CommandRecord>, { reasons, params }: Finding): readonly NodeOperation[] {
   const { run, creates = null, unless, run_on, undo, user, cwd, env } = resource.record;
   if ((unless ?? run_on ?? undo ?? user ?? cwd ?? env) === undefined) return [{ do: "run-command", run, creates }];
   const unit = triggerName(resource);

@@ -1,6 +1,6 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CheckQuestion } from "../../model/node/node-question.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
@@ -27,7 +27,7 @@ export function usedSecretsQuery({ key }: CheckQuestion): ProbeQuery {
   return { probe: USED, key };
 }
 
-export function recordUsedSecrets({ key, step }: CheckQuestion): NodeEffect {
+export function recordUsedSecrets({ key, step }: CheckQuestion): NodeOperation {
   return storeDigest({ key, digest: sha256Hex(step.run) });
 }
 

@@ -1,6 +1,6 @@
 import { isWithin } from "../../kit/paths.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
@@ -101,7 +101,7 @@ function undeclaredNames(path: string, names: readonly string[], context: Compar
     .slice(0, MOST_ENTRIES);
 }
 
-export function contentOperations(record: DirectoryContent, { params }: Finding): readonly NodeEffect[] {
+export function contentOperations(record: DirectoryContent, { params }: Finding): readonly NodeOperation[] {
   const { purges = [], except } = params as {
     readonly purges?: readonly string[];
     readonly except?: readonly string[];

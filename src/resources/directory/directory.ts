@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { isWithin } from "../../kit/paths.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, boolean, mode } from "../../model/scalar.ts";
 import { replayPath } from "../../simulation/from-report.ts";
@@ -111,7 +111,7 @@ export const directory: ResourceType<DirectoryRecord> = {
   observe: ({ record }, facts) => observe(record, facts),
   compare: (resource, facts, context) =>
     onSafePath(resource.record.path, facts, context, compare(resource, facts, context)),
-  actions: (resource, finding, facts) => singleAction(finding.verb, effects(resource, finding, facts)),
+  actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
 };
 
 function describe(record: DirectoryRecord, finding: Finding): string {
@@ -252,11 +252,15 @@ function comparePresent(record: OwnedPath, found: Found): Finding | null {
   return attributeFinding(record, found);
 }
 
-function effects({ record }: Declared<DirectoryRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
+function operations(
+  { record }: Declared<DirectoryRecord>,
+  finding: Finding,
+  facts: NodeFacts,
+): readonly NodeOperation[] {
   const { path, mode: declaredMode, owner, group } = effective(record, facts);
   if (finding.verb === "remove") return [record.purge ? removeTree({ path }) : { do: "remove-directory", path }];
   const dropsAcl = finding.reasons.includes("acl");
-  const own: NodeEffect = {
+  const own: NodeOperation = {
     do: "make-directory",
     path,
     mode: declaredMode,

@@ -1,5 +1,5 @@
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { renderOperation } from "../../shell/operations/index.ts";
@@ -16,7 +16,7 @@ interface Parent {
 }
 
 /** Creates the directories above a path that do not exist yet, outermost first. */
-export function parentOperations(child: OwnedPath, facts: NodeFacts): readonly NodeEffect[] {
+export function parentOperations(child: OwnedPath, facts: NodeFacts): readonly NodeOperation[] {
   return directoriesAbove(child.path)
     .filter((path) => !standsAt(path, facts))
     .map((path) => makeParent({ ...child, path, child: child.path }));
@@ -31,7 +31,7 @@ const makeParent = defineOperation<OwnedPath & Parent>("make-parent", {
     node.files.follow(parent.path)?.type === "directory"
       ? null
       : makeDirectory(node, { do: "make-directory", ...parent }),
-  inverse: ({ path, child }) => [{ phase: "path", effect: removeEmptyParent({ path, child }) }],
+  inverse: ({ path, child }) => [{ phase: "path", operation: removeEmptyParent({ path, child }) }],
 });
 
 const removeEmptyParent = defineOperation<Parent>("remove-empty-parent", {

@@ -116,5 +116,5 @@ const restoreUnpacked = defineOperation<Unpacking & { readonly version: string |
 
 function restoration({ path, key, kept }: Unpacking, facts: NodeFacts): RollbackStep {
   const [version] = answerTo({ probe: UNPACKED, key: unpackedKey({ path, key }) }, facts);
-  return { phase: "path", effect: restoreUnpacked({ path, key, kept, version }) };
+  return { phase: "path", operation: restoreUnpacked({ path, key, kept, version }) };
 }

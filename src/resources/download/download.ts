@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { absolutePath, account, boolean, mode, sha256 } from "../../model/scalar.ts";
@@ -220,7 +220,7 @@ function overlappingArchives(own: DownloadRecord, { everyResource = [] }: Compar
     .filter(({ path }) => (pathInside(path, own.path) ?? pathInside(own.path, path)) !== null);
 }
 
-function operations(record: DownloadRecord, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
+function operations(record: DownloadRecord, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
   const { path, unpack, state } = record;
   const { spared = [], neighbours = [] } = finding.params as Partial<Sharing>;
   const place = { ...placeOf(record), kept: keptFiles(finding), spared, neighbours };

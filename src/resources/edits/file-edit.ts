@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { sha256Hex } from "../../kit/digest.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { SecretTextQuestion } from "../../model/node/node-question.ts";
 import { boolean } from "../../model/scalar.ts";
 import { byteContent } from "../../model/text-content.ts";
@@ -289,7 +289,7 @@ function editOperations(
   edit: Edit,
   finding: Finding,
   facts: NodeFacts,
-): readonly NodeEffect[] {
+): readonly NodeOperation[] {
   const { path, create, validate } = record;
   if ("reason" in edit)
     return [refuseEdit({ detail: [`${edit.reason} in ${path}`, ...edit.at.map((at) => `line ${at + 1}`)].join(", ") })];

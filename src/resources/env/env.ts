@@ -8,7 +8,7 @@ import { textContent } from "../../model/text-content.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys } from "../common-keys.ts";
 import type { Binding, Declared, ResourceType } from "../contract.ts";
-import { fileEffects } from "../paths/file-effects.ts";
+import { fileOperations } from "../paths/file-operations.ts";
 import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
 import { directoryQuestions, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
@@ -74,7 +74,7 @@ export const env: ResourceType<EnvRecord> = {
   actions: ({ record, content }, finding, facts) =>
     singleAction(
       finding.verb,
-      finding.params.secrets === undefined ? fileEffects(record, content, finding, facts) : [],
+      finding.params.secrets === undefined ? fileOperations(record, content, finding, facts) : [],
     ),
 };
 

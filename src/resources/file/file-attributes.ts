@@ -1,5 +1,5 @@
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { PathFact } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import type { StatedAttributes } from "../paths/path-comparison.ts";
@@ -33,6 +33,6 @@ export function compareAttributes(
   return drifted((owner ?? group) === undefined ? "chmod" : "chown", reasons, { mode, owner, group });
 }
 
-export function attributeOperations({ path, mode, owner, group }: AttributesRecord): readonly NodeEffect[] {
+export function attributeOperations({ path, mode, owner, group }: AttributesRecord): readonly NodeOperation[] {
   return [setAttributes({ path, owner, group, fileMode: mode })];
 }

@@ -9,7 +9,7 @@ import { replayPath } from "../../simulation/from-report.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
 import { commonKeys, sourcePath, withDefaultId } from "../common-keys.ts";
 import type { Binding, CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
-import { fileEffects } from "../paths/file-effects.ts";
+import { fileOperations } from "../paths/file-operations.ts";
 import type { OwnedPath, StatedAttributes } from "../paths/path-comparison.ts";
 import {
   attributeFinding,
@@ -114,7 +114,7 @@ export const file: ResourceType<FileRecord> = {
       finding.verb,
       isAttributesOnly(record)
         ? attributeOperations(record)
-        : fileEffects(withAttributeDefaults(record, "0644"), content, finding, facts),
+        : fileOperations(withAttributeDefaults(record, "0644"), content, finding, facts),
     ),
 };
 

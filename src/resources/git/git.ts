@@ -125,7 +125,7 @@ const checkOut = defineOperation<{
   inverse: ({ path, kept }, facts) => [
     {
       phase: "path",
-      effect: restoreCheckout({ path, kept, commit: checkoutOf({ path, state: "present" }, facts).commit }),
+      operation: restoreCheckout({ path, kept, commit: checkoutOf({ path, state: "present" }, facts).commit }),
     },
   ],
   writes: ({ path }) => [`${path}/`],

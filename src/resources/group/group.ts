@@ -48,7 +48,7 @@ function find(name: string, facts: NodeFacts): Group | null | undefined {
 /** A group is restored before its members, and removed after them. */
 function inverse({ name }: Group, facts: NodeFacts): Inverse {
   const before = find(name, facts);
-  return [before ? { phase: "own", effect: setGroup(before) } : { phase: "gone", effect: removeGroup({ name }) }];
+  return [before ? { phase: "own", operation: setGroup(before) } : { phase: "gone", operation: removeGroup({ name }) }];
 }
 
 const setGroup = defineOperation<Group>("set-group", {

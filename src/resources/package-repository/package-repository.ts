@@ -148,7 +148,7 @@ const refreshLists = defineOperation<{ readonly name: string; readonly mayFail: 
   shell: ({ name, mayFail }) => `rc_my_refresh_repository ${quote(name)}${mayFail ? " || :" : ""}`,
   functions: [PACKAGE_FUNCTIONS],
   simulate: () => null,
-  inverse: ({ name }): Inverse => [{ phase: "daemon", effect: refreshLists({ name, mayFail: true }) }],
+  inverse: ({ name }): Inverse => [{ phase: "daemon", operation: refreshLists({ name, mayFail: true }) }],
   runsProgram: true,
 });
 

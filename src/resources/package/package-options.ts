@@ -1,5 +1,5 @@
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { PACKAGE_FUNCTIONS } from "../../shell/functions/packages.ts";
 import type { Inverse } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
@@ -16,9 +16,9 @@ interface PackageOptions {
 /** A declared hold is lifted for the change and set again afterwards. rpm has neither holds nor leftovers to purge. */
 export function withOptions(
   { name, state, hold, purge }: PackageOptions,
-  change: readonly NodeEffect[],
+  change: readonly NodeOperation[],
   facts: NodeFacts,
-): readonly NodeEffect[] {
+): readonly NodeOperation[] {
   if (!facts.identity.has.has("dpkg")) return change;
   const isHeld = facts.packages.get(name)?.instances.some(({ want }) => want === "hold") === true;
   return [
@@ -38,7 +38,7 @@ const setHold = defineOperation<{ readonly name: string; readonly hold: boolean 
       if (one.name === plainName(name)) node.packages.set(key, { ...one, want: hold ? "hold" : "install" });
     return null;
   },
-  inverse: ({ name, hold }): Inverse => [{ phase: "package", effect: setHold({ name, hold: !hold }) }],
+  inverse: ({ name, hold }): Inverse => [{ phase: "package", operation: setHold({ name, hold: !hold }) }],
 });
 
 const purgePackage = defineOperation<{ readonly name: string }>("purge-package", {

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts, PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { boolean } from "../../model/scalar.ts";
 import { replayPackage } from "../../simulation/from-report.ts";
@@ -105,7 +105,7 @@ export const packageType: ResourceType<PackageRecord> = {
   observe: ({ record }, facts) => observe(record, facts),
   compare,
   actions: (resource, finding, facts) =>
-    singleAction(finding.verb, withOptions(resource.record, effects(resource, finding, facts), facts)),
+    singleAction(finding.verb, withOptions(resource.record, operations(resource, finding, facts), facts)),
   interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null),
 };
 
@@ -219,7 +219,7 @@ function install(record: PackageRecord, reasons: readonly string[], more: Readon
   return { verb: "install", severity: "drift", reasons, params: { name: record.name, ...version, ...more } };
 }
 
-function effects({ record }: Declared<PackageRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
+function operations({ record }: Declared<PackageRecord>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
   if (finding.verb !== "remove") {
     const shared = finding.params as Partial<Pick<PackageRecord, "version" | "recommends">>;
     const { version = record.version === "present" ? null : record.version, recommends = record.recommends } = shared;

@@ -52,7 +52,7 @@ export const patch: ResourceType<PatchRecord> = {
     };
   },
   actions: ({ record: { receipt, updates, exclude, timeoutMs } }) => [
-    { name: "patch", effects: [{ do: "patch-packages", receipt, updates, exclude }], timeoutMs, undo: null },
+    { name: "patch", operations: [{ do: "patch-packages", receipt, updates, exclude }], timeoutMs, undo: null },
   ],
   evidence: ({ record }, { texts, identity }) => {
     const lines = new TextDecoder()

@@ -1,6 +1,6 @@
 import { isWithin } from "../../kit/paths.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CompareContext, Declared, Finding } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -34,7 +34,7 @@ export function prepareDirectory(
   record: FilledDirectory,
   ownsContent: boolean,
   facts: NodeFacts,
-): readonly NodeEffect[] {
+): readonly NodeOperation[] {
   const { path } = record;
   const found = facts.paths.get(path)?.found ?? null;
   if (found !== null && differingStated(record, found).length === 0) return [];

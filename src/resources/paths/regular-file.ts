@@ -1,7 +1,7 @@
 import { directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { textContent } from "../../model/text-content.ts";
@@ -65,7 +65,7 @@ export function compareRegularFile(
   return notRegular(found) ?? (reasons.length === 0 ? null : drifted("write", reasons));
 }
 
-export function putRegularFile({ path, content, mode, owner, group }: RegularFile): NodeEffect {
+export function putRegularFile({ path, content, mode, owner, group }: RegularFile): NodeOperation {
   return content === null ? { do: "remove-file", path } : { do: "write-file", path, content, mode, owner, group };
 }
 

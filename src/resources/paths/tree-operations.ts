@@ -19,7 +19,7 @@ export const removeTree = defineOperation<{ readonly path: string }>("remove-tre
     for (const [below] of treeAt(node, path)) node.files.remove(below);
     return null;
   },
-  inverse: ({ path }) => [{ phase: "path", effect: restoreTree({ path }) }],
+  inverse: ({ path }) => [{ phase: "path", operation: restoreTree({ path }) }],
   writes: ({ path }) => [path],
 });
 
@@ -57,7 +57,7 @@ export const setAttributes = defineOperation<Attributes>("set-attributes", {
     for (const [below, entry] of tree) node.files.put(below, withAttributes(entry, attributes));
     return null;
   },
-  inverse: ({ path }) => [{ phase: "path", effect: restoreAttributes({ journal: journalOf(path) }) }],
+  inverse: ({ path }) => [{ phase: "path", operation: restoreAttributes({ journal: journalOf(path) }) }],
 });
 
 const restoreAttributes = defineOperation<{ readonly journal: string }>("restore-attributes", {

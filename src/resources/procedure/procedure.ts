@@ -34,7 +34,7 @@ export const procedure: ResourceType<ProcedureRecord> = {
   compare: ({ record }, facts) => compare(record, facts),
   actions: ({ record }) => [
     {
-      ...{ name: "apply", effects: [runStep(record, record.apply, true)], timeoutMs: null },
+      ...{ name: "apply", operations: [runStep(record, record.apply, true)], timeoutMs: null },
       undo: record.rollback === null ? null : [runStep(record, record.rollback, false)],
     },
   ],

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { agentService, HOLDER, TERMINALS_DIRECTORY, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
 import { absolutePath } from "../../model/scalar.ts";
@@ -59,7 +59,7 @@ export const session: ResourceType<SessionRecord> = {
   observe: ({ record }, facts) => observe(record, facts),
   compare: ({ record }, facts, context) =>
     record.name === HOLDER ? compareHolder(record, facts) : compareSession(record, facts, context),
-  actions: (resource, finding) => singleAction(finding.verb, effects(resource, finding)),
+  actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
   trigger: ({ record, role }, other) =>
     record.state === "started" && record.name !== HOLDER && other.role === role && declaredPath(other) !== null
       ? { unit: { name: serviceOf(record.name), user: null }, how: "restart" }
@@ -71,7 +71,7 @@ function serviceOf(name: string): string {
   return name === HOLDER ? TERMINALS_SERVICE : agentService(name);
 }
 
-function effects({ record }: Declared<SessionRecord>, { verb, params }: Finding): readonly NodeEffect[] {
+function operations({ record }: Declared<SessionRecord>, { verb, params }: Finding): readonly NodeOperation[] {
   const unit = { name: serviceOf(record.name), user: null };
   if (verb === "stop") return [{ do: "stop-unit", unit }];
   if (params.reload === true) return [{ do: "reload-unit", unit }];

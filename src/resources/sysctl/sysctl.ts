@@ -83,7 +83,7 @@ fi`,
   inverse: ({ path: changed }, facts): Inverse => {
     const path = coupledPaths(changed).find((one) => (liveValue(one, facts) ?? "0") !== "0") ?? changed;
     const value = liveValue(path, facts);
-    return value === undefined || value === WRITE_ONLY ? [] : [{ phase: "path", effect: setLive({ path, value }) }];
+    return value === undefined || value === WRITE_ONLY ? [] : [{ phase: "path", operation: setLive({ path, value }) }];
   },
 });
 

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { NO_QUESTIONS, type UnitName, unitKey } from "../../model/node/node-question.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
@@ -96,7 +96,7 @@ export const systemdUnit: ResourceType<UnitRecord> = {
   runs: validationRuns,
   actions: (resource, finding, facts) => [
     ...validation(resource.record, finding),
-    ...singleAction(finding.verb, effects(resource, finding, facts)),
+    ...singleAction(finding.verb, operations(resource, finding, facts)),
   ],
   trigger: (resource, other, facts, siblings) =>
     triggerOf(resource.record, resource.role, other, unitFact(resource.record, facts), siblings),
@@ -166,23 +166,26 @@ function isUnitFilePresent(record: UnitRecord, fact: UnitFact, facts: NodeFacts)
  * Enabled before it is started, since a oneshot that nothing refers to yet is forgotten when it ends; stopped before it is
  * disabled, since that may take away the alias by which it is named. Daemon-reloads are placed by the plan, once a run.
  */
-function effects({ record }: Declared<UnitRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
+function operations({ record }: Declared<UnitRecord>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
   const unit = unitName(record);
   const { verb, params, reasons } = finding;
   const anew = reasons.includes("enablement-due") ? { anew: true } : {};
-  const enabling: NodeEffect = { do: "enable-unit", unit, ...anew };
+  const enabling: NodeOperation = { do: "enable-unit", unit, ...anew };
   if (verb === "enable") return [enabling];
   if (verb === "disable") return [{ do: "disable-unit", unit }];
   const { restart, reload, enable } = params;
   const due = restart === true || reload === true || facts.pending.has(unitKey(unit));
-  const enablement: NodeEffect[] =
+  const enablement: NodeOperation[] =
     typeof enable === "boolean" ? [enable ? enabling : { do: "disable-unit", unit }] : [];
-  const state: NodeEffect[] = [stateEffect(finding, unit), ...(due ? [{ do: "clear-pending", unit } as const] : [])];
+  const state: NodeOperation[] = [
+    stateOperation(finding, unit),
+    ...(due ? [{ do: "clear-pending", unit } as const] : []),
+  ];
   return verb === "start" ? [...enablement, ...state] : [...state, ...enablement];
 }
 
 /** A restart also where the unit is down: something earlier in this run may have started it with what it read before. */
-function stateEffect({ verb, params }: Finding, unit: UnitName): NodeEffect {
+function stateOperation({ verb, params }: Finding, unit: UnitName): NodeOperation {
   if (verb === "stop") return { do: "stop-unit", unit };
   if (params.restart === true) return { do: "restart-unit", unit };
   return { do: params.reload === true ? "reload-unit" : "start-unit", unit };

@@ -1,4 +1,4 @@
-import type { Artifact } from "../../model/upgrade-effect.ts";
+import type { Artifact } from "../../model/upgrade-operation.ts";
 
 /** Names of architectures as release files use them. */
 export const ARCHITECTURES = ["amd64", "arm64", "armhf", "i386"] as const satisfies readonly Artifact["architecture"][];

@@ -1,4 +1,4 @@
-import type { Artifact } from "../../model/upgrade-effect.ts";
+import type { Artifact } from "../../model/upgrade-operation.ts";
 import { CONTAINER_FUNCTIONS } from "../../shell/functions/containers.ts";
 import { quote } from "../../shell/text.ts";
 import script from "./container-report.sh";

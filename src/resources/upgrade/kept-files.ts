@@ -1,6 +1,6 @@
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import type { Artifact, UpgradeEffect } from "../../model/upgrade-effect.ts";
-import { UNWATCHED } from "../../model/upgrade-effect.ts";
+import type { Artifact, UpgradeOperation } from "../../model/upgrade-operation.ts";
+import { UNWATCHED } from "../../model/upgrade-operation.ts";
 import type { UpgradeRecord } from "./upgrade-record.ts";
 
 /** Of the upgrade, as its effects name it. */
@@ -23,7 +23,7 @@ export function expectedArtifacts({ artifacts, baseArtifacts }: UpgradeRecord): 
   return baseArtifacts ?? artifacts;
 }
 
-export function backupEffect(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeEffect {
+export function backupOperation(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeOperation {
   const { application, sync } = upgrade.health;
   const hasBaseline = upgrade.direction === "forward" && (application ?? sync) !== null;
   return {
@@ -37,7 +37,7 @@ export function backupEffect(upgrade: UpgradeRecord, paths: readonly string[]): 
 }
 
 /** Stages the backup for `rollout rollback`, which may come long after the upgrade. */
-export function restoreEffect(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeEffect {
+export function restoreOperation(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeOperation {
   const { parcel, program, configs, overwritesEdits } = upgrade;
   const unedited = paths.map((path) => ({
     path,

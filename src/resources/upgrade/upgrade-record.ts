@@ -1,5 +1,5 @@
 import type { FileContent } from "../../model/file-content.ts";
-import type { Artifact } from "../../model/upgrade-effect.ts";
+import type { Artifact } from "../../model/upgrade-operation.ts";
 
 /** The actions of an upgrade, in their order (DESIGN §3.5): all that can fail without touching the service comes before the stop. */
 export const ACTION_NAMES = [

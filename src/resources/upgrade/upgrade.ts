@@ -37,7 +37,7 @@ export const upgrade: ResourceType<UpgradeRecord> = {
   actions: ({ record }, { verb }, facts) => {
     const actions = actionsOf(runtimeOf(record.runtime), record, facts);
     // Nothing is done to the service, and all of it can still be taken back.
-    return verb === "run" ? actions.map((one) => (one.name === WATCH ? one : { ...one, effects: [] })) : actions;
+    return verb === "run" ? actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] })) : actions;
   },
   presupposes: (record) => runtimeOf(record.runtime).presupposes(record),
   interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null),
@@ -78,10 +78,10 @@ const WATCH = "watch_health";
 /** The same for every runtime; a test adds one of its own. */
 export function actionsOf(runtime: Runtime, own: UpgradeRecord, facts: NodeFacts): readonly Action[] {
   const actions = ACTION_NAMES.map((name): Action => {
-    const { phase, timeoutMs, effects, undo } = UPGRADE_ACTIONS[name];
+    const { phase, timeoutMs, operations, undo } = UPGRADE_ACTIONS[name];
     return {
       ...{ name, phase },
-      effects: effects(runtime, own),
+      operations: operations(runtime, own),
       // A profile only ever gives more time: a service that is still flushing must not be cut short.
       timeoutMs: Math.max(own.timeouts[name] ?? 0, timeoutMs(runtime, own, facts)),
       undo: undo(runtime, own),
@@ -89,7 +89,7 @@ export function actionsOf(runtime: Runtime, own: UpgradeRecord, facts: NodeFacts
   });
   const watch: Action = {
     ...{ name: WATCH, phase: "VERIFYING" satisfies Phase },
-    effects: runtime.watch(own),
+    operations: runtime.watch(own),
     timeoutMs: own.health.waitMs + 2 * MINUTE,
     undo: [],
   };

@@ -1,7 +1,7 @@
 import { directoryOf } from "../../kit/paths.ts";
 import { type Account, sharesHome } from "../../model/node/accounts.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import type { Login } from "./login.ts";
@@ -24,9 +24,9 @@ export function removalOperations(
   { params }: Finding,
   login: Login,
   facts: NodeFacts,
-): readonly NodeEffect[] {
+): readonly NodeOperation[] {
   const kept = (params.kept as readonly string[] | undefined) ?? [];
-  const removal: NodeEffect = {
+  const removal: NodeOperation = {
     do: "remove-account",
     name,
     ...(kept.includes("home") ? { keepsHomeOpen: true } : {}),
@@ -37,5 +37,5 @@ export function removalOperations(
   const keyFiles = login.own
     .filter(({ path, found }) => (found?.type === "file" || found?.type === "link") && !kept.includes(path))
     .filter(({ path }) => facts.paths.get(directoryOf(path))?.found?.type === "directory");
-  return [removal, ...keyFiles.map(({ path }): NodeEffect => ({ do: "remove-file", path }))];
+  return [removal, ...keyFiles.map(({ path }): NodeOperation => ({ do: "remove-file", path }))];
 }

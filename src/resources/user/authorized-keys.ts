@@ -1,8 +1,8 @@
 import { directoryOf } from "../../kit/paths.ts";
 import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
 import type { Account } from "../../model/node/accounts.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { Finding } from "../contract.ts";
 import { notRegular, standsAt } from "../paths/path-comparison.ts";
@@ -61,7 +61,7 @@ export function keyOperations(
   account: Account | null,
   login: Login,
   facts: NodeFacts,
-): readonly NodeEffect[] {
+): readonly NodeOperation[] {
   const [first] = login.own;
   if (record.authorized_keys === undefined || first === undefined) return [];
   const differing = differingKeyFiles(record, login, facts).map(({ file }) => file);
@@ -71,7 +71,7 @@ export function keyOperations(
   const isWritten = account === null || differing.includes(first);
   return [
     ...(isWritten ? writeKeyFile(record, record.group ?? account?.group ?? record.name, first.path, text, facts) : []),
-    ...others.map(({ path }): NodeEffect => ({ do: "remove-file", path })),
+    ...others.map(({ path }): NodeOperation => ({ do: "remove-file", path })),
   ];
 }
 
@@ -82,7 +82,7 @@ export function writeKeyFile(
   path: string,
   text: string,
   facts: NodeFacts,
-): readonly NodeEffect[] {
+): readonly NodeOperation[] {
   const isInHome = path.startsWith(`${defaultHome(holder)}/`);
   const owned = isInHome ? { owner: holder.name, group } : { owner: "root", group: "root" };
   const directories = isInHome
@@ -90,7 +90,7 @@ export function writeKeyFile(
     : [directoryOf(path)].filter((one) => !standsAt(one, facts));
   return [
     ...directories.map(
-      (one): NodeEffect => ({ do: "make-directory", path: one, mode: isInHome ? "0700" : "0755", ...owned }),
+      (one): NodeOperation => ({ do: "make-directory", path: one, mode: isInHome ? "0700" : "0755", ...owned }),
     ),
     { do: "write-file", path, content: textContent(text), mode: isInHome ? "0600" : "0644", ...owned },
   ];

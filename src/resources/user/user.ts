@@ -2,8 +2,8 @@ import * as z from "zod";
 import { directoryOf } from "../../kit/paths.ts";
 import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
 import { ACCOUNT_FILES, type Account, accountOf } from "../../model/node/accounts.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { NodeQuestions } from "../../model/node/node-question.ts";
 import { NO_QUESTIONS } from "../../model/node/node-question.ts";
 import { absolutePath, account, boolean, positiveInteger } from "../../model/scalar.ts";
@@ -140,7 +140,7 @@ export const user: ResourceType<UserRecord> = {
   compare,
   describe: (_record, { params }) =>
     ["uid", "home", "shell"].flatMap((key) => (params[key] === undefined ? [] : `${key} ${params[key]}`)).join(", "),
-  actions: (resource, finding, facts) => singleAction(finding.verb, effects(resource, finding, facts)),
+  actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
 };
 
 function questions(record: UserRecord): NodeQuestions {
@@ -270,12 +270,12 @@ function stated(params: Readonly<Record<string, unknown>>): Readonly<Record<stri
 
 const ACCOUNT_REASONS = ["missing", "uid", "group", "comment", "home", "shell", "groups", "account-locked"];
 
-function effects({ record }: Declared<UserRecord>, finding: Finding, facts: NodeFacts): readonly NodeEffect[] {
+function operations({ record }: Declared<UserRecord>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
   const { name, system, uid, group, comment, home = null, shell = null, append, authorized_keys } = record;
   const groups = (finding.params.groups as readonly string[] | undefined) ?? null;
   const login = loginOf(record, facts);
   if (finding.verb === "remove") return removalOperations(name, finding, login, facts);
-  const setAccount: NodeEffect = {
+  const setAccount: NodeOperation = {
     do: "set-account",
     name,
     system,

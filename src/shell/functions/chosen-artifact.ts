@@ -1,4 +1,4 @@
-import type { Artifact } from "../../model/upgrade-effect.ts";
+import type { Artifact } from "../../model/upgrade-operation.ts";
 
 /** The one for this machine; each node needs only its own. */
 export function chosen(artifacts: readonly Artifact[], then: (artifact: Artifact) => string): string {

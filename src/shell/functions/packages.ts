@@ -1,4 +1,4 @@
-import type { PackageChange } from "../../model/node/node-effect.ts";
+import type { PackageChange } from "../../model/node/node-operation.ts";
 import { words } from "../text.ts";
 import apt from "./apt.sh";
 import dnf from "./dnf.sh";

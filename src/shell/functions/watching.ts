@@ -1,5 +1,5 @@
-import type { Watched } from "../../model/upgrade-effect.ts";
-import { UNWATCHED } from "../../model/upgrade-effect.ts";
+import type { Watched } from "../../model/upgrade-operation.ts";
+import { UNWATCHED } from "../../model/upgrade-operation.ts";
 import { quote, seconds } from "../text.ts";
 
 const POLLS_AT_LEAST = 3;

@@ -1,8 +1,8 @@
 import * as simulatedCommands from "../../simulation/commands.ts";
-import type { EffectBlock } from "../block.ts";
+import type { OperationBlock } from "../block.ts";
 import LOAD_FUNCTIONS from "../functions/load-config.sh";
 import { quote } from "../text.ts";
-import type { Operations } from "./contract.ts";
+import type { OperationDefinitions } from "./contract.ts";
 
 /** Of sudoers the file alone: its check of all also fails for modes that sudo itself accepts. */
 const CHECKS = {
@@ -12,7 +12,7 @@ const CHECKS = {
 } as const;
 
 /** A node without the program has nobody who could read it wrong. */
-const checkConfig: EffectBlock<"check-config"> = ({ program, path }) => {
+const checkConfig: OperationBlock<"check-config"> = ({ program, path }) => {
   const [command, check] = CHECKS[program];
   return `command -v ${command} >/dev/null 2>&1 && [ -f ${quote(path)} ] || return 0
 rc_my_said=$(${check(path)} 2>&1) && return 0
@@ -20,7 +20,7 @@ printf '%s\\n' "$rc_my_said"
 rc_fail config-refused "$(printf '%s' "$rc_my_said" | head -n 1)"`;
 };
 
-const loadConfig: EffectBlock<"load-config"> = ({ service, reverts }) =>
+const loadConfig: OperationBlock<"load-config"> = ({ service, reverts }) =>
   service === "sshd" ? "rc_my_load_sshd" : `rc_my_load_firewall ${quote(service)} ${reverts ? "back" : "forward"}`;
 
 export const ACCESS_CONFIG_OPERATIONS = {
@@ -35,6 +35,6 @@ export const ACCESS_CONFIG_OPERATIONS = {
     shell: loadConfig,
     functions: [LOAD_FUNCTIONS],
     simulate: () => null,
-    inverse: (effect) => [{ phase: "service", effect: { ...effect, reverts: true } }],
+    inverse: (operation) => [{ phase: "service", operation: { ...operation, reverts: true } }],
   },
-} satisfies Partial<Operations>;
+} satisfies Partial<OperationDefinitions>;

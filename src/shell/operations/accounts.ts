@@ -1,15 +1,15 @@
 import { accountOf } from "../../model/node/accounts.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import * as simulatedAccounts from "../../simulation/accounts.ts";
-import type { EffectBlock } from "../block.ts";
+import type { OperationBlock } from "../block.ts";
 import ACCOUNT_FUNCTIONS from "../functions/accounts.sh";
 import { quote, words } from "../text.ts";
-import type { Inverse, Operations } from "./contract.ts";
+import type { Inverse, OperationDefinitions } from "./contract.ts";
 
 /** Creates or changes an account. A null value keeps the current one, or the node's default. */
-const setAccount: EffectBlock<"set-account"> = (effect) => {
-  const { name, system, home, shell, groups, needsHome, uid, group, comment, appends, password } = effect;
+const setAccount: OperationBlock<"set-account"> = (operation) => {
+  const { name, system, home, shell, groups, needsHome, uid, group, comment, appends, password } = operation;
   const number = uid === undefined ? "" : String(uid);
   const directory = home ?? `/home/${name}`;
   const common = [
@@ -39,18 +39,18 @@ fi && rc_my_reopen_home ${quote(name)}`;
 };
 
 /** The home directory is kept, because it may hold the only copy of something. */
-const removeAccount: EffectBlock<"remove-account"> = ({ name, keepsHomeOpen, keepsGroup }) =>
+const removeAccount: OperationBlock<"remove-account"> = ({ name, keepsHomeOpen, keepsGroup }) =>
   `rc_my_remove_account ${words(name, keepsHomeOpen ? "yes" : "", keepsGroup ? "yes" : "")}`;
 
 function accountBefore(
-  { name, uid, group, comment, password }: Extract<NodeEffect, { do: "set-account" }>,
+  { name, uid, group, comment, password }: Extract<NodeOperation, { do: "set-account" }>,
   facts: NodeFacts,
 ): Inverse {
   const was = accountOf(name, facts);
   if (was === undefined) return "changes an account that could not be read";
-  if (was === null) return [{ phase: "gone", effect: { do: "remove-account", name } }];
+  if (was === null) return [{ phase: "gone", operation: { do: "remove-account", name } }];
   const { home, shell, groups } = was;
-  const effect = {
+  const operation = {
     do: "set-account",
     name,
     system: false,
@@ -63,7 +63,7 @@ function accountBefore(
     ...(comment === undefined ? {} : { comment: was.comment }),
     ...(password === undefined ? {} : { password: "!" as const }),
   } as const;
-  return [{ phase: "account", effect }];
+  return [{ phase: "account", operation }];
 }
 
 export const ACCOUNT_OPERATIONS = {
@@ -79,4 +79,4 @@ export const ACCOUNT_OPERATIONS = {
     simulate: simulatedAccounts.removeAccount,
     inverse: () => "removes an account",
   },
-} satisfies Partial<Operations>;
+} satisfies Partial<OperationDefinitions>;

@@ -1,10 +1,10 @@
 import * as simulatedCommands from "../../simulation/commands.ts";
-import type { EffectBlock } from "../block.ts";
+import type { OperationBlock } from "../block.ts";
 import { DIRECTORY_FUNCTIONS } from "../functions/directories.ts";
 import { onFive, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { runStep } from "../parcels/run-step.ts";
 import { quote } from "../text.ts";
-import type { Operations } from "./contract.ts";
+import type { OperationDefinitions } from "./contract.ts";
 import { undeclaredRollback } from "./contract.ts";
 
 /**
@@ -12,7 +12,7 @@ import { undeclaredRollback } from "./contract.ts";
  * the rest of the script. `creates` stands for "it has run": when it is there, a link that leads nowhere included, nothing
  * is done.
  */
-const runCommand: EffectBlock<"run-command"> = ({ run, creates }) => {
+const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
   const timed = `rc_timed /bin/sh -c "$rc_my_reader" ${onFive(run)}`;
   if (creates === null) return timed;
   const path = quote(creates);
@@ -20,7 +20,7 @@ const runCommand: EffectBlock<"run-command"> = ({ run, creates }) => {
 };
 
 /** In a moment: this run must end first, and tell that it did. */
-const reboot: EffectBlock<"reboot"> = () =>
+const reboot: OperationBlock<"reboot"> = () =>
   "systemd-run --quiet --collect --on-active=1s --timer-property=AccuracySec=100ms systemctl --no-block reboot || rc_fail manager-unreachable";
 
 export const COMMAND_OPERATIONS = {
@@ -50,4 +50,4 @@ export const COMMAND_OPERATIONS = {
     },
     inverse: () => "reboots the node",
   },
-} satisfies Partial<Operations>;
+} satisfies Partial<OperationDefinitions>;

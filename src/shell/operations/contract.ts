@@ -1,5 +1,5 @@
-import type { NodeEffect, UndoEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation, UndoOperation } from "../../model/node/node-operation.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 
@@ -24,15 +24,15 @@ export const ROLLBACK_PHASES = [
 
 export interface RollbackStep {
   readonly phase: (typeof ROLLBACK_PHASES)[number];
-  readonly effect: UndoEffect;
+  readonly operation: UndoOperation;
 }
 
 /** What rolls an operation back, or why nothing can, as the predicate of a sentence: "removes an account". */
 export type Inverse = readonly RollbackStep[] | string;
 
 /** Everything that rollcall knows about one way to change a node. */
-export interface Operation<Input> {
-  /** The body of a shell function, under the rules of `EffectBlock`. It must be safe to repeat after an interruption. */
+export interface OperationDefinition<Input> {
+  /** The body of a shell function, under the rules of `OperationBlock`. It must be safe to repeat after an interruption. */
   readonly shell: (input: Input) => string;
   /** Shell functions that the body calls. Each text is sent once per script. */
   readonly functions?: readonly string[];
@@ -50,28 +50,28 @@ export interface Operation<Input> {
   readonly mayStartServices?: true;
 }
 
-export type Operations = {
-  readonly [Do in Exclude<NodeEffect["do"], "own">]: Operation<NodeEffect & { readonly do: Do }>;
+export type OperationDefinitions = {
+  readonly [Do in Exclude<NodeOperation["do"], "own">]: OperationDefinition<NodeOperation & { readonly do: Do }>;
 };
 
 /** Declares an operation in the folder of the resource type that needs it, and returns the function that requests it. */
 export function defineOperation<Input extends object>(
   name: string,
-  operation: Operation<Input>,
-): (input: Input) => NodeEffect {
+  operation: OperationDefinition<Input>,
+): (input: Input) => NodeOperation {
   return (input) => ({ do: "own", name, input, operation: () => operation });
 }
 
 /** Puts back the file or link that was at a path, or removes it if there was none. */
 export function restoreFile(path: string): RollbackStep {
-  return { phase: "path", effect: { do: "restore-file", path } };
+  return { phase: "path", operation: { do: "restore-file", path } };
 }
 
 export function restoreDirectory(path: string, facts: NodeFacts): RollbackStep {
   const was = facts.paths.get(path)?.found ?? null;
-  if (was === null) return { phase: "path", effect: { do: "remove-directory", path } };
+  if (was === null) return { phase: "path", operation: { do: "remove-directory", path } };
   const { mode, owner, group } = was;
-  return { phase: "path", effect: { do: "make-directory", path, mode, owner, group } };
+  return { phase: "path", operation: { do: "make-directory", path, mode, owner, group } };
 }
 
 /** For operations of parcels, whose actions declare their own rollback. */

@@ -1,19 +1,19 @@
 import * as simulatedCommands from "../../simulation/commands.ts";
 import * as simulatedFiles from "../../simulation/files/file-operations.ts";
-import type { EffectBlock } from "../block.ts";
+import type { OperationBlock } from "../block.ts";
 import { FILE_FUNCTIONS } from "../functions/files.ts";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { candidateValidation } from "../functions/validation.ts";
 import { makeDirectory, writeFile } from "../functions/write-file.ts";
 import { quote } from "../text.ts";
-import type { Operations } from "./contract.ts";
+import type { OperationDefinitions } from "./contract.ts";
 import { restoreDirectory, restoreFile } from "./contract.ts";
 
 /** Removes a file, or a link itself; what is anything else stays. */
-const removeFile: EffectBlock<"remove-file"> = ({ path }) => remove("rc_my_remove_file", path);
+const removeFile: OperationBlock<"remove-file"> = ({ path }) => remove("rc_my_remove_file", path);
 
 /** Only an empty one: what it holds may be somebody's. */
-const removeDirectory: EffectBlock<"remove-directory"> = ({ path }) => remove("rc_my_remove_folder", path);
+const removeDirectory: OperationBlock<"remove-directory"> = ({ path }) => remove("rc_my_remove_folder", path);
 
 /** Where the folder above it is gone too, there is nothing to go to. */
 function remove(verb: string, path: string): string {
@@ -23,11 +23,11 @@ function remove(verb: string, path: string): string {
 
 export const FILE_OPERATIONS = {
   "write-file": {
-    shell: (effect) =>
-      `${effect.validate === undefined ? "" : candidateValidation(effect.validate)}${writeFile(effect)}`,
+    shell: (operation) =>
+      `${operation.validate === undefined ? "" : candidateValidation(operation.validate)}${writeFile(operation)}`,
     functions: [FILE_FUNCTIONS, STEP_FUNCTIONS],
-    simulate: (node, effect) =>
-      simulatedCommands.validate(node, effect.validate) ?? simulatedFiles.writeFile(node, effect),
+    simulate: (node, operation) =>
+      simulatedCommands.validate(node, operation.validate) ?? simulatedFiles.writeFile(node, operation),
     inverse: ({ path }) => [restoreFile(path)],
     writes: ({ path }) => [path],
     overwrites: ({ path, content, onlyNew, onlyAdds }) => ({
@@ -57,4 +57,4 @@ export const FILE_OPERATIONS = {
     simulate: (node, { path }) => simulatedFiles.removeDirectory(node, path),
     inverse: ({ path }, facts) => [restoreDirectory(path, facts)],
   },
-} satisfies Partial<Operations>;
+} satisfies Partial<OperationDefinitions>;

@@ -1,5 +1,5 @@
-import type { NodeEffect, Step } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
@@ -7,14 +7,14 @@ import { contentFunctions } from "../functions/write-file.ts";
 import { ACCESS_CONFIG_OPERATIONS } from "./access-config.ts";
 import { ACCOUNT_OPERATIONS } from "./accounts.ts";
 import { COMMAND_OPERATIONS } from "./commands.ts";
-import type { Inverse, Operation, Operations } from "./contract.ts";
+import type { Inverse, OperationDefinition, OperationDefinitions } from "./contract.ts";
 import { FILE_OPERATIONS } from "./files.ts";
 import { PACKAGE_OPERATIONS } from "./packages.ts";
 import { UNIT_OPERATIONS } from "./units.ts";
 import { UPGRADE_OPERATIONS } from "./upgrades.ts";
 
 /** The operations that several resource types, parcels or commands share. */
-const SHARED: Operations = {
+const SHARED: OperationDefinitions = {
   ...FILE_OPERATIONS,
   ...ACCOUNT_OPERATIONS,
   ...PACKAGE_OPERATIONS,
@@ -24,52 +24,54 @@ const SHARED: Operations = {
   ...UPGRADE_OPERATIONS,
 };
 
-function operationOf(effect: NodeEffect): Operation<object> {
-  return (effect.do === "own" ? effect.operation() : SHARED[effect.do]) as Operation<object>;
+function operationOf(operation: NodeOperation): OperationDefinition<object> {
+  return (operation.do === "own" ? operation.operation() : SHARED[operation.do]) as OperationDefinition<object>;
 }
 
-function inputOf(effect: NodeEffect): object {
-  return effect.do === "own" ? effect.input : effect;
+function inputOf(operation: NodeOperation): object {
+  return operation.do === "own" ? operation.input : operation;
 }
 
 /** The body of a shell function. {@link operationFunctions} must come before it. */
-export function renderOperation(effect: NodeEffect): string {
-  return operationOf(effect).shell(inputOf(effect));
+export function renderOperation(operation: NodeOperation): string {
+  return operationOf(operation).shell(inputOf(operation));
 }
 
 /** The shell functions that these operations call, once each. */
-export function operationFunctions(effects: readonly NodeEffect[]): string {
-  const functions = effects.flatMap((effect) => operationOf(effect).functions ?? []);
-  return [...new Set([...functions, ...contentFunctions(effects)])].join("\n");
+export function operationFunctions(operations: readonly NodeOperation[]): string {
+  const functions = operations.flatMap((operation) => operationOf(operation).functions ?? []);
+  return [...new Set([...functions, ...contentFunctions(operations)])].join("\n");
 }
 
 /** Applies an operation to a simulated node. */
-export function perform(node: MemoryNode, effect: NodeEffect): OperationResult {
+export function perform(node: MemoryNode, operation: NodeOperation): OperationResult {
   node.nowMs += 1;
-  const result = operationOf(effect).simulate(node, inputOf(effect));
-  if (result === null) node.journal?.push({ atMs: node.nowMs, effect });
+  const result = operationOf(operation).simulate(node, inputOf(operation));
+  if (result === null) node.journal?.push({ atMs: node.nowMs, operation });
   return result;
 }
 
-export function inverse(effect: NodeEffect, facts: NodeFacts): Inverse {
-  return operationOf(effect).inverse(inputOf(effect), facts);
+export function inverse(operation: NodeOperation, facts: NodeFacts): Inverse {
+  return operationOf(operation).inverse(inputOf(operation), facts);
 }
 
-export function writtenPaths(effect: NodeEffect): readonly string[] {
-  return operationOf(effect).writes?.(inputOf(effect)) ?? [];
+export function writtenPaths(operation: NodeOperation): readonly string[] {
+  return operationOf(operation).writes?.(inputOf(operation)) ?? [];
 }
 
 /** The files whose content these steps replace or remove, apart from rollcall's own state. */
 export function overwritesOf(steps: readonly Step[]): readonly Overwrite[] {
   return steps
-    .flatMap(({ effects }) => effects.flatMap((effect) => operationOf(effect).overwrites?.(inputOf(effect)) ?? []))
+    .flatMap(({ operations }) =>
+      operations.flatMap((operation) => operationOf(operation).overwrites?.(inputOf(operation)) ?? []),
+    )
     .filter(({ path }) => !path.startsWith(`${STATE_DIRECTORY}/`));
 }
 
-export function runsProgram(effect: NodeEffect): boolean {
-  return operationOf(effect).runsProgram === true;
+export function runsProgram(operation: NodeOperation): boolean {
+  return operationOf(operation).runsProgram === true;
 }
 
-export function mayStartServices(effect: NodeEffect): boolean {
-  return operationOf(effect).mayStartServices === true;
+export function mayStartServices(operation: NodeOperation): boolean {
+  return operationOf(operation).mayStartServices === true;
 }

@@ -1,16 +1,16 @@
-import type { PackageChange } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { PackageChange } from "../../model/node/node-operation.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import * as simulatedFiles from "../../simulation/files/file-operations.ts";
 import * as simulatedPackages from "../../simulation/packages/packages.ts";
-import type { EffectBlock } from "../block.ts";
+import type { OperationBlock } from "../block.ts";
 import { PACKAGE_FUNCTIONS, packageWords } from "../functions/packages.ts";
 import { PATCH_FUNCTIONS, patchPackages } from "../parcels/patch.ts";
 import { words } from "../text.ts";
-import type { Operations, RollbackStep } from "./contract.ts";
+import type { OperationDefinitions, RollbackStep } from "./contract.ts";
 
 /** Does exactly what the reviewer saw, in one transaction. It removes nothing else and lifts no hold. */
-const changePackages: EffectBlock<"change-packages"> = ({ changes, reverts }) => {
+const changePackages: OperationBlock<"change-packages"> = ({ changes, reverts }) => {
   if (reverts) return `rc_my_revert_packages ${packageWords(changes)}`;
   const installs = changes.filter((change) => change.do === "install-package");
   const repair = installs.some((change) => change.repair) ? "repair" : "";
@@ -23,7 +23,7 @@ function changePackage(change: PackageChange): string {
 
 function packagesBefore(done: readonly PackageChange[], facts: NodeFacts): readonly RollbackStep[] {
   const changes = done.map(({ name }) => packageBefore(name, facts));
-  return [{ phase: "package", effect: { do: "change-packages", changes, reverts: true } }];
+  return [{ phase: "package", operation: { do: "change-packages", changes, reverts: true } }];
 }
 
 function packageBefore(name: string, facts: NodeFacts): PackageChange {
@@ -41,7 +41,7 @@ export const PACKAGE_OPERATIONS = {
     shell: changePackage,
     functions: [PACKAGE_FUNCTIONS],
     simulate: simulatedPackages.installPackage,
-    inverse: (effect, facts) => packagesBefore([effect], facts),
+    inverse: (operation, facts) => packagesBefore([operation], facts),
     runsProgram: true,
     mayStartServices: true,
   },
@@ -49,7 +49,7 @@ export const PACKAGE_OPERATIONS = {
     shell: changePackage,
     functions: [PACKAGE_FUNCTIONS],
     simulate: (node, { name }) => simulatedPackages.removePackage(node, name),
-    inverse: (effect, facts) => packagesBefore([effect], facts),
+    inverse: (operation, facts) => packagesBefore([operation], facts),
     runsProgram: true,
     mayStartServices: true,
   },
@@ -71,4 +71,4 @@ export const PACKAGE_OPERATIONS = {
     inverse: () => "installs updates",
     mayStartServices: true,
   },
-} satisfies Partial<Operations>;
+} satisfies Partial<OperationDefinitions>;

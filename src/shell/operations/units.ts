@@ -1,16 +1,16 @@
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { UnitName } from "../../model/node/node-question.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import * as simulatedCommands from "../../simulation/commands.ts";
 import * as simulatedUnits from "../../simulation/units/unit-operations.ts";
-import type { EffectBlock } from "../block.ts";
+import type { OperationBlock } from "../block.ts";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { UNIT_FUNCTIONS } from "../functions/units.ts";
 import { runValidation } from "../functions/validation.ts";
 import { pendingFile, pendingLine } from "../pending-record.ts";
 import { quote } from "../text.ts";
-import type { Inverse, Operations, RollbackStep } from "./contract.ts";
+import type { Inverse, OperationDefinitions, RollbackStep } from "./contract.ts";
 
 interface OnUnit {
   readonly unit: UnitName;
@@ -45,31 +45,31 @@ function who(unit: UnitName): string {
 }
 
 /** On the disk before what makes the restart due, so that a killed run never loses it (DESIGN §3.2). */
-const notePending: EffectBlock<"note-pending"> = ({ unit, how, because }) =>
+const notePending: OperationBlock<"note-pending"> = ({ unit, how, because }) =>
   `rc_store ${quote(pendingFile(unit))} ${quote(pendingLine(unit, { how, because }))} &&
 sync "$rc_state/pending" || rc_fail write-failed`;
 
 /** Not flushed: should it be back after a power cut, the unit is restarted once more. */
-const clearPending: EffectBlock<"clear-pending"> = ({ unit }) =>
+const clearPending: OperationBlock<"clear-pending"> = ({ unit }) =>
   `rm -f "$rc_state"/${quote(pendingFile(unit))} || rc_fail write-failed`;
 
 /** A service that is just starting, or starts again and again, is on. */
 const RUNNING = new Set(["active", "activating", "reloading"]);
 
-function enablementBefore(effect: NodeEffect & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
-  const { unit } = effect;
+function enablementBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+  const { unit } = operation;
   const wasEnabled = facts.units.get(unitKey(unit))?.unitFileState === "enabled";
-  if (wasEnabled) return [{ phase: "enablement", effect: { do: "enable-unit", unit } }];
-  return [{ phase: "stop", effect: { do: "disable-unit", unit } }];
+  if (wasEnabled) return [{ phase: "enablement", operation: { do: "enable-unit", unit } }];
+  return [{ phase: "stop", operation: { do: "disable-unit", unit } }];
 }
 
-function activityBefore(effect: NodeEffect & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
-  const { unit } = effect;
+function activityBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+  const { unit } = operation;
   const wasUp = RUNNING.has(facts.units.get(unitKey(unit))?.activeState ?? "");
-  if (!wasUp) return [{ phase: "stop", effect: { do: "quiet-unit", unit } }];
+  if (!wasUp) return [{ phase: "stop", operation: { do: "quiet-unit", unit } }];
   return [
     ...dependentsBefore(unit, facts),
-    { phase: "service", effect: { do: effect.do === "reload-unit" ? "reload-unit" : "restart-unit", unit } },
+    { phase: "service", operation: { do: operation.do === "reload-unit" ? "reload-unit" : "restart-unit", unit } },
   ];
 }
 
@@ -78,14 +78,14 @@ function dependentsBefore(unit: UnitName, facts: NodeFacts): readonly RollbackSt
   return (facts.units.get(unitKey(unit))?.dependents ?? [])
     .map((name) => ({ name, user: unit.user }))
     .filter((dependent) => facts.units.get(unitKey(dependent))?.subState === "running")
-    .map((dependent) => ({ phase: "dependent", effect: { do: "start-unit", unit: dependent } }));
+    .map((dependent) => ({ phase: "dependent", operation: { do: "start-unit", unit: dependent } }));
 }
 
-function pendingBefore(effect: NodeEffect & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
-  const { unit } = effect;
+function pendingBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
+  const { unit } = operation;
   const record = facts.pending.get(unitKey(unit));
-  if (record === undefined) return [{ phase: "record", effect: { do: "clear-pending", unit } }];
-  return [{ phase: "record", effect: { do: "note-pending", unit, ...record } }];
+  if (record === undefined) return [{ phase: "record", operation: { do: "clear-pending", unit } }];
+  return [{ phase: "record", operation: { do: "note-pending", unit, ...record } }];
 }
 
 export const UNIT_OPERATIONS = {
@@ -93,7 +93,7 @@ export const UNIT_OPERATIONS = {
     shell: reloadDaemon,
     functions: [UNIT_FUNCTIONS],
     simulate: (node, { user }) => simulatedUnits.reloadDaemon(node, user),
-    inverse: (effect) => [{ phase: "daemon", effect }],
+    inverse: (operation) => [{ phase: "daemon", operation }],
     runsProgram: true,
   },
   "enable-unit": {
@@ -164,4 +164,4 @@ export const UNIT_OPERATIONS = {
     inverse: () => [],
     runsProgram: true,
   },
-} satisfies Partial<Operations>;
+} satisfies Partial<OperationDefinitions>;

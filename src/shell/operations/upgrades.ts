@@ -33,7 +33,7 @@ import {
   undoStop,
 } from "../parcels/upgrades.ts";
 import { WATCH_FUNCTIONS, watchService } from "../parcels/watch-service.ts";
-import type { Operations } from "./contract.ts";
+import type { OperationDefinitions } from "./contract.ts";
 import { undeclaredRollback } from "./contract.ts";
 
 /** All of them go through the same states. */
@@ -186,4 +186,4 @@ export const UPGRADE_OPERATIONS = {
     simulate: simulatedContainers.undoContainerStop,
     inverse: undeclaredRollback,
   },
-} satisfies Partial<Operations>;
+} satisfies Partial<OperationDefinitions>;

@@ -1,6 +1,6 @@
-import type { Replaced } from "../../model/container-effect.ts";
-import { UNWATCHED } from "../../model/upgrade-effect.ts";
-import type { EffectBlock } from "../block.ts";
+import type { Replaced } from "../../model/container-operation.ts";
+import { UNWATCHED } from "../../model/upgrade-operation.ts";
+import type { OperationBlock } from "../block.ts";
 import { chosen } from "../functions/chosen-artifact.ts";
 import { watching } from "../functions/watching.ts";
 import { quote, seconds } from "../text.ts";
@@ -8,7 +8,7 @@ import containerWatchFunctionsScript from "./container-watch-functions.sh";
 
 const begin = ({ container, backup }: Replaced) => `rc_ct_begin ${quote(container)} ${quote(backup)} || return 1`;
 
-export const keepContainer: EffectBlock<"keep-container"> = ({ container: name, backup, from, configs }) => {
+export const keepContainer: OperationBlock<"keep-container"> = ({ container: name, backup, from, configs }) => {
   // One that a rollback brings back may stand there.
   const isWanted =
     from === null
@@ -39,7 +39,7 @@ rc_ct_define ${name} "$rc_ct_into" &&
 echo "$rc_ct_own" >"$rc_ct_into/id" && sync -- "$rc_ct_into"/* "$rc_ct_into" || rc_fail not-replaceable`;
 };
 
-export const fetchImage: EffectBlock<"fetch-image"> = ({ artifacts, from }) =>
+export const fetchImage: OperationBlock<"fetch-image"> = ({ artifacts, from }) =>
   from === null
     ? chosen(artifacts, ({ url }) => `rc_ct_pull ${quote(url)} ${quote(registryOf(url))} && rc_ct_fits ${quote(url)}`)
     : `rc_up_backup ${quote(from)}\nrc_ct_fetch_again`;
@@ -50,7 +50,7 @@ function registryOf(url: string): string {
   return url.includes("/") && /[.:]|^localhost$/.test(first) ? first : "";
 }
 
-export const makeContainer: EffectBlock<"make-container"> = ({ container: name, backup, artifacts, from }) => {
+export const makeContainer: OperationBlock<"make-container"> = ({ container: name, backup, artifacts, from }) => {
   const drop = `{ [ -z "$rc_ct_new" ] || rc_ct rm -f -v "$rc_ct_new" >/dev/null; }`;
   const make =
     from === null
@@ -75,27 +75,27 @@ ${make}
 echo "$rc_ct_id" >"$rc_up_folder/container/made" && sync "$rc_up_folder/container/made"`;
 };
 
-export const stopContainer: EffectBlock<"stop-container"> = (effect) => `${begin(effect)}
+export const stopContainer: OperationBlock<"stop-container"> = (operation) => `${begin(operation)}
 : >"$rc_up_folder/${UNWATCHED}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" || { rc_fail write-failed; return 1; }
 [ -z "$rc_ct_bak" ] || rc_ct_quiet "$rc_ct_bak" -1 || return 1
 [ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" -1`;
 
-export const swapContainer: EffectBlock<"swap-container"> = (effect) => `${begin(effect)}
+export const swapContainer: OperationBlock<"swap-container"> = (operation) => `${begin(operation)}
 [ -n "$rc_ct_new" ] || return 0
-[ -z "$rc_ct_own" ] || rc_ct rename "$rc_ct_own" ${effect.container}.bak || return 1
+[ -z "$rc_ct_own" ] || rc_ct rename "$rc_ct_own" ${operation.container}.bak || return 1
 rc_ct_still "\${rc_ct_own:-$rc_ct_bak}" -1 || return 1
-rc_ct rename "$rc_ct_new" ${effect.container}`;
+rc_ct rename "$rc_ct_new" ${operation.container}`;
 
-export const startContainer: EffectBlock<"start-container"> = (effect) => `${begin(effect)}
+export const startContainer: OperationBlock<"start-container"> = (operation) => `${begin(operation)}
 rc_ct_start "$rc_ct_own"`;
 
-export const watchContainer: EffectBlock<"watch-container"> = (effect) => {
-  const { container: name, backup, version, says } = effect;
+export const watchContainer: OperationBlock<"watch-container"> = (operation) => {
+  const { container: name, backup, version, says } = operation;
   // Who says another version is taken back in a moment, and then the old one is still there.
   const own = quote((version ?? "").replace(/^v(?=[0-9])/, ""));
   return `rc_up_backup ${quote(backup)}
-${watching(name, effect, "rc_ct")}
-[ "$rc_ct_health" != starting ] || { rc_fail no-health-data "docker's own health check says nothing yet: it asks each $rc_ct_every, and health_wait was ${seconds(effect.waitMs)} s"; return 1; }
+${watching(name, operation, "rc_ct")}
+[ "$rc_ct_health" != starting ] || { rc_fail no-health-data "docker's own health check says nothing yet: it asks each $rc_ct_every, and health_wait was ${seconds(operation.waitMs)} s"; return 1; }
 ${begin({ container: name, backup })}
 rm -f -- "$rc_up_folder/${UNWATCHED}"
 case $(timeout -k 2 30 sh -c ${quote(says)} </dev/null 2>&1) in *${own}*) ;; *[0-9].[0-9]*) return 0 ;; esac
@@ -105,7 +105,7 @@ rc_ct_retire`;
 const awaitContainer = ({ container, backup }: Replaced) =>
   `rc_ct_await ${quote(container)} ${quote(backup)} || return 1`;
 
-export const dropContainer: EffectBlock<"drop-container"> = ({ container: name, backup, from }) => {
+export const dropContainer: OperationBlock<"drop-container"> = ({ container: name, backup, from }) => {
   const kept =
     from === null
       ? ""
@@ -118,18 +118,18 @@ ${kept}rc_ct rm -f -v "$rc_ct_new" >/dev/null`;
 };
 
 /** Of a container that the upgrade has not stopped there is nothing to take back. */
-const ifUpgradeBegan = (effect: Replaced, then: string) => `rc_up_backup ${quote(effect.backup)}
+const ifUpgradeBegan = (operation: Replaced, then: string) => `rc_up_backup ${quote(operation.backup)}
 rc_up_touched || return 0
-${awaitContainer(effect)}
+${awaitContainer(operation)}
 ${then}`;
 
-export const undoContainerStart: EffectBlock<"undo-container-start"> = (effect) =>
-  ifUpgradeBegan(effect, `[ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" 30`);
+export const undoContainerStart: OperationBlock<"undo-container-start"> = (operation) =>
+  ifUpgradeBegan(operation, `[ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" 30`);
 
-export const undoContainerSwap: EffectBlock<"undo-container-swap"> = (effect) => {
-  const name = effect.container;
+export const undoContainerSwap: OperationBlock<"undo-container-swap"> = (operation) => {
+  const name = operation.container;
   return ifUpgradeBegan(
-    effect,
+    operation,
     `[ "$rc_ct_own" != "$rc_ct_old" ] || return 0
 if [ -n "$rc_ct_own" ]; then
 rc_ct_quiet "$rc_ct_own" 30 || return 1
@@ -144,10 +144,10 @@ rc_ct_fetch_again && rc_ct_again ${name} && echo "$rc_ct_id" >"$rc_up_folder/con
   );
 };
 
-export const undoContainerStop: EffectBlock<"undo-container-stop"> = (effect) =>
+export const undoContainerStop: OperationBlock<"undo-container-stop"> = (operation) =>
   ifUpgradeBegan(
-    effect,
-    `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${effect.container} ${seconds(effect.waitMs)} &&
+    operation,
+    `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${operation.container} ${seconds(operation.waitMs)} &&
 rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${UNWATCHED}"`,
   );
 

@@ -1,5 +1,5 @@
-import type { ChangeRequest } from "../../model/node/node-effect.ts";
 import type { UnitFact } from "../../model/node/node-facts.ts";
+import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import type { UnitName } from "../../model/node/node-question.ts";
 import { mayStartServices } from "../operations/index.ts";
 import { awaitChecks } from "./await-checks.ts";
@@ -11,11 +11,13 @@ const RUNNING = "running";
 
 /** Services that a visit may have started: then, and only then, the node is asked which of them are new. */
 export function servicesToWatch({ steps, questions, healthWait }: ChangeRequest): readonly UnitName[] {
-  const effects = steps.flatMap((step) => step.effects);
+  const operations = steps.flatMap((step) => step.operations);
   // An upgrade has watched its service already.
-  if (effects.some((effect) => effect.do === "watch-service")) return [];
+  if (operations.some((operation) => operation.do === "watch-service")) return [];
   if (healthWait === undefined) return [];
-  return healthWait.continues === true || effects.some((effect) => mayStartServices(effect)) ? questions.units : [];
+  return healthWait.continues === true || operations.some((operation) => mayStartServices(operation))
+    ? questions.units
+    : [];
 }
 
 /**

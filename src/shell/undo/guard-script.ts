@@ -1,8 +1,8 @@
-import type { Guard } from "../../model/node/node-effect.ts";
+import type { Guard } from "../../model/node/node-operation.ts";
 import type { ConfirmedVisit } from "../../model/node/undone.ts";
 import { BOOT_SECONDS, IS_BOOTING } from "../boot.ts";
 import { READ_FENCE } from "../fence.ts";
-import { effectLibrary } from "../library.ts";
+import { operationLibrary } from "../library.ts";
 import portableTools from "../portable-tools.sh";
 import { quote } from "../text.ts";
 import guardLoop from "./guard.sh";
@@ -26,7 +26,7 @@ rc_state=$1 rc_stack=$2 rc_lock_on_8=lock
 ${portableTools}
 rc_guard=${name} rc_seconds=${seconds} rc_booting=${until === "confirm" ? BOOT_SECONDS : 0}
 cd /
-${effectLibrary(10)}
+${operationLibrary(10)}
 ${TAKE_BACK}
 ${READ_STATE}
 rc_is_booting() { ${IS_BOOTING}; }
@@ -50,7 +50,7 @@ ${startGuard}`;
 
 /** What a run did stays: prints `confirmed`, or `late` where the node had gone back. No other run's way back is touched. */
 export function renderConfirm({ units, runId, forget }: ConfirmedVisit): string {
-  return `${effectLibrary(10)}
+  return `${operationLibrary(10)}
 ${READ_FENCE}
 ${READ_STATE}
 ${DROP_WAYS_BACK}

@@ -1,5 +1,5 @@
-import type { ChangeRequest, WayBack } from "../../model/node/node-effect.ts";
-import { EARLIER_PASS } from "../../model/node/node-effect.ts";
+import type { ChangeRequest, WayBack } from "../../model/node/node-operation.ts";
+import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { quote } from "../text.ts";
 import { armGuard } from "./guard-script.ts";
 import { undoDirectory, undoStack } from "./undo-directory.ts";

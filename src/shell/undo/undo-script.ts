@@ -1,7 +1,7 @@
-import type { ChangeRequest, UndoEffect, WayBack } from "../../model/node/node-effect.ts";
+import type { ChangeRequest, UndoOperation, WayBack } from "../../model/node/node-operation.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { packageWords } from "../functions/packages.ts";
-import { effectLibrary } from "../library.ts";
+import { operationLibrary } from "../library.ts";
 import { operationFunctions, renderOperation } from "../operations/index.ts";
 import { restoreOwned } from "../owned-record.ts";
 import portableTools from "../portable-tools.sh";
@@ -16,13 +16,15 @@ import restoreScript from "./undo-script-restore.sh";
  * It prints why it failed; exit 0: done · 1: some of it failed · 3: nothing was begun, since a package cannot be had as it was.
  * `begun` says in which boot the run was, and which steps it began; after another boot, which may have started anything, all count.
  */
-export function undoScript({ unit, effects }: WayBack, request: ChangeRequest): string {
-  const all = effects.map(({ effect }) => effect);
-  const functions = operationFunctions(all.flatMap((effect) => (isOwn(effect) ? NEEDED : [effect])));
-  const bodies = all.map((effect, index) => `rc_undo_${index}() {\n${renderUndo(effect)}\n}`);
-  const calls = effects.map(({ steps }, index) => `rc_back ${index} ${steps.join(" ")}`);
-  const wanted = effects.flatMap(({ effect, steps }) =>
-    effect.do === "change-packages" ? [`rc_begun ${steps.join(" ")} && rc_need ${packageWords(effect.changes)}`] : [],
+export function undoScript({ unit, operations }: WayBack, request: ChangeRequest): string {
+  const all = operations.map(({ operation }) => operation);
+  const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
+  const bodies = all.map((operation, index) => `rc_undo_${index}() {\n${renderUndo(operation)}\n}`);
+  const calls = operations.map(({ steps }, index) => `rc_back ${index} ${steps.join(" ")}`);
+  const wanted = operations.flatMap(({ operation, steps }) =>
+    operation.do === "change-packages"
+      ? [`rc_begun ${steps.join(" ")} && rc_need ${packageWords(operation.changes)}`]
+      : [],
   );
   return `{ main() {
 exec </dev/null
@@ -33,7 +35,7 @@ rc_attempt=\${0%/*}
 rc_state=\${rc_attempt%/undo/*} rc_run=${quote(request.runId)} rc_bad=0 rc_known=''
 cd /
 ${portableTools}
-${effectLibrary(Math.ceil(request.stepTimeoutMs / 1000))}
+${operationLibrary(Math.ceil(request.stepTimeoutMs / 1000))}
 ${functions}
 ${RESTORE}
 ${bodies.join("\n")}
@@ -48,26 +50,26 @@ main "$@"; }`;
 
 const NEEDED = [{ do: "remove-file", path: "/" } as const, { do: "reload-daemon", user: null } as const];
 
-type OwnEffect = Extract<UndoEffect, { do: "restore-file" | "quiet-unit" }>;
+type OwnOperation = Extract<UndoOperation, { do: "restore-file" | "quiet-unit" }>;
 
-function isOwn(effect: UndoEffect): effect is OwnEffect {
-  return effect.do === "restore-file" || effect.do === "quiet-unit";
+function isOwn(operation: UndoOperation): operation is OwnOperation {
+  return operation.do === "restore-file" || operation.do === "quiet-unit";
 }
 
-function renderUndo(effect: UndoEffect): string {
-  switch (effect.do) {
+function renderUndo(operation: UndoOperation): string {
+  switch (operation.do) {
     case "restore-file":
-      return `if rc_is_there "$rc_attempt/before"${quote(effect.path)}; then rc_my_at 1 rc_my_restore ${quote(effect.path)}; return; fi
-${renderOperation({ do: "remove-file", path: effect.path })}`;
+      return `if rc_is_there "$rc_attempt/before"${quote(operation.path)}; then rc_my_at 1 rc_my_restore ${quote(operation.path)}; return; fi
+${renderOperation({ do: "remove-file", path: operation.path })}`;
     case "quiet-unit": {
-      const [user, name] = [quote(effect.unit.user ?? ""), quote(effect.unit.name)];
+      const [user, name] = [quote(operation.unit.user ?? ""), quote(operation.unit.name)];
       return `rc_my_stop ${user} ${name} || return 1\nrc_my_ask reset-failed -- ${name} >/dev/null 2>&1 || :`;
     }
     // What somebody has put into a folder since it was made stays, and so does the folder.
     case "remove-directory":
-      return `[ -d ${quote(effect.path)} ] || return 0\nrmdir -- ${quote(effect.path)} || :`;
+      return `[ -d ${quote(operation.path)} ] || return 0\nrmdir -- ${quote(operation.path)} || :`;
     default:
-      return renderOperation(effect);
+      return renderOperation(operation);
   }
 }
 

@@ -1,5 +1,5 @@
 import { directoryOf } from "../../kit/paths.ts";
-import type { EffectFailure } from "../../model/node/node-facts.ts";
+import type { OperationFailure } from "../../model/node/node-facts.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
 import type { Entry, Place } from "./file-tree.ts";
@@ -7,15 +7,16 @@ import type { Entry, Place } from "./file-tree.ts";
 type Owner = { readonly owner: string; readonly group: string };
 
 /** By a temp file beside it and a rename, so a link in the way is never written through (DESIGN §3.2). */
-export function writeFile(node: MemoryNode, effect: OperationOf<"write-file">): OperationResult {
-  const { path, content, mode, owner, group } = effect;
+export function writeFile(node: MemoryNode, operation: OperationOf<"write-file">): OperationResult {
+  const { path, content, mode, owner, group } = operation;
   adoptAssumed(node, path);
   const place = node.files.place(path);
   if (place.kind === "no-folder") return parentMissing(path);
   const existing = node.files.get(path);
-  if (existing !== undefined && effect.onlyNew === true) return null;
+  if (existing !== undefined && operation.onlyNew === true) return null;
   if (existing !== undefined && existing.type !== "file") return inTheWay(path, existing);
-  const obstacle = directoryWriteFailure(node, place) ?? noRoom(node, content.size, path) ?? unknownOwner(node, effect);
+  const obstacle =
+    directoryWriteFailure(node, place) ?? noRoom(node, content.size, path) ?? unknownOwner(node, operation);
   if (obstacle !== null) return obstacle;
   if (existing?.immutable === true) return immutable(path);
   if (node.freeBytes !== null) node.freeBytes += (existing?.content.size ?? 0) - content.size;
@@ -32,8 +33,8 @@ export function writeFile(node: MemoryNode, effect: OperationOf<"write-file">): 
   return null;
 }
 
-export function makeDirectory(node: MemoryNode, effect: OperationOf<"make-directory">): OperationResult {
-  const { path, mode, owner, group } = effect;
+export function makeDirectory(node: MemoryNode, operation: OperationOf<"make-directory">): OperationResult {
+  const { path, mode, owner, group } = operation;
   const existing = node.files.get(path);
   if (existing?.type === "link") return inTheWay(path, existing);
   if (existing !== undefined && existing.type !== "directory") return noDirectory(path);
@@ -156,7 +157,7 @@ function unknownOwner(node: MemoryNode, { owner, group }: Owner): OperationResul
   return known(node.groups, group) ? null : failed("no-such-owner", `no group ${group}`);
 }
 
-function failed(code: EffectFailure, detail: string): NonNullable<OperationResult> {
+function failed(code: OperationFailure, detail: string): NonNullable<OperationResult> {
   return { code, detail };
 }
 

@@ -23,8 +23,8 @@ export function packageFact(node: MemoryNode, name: string): PackageFact {
   return { instances, providedBy: known.length > 0 ? [] : providersOf(node, plain) };
 }
 
-export function installPackage(node: MemoryNode, effect: OperationOf<"install-package">): OperationResult {
-  const { name, version } = effect;
+export function installPackage(node: MemoryNode, operation: OperationOf<"install-package">): OperationResult {
+  const { name, version } = operation;
   if (!node.has.has("dpkg")) return { code: "package-failed", detail: "there is no dpkg" };
   const present = installedAs(node, name).find(isInstalled);
   if (present !== undefined && (version === null || present.version === version)) return null;
@@ -39,12 +39,12 @@ export function installPackage(node: MemoryNode, effect: OperationOf<"install-pa
 }
 
 /** A change that another one of the transaction makes possible is retried after it. */
-export function changePackages(node: MemoryNode, effect: OperationOf<"change-packages">): OperationResult {
-  const results = effect.changes.map((change) =>
+export function changePackages(node: MemoryNode, operation: OperationOf<"change-packages">): OperationResult {
+  const results = operation.changes.map((change) =>
     change.do === "install-package" ? installPackage(node, change) : removePackage(node, change.name),
   );
-  const changes = effect.changes.filter((_change, index) => results[index] !== null);
-  return changes.length === results.length ? (results[0] ?? null) : changePackages(node, { ...effect, changes });
+  const changes = operation.changes.filter((_change, index) => results[index] !== null);
+  return changes.length === results.length ? (results[0] ?? null) : changePackages(node, { ...operation, changes });
 }
 
 export function removePackage(node: MemoryNode, name: string): OperationResult {

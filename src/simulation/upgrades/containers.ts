@@ -26,8 +26,8 @@ export function fetchImage(node: MemoryNode, { artifacts, from }: OperationOf<"f
   return { code: "wrong-program", detail: `the upgrade has no program for ${node.architecture}` };
 }
 
-export function makeContainer(node: MemoryNode, effect: OperationOf<"make-container">): OperationResult {
-  const { container, artifacts, from } = effect;
+export function makeContainer(node: MemoryNode, operation: OperationOf<"make-container">): OperationResult {
+  const { container, artifacts, from } = operation;
   const image = from === null ? imageFor(node, artifacts) : node.containers.get(from)?.image;
   if (image !== undefined && node.containers.get(container)?.image !== image)
     node.containers.set(`${container}.new`, { image, running: false });
@@ -52,10 +52,10 @@ export function startContainer(node: MemoryNode, { container }: OperationOf<"sta
   return run(node, container, true);
 }
 
-export function watchContainer(node: MemoryNode, effect: OperationOf<"watch-container">): OperationResult {
-  advanceTime(node, effect.waitMs);
-  const result = watched(node, effect.backup, effect, effect.container);
-  if (result === null) node.containers.delete(`${effect.container}.bak`);
+export function watchContainer(node: MemoryNode, operation: OperationOf<"watch-container">): OperationResult {
+  advanceTime(node, operation.waitMs);
+  const result = watched(node, operation.backup, operation, operation.container);
+  if (result === null) node.containers.delete(`${operation.container}.bak`);
   return result;
 }
 
@@ -64,12 +64,12 @@ export function dropContainer(node: MemoryNode, { container }: OperationOf<"drop
   return null;
 }
 
-export function undoContainerStart(node: MemoryNode, effect: OperationOf<"undo-container-start">): OperationResult {
-  return node.touched.has(effect.backup) ? run(node, effect.container, false) : null;
+export function undoContainerStart(node: MemoryNode, operation: OperationOf<"undo-container-start">): OperationResult {
+  return node.touched.has(operation.backup) ? run(node, operation.container, false) : null;
 }
 
-export function undoContainerSwap(node: MemoryNode, effect: OperationOf<"undo-container-swap">): OperationResult {
-  const { container, backup } = effect;
+export function undoContainerSwap(node: MemoryNode, operation: OperationOf<"undo-container-swap">): OperationResult {
+  const { container, backup } = operation;
   const before = node.containers.get(backup);
   if (!node.touched.has(backup) || before === undefined) return null;
   node.containers.set(container, { ...before, running: false });
@@ -77,8 +77,8 @@ export function undoContainerSwap(node: MemoryNode, effect: OperationOf<"undo-co
   return null;
 }
 
-export function undoContainerStop(node: MemoryNode, effect: OperationOf<"undo-container-stop">): OperationResult {
-  const { container, backup, waitMs } = effect;
+export function undoContainerStop(node: MemoryNode, operation: OperationOf<"undo-container-stop">): OperationResult {
+  const { container, backup, waitMs } = operation;
   if (!node.touched.has(backup)) return null;
   restoreCheckOutput(node, backup);
   run(node, container, true);

@@ -1,7 +1,7 @@
 import { NO_HEALTH_DATA } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-question.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
-import { UNWATCHED, type Watched } from "../../model/upgrade-effect.ts";
+import { UNWATCHED, type Watched } from "../../model/upgrade-operation.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
 import type { Entry } from "../files/file-tree.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
@@ -76,22 +76,22 @@ export function stopService(node: MemoryNode, { unit, backup }: OperationOf<"sto
 const HEALTHY: ReadonlySet<string> = new Set(["ok", "degraded", "synced", "syncing"]);
 
 /** The service must last that long. */
-export function watchService(node: MemoryNode, effect: OperationOf<"watch-service">): OperationResult {
-  const { unit, backup, waitMs, restarts } = effect;
+export function watchService(node: MemoryNode, operation: OperationOf<"watch-service">): OperationResult {
+  const { unit, backup, waitMs, restarts } = operation;
   advanceTime(node, waitMs);
   const running = node.runtime.get(unitKey(unit));
   if (running?.activeState !== "active" || running.restarts >= restarts)
     return { code: "unhealthy", detail: `${unit.name}: it ended; its log ends with: ${running?.crash?.says ?? ""}` };
-  return watched(node, backup, effect, unit.name);
+  return watched(node, backup, operation, unit.name);
 }
 
 /** What a service says that lasted as long as it was watched. */
-export function watched(node: MemoryNode, backup: string, effect: Watched, name: string): OperationResult {
-  const { check, version } = effect;
+export function watched(node: MemoryNode, backup: string, operation: Watched, name: string): OperationResult {
+  const { check, version } = operation;
   const said = version ?? node.backups.get(backup.replace(/back$/, "forward"))?.said[1];
   if (said === undefined) node.saying.delete(check);
   else node.saying.set(check, said);
-  const words = [effect.application, effect.sync].map((line) => node.commands.get(line ?? "")?.output ?? "ok");
+  const words = [operation.application, operation.sync].map((line) => node.commands.get(line ?? "")?.output ?? "ok");
   if (words.some((word) => word === "critical" || word === "stalled"))
     return { code: "unhealthy", detail: `${name}: ${words.join(", ")}` };
   if (words.some((word) => !HEALTHY.has(word))) return { code: NO_HEALTH_DATA, detail: "a health check says nothing" };

@@ -115,10 +115,10 @@ describe("an edit in a working tree", () => {
 
   it("that fails on its way takes the way back", async () => {
     const { root, read, everything } = fleet();
-    let effects = 0;
+    let operations = 0;
     const editor = desiredEditor(root, {
-      beforeEffect: () => {
-        if (effects++ === 1) throw new Error("the disk is gone");
+      beforeOperation: () => {
+        if (operations++ === 1) throw new Error("the disk is gone");
       },
     });
     await expect(runNodeSet(editor, { name: "a", words: ["class=x"], generation: 42 })).rejects.toThrow(

@@ -148,8 +148,8 @@ describe("the fence", () => {
 
   it("stops a run that is taken over before its next step", async () => {
     for (const [at, done] of [
-      [{ step: 1, effect: 0 }, 1],
-      [{ step: 1, effect: 1 }, 2],
+      [{ step: 1, operation: 0 }, 1],
+      [{ step: 1, operation: 1 }, 2],
       ["end", 3],
     ] as const) {
       const web = node();

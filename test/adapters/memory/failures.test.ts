@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
-import type { EffectFailure } from "../../../src/model/node/node-facts.ts";
+import type { OperationFailure } from "../../../src/model/node/node-facts.ts";
+import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
 import { putFile, putLink } from "../../../src/simulation/files/file-operations.ts";
@@ -10,19 +10,19 @@ import { repositoryPackage } from "../../../src/simulation/packages/package-repo
 import { asking, node, portrait, unit } from "./fixture.ts";
 
 const root = { owner: "root", group: "root" } as const;
-const install = (name: string, version: string | null = null, repair = false): NodeEffect => {
+const install = (name: string, version: string | null = null, repair = false): NodeOperation => {
   return { do: "install-package", name, version, repair };
 };
-const write = (at: string, text = "hello\n"): NodeEffect & { do: "write-file" } => {
+const write = (at: string, text = "hello\n"): NodeOperation & { do: "write-file" } => {
   return { do: "write-file", path: at, content: textContent(text), mode: "0640", ...root };
 };
 const _prober = unit("gyrum-prober.service");
-const all = (of: MemoryNode, ...effects: NodeEffect[]): void => {
-  for (const effect of effects) expect(perform(of, effect)).toBeNull();
+const all = (of: MemoryNode, ...operations: NodeOperation[]): void => {
+  for (const operation of operations) expect(perform(of, operation)).toBeNull();
 };
 
 describe("an effect that cannot be done", () => {
-  const cases: readonly [EffectFailure, string, NodeEffect, ((of: MemoryNode) => void)?][] = [
+  const cases: readonly [OperationFailure, string, NodeOperation, ((of: MemoryNode) => void)?][] = [
     ["parent-missing", "no folder", write("/etc/nowhere/x")],
     ["parent-missing", "a file for a folder", write("/etc/hostname/x")],
     ["directory-in-the-way", "a directory", write("/etc/systemd")],
@@ -146,12 +146,12 @@ describe("an effect that cannot be done", () => {
     ],
   ];
 
-  it.each(cases)("%s: %s", (code, _what, effect, prepare) => {
+  it.each(cases)("%s: %s", (code, _what, operation, prepare) => {
     const web = node();
     prepare?.(web);
     const before = portrait(web);
-    expect(perform(web, effect)).toMatchObject({ code, detail: expect.stringMatching(/./) });
-    const leavesTraces = effect.do === "install-package" || effect.do === "start-unit";
+    expect(perform(web, operation)).toMatchObject({ code, detail: expect.stringMatching(/./) });
+    const leavesTraces = operation.do === "install-package" || operation.do === "start-unit";
     if (!leavesTraces) expect(portrait(web)).toEqual(before);
   });
 

@@ -39,7 +39,7 @@ describe("a fault", () => {
         node: "web-01",
         fault: "effect-fails",
         step: 1,
-        effect: 1,
+        operation: 1,
         code: "disk-full",
         detail: "full",
         done,

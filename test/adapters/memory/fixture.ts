@@ -2,7 +2,7 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import type { Fault } from "../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import type { NodeTarget } from "../../../src/model/node/node.ts";
-import type { ChangeRequest, NodeEffect, Step } from "../../../src/model/node/node-effect.ts";
+import type { ChangeRequest, NodeOperation, Step } from "../../../src/model/node/node-operation.ts";
 import { NO_QUESTIONS, type NodeQuestions, type UnitName } from "../../../src/model/node/node-question.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
@@ -68,8 +68,8 @@ export function target(name = "web-01"): NodeTarget {
   };
 }
 
-export function step(effects: readonly NodeEffect[], role = "web", needs: readonly string[] = [role]): Step {
-  return { role, resource: `${role}:${effects[0]?.do ?? "nothing"}`, needs, effects };
+export function step(operations: readonly NodeOperation[], role = "web", needs: readonly string[] = [role]): Step {
+  return { role, resource: `${role}:${operations[0]?.do ?? "nothing"}`, needs, operations };
 }
 
 export function request(
@@ -89,7 +89,7 @@ export function request(
   };
 }
 
-export function write(at: string): NodeEffect {
+export function write(at: string): NodeOperation {
   return { do: "write-file", path: at, content: textContent(at), mode: "0644", owner: "root", group: "root" };
 }
 

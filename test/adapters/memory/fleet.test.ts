@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
-import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { asking, node, path, request, step, target, unit } from "./fixture.ts";
 
 const NODES = 1000;
 const prober = unit("gyrum-prober.service");
 const content = textContent("heartbeat_interval_seconds: 60\n");
-const write = (at: string): NodeEffect => {
+const write = (at: string): NodeOperation => {
   return { do: "write-file", path: at, content, mode: "0640", owner: "root", group: "gyrum" };
 };
 const directories = ["/etc/gyrum", "/etc/gyrum/conf.d", "/srv/gyrum"];

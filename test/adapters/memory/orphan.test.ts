@@ -14,7 +14,7 @@ async function finished(): Promise<MemoryNode> {
 
 describe("a link lost or a controller killed", () => {
   const boundaries = boundariesOf(STEPS);
-  const name = (at: Boundary) => (typeof at === "string" ? at : `${at.step}.${at.effect}`);
+  const name = (at: Boundary) => (typeof at === "string" ? at : `${at.step}.${at.operation}`);
   const attempt = async (web: MemoryNode, fault: "link-lost" | "controller-killed", at: Boundary, orphan: Orphan) => {
     const transport = reach(web, [{ node: "web-01", fault, at, orphan }]);
     const change = transport.change(target(), request(STEPS), nothing);
@@ -75,7 +75,7 @@ describe("a link lost or a controller killed", () => {
 
   it("is told by the node: who is at work, how far it came", async () => {
     const web = node();
-    await attempt(web, "controller-killed", { step: 1, effect: 1 }, { boundaries: 0 });
+    await attempt(web, "controller-killed", { step: 1, operation: 1 }, { boundaries: 0 });
     const seen = await reach(web).observe(target(), NO_QUESTIONS);
     expect(seen).toMatchObject({
       kind: "observed",
@@ -90,7 +90,7 @@ describe("a link lost or a controller killed", () => {
 
   it("makes the next run's steps stale when it had to wait for the orphan", async () => {
     const web = node();
-    await attempt(web, "link-lost", { step: 1, effect: 1 }, { boundaries: 0 });
+    await attempt(web, "link-lost", { step: 1, operation: 1 }, { boundaries: 0 });
     const asked = request(STEPS, { epoch: 2, seen: web.fence }, { runId: "run-b" });
     expect(await reach(web).change(target(), asked, nothing)).toMatchObject({
       kind: "stale",
@@ -105,7 +105,7 @@ describe("a link lost or a controller killed", () => {
 
   it("makes steps stale that were decided while the orphan was at work, though it is done by now", async () => {
     const web = node();
-    await attempt(web, "link-lost", { step: 1, effect: 1 }, { boundaries: 1 });
+    await attempt(web, "link-lost", { step: 1, operation: 1 }, { boundaries: 1 });
     const seen = await reach(web).observe(target(), NO_QUESTIONS);
     if (seen.kind !== "observed") throw new Error(seen.outcome);
     const { fence, lastRun } = seen.facts;
@@ -120,7 +120,7 @@ describe("a link lost or a controller killed", () => {
 
   it("keeps the node busy while the orphan hangs", async () => {
     const web = node();
-    await attempt(web, "link-lost", { step: 0, effect: 1 }, "hangs");
+    await attempt(web, "link-lost", { step: 0, operation: 1 }, "hangs");
     const asked = request(STEPS, { epoch: 2, seen: web.fence }, { runId: "run-b" });
     expect(await reach(web).change(target(), asked, nothing)).toMatchObject({ kind: "failure", outcome: "busy" });
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import type { Step, WayBack } from "../../../src/model/node/node-effect.ts";
+import type { Step, WayBack } from "../../../src/model/node/node-operation.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
 import { planRollback } from "../../../src/plan/drift/rollback.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";

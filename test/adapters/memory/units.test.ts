@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import type { UnitName } from "../../../src/model/node/node-question.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
 import { putDirectories, putFile, putLink } from "../../../src/simulation/files/file-operations.ts";
@@ -12,8 +12,8 @@ const LIB = "/lib/systemd/system";
 const ETC = "/etc/systemd/system";
 const simple = "[Service]\nExecStart=/bin/x\n[Install]\nWantedBy=multi-user.target\n";
 
-const does = (of: MemoryNode, verb: (NodeEffect & { unit: UnitName })["do"], name: UnitName) =>
-  perform(of, { do: verb, unit: name, how: "restart", because: [] } as NodeEffect);
+const does = (of: MemoryNode, verb: (NodeOperation & { unit: UnitName })["do"], name: UnitName) =>
+  perform(of, { do: verb, unit: name, how: "restart", because: [] } as NodeOperation);
 const fact = (of: MemoryNode, name: UnitName) => {
   const [found] = answer(of, asking({ units: [name] })).units.values();
   if (found === undefined) throw new Error("no answer");

@@ -32,7 +32,7 @@ function desk(resources: readonly object[], more: object = {}) {
     check: () => answer("check"),
     dryRun: () => answer("dry run"),
     apply: () => answer("apply"),
-    acted: () => journal.map(({ effect }) => ("path" in effect ? effect.path : effect.do)),
+    acted: () => journal.map(({ operation }) => ("path" in operation ? operation.path : operation.do)),
   };
 }
 const reportsOf = ({ document }: { readonly document: object }) =>

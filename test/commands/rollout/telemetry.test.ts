@@ -19,7 +19,7 @@ async function history(): Promise<FleetDesk> {
   fleet.secrets = { "env:HOOK_URL": "https://hook.example.org/x" };
   await fleet.reconcile();
   fleet.merge(files(2, "two\n"));
-  fleet.faults = NAMES.map((node) => ({ ...{ node, fault: "effect-fails", step: 0, effect: 0 }, ...FULL }) as const);
+  fleet.faults = NAMES.map((node) => ({ ...{ node, fault: "effect-fails", step: 0, operation: 0 }, ...FULL }) as const);
   await fleet.reconcile();
   return fleet;
 }

@@ -9,7 +9,7 @@ import {
 } from "../../../src/adapters/memory/faults.ts";
 import { type MemoryFleet, MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
-import type { Step } from "../../../src/model/node/node-effect.ts";
+import type { Step } from "../../../src/model/node/node-operation.ts";
 import { portrait } from "../../adapters/memory/fixture.ts";
 import { copyOf } from "../../laws/world/machines.ts";
 import { desired, type FleetSpec, NODES } from "../generated-fleet.ts";

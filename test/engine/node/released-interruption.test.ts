@@ -4,7 +4,7 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { boundariesOf, ControllerKilled, type Fault, type Orphan } from "../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
-import type { NodeEffect, Step } from "../../../src/model/node/node-effect.ts";
+import type { NodeOperation, Step } from "../../../src/model/node/node-operation.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { portrait, REPOSITORY } from "../../adapters/memory/fixture.ts";
 import { copyOf } from "../../laws/world/machines.ts";
@@ -14,7 +14,7 @@ import { APP, NODE, smallFleet } from "../small-fleet.ts";
 type OnRelease = "keep" | "remove";
 
 const ORPHANS: readonly Orphan[] = ["finishes", "dies", { boundaries: 0 }, { boundaries: 2 }];
-const REMOVALS = new Set<NodeEffect["do"]>([
+const REMOVALS = new Set<NodeOperation["do"]>([
   "remove-file",
   "remove-directory",
   "remove-package",
@@ -124,7 +124,7 @@ describe("whatever leaves desired state", () => {
         const fleet = new Map([[NODE, web]]);
         const state = desired(onRelease, left);
         expect((await run("apply", state, fleet)).outcomes).toEqual(["converged"]);
-        const removed = web.journal.map(({ effect }) => effect).filter((effect) => REMOVALS.has(effect.do));
+        const removed = web.journal.map(({ operation }) => operation).filter((operation) => REMOVALS.has(operation.do));
         if (onRelease === "keep") expect(removed).toEqual([]);
         for (const [index, resource] of APP.entries()) {
           if (!("path" in resource) || resource.type === "directory") continue;

@@ -70,7 +70,7 @@ describe("a role that leaves a node", () => {
     web.journal = [];
     const applied = await over("apply", state, web);
     expect(applied.result.outcomes).toEqual([{ node: NODE, outcome: "converged", message: "" }]);
-    expect(web.journal.map(({ effect }) => effect.do)).toEqual([
+    expect(web.journal.map(({ operation }) => operation.do)).toEqual([
       "stop-unit",
       "disable-unit",
       "remove-file",
@@ -141,7 +141,7 @@ describe("a role that leaves a node", () => {
     ];
     const state = smallFleet({ host, app: app("remove"), bad: { resources: bad } }, ["host", "bad"]);
     expect((await over("apply", state, web)).outcomes).toEqual(["not-converged"]);
-    const done = web.journal.map(({ effect }) => effect.do);
+    const done = web.journal.map(({ operation }) => operation.do);
     expect(done.filter((what) => /start/.test(what))).toHaveLength(1);
     expect(done.filter((what) => what === "remove-directory")).toHaveLength(2);
   });

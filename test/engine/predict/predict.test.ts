@@ -100,14 +100,14 @@ describe("what is predicted for a node that proved the base", () => {
 describe("what an audit saw", () => {
   it("is in the prediction: files and packages as a run finds them", async () => {
     await fc.assert(
-      fc.asyncProperty(fleetSpec, fleetSpec, tampering, async (base, head, effects) => {
+      fc.asyncProperty(fleetSpec, fleetSpec, tampering, async (base, head, operations) => {
         const [before, after] = [desired(base), desired(head)];
         const node = newNode("web-01");
         const fleet = new Map([["web-01", node]]);
         const alone = { ...before, nodes: before.nodes.filter(({ name }) => name === "web-01") };
         await applyUntilKnown(alone, fleet);
         await run("apply", alone, fleet);
-        tamper(node, effects);
+        tamper(node, operations);
         const audit = await run("check", alone, fleet);
         const items = audit.result.reports.flatMap((report) => report.items);
         const record = provedRecord(before);

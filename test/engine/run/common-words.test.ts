@@ -16,7 +16,7 @@ describe.each(["site", "n01", "converged", "file", "drift", "resources"])(
       const fault = {
         fault: "effect-fails",
         step: 0,
-        effect: 0,
+        operation: 0,
         code: "disk-full",
         detail: `${word}!`,
         done: false,

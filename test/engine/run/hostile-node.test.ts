@@ -29,13 +29,13 @@ const WAYS: Readonly<Record<string, Way>> = {
     },
   },
   "never ends its visit": {
-    fault: { node: HOSTILE, fault: "visit-ends", at: { step: 0, effect: 0 }, orphan: "hangs" },
+    fault: { node: HOSTILE, fault: "visit-ends", at: { step: 0, operation: 0 }, orphan: "hangs" },
   },
   "never ends a look": { fault: { node: HOSTILE, fault: "timed-out" } },
   "cuts the link": { fault: { node: HOSTILE, fault: "link-lost", at: "begin", orphan: "dies" } },
   "fails each step": {
     fault: {
-      ...{ node: HOSTILE, fault: "effect-fails", step: 0, effect: 0, done: false },
+      ...{ node: HOSTILE, fault: "effect-fails", step: 0, operation: 0, done: false },
       ...{ code: "write-failed", detail: "::add-mask::a" },
     },
   },
@@ -88,7 +88,7 @@ it.each(["link-lost", "visit-ends"] as const)(
   "a canary that answers and ends no visit (%s) has failed after three runs, and is none for the next version",
   async (fault) => {
     const world = new World([...HONEST, HOSTILE]);
-    const faults: Fault[] = [{ node: "n0", fault, at: { step: 0, effect: 0 }, orphan: "dies" }];
+    const faults: Fault[] = [{ node: "n0", fault, at: { step: 0, operation: 0 }, orphan: "dies" }];
     const has = (name: string) => world.node(name).files.get(PATH) !== undefined;
     const results: unknown[] = [];
     for (const content of ["1", "1", "1", "2"]) {

@@ -11,7 +11,7 @@ import { missingSecrets } from "../../../src/engine/node/secret-values.ts";
 import { type ReconcileRequest, type ReconcileResult, reconcile } from "../../../src/engine/run/reconcile.ts";
 import { Ledger } from "../../../src/engine/run/run-record.ts";
 import { Visits } from "../../../src/engine/visit/visits.ts";
-import type { ChangeRequest } from "../../../src/model/node/node-effect.ts";
+import type { ChangeRequest } from "../../../src/model/node/node-operation.ts";
 import { liveReportPath } from "../../../src/model/observed/observed-layout.ts";
 import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";

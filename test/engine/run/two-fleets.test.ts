@@ -90,8 +90,8 @@ describe("a node that obeys another fleet", () => {
     await ours.reconcile(fleetOf(OURS, "/etc/ours"));
     const adopted = fleetOf(THEIRS, "/etc/theirs", at(10));
     for (const moment of [
-      { step: 0, effect: 0 },
-      { step: 0, effect: 1 },
+      { step: 0, operation: 0 },
+      { step: 0, operation: 1 },
     ]) {
       const fault = { node: "n", fault: "controller-killed", at: moment, orphan: "dies" } as const;
       await killed(theirs.reconcile(adopted, { faults: [fault] }));

@@ -233,7 +233,7 @@ describe("a wave in shards", () => {
     const failing = {
       fault: "effect-fails",
       step: 0,
-      effect: 0,
+      operation: 0,
       code: "disk-full",
       detail: "no",
       done: false,

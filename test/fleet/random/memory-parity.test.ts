@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
-import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
+import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
 import { contentText, textContent } from "../../../src/model/text-content.ts";
 import type { ChangeResult, Transport } from "../../../src/ports/transport.ts";
@@ -80,7 +80,7 @@ const file = (path: fc.Arbitrary<string>, texts: readonly string[]) =>
   });
 const path = fc.constantFrom(...PATHS.filter((one) => !one.endsWith(".service.d")));
 const unit = fc.constantFrom(...UNITS.slice(0, 3));
-const effect: fc.Arbitrary<NodeEffect> = fc.oneof(
+const operation: fc.Arbitrary<NodeOperation> = fc.oneof(
   file(fc.constantFrom("/etc/p/a.conf", "/etc/p/dir/b", "/etc/p/link", "/etc/p/dir"), ["A=1\n", "", "B=2\n"]),
   {
     arbitrary: file(fc.constantFrom("/etc/systemd/system/par.service", "/etc/systemd/system/one.service"), UNIT_TEXTS),
@@ -206,7 +206,7 @@ const MADE = { role: "parity", type: "command", id: "command:x", removal: null, 
 const fences = new Map<Transport, NodeFacts["fence"]>();
 
 /** One step with these effects, on either. Two fleets take turns, and the record is of one of them. */
-async function both(effects: readonly NodeEffect[], memory: MemoryTransport) {
+async function both(operations: readonly NodeOperation[], memory: MemoryTransport) {
   const ask = async (transport: Transport): Promise<ChangeResult> => {
     const fence = fences.get(transport) ?? null;
     const epoch = (fence?.epoch ?? 0) + 1;
@@ -216,7 +216,7 @@ async function both(effects: readonly NodeEffect[], memory: MemoryTransport) {
       runId: "parity",
       fence: { epoch, seen: fence, authority },
       ...(epoch % 4 === 0 ? { owned } : {}),
-      steps: [{ role: "parity", resource: "parity", needs: ["parity"], effects }],
+      steps: [{ role: "parity", resource: "parity", needs: ["parity"], operations }],
       questions: QUESTIONS,
       stepTimeoutMs: 30_000,
       healthWait: { ms: 400, known: [] },
@@ -236,7 +236,7 @@ describe("a node in memory and a real one", () => {
     const seed = { name: node.name, repository: REPOSITORY, users: ["ops"] };
     const memory = new MemoryTransport(new Map([[node.name, debianNode(seed)]]));
     const trail: string[] = [];
-    for (const one of fc.sample(effect, { numRuns: RUNS, seed: SEED })) {
+    for (const one of fc.sample(operation, { numRuns: RUNS, seed: SEED })) {
       trail.push(JSON.stringify(one, (key, value) => (key === "content" ? contentText(value) : value)));
       const [left, right] = await both([one], memory);
       if (left.kind !== "changed" || right.kind !== "changed") throw new Error(`${left.kind} ${right.kind}`);

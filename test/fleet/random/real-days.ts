@@ -67,8 +67,8 @@ function operationsOf(world: RealWorld): readonly (readonly Operation[])[] {
     [of("audit", () => world.rollcall("audit"))],
     roles.map((role) => of(`edit ${role}`, () => editRole(world, role, "good"))),
     roles.flatMap((role) =>
-      (["fails", "dies", "cuts", "picky"] as const).map((effect) =>
-        of(`${effect} ${role}`, () => editRole(world, role, effect)),
+      (["fails", "dies", "cuts", "picky"] as const).map((operation) =>
+        of(`${operation} ${role}`, () => editRole(world, role, operation)),
       ),
     ),
     roles.map((role) => of(`revert ${role}`, () => revertRole(world, role))),

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import type { NodeEffect, Step } from "../../../src/model/node/node-effect.ts";
 import type { NodeFacts, StepResult } from "../../../src/model/node/node-facts.ts";
+import type { NodeOperation, Step } from "../../../src/model/node/node-operation.ts";
 import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
 import { parseVerdict } from "../../../src/shell/change-script.ts";
 import { frameReader } from "../../../src/shell/framing.ts";
@@ -30,10 +30,10 @@ export class ResourcesClient {
   }
 
   /** Each effect is a step of its own; they need nothing of each other. */
-  async act(...effects: readonly NodeEffect[]): Promise<readonly StepResult[]> {
-    const steps = effects.map((effect, index): Step => {
+  async act(...operations: readonly NodeOperation[]): Promise<readonly StepResult[]> {
+    const steps = operations.map((operation, index): Step => {
       const role = `r${index}`;
-      return { role, resource: `${effect.do}:${index}`, needs: [role], effects: [effect] };
+      return { role, resource: `${operation.do}:${index}`, needs: [role], operations: [operation] };
     });
     return (await this.change(steps)).steps;
   }

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { byteContent } from "../../../src/model/text-content.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -20,7 +20,7 @@ afterAll(() => fleet?.stop());
 const sh = async (command: string): Promise<string> => (await node.exec(command)).stdout;
 const digest = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex");
 
-function write(path: string, bytes: string | Uint8Array = "new\n", more: object = {}): NodeEffect {
+function write(path: string, bytes: string | Uint8Array = "new\n", more: object = {}): NodeOperation {
   const content = byteContent(typeof bytes === "string" ? new TextEncoder().encode(bytes) : bytes);
   return { do: "write-file", path, content, mode: "0644", owner: "root", group: "root", ...more };
 }
@@ -57,9 +57,9 @@ describe("any bytes, any name", () => {
   test("contents arrive as they are, and twice is once", async () => {
     await sh("mkdir -p /srv/contents");
     const entries = Object.entries(CONTENTS).map(([, bytes], index) => ({ path: `/srv/contents/${index}`, bytes }));
-    const effects = entries.map(({ path, bytes }) => write(path, bytes));
+    const operations = entries.map(({ path, bytes }) => write(path, bytes));
     for (let time = 0; time < 2; time++) {
-      expect(outcomes(await client.act(...effects))).toEqual(effects.map(() => "done"));
+      expect(outcomes(await client.act(...operations))).toEqual(operations.map(() => "done"));
       const { paths } = await client.observe({
         paths: entries.map(({ path }) => ({ path, hash: true, entries: false })),
       });
@@ -159,7 +159,7 @@ describe("what stands in the way", () => {
     await sh(
       "mkdir -p /srv/gone/dir; cd /srv/gone; echo precious >target; ln -s target link; ln -s nowhere dangling; mkfifo pipe",
     );
-    const remove = (name: string): NodeEffect => ({ do: "remove-file", path: `/srv/gone/${name}` });
+    const remove = (name: string): NodeOperation => ({ do: "remove-file", path: `/srv/gone/${name}` });
     for (let time = 0; time < 2; time++) {
       const results = await client.act(...["link", "dangling", "never", "dir", "pipe"].map(remove));
       expect(outcomes(results)).toEqual(["done", "done", "done", "directory-in-the-way", "special-in-the-way"]);
@@ -225,7 +225,7 @@ describe("what the disk refuses", () => {
 
   test("content that does not arrive whole never takes the file's place", async () => {
     await sh("mkdir -p /srv/torn; echo old >/srv/torn/f");
-    const { content, ...rest } = write("/srv/torn/f", "whole") as Extract<NodeEffect, { do: "write-file" }>;
+    const { content, ...rest } = write("/srv/torn/f", "whole") as Extract<NodeOperation, { do: "write-file" }>;
     const torn = { ...rest, content: { ...content, bytes: () => new TextEncoder().encode("half") } };
     expect(outcomes(await client.act(torn))).toEqual(["content-mismatch"]);
     expect(await sh("cat /srv/torn/f; ls -A /srv/torn")).toBe("old\nf\n");
@@ -233,12 +233,14 @@ describe("what the disk refuses", () => {
 
   test("a run may be killed at any moment: the old file or the new one, no restart lost, and nothing left by the next run", async () => {
     const unit = { name: "killed.service", user: null };
-    const steps = (text: string): NodeEffect[][] => [
+    const steps = (text: string): NodeOperation[][] => [
       [{ do: "note-pending", unit, how: "restart", because: ["file:/srv/killed/f"] }, write("/srv/killed/f", text)],
       [write("/srv/killed/g", text)],
     ];
     const run = (text: string) =>
-      client.change(steps(text).map((effects, index) => ({ role: "r", resource: `${index}`, needs: ["r"], effects })));
+      client.change(
+        steps(text).map((operations, index) => ({ role: "r", resource: `${index}`, needs: ["r"], operations })),
+      );
     await sh("mkdir -p /srv/killed /srv/other; chown ops /srv/other");
     // Each of these programs stands at another point of the batch; a folder of somebody else's is written to by itself.
     const cases = [
@@ -279,7 +281,7 @@ describe("directories", () => {
       expect(await sh("stat -c '%a %U %G' /srv/made")).toBe("2775 ops deploy\n");
     }
     await sh("touch /srv/made/x; ln -s made /srv/made-link; touch /srv/made-file");
-    const remove = (path: string): NodeEffect => ({ do: "remove-directory", path });
+    const remove = (path: string): NodeOperation => ({ do: "remove-directory", path });
     const refused = await client.act(remove("/srv/made"), remove("/srv/made-link"), remove("/srv/made-file"));
     expect(outcomes(refused)).toEqual(["not-removable", "link-in-the-way", "special-in-the-way"]);
     expect(outcomes(await client.act({ ...make, path: "/srv/made-link" }, { ...make, path: "/srv/no/made" }))).toEqual([

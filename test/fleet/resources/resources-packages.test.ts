@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { outcomes, ResourcesClient } from "./resources-client.ts";
@@ -16,14 +16,14 @@ beforeAll(async () => {
 afterAll(() => fleet?.stop());
 
 const sh = async (command: string): Promise<string> => (await node.exec(command)).stdout;
-const install = (name: string, version: string | null = null, repair = false): NodeEffect => ({
+const install = (name: string, version: string | null = null, repair = false): NodeOperation => ({
   do: "install-package",
   name,
   version,
   repair,
 });
-const remove = (name: string): NodeEffect => ({ do: "remove-package", name });
-const act = async (...effects: NodeEffect[]): Promise<string[]> => outcomes(await client.act(...effects));
+const remove = (name: string): NodeOperation => ({ do: "remove-package", name });
+const act = async (...operations: NodeOperation[]): Promise<string[]> => outcomes(await client.act(...operations));
 
 /** `installed 1.0` of each instance, in words; providers in brackets. */
 async function know(...names: string[]): Promise<string[]> {
@@ -170,7 +170,7 @@ describe("dpkg in trouble", () => {
   });
 
   test("killed in the middle: the next run finishes it, its own package and any other", async () => {
-    for (const [effect, name] of [
+    for (const [operation, name] of [
       [install("demo-slow", null, true), "demo-slow"],
       [install("demo-web"), "demo-web"],
     ] as const) {
@@ -180,7 +180,7 @@ describe("dpkg in trouble", () => {
       expect((await slow).code).toBe(137);
       expect(await know("demo-slow")).toEqual(["install half-configured 1.0 all"]);
       await sh("touch /run/demo-slow-go");
-      expect(await act(effect)).toEqual(["done"]);
+      expect(await act(operation)).toEqual(["done"]);
       expect(await know("demo-slow", name)).toEqual(["install installed 1.0 all", "install installed 1.0 all"]);
       await sh("rm /run/demo-slow-go; dpkg --purge demo-slow");
     }

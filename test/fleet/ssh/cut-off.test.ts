@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeWork } from "../../../src/engine/node/node-work.ts";
-import type { ChangeRequest, Step } from "../../../src/model/node/node-effect.ts";
+import type { ChangeRequest, Step } from "../../../src/model/node/node-operation.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -54,31 +54,31 @@ resources:
 }
 
 /** Lets the first `count` effects through and then is gone, like a controller that is killed and a node that loses power. */
-function cutAfter(count: number): { transport: Transport; effects: () => number } {
+function cutAfter(count: number): { transport: Transport; operations: () => number } {
   let seen = 0;
   const cut: Transport = {
     observe: (target, questions) => transport.observe(target, questions),
     change: async (target, request, onStep) => {
       const left = count - seen;
-      seen += request.steps.flatMap((step) => step.effects).length;
+      seen += request.steps.flatMap((step) => step.operations).length;
       // The package ends the first pass, so later boundaries are in the second.
       if (count > seen) return transport.change(target, request, onStep);
-      await transport.change(target, { ...request, steps: firstEffects(request, left) }, onStep);
+      await transport.change(target, { ...request, steps: firstOperations(request, left) }, onStep);
       return { kind: "failure", outcome: "unknown", message: "the test cut it off" };
     },
     confirm: transport.confirm,
     isSameHost: () => false,
     close: async () => {},
   };
-  return { transport: cut, effects: () => seen };
+  return { transport: cut, operations: () => seen };
 }
 
-function firstEffects(request: ChangeRequest, count: number): Step[] {
+function firstOperations(request: ChangeRequest, count: number): Step[] {
   let left = count;
   return request.steps.flatMap((step) => {
-    const effects = step.effects.slice(0, left);
-    left -= effects.length;
-    return effects.length === 0 ? [] : [{ ...step, effects }];
+    const operations = step.operations.slice(0, left);
+    left -= operations.length;
+    return operations.length === 0 ? [] : [{ ...step, operations }];
   });
 }
 
@@ -100,7 +100,7 @@ describe("killed between two actions", () => {
       version++;
       const cut = cutAfter(count);
       await applyFleet(works(version), cut.transport);
-      boundaries = cut.effects();
+      boundaries = cut.operations();
       await expectRunning(version);
     }
     expect(boundaries).toBeGreaterThan(8);

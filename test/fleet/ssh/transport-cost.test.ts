@@ -1,6 +1,6 @@
 import ssh2 from "ssh2";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import type { ChangeRequest, WayBack } from "../../../src/model/node/node-effect.ts";
+import type { ChangeRequest, WayBack } from "../../../src/model/node/node-operation.ts";
 import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
@@ -99,7 +99,7 @@ test("a way back costs no more than ten processes, and leaves nothing", async ()
   const path = "/etc/hostname";
   const wayBack: WayBack = {
     ...{ unit: "role:a", afresh: true, onFailure: true, guard: null },
-    ...{ keep: [path], effects: [{ steps: [0], effect: { do: "restore-file", path } }] },
+    ...{ keep: [path], operations: [{ steps: [0], operation: { do: "restore-file", path } }] },
   };
   const costOf = async (runId: string, more: Pick<ChangeRequest, "waysBack">): Promise<number> => {
     const request = requestFor(runId, await factsOf(transport, target), [commandStep("true")]);

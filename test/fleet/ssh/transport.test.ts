@@ -232,7 +232,7 @@ describe("steps", () => {
     const sha256 = createHash("sha256").update(bytes).digest("hex");
     const content = { sha256, size: bytes.length, bytes: () => bytes };
     const write = { do: "write-file", path: "/root/big", content, mode: "0640", owner: "root", group: "root" } as const;
-    const steps = [{ role: "role", resource: "file:/root/big", needs: ["role"], effects: [write] }];
+    const steps = [{ role: "role", resource: "file:/root/big", needs: ["role"], operations: [write] }];
     const started = performance.now();
     const result = await runOn(transport, targetOf(node), "run-big", steps);
     expect(statesOf(result)).toEqual(["done"]);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -37,7 +37,7 @@ beforeAll(async () => {
 });
 afterAll(() => fleet?.stop());
 
-const write = (path: string, text: string, owner: string, mode: string): NodeEffect => ({
+const write = (path: string, text: string, owner: string, mode: string): NodeOperation => ({
   do: "write-file",
   path,
   content: textContent(text),

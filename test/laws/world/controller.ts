@@ -3,7 +3,7 @@ import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.t
 import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import type { FileContent } from "../../../src/model/file-content.ts";
-import type { Step } from "../../../src/model/node/node-effect.ts";
+import type { Step } from "../../../src/model/node/node-operation.ts";
 import type { NodeQuestions } from "../../../src/model/node/node-question.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
@@ -27,7 +27,7 @@ export type Death =
 export function deathOnNode(death: Death | null): Fault[] {
   if (death === null || !("node" in death)) return [];
   const { node, nth, orphan, at, isCut = false } = death;
-  const moment = typeof at === "number" ? { step: at, effect: 1 } : at;
+  const moment = typeof at === "number" ? { step: at, operation: 1 } : at;
   const fault = isCut ? "link-lost" : "controller-killed";
   return [nth].flat().map((one) => ({ node, on: { kind: "change", nth: one }, fault, orphan, at: moment }));
 }
@@ -105,7 +105,7 @@ export class Controller implements Transport {
     await this.#witness.before(name);
     const at = this.#up.has(name) ? steps.findIndex(cutsOff) : -1;
     if (at >= 0) {
-      const moment = { step: at, effect: steps[at]?.effects.length ?? 0 };
+      const moment = { step: at, operation: steps[at]?.operations.length ?? 0 };
       const on = { kind: "change" as const, nth: this.#inner.calls(name).change };
       this.#faults.push({ node: name, on, fault: "link-lost", at: moment, orphan: "dies" });
     }
@@ -129,8 +129,10 @@ export class Controller implements Transport {
   }
 }
 
-function cutsOff({ effects }: Step): boolean {
-  return effects.some((effect) => effect.do === "write-file" && effectOf(textOf(effect.content)) === "cuts");
+function cutsOff({ operations }: Step): boolean {
+  return operations.some(
+    (operation) => operation.do === "write-file" && effectOf(textOf(operation.content)) === "cuts",
+  );
 }
 
 export function textOf(content: FileContent): string {

@@ -8,7 +8,7 @@ import { filled, type Kind, kindNamed, merged } from "./kind.ts";
  * fails · `cuts`: the machine is off the network for as long as it holds the file · `picky`: fails on every node but n1 and d1 ·
  * `dies`: starts a service that ends two seconds later.
  */
-export type Effect = "good" | "fails" | "cuts" | "picky" | "dies";
+export type Operation = "good" | "fails" | "cuts" | "picky" | "dies";
 
 export interface RoleWish {
   readonly version: number;
@@ -86,8 +86,8 @@ function isOption(word: string): word is FleetOption {
   return FLEET_OPTIONS.some((option) => option === word);
 }
 
-export function effectOf(text: string): Effect {
-  return text.slice(0, text.indexOf("-")) as Effect;
+export function effectOf(text: string): Operation {
+  return text.slice(0, text.indexOf("-")) as Operation;
 }
 
 export const pathOf = (role: string, { file = "/srv/NAME" }: Partial<Kind> = {}): string => file.replace("NAME", role);
@@ -144,7 +144,7 @@ export function textsOf(declared: Declared, commands = COMMANDS): Record<string,
 
 type Content = ReturnType<typeof filled>;
 
-const COMMANDS: Readonly<Record<Effect, string | null>> = {
+const COMMANDS: Readonly<Record<Operation, string | null>> = {
   good: null,
   fails: "false",
   cuts: null,

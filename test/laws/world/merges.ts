@@ -1,4 +1,4 @@
-import { type Declared, type Effect, effectOf, type NodeWish, type RoleWish } from "./declared.ts";
+import { type Declared, effectOf, type NodeWish, type Operation, type RoleWish } from "./declared.ts";
 import type { Kind } from "./kind.ts";
 import type { World } from "./world.ts";
 
@@ -7,17 +7,17 @@ export type Merging = Pick<World, "declared" | "history" | "count" | "harm" | "m
 
 /** What people merge. Each answers false where it makes no sense now. */
 
-export function editRole(world: Merging, role: string, effect: Effect): boolean {
+export function editRole(world: Merging, role: string, operation: Operation): boolean {
   const now = world.declared.roles[role];
-  if (!now || !canDo(world.declared.kind, effect)) return false;
-  mergeRole(world, role, { ...now, version: now.version + 1, text: `${effect}-${++world.count}` });
+  if (!now || !canDo(world.declared.kind, operation)) return false;
+  mergeRole(world, role, { ...now, version: now.version + 1, text: `${operation}-${++world.count}` });
   return true;
 }
 
 /** Whether a version of such a unit can harm a machine in that way. */
-function canDo({ says, file }: Kind, effect: Effect): boolean {
-  if (effect === "cuts") return file === undefined;
-  return effect === "good" || (effect === "dies" ? "dies" : "runs") in says || file === undefined;
+function canDo({ says, file }: Kind, operation: Operation): boolean {
+  if (operation === "cuts") return file === undefined;
+  return operation === "good" || (operation === "dies" ? "dies" : "runs") in says || file === undefined;
 }
 
 /** Back to the last good version before the one of now. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Step } from "../../../src/model/node/node-effect.ts";
+import type { Step } from "../../../src/model/node/node-operation.ts";
 import { compareNode } from "../../../src/plan/drift/drift.ts";
 import { stepsFor } from "../../../src/plan/drift/steps.ts";
 import { resourceType } from "../../../src/resources/index.ts";
@@ -27,7 +27,7 @@ it.each([
 ])("%s: confirmed %s, followed by %j", (path, isConfirmed, following) => {
   const step = stepWriting(path);
   expect(step?.confirm === true).toBe(isConfirmed);
-  expect(step?.effects.map((effect) => effect.do)).toEqual(["write-file", ...following]);
+  expect(step?.operations.map((operation) => operation.do)).toEqual(["write-file", ...following]);
 });
 
 it.each([

@@ -59,8 +59,8 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
   it("begins nothing of any role where a way back does not fit on the disk, and leaves no part of one", () =>
     inDirectory(async (directory) => {
       const steps = ["a", "a", "b"].map((role) => commandStep(`echo ${role} >>${directory}/out`, role));
-      const effects = [{ effect: { do: "remove-file", path: `${directory}/out` }, steps: [0] }] as const;
-      const policy = { keep: [], effects, afresh: true, onFailure: false, guard: null };
+      const operations = [{ operation: { do: "remove-file", path: `${directory}/out` }, steps: [0] }] as const;
+      const policy = { keep: [], operations, afresh: true, onFailure: false, guard: null };
       const waysBack = ["a", "b"].map((role) => ({ ...policy, unit: `role:${role}` }));
       const small = ["sh", "-c", 'ulimit -f 8; exec "$@"', "sh", ...shell];
       const results = stepsOf(await tryChange(small, `${directory}/state`, { ...FIRST, steps, waysBack }));
@@ -176,7 +176,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
 
   it("prints few enough progress lines never to block, and still reports every step", () =>
     inDirectory(async (directory) => {
-      const steps = Array.from({ length: 600 }, () => ({ ...commandStep("true"), effects: [] }));
+      const steps = Array.from({ length: 600 }, () => ({ ...commandStep("true"), operations: [] }));
       const result = await tryChange(shell, directory, { ...FIRST, steps });
       expect(stepsOf(result)).toHaveLength(600);
       expect(result.answer.progress.length).toBeLessThanOrEqual(250);

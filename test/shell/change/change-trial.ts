@@ -1,5 +1,5 @@
-import type { Step, WayBack } from "../../../src/model/node/node-effect.ts";
 import type { NodeAuthority, NodeFence, RunRecord } from "../../../src/model/node/node-facts.ts";
+import type { Step, WayBack } from "../../../src/model/node/node-operation.ts";
 import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
 import type { OwnedChange } from "../../../src/model/node/owned-resource.ts";
 import { parseVerdict, renderChange, type Verdict } from "../../../src/shell/change-script.ts";
@@ -27,7 +27,7 @@ export interface TrialResult {
 
 /** A step that runs a line of shell, of role `role` unless told otherwise. */
 export function commandStep(run: string, role = "role", needs: readonly string[] = [role]): Step {
-  return { role, resource: `command:${run}`, needs, effects: [{ do: "run-command", run, creates: null }] };
+  return { role, resource: `command:${run}`, needs, operations: [{ do: "run-command", run, creates: null }] };
 }
 
 export function changeBody(trial: Trial): string {

@@ -2,13 +2,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { textContent } from "../../../src/model/text-content.ts";
 import { overwriteFunctions } from "../../../src/shell/functions/saved-copies.ts";
-import { effectLibrary } from "../../../src/shell/library.ts";
+import { operationLibrary } from "../../../src/shell/library.ts";
 import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 describe.each(SHELLS)("before files are overwritten in %s %s", (...shell) => {
   /** Announces new content as a run does, writes it, and returns what the node noted about copies. */
   async function overwrite(directory: string, path: string, text: string, saves = "foreign", before = "") {
-    const body = `${effectLibrary(5)}
+    const body = `${operationLibrary(5)}
 ${overwriteFunctions([{ path, sums: [textContent(text).sha256], saves: saves as "foreign" }])}
 rc_run=r1 rc_outcome=${directory}/outcome
 mkdir -p "$rc_state"; : >"$rc_outcome"; ${before}

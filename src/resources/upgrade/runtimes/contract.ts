@@ -1,6 +1,6 @@
 import type { z } from "zod";
-import type { NodeEffect } from "../../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../../model/node/node-operation.ts";
 import type { CheckQuestion, NodeQuestions, UnitName } from "../../../model/node/node-question.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import type { RuntimeSettings, ServiceRecord, UpgradeRecord } from "../upgrade-record.ts";
@@ -17,7 +17,7 @@ export interface Standing {
   readonly notes?: readonly string[];
 }
 
-type Effects = readonly NodeEffect[];
+type Operations = readonly NodeOperation[];
 
 /**
  * How one kind of runtime does what the actions of an upgrade ask for (DESIGN §3.5). The actions know none of them. Each effect may run
@@ -46,22 +46,22 @@ export interface Runtime {
   startMs(upgrade: UpgradeRecord, facts: NodeFacts): number;
   stopMs(upgrade: UpgradeRecord, facts: NodeFacts): number;
 
-  backUp(upgrade: UpgradeRecord): Effects;
-  acquire(upgrade: UpgradeRecord): Effects;
-  discard(upgrade: UpgradeRecord): Effects;
-  verify(upgrade: UpgradeRecord): Effects;
-  stop(upgrade: UpgradeRecord): Effects;
-  install(upgrade: UpgradeRecord): Effects;
-  writeConfigs(upgrade: UpgradeRecord): Effects;
-  reload(upgrade: UpgradeRecord): Effects;
-  start(upgrade: UpgradeRecord): Effects;
+  backUp(upgrade: UpgradeRecord): Operations;
+  acquire(upgrade: UpgradeRecord): Operations;
+  discard(upgrade: UpgradeRecord): Operations;
+  verify(upgrade: UpgradeRecord): Operations;
+  stop(upgrade: UpgradeRecord): Operations;
+  install(upgrade: UpgradeRecord): Operations;
+  writeConfigs(upgrade: UpgradeRecord): Operations;
+  reload(upgrade: UpgradeRecord): Operations;
+  start(upgrade: UpgradeRecord): Operations;
   /** Watches it after the start, until it is healthy or not. */
-  watch(upgrade: UpgradeRecord): Effects;
+  watch(upgrade: UpgradeRecord): Operations;
 
-  undoInstall(upgrade: UpgradeRecord): Effects;
-  undoConfigs(upgrade: UpgradeRecord): Effects;
+  undoInstall(upgrade: UpgradeRecord): Operations;
+  undoConfigs(upgrade: UpgradeRecord): Operations;
   /** Stops what the upgrade has started. */
-  undoStart(upgrade: UpgradeRecord): Effects;
+  undoStart(upgrade: UpgradeRecord): Operations;
   /** Starts what the upgrade has stopped; definitions are read again first, as they were put back. */
-  undoStop(upgrade: UpgradeRecord): Effects;
+  undoStop(upgrade: UpgradeRecord): Operations;
 }

@@ -3,7 +3,14 @@ import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import { type CheckQuestion, NO_QUESTIONS } from "../../../model/node/node-question.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import { containerReport, containerVersion } from "../container-report.ts";
-import { backupEffect, backupOf, configPaths, expectedArtifacts, restoreEffect, unwatchedPath } from "../kept-files.ts";
+import {
+  backupOf,
+  backupOperation,
+  configPaths,
+  expectedArtifacts,
+  restoreOperation,
+  unwatchedPath,
+} from "../kept-files.ts";
 import { versionSaid } from "../running-version.ts";
 import { serviceStanding } from "../service-standing.ts";
 import { GLANCE_MS, type RuntimeSettings, type UpgradeRecord } from "../upgrade-record.ts";
@@ -44,7 +51,7 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
   stopMs: (upgrade, facts) => seenOf(upgrade, facts)?.stopMs ?? 0,
 
   backUp: (upgrade) => [
-    backupEffect(upgrade, configPaths(upgrade)),
+    backupOperation(upgrade, configPaths(upgrade)),
     { do: "keep-container", ...replaced(upgrade), configs: upgrade.configs.map(({ path }) => path) },
   ],
   acquire: (upgrade) => {
@@ -56,7 +63,7 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
         ? configs.map(({ path, content }) => ({ do: "stage-file", path, content }) as const)
         : paths.length === 0
           ? []
-          : [restoreEffect(upgrade, paths)];
+          : [restoreOperation(upgrade, paths)];
     return [...(artifacts.length === 0 ? [] : [{ do: "fetch-image", artifacts, from } as const]), ...staged];
   },
   discard: (upgrade) => [

@@ -4,10 +4,17 @@ import type { NodeFacts, UnitFact } from "../../../model/node/node-facts.ts";
 import { NO_QUESTIONS, type UnitName } from "../../../model/node/node-question.ts";
 import { STATE_DIRECTORY } from "../../../model/node/state-directory.ts";
 import { text } from "../../../model/scalar.ts";
-import { unpackedSumFile } from "../../../model/upgrade-effect.ts";
+import { unpackedSumFile } from "../../../model/upgrade-operation.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import { isArchive } from "../artifact.ts";
-import { backupEffect, backupOf, configPaths, expectedArtifacts, restoreEffect, unwatchedPath } from "../kept-files.ts";
+import {
+  backupOf,
+  backupOperation,
+  configPaths,
+  expectedArtifacts,
+  restoreOperation,
+  unwatchedPath,
+} from "../kept-files.ts";
 import { backupManifest, checksumBefore, packageNotes, packageQuery } from "../program-origin.ts";
 import { versionCheck, versionSaid } from "../running-version.ts";
 import { serviceStanding } from "../service-standing.ts";
@@ -56,10 +63,10 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
   startMs: (upgrade, facts) => factOf(upgrade, facts)?.startTimeoutMs ?? 0,
   stopMs: (upgrade, facts) => factOf(upgrade, facts)?.stopTimeoutMs ?? 0,
 
-  backUp: (upgrade) => [backupEffect(upgrade, keptPaths(upgrade))],
+  backUp: (upgrade) => [backupOperation(upgrade, keptPaths(upgrade))],
   acquire: (upgrade) => {
     const { direction, program, artifacts, configs } = upgrade;
-    if (direction === "back") return [restoreEffect(upgrade, keptPaths(upgrade))];
+    if (direction === "back") return [restoreOperation(upgrade, keptPaths(upgrade))];
     return [
       ...(artifacts.length === 0 ? [] : [{ do: "fetch-program", path: program, artifacts } as const]),
       ...configs.map(({ path, content }) => ({ do: "stage-file", path, content }) as const),

@@ -21,7 +21,7 @@ const broken = {
   node: "web-01",
   fault: "effect-fails",
   step: 0,
-  effect: 0,
+  operation: 0,
   code: "command-failed",
   detail: "no room",
   done: false,

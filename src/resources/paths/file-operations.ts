@@ -1,6 +1,6 @@
 import type { FileContent } from "../../model/file-content.ts";
-import type { NodeEffect } from "../../model/node/node-effect.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
+import type { NodeOperation } from "../../model/node/node-operation.ts";
 import type { Finding, ResourceRecord } from "../contract.ts";
 import type { OwnedPath } from "./path-comparison.ts";
 
@@ -8,12 +8,12 @@ import type { OwnedPath } from "./path-comparison.ts";
  * The verbs of a regular file, whatever its bytes mean (host-state §4). Owner and mode come with a new file too: the old one may not be the
  * one that was looked at (whoever owns the folder can put another in its place), and it stays as it was for the way back. Its ACL goes on where the declared mode stays true with it.
  */
-export function fileEffects(
+export function fileOperations(
   record: ResourceRecord & OwnedPath & { readonly validate?: string | undefined },
   content: FileContent | null,
   finding: Finding,
   facts: NodeFacts,
-): readonly NodeEffect[] {
+): readonly NodeOperation[] {
   const { path, mode, owner, group, validate } = record;
   if (finding.verb === "remove") return [{ do: "remove-file", path }];
   if (content === null) throw new Error(`${record.id} has no content to write`);

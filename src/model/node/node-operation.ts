@@ -1,6 +1,6 @@
-import type { ContainerEffect } from "../container-effect.ts";
+import type { ContainerOperation } from "../container-operation.ts";
 import type { FileContent } from "../file-content.ts";
-import type { UpgradeEffect } from "../upgrade-effect.ts";
+import type { UpgradeOperation } from "../upgrade-operation.ts";
 import type { NodeAuthority, NodeFence, RunRecord } from "./node-facts.ts";
 import type { NodeQuestions, UnitName } from "./node-question.ts";
 import type { OwnedChange } from "./owned-resource.ts";
@@ -11,7 +11,7 @@ import type { StepText } from "./step.ts";
  * What is done to a node, as values. Each is idempotent (host-state §5): doing it twice leaves what doing it once leaves.
  * The ssh adapter renders them as shell, the in-memory adapter interprets them.
  */
-export type NodeEffect =
+export type NodeOperation =
   /** Installs updates, and writes `done` in the directory `receipt` once none is left. */
   | {
       readonly do: "patch-packages";
@@ -19,8 +19,8 @@ export type NodeEffect =
       readonly updates: "all" | "security";
       readonly exclude: readonly string[];
     }
-  | UpgradeEffect
-  | ContainerEffect
+  | UpgradeOperation
+  | ContainerOperation
   /** An operation that a resource type declares with `defineOperation`. It carries its own definition. */
   | { readonly do: "own"; readonly name: string; readonly input: object; readonly operation: () => unknown }
   | PackageChange
@@ -128,7 +128,7 @@ export interface Step {
   readonly phase?: string;
   /** Roles of which a failed step forbids this one: its own and, transitively, those it requires. */
   readonly needs: readonly string[];
-  readonly effects: readonly NodeEffect[];
+  readonly operations: readonly NodeOperation[];
   /** Of a role that has nothing to do with its neighbours: what is alike may be done at one time. */
   readonly independent?: true;
   /** It may cut the way in. */
@@ -136,7 +136,7 @@ export interface Step {
   /** How long one of its programs may run, milliseconds; left out: as long as the request says. */
   readonly timeoutMs?: number;
   /** What takes it back; left out: what was found on the node before says so. */
-  readonly undo?: readonly NodeEffect[];
+  readonly undo?: readonly NodeOperation[];
 }
 
 /** For people. */
@@ -200,8 +200,8 @@ export interface HealthWait {
 }
 
 /** What only a way back does, beside what any visit may do. Each may run twice. */
-export type UndoEffect =
-  | NodeEffect
+export type UndoOperation =
+  | NodeOperation
   /** The file that was there before the visit, the same inode where the file system allows it; or none, if there was none. */
   | { readonly do: "restore-file"; readonly path: string }
   /** A unit that was not running; that it failed meanwhile is forgotten too. */
@@ -217,7 +217,7 @@ export interface WayBack {
   /** The unit was applied since it was last visited: what lies there of earlier visits is of no use any more. */
   readonly afresh: boolean;
   /** In the order in which they are done, each with the steps that it takes back: where none of them was begun, it is left out. */
-  readonly effects: readonly { readonly steps: readonly number[]; readonly effect: UndoEffect }[];
+  readonly operations: readonly { readonly steps: readonly number[]; readonly operation: UndoOperation }[];
   /** Files that will be written, replaced or removed: those that are there are kept. */
   readonly keep: readonly string[];
   /** Present if this replaces the rollback of an earlier pass of the same change: the files which that one saved. */

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { userInfo } from "node:os";
 import { describe, expect, it } from "vitest";
-import type { NodeEffect } from "../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../src/model/node/node-operation.ts";
 import { textContent } from "../../src/model/text-content.ts";
 import { operationFunctions, renderOperation } from "../../src/shell/operations/index.ts";
 import { fakeTools } from "./fake-tools.ts";
@@ -20,7 +20,7 @@ import { inDirectory, SHELLS } from "./real-shells.ts";
 
 const { username, gid } = userInfo();
 
-const write = (path: string, text: string, more: object = {}): NodeEffect => ({
+const write = (path: string, text: string, more: object = {}): NodeOperation => ({
   do: "write-file",
   path,
   content: textContent(text),
@@ -63,9 +63,9 @@ describe.each(SHELLS)("files, in %s %s", (...shell) => {
       chmodSync(`${directory}/open`, 0o777);
       writeFileSync(`${directory}/open/f`, "old");
       const path = `${directory}/open/f`;
-      const stage: NodeEffect = { do: "stage-file", path, content: textContent("new") };
+      const stage: NodeOperation = { do: "stage-file", path, content: textContent("new") };
       expect(await perform(shell, directory, stage)).toMatch(/^unsafe-path /);
-      const backup: NodeEffect = { do: "keep-backup", backup: "a/forward", paths: [path], profile: "a", keep: 1 };
+      const backup: NodeOperation = { do: "keep-backup", backup: "a/forward", paths: [path], profile: "a", keep: 1 };
       expect(await perform(shell, directory, backup)).toMatch(/^unsafe-path /);
       expect(readdirSync(`${directory}/open`)).toEqual(["f"]);
     }));
@@ -122,8 +122,8 @@ describe.each(SHELLS)("packages, in %s %s", (...shell) => {
 
   it("apt is asked for no terminal, keeps edited conffiles, waits for the lock, and removes nothing", () =>
     inDirectory(async (directory) => {
-      const effect = { do: "install-package", name: "libc6:i386", version: "2:0.9~rc1", repair: false } as const;
-      expect(await perform(shell, directory, effect, tools(directory))).toBe("done");
+      const operation = { do: "install-package", name: "libc6:i386", version: "2:0.9~rc1", repair: false } as const;
+      expect(await perform(shell, directory, operation, tools(directory))).toBe("done");
       expect(said(directory)).toBe(`APT_LISTCHANGES_FRONTEND=none
 DEBIAN_FRONTEND=noninteractive
 NEEDRESTART_MODE=l
@@ -136,8 +136,8 @@ UCF_FORCE_CONFFOLD=1
     inDirectory(async (directory) => {
       const known = tools(directory, { "dpkg-query": "echo 'hold ok installed|1.10|all'" });
       for (const version of [null, "1.10"]) {
-        const effect = { do: "install-package", name: "demo-tool", version, repair: true } as const;
-        expect(await perform(shell, directory, effect, known)).toBe("done");
+        const operation = { do: "install-package", name: "demo-tool", version, repair: true } as const;
+        expect(await perform(shell, directory, operation, known)).toBe("done");
       }
       expect(said(directory)).toBe("");
     }));
@@ -147,8 +147,8 @@ UCF_FORCE_CONFFOLD=1
       const missing = tools(directory, {
         "apt-get": `for a; do [ "$a" != -s ] || exit 100; done; echo "$a" >>${directory}/said; [ "$a" = update ]`,
       });
-      const effect = { do: "install-package", name: "nothing", version: "1", repair: false } as const;
-      expect(await perform(shell, directory, effect, missing)).toBe(
+      const operation = { do: "install-package", name: "nothing", version: "1", repair: false } as const;
+      expect(await perform(shell, directory, operation, missing)).toBe(
         "package-unknown no source of the node offers nothing in version 1",
       );
       expect(said(directory)).toBe("nothing=1\nupdate\nnothing=1\n");
@@ -156,12 +156,12 @@ UCF_FORCE_CONFFOLD=1
 
   it("a removal that would take others along is not begun", () =>
     inDirectory(async (directory) => {
-      const effect = { do: "remove-package", name: "demo-tool" } as const;
+      const operation = { do: "remove-package", name: "demo-tool" } as const;
       const needed = tools(directory, {
         "dpkg-query": "echo 'install ok installed|1.10|all'",
         "apt-get": `echo "$*" >>${directory}/said; echo 'Remv demo-depends [1.0]'; echo 'Remv demo-tool [1.10]'; echo 'Inst demo-other (1 x)'`,
       });
-      expect(await perform(shell, directory, effect, needed)).toBe(
+      expect(await perform(shell, directory, operation, needed)).toBe(
         "would-remove-others removing demo-tool would also change: demo-depends +demo-other",
       );
       expect(said(directory)).toContain(" -s install demo-tool-\n");
@@ -188,14 +188,14 @@ describe.each(SHELLS)("units, in %s %s", (...shell) => {
 });
 
 describe("what is sent", () => {
-  const effects: NodeEffect[] = [
+  const operations: NodeOperation[] = [
     ...["a.service", "b.service"].map((name) => ({ do: "start-unit", unit: { name, user: null } }) as const),
     { do: "stop-unit", unit: { name: "-.mount", user: "it's" } },
     { do: "remove-file", path: "/a 'b'" },
   ];
 
   it("functions travel once, and only those that are called", () => {
-    const functions = operationFunctions(effects);
+    const functions = operationFunctions(operations);
     expect(functions.match(/^rc_my_run\(\)/gm)).toHaveLength(1);
     expect(functions.match(/^rc_my_write\(\)/gm)).toHaveLength(1);
     expect(functions).not.toContain("apt-get");
@@ -205,7 +205,7 @@ describe("what is sent", () => {
   it("no two functions have one name, whatever effects come together", () => {
     const unit = { name: "a.service", user: null };
     const functions = operationFunctions([
-      ...effects,
+      ...operations,
       { do: "remove-package", name: "x" },
       { do: "run-command", run: "x", creates: null },
       { do: "enable-unit", unit },
@@ -216,7 +216,7 @@ describe("what is sent", () => {
   });
 
   it("names that look like options or shell are words", () => {
-    expect(effects.slice(0, 3).map(renderOperation)).toEqual([
+    expect(operations.slice(0, 3).map(renderOperation)).toEqual([
       "rc_my_run '' start a.service",
       "rc_my_run '' start b.service",
       "rc_my_stop 'it'\\''s' -.mount",
@@ -224,7 +224,7 @@ describe("what is sent", () => {
   });
 
   it.each(SHELLS.map(([program]) => program as string))("%s can parse every function", (program) => {
-    const all = operationFunctions([...effects, { do: "remove-package", name: "x" }]);
+    const all = operationFunctions([...operations, { do: "remove-package", name: "x" }]);
     const { status, stderr } = spawnSync(program, program === "busybox" ? ["sh", "-n"] : ["-n"], { input: all });
     expect([status, stderr.toString()]).toEqual([0, ""]);
   });

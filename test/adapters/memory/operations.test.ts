@@ -1,27 +1,27 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import type { NodeEffect } from "../../../src/model/node/node-effect.ts";
+import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { asking, node, path, portrait, unit } from "./fixture.ts";
 
 const root = { owner: "root", group: "root" } as const;
-const install = (name: string, version: string | null = null, repair = false): NodeEffect => {
+const install = (name: string, version: string | null = null, repair = false): NodeOperation => {
   return { do: "install-package", name, version, repair };
 };
-const write = (at: string, text = "hello\n"): NodeEffect & { do: "write-file" } => {
+const write = (at: string, text = "hello\n"): NodeOperation & { do: "write-file" } => {
   return { do: "write-file", path: at, content: textContent(text), mode: "0640", ...root };
 };
 const prober = unit("gyrum-prober.service");
-const all = (of: MemoryNode, ...effects: NodeEffect[]): void => {
-  for (const effect of effects) expect(perform(of, effect)).toBeNull();
+const all = (of: MemoryNode, ...operations: NodeOperation[]): void => {
+  for (const operation of operations) expect(perform(of, operation)).toBeNull();
 };
 
 const PROGRAM = [{ architecture: "any", url: "https://releases.example.org/v2", sha256: "2".repeat(64) }] as const;
 
 /** The way of an upgrade, up to its health check. */
-const upgrade = (direction: string): readonly NodeEffect[] => {
+const upgrade = (direction: string): readonly NodeOperation[] => {
   const [path, config] = ["/usr/local/bin/prober", "/etc/gyrum/prober.yaml"];
   const backup = `v2/${direction}`;
   return [
@@ -43,7 +43,7 @@ const upgrade = (direction: string): readonly NodeEffect[] => {
 const API = { container: "api", backup: "v3/forward" } as const;
 
 /** A container is replaced, and taken back. */
-const REPLACED: readonly NodeEffect[] = [
+const REPLACED: readonly NodeOperation[] = [
   { do: "keep-container", ...API, from: null, configs: [] },
   { do: "fetch-image", artifacts: PROGRAM, from: null },
   { do: "make-container", ...API, artifacts: PROGRAM, from: null },
@@ -62,7 +62,7 @@ const REPLACED: readonly NodeEffect[] = [
 ];
 
 /** One of every kind, in an order in which each has something to do. */
-const EVERY_EFFECT: readonly NodeEffect[] = [
+const EVERY_OPERATION: readonly NodeOperation[] = [
   install("gyrum-prober"),
   { do: "make-directory", path: "/etc/gyrum", mode: "0750", owner: "root", group: "gyrum" },
   { do: "note-pending", unit: prober, how: "restart", because: ["file:/etc/gyrum/prober.yaml"] },
@@ -108,7 +108,7 @@ const EVERY_EFFECT: readonly NodeEffect[] = [
 
 describe("an effect", () => {
   it("has an example of every kind here", () => {
-    const kinds: Record<NodeEffect["do"], true> = {
+    const kinds: Record<NodeOperation["do"], true> = {
       "install-package": true,
       "remove-package": true,
       "write-file": true,
@@ -155,20 +155,20 @@ describe("an effect", () => {
       "undo-container-swap": true,
       "undo-container-stop": true,
     };
-    expect([...new Set(EVERY_EFFECT.map((effect) => effect.do))].sort()).toEqual(Object.keys(kinds).sort());
+    expect([...new Set(EVERY_OPERATION.map((operation) => operation.do))].sort()).toEqual(Object.keys(kinds).sort());
   });
 
   // host-state/5.verb-idempotent
-  it.each(EVERY_EFFECT.map((effect, index) => [index, effect] as const))(
+  it.each(EVERY_OPERATION.map((operation, index) => [index, operation] as const))(
     "done twice is done once: %i %j",
-    (index, effect) => {
+    (index, operation) => {
       const once = node();
       const twice = node();
-      for (const earlier of EVERY_EFFECT.slice(0, index)) all(twice, earlier);
-      for (const earlier of EVERY_EFFECT.slice(0, index)) all(once, earlier);
+      for (const earlier of EVERY_OPERATION.slice(0, index)) all(twice, earlier);
+      for (const earlier of EVERY_OPERATION.slice(0, index)) all(once, earlier);
       const before = portrait(once);
-      all(once, effect);
-      all(twice, effect, effect);
+      all(once, operation);
+      all(twice, operation, operation);
       expect(portrait(twice)).toEqual(portrait(once));
       const repeats = [
         "check-config",
@@ -178,7 +178,7 @@ describe("an effect", () => {
         "reload-unit",
         "check-program",
         "fetch-image",
-      ].includes(effect.do);
+      ].includes(operation.do);
       if (!repeats) expect(portrait(once)).not.toEqual(before);
     },
   );
@@ -194,8 +194,8 @@ describe("an effect", () => {
     expect(facts().packages.get("gyrum-prober")?.instances).toEqual([]);
     expect(service()).toMatchObject({ reachable: true, loadState: "not-found", activeState: "inactive" });
 
-    const does = (kind: NodeEffect["do"]): void =>
-      all(web, EVERY_EFFECT.find((effect) => effect.do === kind) as NodeEffect);
+    const does = (kind: NodeOperation["do"]): void =>
+      all(web, EVERY_OPERATION.find((operation) => operation.do === kind) as NodeOperation);
     does("install-package");
     expect(facts().packages.get("gyrum-prober")?.instances).toEqual([
       { architecture: "all", native: true, want: "install", flag: "ok", status: "installed", version: "1.0" },

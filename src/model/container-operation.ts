@@ -1,4 +1,4 @@
-import type { Artifact, Watched } from "./upgrade-effect.ts";
+import type { Artifact, Watched } from "./upgrade-operation.ts";
 
 /**
  * `backup` as in upgrade-effect.ts, with what the container is made from in `container/`. Where an effect has `from`, that is the backup of
@@ -13,7 +13,7 @@ export interface Replaced {
  * How an upgrade replaces a container (DESIGN §3.5): `NAME.new` is made beside the running one, then NAME becomes `NAME.bak` and `NAME.new`
  * becomes NAME. Each effect looks first which of the three there are, so that it may be done again from every state between.
  */
-export type ContainerEffect =
+export type ContainerOperation =
   | ({
       /** Fails where the container cannot be replaced without a loss; else what it is made from is kept. */
       readonly do: "keep-container";

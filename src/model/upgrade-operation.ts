@@ -49,7 +49,7 @@ export interface Watched {
  * What an upgrade does to a node beside what roles do (DESIGN §3.5). `backup` is `<parcel>/<direction>`, a folder of the node. Files are
  * *staged* beside those whose place they take, so that nothing but a rename happens while the service is down.
  */
-export type UpgradeEffect =
+export type UpgradeOperation =
   | {
       /** Copies of what is there, unless an earlier run has stopped the service already: then they are how it was before. */
       readonly do: "keep-backup";
