@@ -56,7 +56,7 @@ const LONG = [
 ].map((name) => `${name}.test.ts`);
 
 /** They load so much that every program which their worker starts afterwards takes three times as long. */
-const HEAVY = ["repository/doctor-repo", "questions/hostile-answers", "test/workflows/"];
+const HEAVY = ["repository/doctor-repo", "queries/hostile-answers", "test/workflows/"];
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

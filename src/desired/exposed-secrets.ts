@@ -1,5 +1,5 @@
 import { headOf } from "../model/file-content.ts";
-import { TEXT_LIMIT } from "../model/node/node-question.ts";
+import { TEXT_LIMIT } from "../model/node/node-query.ts";
 import { withoutPrivateKeys } from "../model/secret/private-keys.ts";
 import { secretReason } from "../model/secret/secret.ts";
 import { hasJinja } from "../templates/jinja/template.ts";

@@ -1,6 +1,6 @@
 import { sha256Hex } from "../kit/digest.ts";
 import type { FileContent } from "./file-content.ts";
-import type { UnitName } from "./node/node-question.ts";
+import type { UnitName } from "./node/node-query.ts";
 
 /** One file behind an address. */
 export interface Artifact {

@@ -2,7 +2,7 @@ import type { NodeTarget } from "../model/node/node.ts";
 import type { NodeFacts, NodeFence, StepResult } from "../model/node/node-facts.ts";
 import type { ChangeRequest } from "../model/node/node-operation.ts";
 import type { OutcomeCode } from "../model/node/node-outcome.ts";
-import type { NodeQuestions } from "../model/node/node-question.ts";
+import type { NodeQueries } from "../model/node/node-query.ts";
 import type { ConfirmedVisit, Undone } from "../model/node/undone.ts";
 
 /** Why a node did not answer: an outcome code and one line that says what to do next. */
@@ -37,7 +37,7 @@ export type HostPlace = Pick<NodeTarget, "name" | "address" | "port">;
  */
 export interface Transport {
   /** `patience`: it is asked again and again. */
-  observe(target: NodeTarget, questions: NodeQuestions, patience?: Patience): Promise<Observation>;
+  observe(target: NodeTarget, queries: NodeQueries, patience?: Patience): Promise<Observation>;
   /** `onStep` is called as steps begin; it may miss some when the link is slow, and is never called after the result. */
   change(target: NodeTarget, request: ChangeRequest, onStep: (index: number) => void): Promise<ChangeResult>;
   /** What this run did for these units stays. `late`: the node had gone back by itself. */

@@ -3,7 +3,7 @@ import type { FileContent } from "../model/file-content.ts";
 import type { ResourceTypeName, Severity, Verb } from "../model/node/drift-item.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
 import type { NodeOperation } from "../model/node/node-operation.ts";
-import type { NodeQuestions, SecretTextQuestion, UnitName } from "../model/node/node-question.ts";
+import type { NodeQueries, SecretTextQuery, UnitName } from "../model/node/node-query.ts";
 import type { EarlierSecrets } from "../model/secret/earlier-secrets.ts";
 import type { Reported } from "../simulation/from-report.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
@@ -209,7 +209,7 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   /** References to secrets in the record, as written. */
   secretRefs?(record: R): readonly string[];
   /** Of a bound resource whose file is read as text: how to read it without its secrets. null: it has none. */
-  secretText?(resource: Declared<R>): SecretTextQuestion | null;
+  secretText?(resource: Declared<R>): SecretTextQuery | null;
   /** Who may do what by it, one line each: a change of it is shown in full, among what is trusted. */
   grants?(record: R): readonly string[];
   /** Whether applying this record takes away a grant that it does not list. */
@@ -250,7 +250,7 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   shownContent?(resource: Declared<R>, facts: NodeFacts): FileContent | null;
   /** Shell of the repository that every check runs, by key. */
   auditChecks?(record: R): Readonly<Record<string, string>>;
-  questions(record: R, secrets?: SecretValues): NodeQuestions;
+  queries(record: R, secrets?: SecretValues): NodeQueries;
   /** The observed-state record, reduced from the answers (host-state §3). */
   observe(resource: Declared<R>, facts: NodeFacts): Observed | null;
   /** Null: the node is as declared. */

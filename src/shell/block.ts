@@ -5,7 +5,7 @@ import type { NodeOperation } from "../model/node/node-operation.ts";
  * stdout and start a fixed number of processes, however many names there are; a name may hold anything but control
  * characters. `parse` turns the bytes between the section's marks, decoded as Latin-1 so that none is lost, into facts.
  */
-export interface QuestionBlock<Name, Fact> {
+export interface QueryBlock<Name, Fact> {
   render(names: readonly Name[]): string;
   parse(section: string, names: readonly Name[]): ReadonlyMap<string, Fact>;
 }

@@ -1,15 +1,15 @@
 import type { Facts } from "../model/node/declared-facts.ts";
 import { FACT_NAMES } from "../model/node/declared-facts.ts";
 import type { NodeFacts } from "../model/node/node-facts.ts";
-import type { NodeQuestions } from "../model/node/node-question.ts";
-import { NO_QUESTIONS } from "../model/node/node-question.ts";
+import type { NodeQueries } from "../model/node/node-query.ts";
+import { NO_QUERIES } from "../model/node/node-query.ts";
 import SCRIPT from "./machine-facts.sh";
 
 const KEY = "facts";
 
 /** Asks a machine for the facts that the repository can state about it. */
-export const MACHINE_FACTS: NodeQuestions = {
-  ...NO_QUESTIONS,
+export const MACHINE_FACTS: NodeQueries = {
+  ...NO_QUERIES,
   checks: [{ key: KEY, step: { run: SCRIPT, shell: "sh", runAs: null, parcel: "", node: "", payload: null } }],
 };
 

@@ -1,6 +1,6 @@
 import { parseJson } from "../kit/parse-json.ts";
 import type { PendingRecord } from "../model/node/node-facts.ts";
-import { type UnitName, unitKey } from "../model/node/node-question.ts";
+import { type UnitName, unitKey } from "../model/node/node-query.ts";
 
 /**
  * The record that a restart or reload of a unit is due (DESIGN §3.2): one file a unit in `$rc_state/pending`, one line of

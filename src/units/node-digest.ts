@@ -4,7 +4,7 @@ import { anonymize } from "../kit/anonymize.ts";
 import { cached } from "../kit/cached.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
-import { TEXT_LIMIT } from "../model/node/node-question.ts";
+import { TEXT_LIMIT } from "../model/node/node-query.ts";
 import type { Declared, SecretValues } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
 import { bindResource } from "../resources/marked-secrets.ts";

@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
 import { type Profile, programOf } from "../desired/schema/profile.ts";
-import type { CheckQuestion } from "../model/node/node-question.ts";
+import type { CheckQuery } from "../model/node/node-query.ts";
 import { runtimeOf } from "../resources/upgrade/runtimes/index.ts";
 import type { ServiceRecord } from "../resources/upgrade/upgrade-record.ts";
 
@@ -10,7 +10,7 @@ export function serviceOf(profile: Profile): ServiceRecord {
 }
 
 /** Every look asks the services of a node which version runs (DESIGN §3.5): also before the first upgrade. */
-export function versionChecks({ profiles }: Node, state: DesiredState): readonly CheckQuestion[] {
+export function versionChecks({ profiles }: Node, state: DesiredState): readonly CheckQuery[] {
   return profiles.flatMap((name) => {
     const profile = state.profiles.get(name);
     return profile === undefined ? [] : runtimeOf(profile.runtime).versionCheck(serviceOf(profile));

@@ -65,7 +65,7 @@ const CATALOGUES = [
   "src/registration",
   "src/strategies",
   "src/resources/upgrade/runtimes",
-  "src/shell/questions",
+  "src/shell/queries",
   "src/shell/operations",
 ];
 

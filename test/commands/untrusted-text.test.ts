@@ -12,7 +12,7 @@ import { readRecord } from "../../src/observed/read-record.ts";
 import { promisedDelivery } from "../../src/registration/promised-delivery.ts";
 import { matchesGlob, readUnitSettings } from "../../src/resources/systemd-unit/unit-settings.ts";
 import { versionIn } from "../../src/resources/upgrade/version-text.ts";
-import { parseSurvey } from "../../src/shell/questions/survey.ts";
+import { parseSurvey } from "../../src/shell/queries/survey.ts";
 import { judgeStep, type Step } from "../../src/shell-analysis/proof.ts";
 import { referencesOf } from "../../src/shell-analysis/step-references.ts";
 import { renderTemplate } from "../../src/templates/render-template.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { sshTransport } from "../../src/adapters/ssh/transport.ts";
 import { NODE_TRANSPORTS, type NodeTarget } from "../../src/model/node/node.ts";
-import { NO_QUESTIONS } from "../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../src/model/node/node-query.ts";
 import { type EmbeddedFleet, startEmbeddedFleet } from "./fleet.ts";
 
 /** What keeps a node from answering is an outcome of its own, and of that node alone (DESIGN §7). */
@@ -38,7 +38,7 @@ describe("a connection", () => {
     const environment = { ROLLCALL_SSH_KEY: fleet.clientKey.privateKey };
     const transport = await sshTransport({ knownHostsFile, environment });
     try {
-      const observation = await transport.observe(to, NO_QUESTIONS);
+      const observation = await transport.observe(to, NO_QUERIES);
       return observation.kind === "failure" ? observation.outcome : observation.kind;
     } finally {
       await transport.close();

@@ -61,8 +61,8 @@ export async function startTrial(repository: string, plans: readonly EmbeddedNod
     observe: (name) =>
       run([name], async ([work], { transport }) => {
         if (work === undefined) throw new Error(`there is nothing to ask ${name}`);
-        const answered = await transport.observe(work.target, work.questions);
-        return { answered, model: answer(fleet.node(name).machine.node, work.questions) };
+        const answered = await transport.observe(work.target, work.queries);
+        return { answered, model: answer(fleet.node(name).machine.node, work.queries) };
       }),
     close: async () => {
       await fleet.close();

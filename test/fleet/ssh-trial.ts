@@ -5,7 +5,7 @@ import { sshTransport } from "../../src/adapters/ssh/transport.ts";
 import type { NodeTarget } from "../../src/model/node/node.ts";
 import type { NodeFacts } from "../../src/model/node/node-facts.ts";
 import type { ChangeRequest, Step } from "../../src/model/node/node-operation.ts";
-import { NO_QUESTIONS } from "../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../src/model/node/node-query.ts";
 import type { ChangeResult, Observation, Transport } from "../../src/ports/transport.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetNode } from "./fleet-node.ts";
@@ -66,13 +66,13 @@ export function requestFor(runId: string, facts: NodeFacts, steps: readonly Step
     runId,
     fence: { epoch: (facts.fence?.epoch ?? 0) + 1, seen: facts.fence, lastRun: facts.lastRun },
     steps,
-    questions: NO_QUESTIONS,
+    queries: NO_QUERIES,
     stepTimeoutMs: 30_000,
   };
 }
 
 export async function factsOf(transport: Transport, target: NodeTarget): Promise<NodeFacts> {
-  return factsIn(await transport.observe(target, NO_QUESTIONS));
+  return factsIn(await transport.observe(target, NO_QUERIES));
 }
 
 export function factsIn(result: Observation | ChangeResult): NodeFacts {

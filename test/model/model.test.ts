@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type DriftItem, driftItemSchema, SEVERITIES } from "../../src/model/node/drift-item.ts";
 import { driftStats, isConverged } from "../../src/model/node/drift-report.ts";
-import { mergeQuestions, NO_QUESTIONS, type NodeQuestions, unitKey } from "../../src/model/node/node-question.ts";
+import { mergeQueries, NO_QUERIES, type NodeQueries, unitKey } from "../../src/model/node/node-query.ts";
 
 const item = (severity: DriftItem["severity"]): DriftItem => ({
   host: "web-01",
@@ -66,7 +66,7 @@ describe("the drift item's schema", () => {
 describe("questions", () => {
   const path = fc.constantFrom("/a", "/b", "/c");
   const unit = fc.record({ name: fc.constantFrom("x.service", "y.timer"), user: fc.constantFrom(null, "ann") });
-  const questions: fc.Arbitrary<NodeQuestions> = fc.record({
+  const queries: fc.Arbitrary<NodeQueries> = fc.record({
     packages: fc.array(fc.constantFrom("curl", "git", "libc6:i386")),
     paths: fc.array(fc.record({ path, hash: fc.boolean(), entries: fc.boolean() })),
     units: fc.array(unit),
@@ -78,8 +78,8 @@ describe("questions", () => {
 
   it("merged ask for all that the parts ask for, and for nothing else or twice", () => {
     fc.assert(
-      fc.property(fc.array(questions), (parts) => {
-        const merged = mergeQuestions(parts);
+      fc.property(fc.array(queries), (parts) => {
+        const merged = mergeQueries(parts);
         const all = parts.flatMap((part) => part.paths);
         expect(new Set(merged.packages)).toEqual(new Set(parts.flatMap((part) => part.packages)));
         expect(merged.packages.length).toBe(new Set(merged.packages).size);
@@ -95,7 +95,7 @@ describe("questions", () => {
         }
       }),
     );
-    expect(mergeQuestions([])).toEqual(NO_QUESTIONS);
+    expect(mergeQueries([])).toEqual(NO_QUERIES);
   });
 
   it("keep a user's unit apart from the system's", () => {

@@ -65,7 +65,7 @@ describe("a verify that names a fact", () => {
         run_as: null,
         verify,
       };
-      const { checks } = type.questions({ ...record, apply: "", rollback: null, backup: [], payload: null } as never);
+      const { checks } = type.queries({ ...record, apply: "", rollback: null, backup: [], payload: null } as never);
       expect(checks.map(({ step }) => step.run)).toEqual([expect.stringMatching(/curl|uname/)]);
     }
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import * as z from "zod";
 import type { NodeFacts } from "../../src/model/node/node-facts.ts";
 import { UNKNOWN_UNIT } from "../../src/model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../src/model/node/node-query.ts";
 import type { Runtime } from "../../src/resources/upgrade/runtimes/contract.ts";
 import { systemd } from "../../src/resources/upgrade/runtimes/systemd.ts";
 import { actionsOf, upgrade } from "../../src/resources/upgrade/upgrade.ts";
@@ -94,7 +94,7 @@ describe("an upgrade's actions", () => {
       draft: () => "",
       addressProblem: () => null,
       versionCheck: () => ({ key: "version:api", step: STEP }),
-      questions: () => NO_QUESTIONS,
+      queries: () => NO_QUERIES,
       standing: () => ({ obstacle: null, differs: [], version: null }),
       presupposes: () => ({ units: [], files: [] }),
       claims: () => [],

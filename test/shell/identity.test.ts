@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { pendingFile, pendingLine } from "../../src/shell/pending-record.ts";
-import { parseIdentity, renderIdentity } from "../../src/shell/questions/identity.ts";
+import { parseIdentity, renderIdentity } from "../../src/shell/queries/identity.ts";
 import { tryObserve } from "./change/change-trial.ts";
 import { answerOf, inDirectory, SHELLS } from "./real-shells.ts";
 

@@ -208,7 +208,7 @@ describe("a parcel", () => {
     ];
     const runs = [await desk.reconcile(), await desk.audit(), await desk.check(), await desk.apply()];
     expect(runs[0]?.text).toContain("not signed");
-    const asked = [...reads.mock.calls.map(([, one]) => one), ...changes.mock.calls.map(([, one]) => one.questions)];
+    const asked = [...reads.mock.calls.map(([, one]) => one), ...changes.mock.calls.map(([, one]) => one.queries)];
     expect(asked.length).toBeGreaterThan(NAMES.length * runs.length);
     expect(asked.flatMap(({ checks }) => checks)).toEqual([]);
     vi.restoreAllMocks();

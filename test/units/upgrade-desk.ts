@@ -1,5 +1,5 @@
 import type { Fault } from "../../src/adapters/memory/faults.ts";
-import { unitKey } from "../../src/model/node/node-question.ts";
+import { unitKey } from "../../src/model/node/node-query.ts";
 import { contentText } from "../../src/model/text-content.ts";
 import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { FleetDesk } from "../commands/rollout/fleet-desk.ts";

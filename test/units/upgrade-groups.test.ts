@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import { sha256Hex } from "../../src/kit/digest.ts";
-import { unitKey } from "../../src/model/node/node-question.ts";
+import { unitKey } from "../../src/model/node/node-query.ts";
 import { NO_RECORD } from "../../src/observed/observed-record.ts";
 import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { unitsOf } from "../../src/units/index.ts";

@@ -47,10 +47,10 @@ export function gitRepository(directory: string): Repository {
     fleetFileEdits: (since, head) => fleetFileEdits(root, since, head, at),
     lastReconciled: (branch) => lastReconciled(root, branch),
     lineage: async (head, recorded) => {
-      const question = `${head} ${recorded}`;
-      const known = lineages.get(question) ?? (await lineageOf(root, head, recorded, at));
+      const query = `${head} ${recorded}`;
+      const known = lineages.get(query) ?? (await lineageOf(root, head, recorded, at));
       // Only a fetch of more history changes the answer.
-      if (!known.shallow) lineages.set(question, known);
+      if (!known.shallow) lineages.set(query, known);
       return known;
     },
   };

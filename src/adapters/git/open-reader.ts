@@ -10,10 +10,10 @@ export interface GitObject {
   readonly bytes: Buffer;
 }
 
-type Question = "info" | "contents";
+type Query = "info" | "contents";
 
 interface Waiting {
-  readonly question: Question;
+  readonly query: Query;
   readonly resolve: (object: GitObject | undefined) => void;
   readonly reject: (error: Error) => void;
 }
@@ -64,12 +64,12 @@ class OpenReader {
   }
 
   /** `name`: whatever git understands, such as an id, `main^{commit}` or `<commit>:./roster`; undefined: there is no such object. */
-  ask(question: Question, name: string): Promise<GitObject | undefined> {
+  ask(query: Query, name: string): Promise<GitObject | undefined> {
     if (name === "" || name.includes("\n")) return Promise.resolve(undefined);
     return new Promise((resolve, reject) => {
       if (this.#waiting.length === 0) this.#hold(true);
-      this.#waiting.push({ question, resolve, reject });
-      this.#child.stdin.write(`${question} ${name}\n`);
+      this.#waiting.push({ query, resolve, reject });
+      this.#child.stdin.write(`${query} ${name}\n`);
     });
   }
 
@@ -81,7 +81,7 @@ class OpenReader {
     let rest = Buffer.concat(this.#pieces);
     this.#need = 0;
     for (let next = this.#waiting[this.#answered]; next !== undefined; next = this.#waiting[this.#answered]) {
-      const answer = firstAnswer(rest, next.question === "contents");
+      const answer = firstAnswer(rest, next.query === "contents");
       if (typeof answer === "number") {
         this.#need = answer;
         break;

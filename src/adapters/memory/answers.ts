@@ -6,13 +6,7 @@ import {
   UNKNOWN_UNIT,
   type UnitFact,
 } from "../../model/node/node-facts.ts";
-import {
-  type NodeQuestions,
-  type PathQuestion,
-  TEXT_LIMIT,
-  type UnitName,
-  unitKey,
-} from "../../model/node/node-question.ts";
+import { type NodeQueries, type PathQuery, TEXT_LIMIT, type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { ProbeAnswers, ProbeQuery } from "../../model/node/probe.ts";
 import { probeKey } from "../../model/node/probe.ts";
 import type { StepText } from "../../model/node/step.ts";
@@ -25,8 +19,8 @@ import { containerReportOf } from "../../simulation/upgrades/containers.ts";
 import { terminalsOf } from "./terminals.ts";
 
 /** The facts that a node answers. Reads only, but for payloads that come with the questions. */
-export function answer(node: MemoryNode, questions: NodeQuestions): NodeFacts {
-  for (const { digest } of questions.payloads) node.payloads.add(digest);
+export function answer(node: MemoryNode, queries: NodeQueries): NodeFacts {
+  for (const { digest } of queries.payloads) node.payloads.add(digest);
   const machineId = node.files.get("/etc/machine-id");
   return {
     identity: {
@@ -38,18 +32,18 @@ export function answer(node: MemoryNode, questions: NodeQuestions): NodeFacts {
       has: node.has,
     },
     // Without dpkg there is no answer, not the answer that nothing is installed.
-    packages: new Map(node.has.has("dpkg") ? questions.packages.map((name) => [name, packageFact(node, name)]) : []),
-    paths: new Map(questions.paths.map((question) => [question.path, pathFact(node, question)])),
-    units: new Map(questions.units.map((name) => [unitKey(name), unitFact(node, name)])),
-    texts: new Map(questions.texts.map((path) => [path, textAt(node, path)])),
+    packages: new Map(node.has.has("dpkg") ? queries.packages.map((name) => [name, packageFact(node, name)]) : []),
+    paths: new Map(queries.paths.map((query) => [query.path, pathFact(node, query)])),
+    units: new Map(queries.units.map((name) => [unitKey(name), unitFact(node, name)])),
+    texts: new Map(queries.texts.map((path) => [path, textAt(node, path)])),
     checks: new Map(
-      questions.checks.map(({ key, step, isHealth }) => [
+      queries.checks.map(({ key, step, isHealth }) => [
         key,
         isHealth ? healthFact(node, step) : checkFact(node, key, step),
       ]),
     ),
-    terminals: questions.terminals ? terminalsOf(node) : null,
-    ...(questions.probes === undefined ? {} : { probes: probeAnswers(node, questions.probes) }),
+    terminals: queries.terminals ? terminalsOf(node) : null,
+    ...(queries.probes === undefined ? {} : { probes: probeAnswers(node, queries.probes) }),
     pending: new Map(node.pending),
     fence: node.fence,
     authority: node.authority,
@@ -77,9 +71,9 @@ function isOthers({ owner, authority }: MemoryNode): boolean {
   return owner !== null && owner !== authority?.fleet;
 }
 
-function probeAnswers(node: MemoryNode, questions: readonly ProbeQuery[]): ProbeAnswers {
+function probeAnswers(node: MemoryNode, queries: readonly ProbeQuery[]): ProbeAnswers {
   return new Map(
-    questions.map((one) => [probeKey(one), (one.probe as Partial<SimulatedProbe>).simulate?.(node, one.key) ?? []]),
+    queries.map((one) => [probeKey(one), (one.probe as Partial<SimulatedProbe>).simulate?.(node, one.key) ?? []]),
   );
 }
 
@@ -91,9 +85,9 @@ function textAt(node: MemoryNode, path: string): Uint8Array | null {
   return entry.content.bytes();
 }
 
-function pathFact(node: MemoryNode, question: PathQuestion): PathFact {
-  const entry = node.files.get(question.path) ?? node.assumed.get(question.path);
-  const place = node.files.place(question.path);
+function pathFact(node: MemoryNode, query: PathQuery): PathFact {
+  const entry = node.files.get(query.path) ?? node.assumed.get(query.path);
+  const place = node.files.place(query.path);
   if (entry === undefined) return { found: null };
   const { type, mode, owner, group } = entry;
   return {
@@ -105,12 +99,10 @@ function pathFact(node: MemoryNode, question: PathQuestion): PathFact {
       ...numbered("uid", owner),
       ...numbered("gid", group),
       size: entry.type === "file" ? entry.content.size : entry.type === "link" ? entry.target.length : 0,
-      sha256: entry.type === "file" && question.hash && entry.readable ? entry.content.sha256 : null,
+      sha256: entry.type === "file" && query.hash && entry.readable ? entry.content.sha256 : null,
       target: entry.type === "link" ? entry.target : null,
       empty:
-        entry.type === "directory" && question.entries && place.kind === "place"
-          ? node.files.isEmpty(place.path)
-          : null,
+        entry.type === "directory" && query.entries && place.kind === "place" ? node.files.isEmpty(place.path) : null,
     },
   };
 }

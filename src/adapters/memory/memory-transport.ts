@@ -1,7 +1,7 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import { NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../../model/node/undone.ts";
 import type {
   ChangeResult,
@@ -57,7 +57,7 @@ export class MemoryTransport implements Transport {
   }
 
   /** A node that was rebooted is up again at once. */
-  async observe(target: NodeTarget, questions: NodeQuestions, patience?: Patience): Promise<Observation> {
+  async observe(target: NodeTarget, queries: NodeQueries, patience?: Patience): Promise<Observation> {
     const contact = await this.#contact(target, "observe");
     if ("kind" in contact) return contact;
     const { node } = contact;
@@ -65,7 +65,7 @@ export class MemoryTransport implements Transport {
       advanceTime(node, patience.withinMs);
       goBackAlone(node);
     }
-    return { kind: "observed", facts: answer(node, questions) };
+    return { kind: "observed", facts: answer(node, queries) };
   }
 
   async change(target: NodeTarget, request: ChangeRequest, onStep: (index: number) => void): Promise<ChangeResult> {
@@ -160,15 +160,15 @@ export class MemoryTransport implements Transport {
 function factsAfterWait(node: MemoryNode, request: ChangeRequest): NodeFacts {
   const { healthWait } = request;
   const services = servicesToWatch(request);
-  if (healthWait === undefined || services.length === 0) return answer(node, request.questions);
-  const { units } = answer(node, { ...NO_QUESTIONS, units: services });
+  if (healthWait === undefined || services.length === 0) return answer(node, request.queries);
+  const { units } = answer(node, { ...NO_QUERIES, units: services });
   const running = new Set(
     [...units.values()]
       .filter((unit) => unit.id.endsWith(".service") && isRunning(unit))
       .map(({ invocation }) => invocation),
   );
   if ([...running].some((invocation) => !healthWait.known.includes(invocation))) advanceTime(node, healthWait.ms);
-  const facts = answer(node, request.questions);
+  const facts = answer(node, request.queries);
   return { ...facts, units: withReplaced(facts.units, running) };
 }
 
@@ -177,7 +177,7 @@ function claim(node: MemoryNode, request: ChangeRequest): Exclude<ChangeResult, 
   const { seen, epoch, lastRun, authority = null } = request.fence;
   const own = { epoch, runId: request.runId };
   const asSeen = seen === null ? node.fence === null : isOwn(node.fence, seen);
-  if (!asSeen) return { kind: "stale", by: node.fence, facts: answer(node, request.questions) };
+  if (!asSeen) return { kind: "stale", by: node.fence, facts: answer(node, request.queries) };
   if (node.fence !== null && node.fence.runId !== own.runId && epoch <= node.fence.epoch) return fenced(node);
   node.fence = own;
   node.authority = authority;
@@ -185,7 +185,7 @@ function claim(node: MemoryNode, request: ChangeRequest): Exclude<ChangeResult, 
   if (node.atWork?.stop() === false) return failureOf("busy", "an older run is still active and did not stop in time");
   // What was done since is not in the facts from which these steps were decided.
   const wentOn = lastRun !== undefined && progressOf(lastRun) !== progressOf(node.lastRun);
-  return waited || wentOn ? { kind: "stale", by: seen, facts: answer(node, request.questions) } : null;
+  return waited || wentOn ? { kind: "stale", by: seen, facts: answer(node, request.queries) } : null;
 }
 
 function intervention(call: Call, request: ChangeRequest): RunHooks["intervene"] {

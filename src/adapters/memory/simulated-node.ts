@@ -1,4 +1,4 @@
-import { type UnitName, unitKey } from "../../model/node/node-question.ts";
+import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import {
   SIMULATED_VERSION,
   type SimulatedPackage,

@@ -34,7 +34,7 @@ export const memorySimulator: Simulator = {
     const reach = (fault: readonly Fault[]) => new MemoryTransport(fleet, fault);
     const all = faults.flatMap(connectionFault);
     return {
-      observe: (target, questions) => reach(all).observe(target, questions),
+      observe: (target, queries) => reach(all).observe(target, queries),
       change: (target, request, onStep) =>
         reach([...all, ...faults.flatMap((fault) => stepFault(fault, target, request))]).change(
           target,

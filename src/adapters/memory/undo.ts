@@ -1,7 +1,7 @@
 import type { StepResult } from "../../model/node/node-facts.ts";
 import type { ChangeRequest, UndoOperation } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
-import { unitKey } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Undone } from "../../model/node/undone.ts";
 import { ownerOf } from "../../model/unit.ts";

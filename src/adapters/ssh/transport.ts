@@ -5,7 +5,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import { CHECK_SECONDS, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
+import { CHECK_SECONDS, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { ConfirmedVisit } from "../../model/node/undone.ts";
 import type {
   ChangeResult,
@@ -40,9 +40,9 @@ export async function sshTransport(options: ConnectionOptions): Promise<Transpor
   const once = untilLate();
   const confirmPaced = pacedConfirmations(pool);
   return {
-    observe: (target, questions, patience) =>
+    observe: (target, queries, patience) =>
       once(target, () =>
-        patience === undefined ? observe(pool, target, questions) : patiently(pool, target, questions, patience),
+        patience === undefined ? observe(pool, target, queries) : patiently(pool, target, queries, patience),
       ),
     confirm: (target, visit) => once(target, () => confirmPaced(target, visit)),
     change: (target, request, onStep) => once(target, () => change(pool, target, request, onStep)),
@@ -67,26 +67,26 @@ function untilLate() {
   };
 }
 
-async function observe(pool: ConnectionPool, target: NodeTarget, questions: NodeQuestions): Promise<Observation> {
-  const answer = await askReadOnly(pool, target, questions, (setting) => observeScript(questions, setting));
-  return "kind" in answer ? answer : { kind: "observed", facts: factsFrom(answer.sections, questions) };
+async function observe(pool: ConnectionPool, target: NodeTarget, queries: NodeQueries): Promise<Observation> {
+  const answer = await askReadOnly(pool, target, queries, (setting) => observeScript(queries, setting));
+  return "kind" in answer ? answer : { kind: "observed", facts: factsFrom(answer.sections, queries) };
 }
 
 async function askReadOnly(
   pool: ConnectionPool,
   target: NodeTarget,
-  questions: NodeQuestions,
+  queries: NodeQueries,
   scriptOf: (setting: { readonly boundary: string }) => string,
   anew = false,
 ): Promise<{ readonly sections: ReadonlyMap<string, string> } | NodeFailure> {
   const boundary = newBoundary();
   const limits = {
     idleTimeoutMs: target.stepTimeoutMs,
-    longestMs: Math.min(longestLookMs(questions), target.visitTimeoutMs),
-    mostBytes: longestAnswer(questions),
+    longestMs: Math.min(longestLookMs(queries), target.visitTimeoutMs),
+    mostBytes: longestAnswer(queries),
   };
   const talk = { boundary, script: scriptOf({ boundary }), ...limits, onStep: () => {} };
-  const reply = await withUploads(pool, target, uploadsOf(questions.payloads, talk.script), () =>
+  const reply = await withUploads(pool, target, uploadsOf(queries.payloads, talk.script), () =>
     ask(pool, target, talk, anew),
   );
   if ("kind" in reply) return reply;
@@ -110,7 +110,7 @@ const BOOT_SILENCE_MS = 5000;
 async function patiently(
   pool: ConnectionPool,
   target: NodeTarget,
-  questions: NodeQuestions,
+  queries: NodeQueries,
   patience: Patience,
 ): Promise<Observation> {
   const longestMs = patience.until === "booted" ? BOOT_MS : patience.withinMs;
@@ -120,9 +120,9 @@ async function patiently(
   const failures: NodeFailure[] = [];
   for (let pauseMs = POLL_MS; ; ) {
     await setTimeout(Math.min(pauseMs, Math.max(POLL_MS, end - performance.now())));
-    const observation = await observe(pool, impatient, NO_QUESTIONS);
+    const observation = await observe(pool, impatient, NO_QUERIES);
     if (observation.kind === "observed") {
-      if (isBack(observation.facts, patience)) return observeAfterBoot(pool, target, questions);
+      if (isBack(observation.facts, patience)) return observeAfterBoot(pool, target, queries);
       pauseMs = POLL_MS;
     } else {
       // Another machine answers there: that does not pass.
@@ -151,18 +151,14 @@ function waitFailure(last: Observation, failures: readonly NodeFailure[], waited
 }
 
 /** sshd answers long before other services have started. A boot that never finishes is judged as it is. */
-async function observeAfterBoot(
-  pool: ConnectionPool,
-  target: NodeTarget,
-  questions: NodeQuestions,
-): Promise<Observation> {
+async function observeAfterBoot(pool: ConnectionPool, target: NodeTarget, queries: NodeQueries): Promise<Observation> {
   const end = performance.now() + BOOT_SECONDS * 1000;
   while (performance.now() < end) {
-    const answer = await askReadOnly(pool, { ...target, connectsOnce: true }, NO_QUESTIONS, bootScript);
+    const answer = await askReadOnly(pool, { ...target, connectsOnce: true }, NO_QUERIES, bootScript);
     if (!("kind" in answer) && !answer.sections.has(BOOTING)) break;
     await setTimeout("kind" in answer ? RECONNECT_MS : POLL_MS);
   }
-  return observe(pool, target, questions);
+  return observe(pool, target, queries);
 }
 
 /** Several confirmations in a row can trip a firewall's rate limit. That is no lockout, so the limit is waited out. */
@@ -193,7 +189,7 @@ async function change(
   const limits = {
     idleTimeoutMs: longestSilenceMs(request),
     longestMs: target.visitTimeoutMs + (request.healthWait?.ms ?? 0),
-    mostBytes: longestAnswer(request.questions, request.steps.length),
+    mostBytes: longestAnswer(request.queries, request.steps.length),
   };
   const reply = await withUploads(pool, target, uploadsOf(request, script), () =>
     ask(pool, target, { boundary, script, ...limits, onStep }),
@@ -202,12 +198,12 @@ async function change(
   const failure = replyFailure(reply, target.become, true);
   if (failure !== undefined) return { kind: "failure", ...failure };
   const { sections } = reply.frame;
-  return changeResult(parseVerdict(sections), request, () => factsFrom(sections, request.questions), lastWords(reply));
+  return changeResult(parseVerdict(sections), request, () => factsFrom(sections, request.queries), lastWords(reply));
 }
 
 async function confirm(pool: ConnectionPool, target: NodeTarget, visit: ConfirmedVisit): Promise<Confirmation> {
   const scriptOf = (setting: { readonly boundary: string }) => confirmScript(visit, setting);
-  const answer = await askReadOnly(pool, target, NO_QUESTIONS, scriptOf, visit.anew);
+  const answer = await askReadOnly(pool, target, NO_QUERIES, scriptOf, visit.anew);
   if ("kind" in answer) return answer;
   return { kind: answer.sections.get("confirm")?.trim() === "confirmed" ? "confirmed" : "late" };
 }
@@ -224,7 +220,7 @@ async function withUploads(
   for (const content of contents) failure ??= await upload(pool, target, content);
   const reply = failure ?? (await run());
   const hasEnded = "kind" in reply ? reply.outcome === "failed" : reply.end === "complete";
-  if (hasEnded) await askReadOnly(pool, target, NO_QUESTIONS, (setting) => removeUploadsScript(contents, setting));
+  if (hasEnded) await askReadOnly(pool, target, NO_QUERIES, (setting) => removeUploadsScript(contents, setting));
   return reply;
 }
 
@@ -236,7 +232,7 @@ async function upload(pool: ConnectionPool, target: NodeTarget, content: FileCon
     upload: content,
     idleTimeoutMs: target.stepTimeoutMs,
     longestMs: target.visitTimeoutMs,
-    mostBytes: longestAnswer(NO_QUESTIONS),
+    mostBytes: longestAnswer(NO_QUERIES),
     onStep: () => {},
   });
   if ("kind" in reply) return reply;
@@ -288,7 +284,7 @@ function unopenedFailure(unopened: Unopened, target: NodeTarget): NodeFailure {
 }
 
 /** A look takes a second or two. Checks and files that are shipped for them may take their time. */
-function longestLookMs({ checks, payloads }: NodeQuestions): number {
+function longestLookMs({ checks, payloads }: NodeQueries): number {
   return payloads.length > 0 ? Number.POSITIVE_INFINITY : 60_000 + checks.length * 1000 * CHECK_SECONDS;
 }
 

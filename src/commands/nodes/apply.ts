@@ -1,7 +1,7 @@
 import { isActive } from "../../engine/node/node-work.ts";
 import { Trouble } from "../../kit/expected-error.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository, RepositoryStanding } from "../../ports/repository.ts";
@@ -71,7 +71,7 @@ export async function runApply(
 async function answering({ works, run }: ChosenFleet, withinMs: number): Promise<void> {
   run.progress.event({ kind: "begin", task: "wait", nodes: works.map(({ target }) => target.name) });
   await inParallel(works.filter(isActive), run.parallel, async ({ target }) => {
-    await run.transport.observe(target, NO_QUESTIONS, { until: "answered", withinMs });
+    await run.transport.observe(target, NO_QUERIES, { until: "answered", withinMs });
   });
 }
 

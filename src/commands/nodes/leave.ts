@@ -3,7 +3,7 @@ import { nodeTarget } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { plainChange } from "../../engine/visit/plain-change.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { loadState } from "../load-state.ts";
 import { mergedState } from "../merged-state.ts";
 import type { Ports } from "../ports.ts";
@@ -72,8 +72,8 @@ export async function runNodeLeave(
 const AGENTS = "/etc/systemd/system/rollcall-agents.service";
 
 async function left(target: NodeTarget, run: RunContext): Promise<Refusal | null> {
-  const questions = { ...NO_QUESTIONS, texts: [AGENTS] };
-  const seen = await run.transport.observe(target, questions);
+  const queries = { ...NO_QUERIES, texts: [AGENTS] };
+  const seen = await run.transport.observe(target, queries);
   if (seen.kind === "failure") return silent(seen.message);
   const { texts, undone } = seen.facts;
   if (texts.get(AGENTS) !== null)

@@ -3,7 +3,7 @@ import { nodeTarget } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { some } from "../../kit/text.ts";
-import { mergeQuestions } from "../../model/node/node-question.ts";
+import { mergeQueries } from "../../model/node/node-query.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Refusal } from "../result.ts";
 
@@ -23,7 +23,7 @@ export async function missingState(
       !record.states.has(name) && inactive === undefined && down === null && os !== "windows",
   );
   const answers = await inParallel(unknown, run.parallel, async (node) => {
-    const answer = await run.transport.observe(nodeTarget(state, node), mergeQuestions([]));
+    const answer = await run.transport.observe(nodeTarget(state, node), mergeQueries([]));
     return answer.kind === "observed" && answer.facts.authority?.fleet === identity.id ? [node.name] : [];
   });
   const managed = answers.flat();

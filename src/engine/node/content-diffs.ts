@@ -2,7 +2,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { ContentComparison, ContentDiff } from "../../model/node/content-diff.ts";
-import { NO_QUESTIONS, TEXT_LIMIT } from "../../model/node/node-question.ts";
+import { NO_QUERIES, TEXT_LIMIT } from "../../model/node/node-query.ts";
 import { type ComparableContent, comparableContents } from "../../plan/drift/comparable-content.ts";
 import { compareContents, type SideLabels } from "../../plan/drift/content-comparison.ts";
 import { historyPath } from "../../plan/drift/secret-history.ts";
@@ -60,8 +60,8 @@ interface Reading {
 }
 
 async function readTexts({ work }: ObservedNode, paths: readonly string[], run: RunContext): Promise<Reading> {
-  const questions = { ...NO_QUESTIONS, texts: paths };
-  const observation = paths.length === 0 ? null : await run.transport.observe(work.target, questions);
+  const queries = { ...NO_QUERIES, texts: paths };
+  const observation = paths.length === 0 ? null : await run.transport.observe(work.target, queries);
   const failed =
     observation?.kind === "failure" ? observation.message : "it could not be read or changed in the meantime";
   return {

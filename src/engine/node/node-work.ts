@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { NodeTarget } from "../../model/node/node.ts";
-import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
+import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { EarlierSecrets } from "../../model/secret/earlier-secrets.ts";
 import { historyQueries } from "../../plan/drift/secret-history.ts";
@@ -31,7 +31,7 @@ export interface NodeWork {
   readonly removeOnRelease?: readonly string[] | undefined;
   /** Also when the node has none of these roles any more: to let go of what they left there. Left out: it is skipped then. */
   readonly letsGo?: boolean;
-  readonly questions: NodeQuestions;
+  readonly queries: NodeQueries;
   /** Some of its resources hold secrets. */
   readonly confidential: boolean;
   /** The run lacks a secret of this node, and so could not redact it from what the node's programs print. */
@@ -86,8 +86,8 @@ export function nodeWork(
   const everyRole = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
   const roles = everyRole.map((role) => bind(role, { secrets, scope: nodeScope(node) }));
   // All of the node is asked about: one answer serves every role, and costs no process more.
-  const questions = roles.flatMap((role) =>
-    role.resources.map(({ record }) => resourceType(record.type).questions(record, secrets)),
+  const queries = roles.flatMap((role) =>
+    role.resources.map(({ record }) => resourceType(record.type).queries(record, secrets)),
   );
   const whole = {
     node,
@@ -101,10 +101,10 @@ export function nodeWork(
     earlierSecrets: secrets.earlier,
     exposedSecrets: state.exposedSecrets,
     removeOnRelease: state.fleet.removeOnRelease,
-    questions: mergeQuestions([
-      ...questions,
-      secretQuestions(roles, false),
-      { ...NO_QUESTIONS, checks: versionChecks(node, state) },
+    queries: mergeQueries([
+      ...queries,
+      secretQueries(roles, false),
+      { ...NO_QUERIES, checks: versionChecks(node, state) },
     ]),
     confidential: isConfidential(roles),
   };
@@ -137,17 +137,17 @@ function isConfidential(roles: readonly Assignment[]): boolean {
  * Keeps the secrets in files from being sent back. An edit is computed from the whole file, so the files of `line`
  * and `block` are read that way only by a run that changes nothing.
  */
-export function secretQuestions(roles: readonly Conduct[], isReadOnly: boolean): NodeQuestions {
+export function secretQueries(roles: readonly Conduct[], isReadOnly: boolean): NodeQueries {
   const all = roles.flatMap((role) => role.resources);
   const pathOf = ({ record }: Declared): string => resourceType(record.type).shownPath?.(record) ?? record.id;
   const paths = new Set(all.filter((resource) => secretRefsOf(resource).length > 0).map(pathOf));
-  if (paths.size === 0) return NO_QUESTIONS;
+  if (paths.size === 0) return NO_QUERIES;
   const resources = all.filter((resource) => paths.has(pathOf(resource)));
   const secretTexts = resources.flatMap((resource) => {
     const { editsPath, secretText } = resourceType(resource.record.type);
     return (editsPath && !isReadOnly ? null : secretText?.(resource)) ?? [];
   });
-  return mergeQuestions([{ ...NO_QUESTIONS, secretTexts }, ...resources.map(historyQueries)]);
+  return mergeQueries([{ ...NO_QUERIES, secretTexts }, ...resources.map(historyQueries)]);
 }
 
 /** The same, as one visit means it. */

@@ -1,18 +1,18 @@
 import { type DriftReport, driftStats } from "../../model/node/drift-report.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
-import { mergeQuestions, NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
+import { mergeQueries, NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { withOnRelease } from "../../model/node/owned-resource.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { changesBy, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.ts";
-import { type OwnedReading, releasedItems, releaseQuestions } from "../../plan/drift/released.ts";
+import { type OwnedReading, releasedItems, releaseQueries } from "../../plan/drift/released.ts";
 import { adoptCommand, authorityStanding, fleetName } from "../../plan/status/authority.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { restartsBeside } from "./dependent-restarts.ts";
 import { itemWithoutSecrets } from "./masked.ts";
 import type { NodeWork } from "./node-work.ts";
-import { appliedRoles, secretQuestions } from "./node-work.ts";
+import { appliedRoles, secretQueries } from "./node-work.ts";
 import { withShowableOutput } from "./program-output.ts";
 import type { RunContext } from "./run-context.ts";
 import { SECRET_HISTORIES } from "./secret-histories.ts";
@@ -48,12 +48,12 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
   if (reason !== null) return left(reason.outcome, reason.message);
   run.progress.event({ kind: "observing", node: work.node.name });
   const startedAt = run.clock.now();
-  const questions = mergeQuestions([
-    work.questions,
-    run.lock ? NO_QUESTIONS : secretQuestions(work.roles, true),
-    work.earlierSecrets === undefined ? NO_QUESTIONS : { ...NO_QUESTIONS, probes: [SECRET_HISTORIES] },
+  const queries = mergeQueries([
+    work.queries,
+    run.lock ? NO_QUERIES : secretQueries(work.roles, true),
+    work.earlierSecrets === undefined ? NO_QUERIES : { ...NO_QUERIES, probes: [SECRET_HISTORIES] },
   ]);
-  const observation = await observeAll({ ...work, questions }, run);
+  const observation = await observeAll({ ...work, queries }, run);
   if (observation.kind === "failure") return left(observation.outcome, observation.message);
   const { facts } = observation;
   const compare = (): ObservedNode => observedNode(work, facts, startedAt, run.clock.now());
@@ -65,9 +65,9 @@ export async function observeNode(work: NodeWork, run: RunContext): Promise<Node
 }
 
 async function observeAll(work: NodeWork, run: RunContext): Promise<Observation> {
-  const first = accepted(work, await run.transport.observe(work.target, work.questions));
+  const first = accepted(work, await run.transport.observe(work.target, work.queries));
   if (first.kind === "failure" || releasedOn(work, first.facts).length === 0) return first;
-  return accepted(work, await run.transport.observe(work.target, questionsOf(work, first.facts)));
+  return accepted(work, await run.transport.observe(work.target, queriesOf(work, first.facts)));
 }
 
 /**
@@ -105,9 +105,9 @@ export function isTakeover({ work, facts }: Pick<ObservedNode, "work" | "facts">
 }
 
 /** What the roles ask, and what is to be known of released resources. */
-export function questionsOf(work: NodeWork, facts: NodeFacts): NodeQuestions {
+export function queriesOf(work: NodeWork, facts: NodeFacts): NodeQueries {
   const released = releasedOn(work, facts);
-  return released.length === 0 ? work.questions : mergeQuestions([work.questions, releaseQuestions(released)]);
+  return released.length === 0 ? work.queries : mergeQueries([work.queries, releaseQueries(released)]);
 }
 
 function releasedOn({ everyRole }: NodeWork, facts: NodeFacts): OwnedReading["released"] {

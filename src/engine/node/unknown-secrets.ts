@@ -1,6 +1,6 @@
 import { addTo } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { withoutRevision } from "../../model/secret/managed-secret.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { historyHash, historySalt, subjectOf } from "../../plan/drift/secret-history.ts";
@@ -90,7 +90,7 @@ async function isRemoved(
   if (work.roles.some(({ resources }) => resources.some(replacesIt)))
     return !entries.some((entry) => entry.finding.severity !== "warn" && subjectOf(entry.resource) === subject);
   const paths = [{ path: subject, hash: false, entries: false }];
-  const answer = await run.transport.observe(work.target, { ...NO_QUESTIONS, paths });
+  const answer = await run.transport.observe(work.target, { ...NO_QUERIES, paths });
   return answer.kind === "observed" && answer.facts.paths.get(subject)?.found === null;
 }
 

@@ -3,7 +3,7 @@ import { anonymize } from "../../kit/anonymize.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { TEXT_LIMIT } from "../../model/node/node-question.ts";
+import { TEXT_LIMIT } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf } from "../../model/unit.ts";

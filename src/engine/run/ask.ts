@@ -15,13 +15,13 @@ export interface Answers {
 /** One fact of many nodes, read-only, one round trip each. */
 export async function ask(
   selected: readonly NodeWork[],
-  { questions, read }: AskedFact,
+  { queries, read }: AskedFact,
   run: RunContext,
 ): Promise<Answers> {
   const works = selected.filter(isActive);
   run.progress.event({ kind: "begin", task: "ask", nodes: works.map(({ node }) => node.name) });
   const heard = await inParallel(works, run.parallel, async ({ node, target }) => {
-    const answer = await run.transport.observe(target, questions);
+    const answer = await run.transport.observe(target, queries);
     const outcome = answer.kind === "failure" ? answer.outcome : "converged";
     run.progress.event({ kind: "finished", node: node.name, outcome });
     return { node: node.name, answer };

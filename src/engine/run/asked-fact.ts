@@ -1,10 +1,10 @@
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { absolutePath } from "../../model/scalar.ts";
 
 /** One fact that a node can be asked for by itself, by readers that are built in: no text of anybody runs there. */
 export interface AskedFact {
-  readonly questions: NodeQuestions;
+  readonly queries: NodeQueries;
   /** In a few words, the same for the same state: answers are grouped by it. */
   read(facts: NodeFacts): string;
 }
@@ -19,7 +19,7 @@ export function askedFact(written: string): AskedFact | undefined {
 
 function packageFact(name: string): AskedFact {
   return {
-    questions: { ...NO_QUESTIONS, packages: [name] },
+    queries: { ...NO_QUERIES, packages: [name] },
     read({ packages }) {
       const { instances = [], providedBy = [] } = packages.get(name) ?? {};
       const installed = instances.filter(({ status }) => status === "installed");
@@ -32,7 +32,7 @@ function packageFact(name: string): AskedFact {
 
 function serviceFact(name: string): AskedFact {
   return {
-    questions: { ...NO_QUESTIONS, units: [{ name, user: null }] },
+    queries: { ...NO_QUERIES, units: [{ name, user: null }] },
     read({ units }) {
       const unit = units.get(name);
       if (unit === undefined || !unit.reachable) return "unknown: systemd did not answer";
@@ -44,7 +44,7 @@ function serviceFact(name: string): AskedFact {
 
 function fileFact(path: string): AskedFact {
   return {
-    questions: { ...NO_QUESTIONS, paths: [{ path, hash: true, entries: false }] },
+    queries: { ...NO_QUERIES, paths: [{ path, hash: true, entries: false }] },
     read: ({ paths }) => pathWords(paths.get(path)),
   };
 }

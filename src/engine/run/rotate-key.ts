@@ -2,7 +2,7 @@ import { inParallel } from "../../kit/in-parallel.ts";
 import { formatAuthorizedKey, parseAuthorizedKey } from "../../kit/ssh/authorized-key.ts";
 import { ACCOUNT_FILES, accountOf } from "../../model/node/accounts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { writeKeyFile } from "../../resources/user/authorized-keys.ts";
 import type { KeyFile, Login } from "../../resources/user/login.ts";
 import { defaultKeyFile, loginOf, loginQuery } from "../../resources/user/login.ts";
@@ -52,7 +52,7 @@ export async function rotateKey(
 
 async function withNewKey(work: NodeWork, rotation: KeyRotation, runs: KeyRuns): Promise<RotatedNode> {
   const { name } = work.node;
-  const opens = async () => runs.new.transport.observe(work.target, NO_QUESTIONS);
+  const opens = async () => runs.new.transport.observe(work.target, NO_QUERIES);
   const finished = (answer: Awaited<ReturnType<typeof opens>>): RotatedNode => {
     const isOpen = answer.kind === "observed";
     runs.new.progress.event({ kind: "finished", node: name, outcome: isOpen ? "converged" : answer.outcome });
@@ -100,14 +100,14 @@ async function edited(
   edit: (lines: readonly string[], file: KeyFile, login: Login) => readonly string[],
 ): Promise<string | null> {
   const name = target.user;
-  const accounts = await run.transport.observe(target, { ...NO_QUESTIONS, texts: [...ACCOUNT_FILES] });
+  const accounts = await run.transport.observe(target, { ...NO_QUERIES, texts: [...ACCOUNT_FILES] });
   if (accounts.kind === "failure") return accounts.message;
   const account = accountOf(name, accounts.facts);
   if (account === undefined || account === null) return `${name} is no account of the machine itself`;
   const holder = { name, home: account.home };
   const path = defaultKeyFile(holder);
   const seen = await run.transport.observe(target, {
-    ...NO_QUESTIONS,
+    ...NO_QUERIES,
     texts: [path],
     paths: [{ path, hash: false, entries: false }],
     probes: [loginQuery(holder)],

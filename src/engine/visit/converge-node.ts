@@ -13,7 +13,7 @@ import { authorityToLeave } from "../../plan/status/authority.ts";
 import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import { besideKeys } from "../node/dependent-restarts.ts";
 import type { NodeWork } from "../node/node-work.ts";
-import { accepted, isTakeover, type ObservedNode, observedNode, questionsOf } from "../node/observe-node.ts";
+import { accepted, isTakeover, type ObservedNode, observedNode, queriesOf } from "../node/observe-node.ts";
 import { showableUndo } from "../node/program-output.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { FencingToken } from "./fencing-token.ts";
@@ -242,7 +242,7 @@ function change(
     fence: { epoch, seen: facts.fence, lastRun: facts.lastRun, ...(authority === undefined ? {} : { authority }) },
     ...{ steps, owned, ...more },
     confidential: work.confidential,
-    questions: questionsOf(work, facts),
+    queries: queriesOf(work, facts),
     stepTimeoutMs: work.target.stepTimeoutMs,
   };
   return run.transport.change(work.target, request, (index) => {

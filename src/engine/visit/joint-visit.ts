@@ -1,7 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step, WayBack } from "../../model/node/node-operation.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import { unitKey } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf } from "../../model/unit.ts";
@@ -56,7 +56,7 @@ function isPlain({ role, needs, operations, confirm }: Step, units: ReadonlySet<
 }
 
 function unitsOf({ resources }: Assignment): ReadonlySet<string> {
-  return new Set(resources.flatMap(({ record }) => resourceType(record.type).questions(record).units.map(unitKey)));
+  return new Set(resources.flatMap(({ record }) => resourceType(record.type).queries(record).units.map(unitKey)));
 }
 
 /** How it ended for one of the units. */

@@ -2,7 +2,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Unit } from "../../units/contract.ts";
 import { healthCheckIds, passes } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
-import { observedNode, questionsOf } from "../node/observe-node.ts";
+import { observedNode, queriesOf } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type Convergence, carryOutSteps } from "./converge-node.ts";
 import { verdictAsRead } from "./node-verdict.ts";
@@ -32,7 +32,7 @@ export async function afterNeededReboot(
   if (failed !== undefined)
     return { ...ended, outcome: { node, outcome: "failed", message: `the reboot that it needs failed: ${failed}` } };
   const startedAt = run.clock.now();
-  const answer = await run.transport.observe(work.target, questionsOf(work, facts), { until: "booted", bootId });
+  const answer = await run.transport.observe(work.target, queriesOf(work, facts), { until: "booted", bootId });
   if (answer.kind === "failure") {
     const message = `it did not come back after the reboot: ${answer.message}`;
     return { ...ended, outcome: { node, outcome: "unknown", message }, after: null };

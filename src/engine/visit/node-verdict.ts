@@ -2,7 +2,7 @@ import { isConverged } from "../../model/node/drift-report.ts";
 import { NO_HEALTH_DATA, type StepResult } from "../../model/node/node-facts.ts";
 import { type Step, stepName } from "../../model/node/node-operation.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
-import { unitKey } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { STALE_SECRET, staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { rotatedSecrets, secretChange } from "../../observed/recorded-items.ts";
@@ -205,7 +205,7 @@ const AFTER_STEPS: Readonly<Record<string, string>> = {
 
 /** What a failed service said last itself; nothing of what systemd says about it (DESIGN §3.2). */
 export function logOf({ resource }: DriftEntry, { after, redact }: Pick<Done, "after" | "redact">): string {
-  const [unit] = resourceType(resource.record.type).questions(resource.record).units;
+  const [unit] = resourceType(resource.record.type).queries(resource.record).units;
   if (unit === undefined) return "";
   const { units } = after.facts;
   const names = [unit.name, ...(units.get(unitKey(unit))?.parts ?? [])];

@@ -1,7 +1,7 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { NodeFailure } from "../../ports/transport.ts";
 import { newerStateFailure } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -19,7 +19,7 @@ export async function plainChange(
   if (epoch === null) return busy(target, "another run took over the fleet lock and this node");
   const request = {
     ...{ runId: run.runId, fence: { epoch, seen: fence, lastRun }, ...change },
-    ...{ questions: NO_QUESTIONS, stepTimeoutMs: target.stepTimeoutMs },
+    ...{ queries: NO_QUERIES, stepTimeoutMs: target.stepTimeoutMs },
   };
   const result = await run.transport.change(target, request, () => {});
   if (result.kind === "failure") return result;

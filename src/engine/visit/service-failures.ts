@@ -1,6 +1,6 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { Step } from "../../model/node/node-operation.ts";
-import { unitKey } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import { isRunning } from "../../shell/services/health-wait.ts";
 import { healthCheckIds, passes } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";

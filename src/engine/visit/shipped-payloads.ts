@@ -1,5 +1,5 @@
 import type { Payload } from "../../model/node/step.ts";
-import { type NodeObservation, type ObservedNode, observedNode, questionsOf } from "../node/observe-node.ts";
+import { type NodeObservation, type ObservedNode, observedNode, queriesOf } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
 /**
@@ -11,7 +11,7 @@ export async function withPayloads(observed: ObservedNode, run: RunContext): Pro
   if (payloads.length === 0) return { kind: "observed", observed };
   const { work, facts } = observed;
   const startedAt = run.clock.now();
-  const answer = await run.transport.observe(work.target, { ...questionsOf(work, facts), payloads });
+  const answer = await run.transport.observe(work.target, { ...queriesOf(work, facts), payloads });
   if (answer.kind === "failure")
     return { kind: "left", outcome: { node: work.node.name, outcome: answer.outcome, message: answer.message } };
   return { kind: "observed", observed: observedNode(work, answer.facts, startedAt, run.clock.now()) };
@@ -20,7 +20,7 @@ export async function withPayloads(observed: ObservedNode, run: RunContext): Pro
 /** Of the units that the look is about. */
 function missingPayloads({ work, facts }: ObservedNode): readonly Payload[] {
   const own = new Set(work.roles.flatMap(({ resources }) => resources.map(({ record }) => record.id)));
-  return work.questions.checks.flatMap(({ key, step }) =>
+  return work.queries.checks.flatMap(({ key, step }) =>
     own.has(key) && step.payload !== null && facts.checks.get(key)?.kind === "payload-missing" ? [step.payload] : [],
   );
 }

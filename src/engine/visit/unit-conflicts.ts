@@ -1,4 +1,4 @@
-import { unitKey } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { conflictWords } from "../../plan/rollout/conflicts.ts";

@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import type { WayBack } from "../../model/node/node-operation.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import { unitKey } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";

@@ -6,7 +6,7 @@ import type { Undone, UndoRecord } from "../../model/node/undone.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
-import { type ObservedNode, observedNode, questionsOf } from "../node/observe-node.ts";
+import { type ObservedNode, observedNode, queriesOf } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type Convergence, carryOutSteps } from "./converge-node.ts";
 
@@ -129,7 +129,7 @@ async function whatItDid(
 ): Promise<Convergence> {
   const startedAt = run.clock.now();
   const withinMs = Math.min(moreMs + (ended.waysBack[0]?.guard?.waitMs ?? 0), work.target.visitTimeoutMs);
-  const answer = await run.transport.observe(work.target, questionsOf(work, facts), { until: "answered", withinMs });
+  const answer = await run.transport.observe(work.target, queriesOf(work, facts), { until: "answered", withinMs });
   if (answer.kind === "failure") return { ...ended, after: null };
   const after = observedNode(work, answer.facts, startedAt, run.clock.now());
   const undo = resultOf(after.facts.undone.get(unit.id));

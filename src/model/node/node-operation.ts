@@ -2,7 +2,7 @@ import type { ContainerOperation } from "../container-operation.ts";
 import type { FileContent } from "../file-content.ts";
 import type { UpgradeOperation } from "../upgrade-operation.ts";
 import type { NodeAuthority, NodeFence, RunRecord } from "./node-facts.ts";
-import type { NodeQuestions, UnitName } from "./node-question.ts";
+import type { NodeQueries, UnitName } from "./node-query.ts";
 import type { OwnedChange } from "./owned-resource.ts";
 import type { Overwrite } from "./saved-copy.ts";
 import type { StepText } from "./step.ts";
@@ -168,7 +168,7 @@ export interface ChangeRequest {
   /** Afterwards the node has nothing of rollcall's own any more. */
   readonly leaves?: true;
   /** Asked again after the steps, in the same round trip. */
-  readonly questions: NodeQuestions;
+  readonly queries: NodeQueries;
   /** How long one external program may run, milliseconds. */
   readonly stepTimeoutMs: number;
   /** Left out: nobody waits. */

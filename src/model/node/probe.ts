@@ -21,6 +21,6 @@ export function probeKey({ probe, key }: ProbeQuery): string {
 export type ProbeAnswers = ReadonlyMap<string, readonly string[]>;
 
 /** The lines that the probe reported for this key. */
-export function answerTo(question: ProbeQuery, facts: { readonly probes?: ProbeAnswers }): readonly string[] {
-  return facts.probes?.get(probeKey(question)) ?? [];
+export function answerTo(query: ProbeQuery, facts: { readonly probes?: ProbeAnswers }): readonly string[] {
+  return facts.probes?.get(probeKey(query)) ?? [];
 }

@@ -1,4 +1,4 @@
-import type { UnitName } from "./node-question.ts";
+import type { UnitName } from "./node-query.ts";
 
 /**
  * A machine that is only imagined, for plans and simulations: plain Debian with what the manifests take for granted. What a

@@ -1,6 +1,6 @@
 import { addTo } from "../../kit/group-by.ts";
 import { directoryOf } from "../../kit/paths.ts";
-import { type UnitName, unitKey } from "../../model/node/node-question.ts";
+import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { SimulatedPackage, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";

@@ -1,5 +1,5 @@
 import { isWithin } from "../../kit/paths.ts";
-import { TEXT_LIMIT } from "../../model/node/node-question.ts";
+import { TEXT_LIMIT } from "../../model/node/node-query.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";

@@ -1,5 +1,5 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { mergeQuestions, type NodeQuestions } from "../../model/node/node-question.ts";
+import { mergeQueries, type NodeQueries } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Declared, ResourceRecord } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -77,9 +77,9 @@ function readOwned(owned: readonly OwnedResource[], { claims, byId }: Names): Ow
 }
 
 /** What has to be asked of the node to know what became of them. */
-export function releaseQuestions(released: readonly OwnedEntry[]): NodeQuestions {
-  return mergeQuestions(
-    released.flatMap(({ gone }) => (gone === null ? [] : resourceType(gone.record.type).questions(gone.record))),
+export function releaseQueries(released: readonly OwnedEntry[]): NodeQueries {
+  return mergeQueries(
+    released.flatMap(({ gone }) => (gone === null ? [] : resourceType(gone.record.type).queries(gone.record))),
   );
 }
 

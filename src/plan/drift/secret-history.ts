@@ -3,8 +3,8 @@ import { parseJson } from "../../kit/parse-json.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { NodeQuestions } from "../../model/node/node-question.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import type { NodeQueries } from "../../model/node/node-query.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { STALE_SECRET, withoutRevision } from "../../model/secret/managed-secret.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
@@ -35,10 +35,10 @@ export function subjectOf({ record }: Declared): string {
   return resourceType(record.type).shownPath?.(record) ?? record.id;
 }
 
-export function historyQueries(resource: Declared): NodeQuestions {
+export function historyQueries(resource: Declared): NodeQueries {
   return secretRefsOf(resource).length === 0
-    ? NO_QUESTIONS
-    : { ...NO_QUESTIONS, texts: [historyPath(subjectOf(resource))] };
+    ? NO_QUERIES
+    : { ...NO_QUERIES, texts: [historyPath(subjectOf(resource))] };
 }
 
 function readHistory(resource: Declared, facts: NodeFacts): History | "newer" | null {

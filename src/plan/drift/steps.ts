@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../model/node/node-operation.ts";
-import { TEXT_LIMIT, type UnitName, unitKey } from "../../model/node/node-question.ts";
+import { TEXT_LIMIT, type UnitName, unitKey } from "../../model/node/node-query.ts";
 import type { Declared, Trigger } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";

@@ -1,5 +1,5 @@
-import type { CheckQuestion } from "../../model/node/node-question.ts";
-import { CHECK_SECONDS } from "../../model/node/node-question.ts";
+import type { CheckQuery } from "../../model/node/node-query.ts";
+import { CHECK_SECONDS } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
 import { callStep, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
@@ -37,7 +37,7 @@ interface Execution {
   readonly key: string;
   readonly run: StepText;
   readonly creates: string | null;
-  readonly unless: CheckQuestion | null;
+  readonly unless: CheckQuery | null;
   /** It runs whatever `creates` and `unless` say. */
   readonly isTriggered: boolean;
   readonly undo: StepText | null;

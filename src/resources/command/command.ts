@@ -3,8 +3,8 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { CheckQuestion, UnitName } from "../../model/node/node-question.ts";
-import { NO_QUESTIONS, unitKey } from "../../model/node/node-question.ts";
+import type { CheckQuery, UnitName } from "../../model/node/node-query.ts";
+import { NO_QUERIES, unitKey } from "../../model/node/node-query.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { secretPlaceholder } from "../../model/secret/secret-placeholder.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
@@ -101,11 +101,11 @@ export const command: ResourceType<CommandRecord> = {
   claims: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
   stands: (resource, facts) => hasRun(resource, facts) === true,
   removal: () => "stays",
-  questions: (record, secrets) => {
+  queries: (record, secrets) => {
     const resource = { role: "", record, content: null, ...(secrets === undefined ? {} : { secrets }) };
     const check = missingSecrets(resource).length === 0 ? checkOf(resource) : null;
     return {
-      ...NO_QUESTIONS,
+      ...NO_QUERIES,
       paths: record.creates === undefined ? [] : [{ path: record.creates, hash: false, entries: false }],
       checks: check === null ? [] : [check],
       probes: secretChecks(resource).map(usedSecretsQuery),
@@ -145,14 +145,14 @@ function runs(record: CommandRecord): readonly RunText[] {
 }
 
 /** The key covers all that the check depends on, so that a plan expects a changed check to fail. */
-function checkOf(resource: Declared<CommandRecord>): CheckQuestion | null {
+function checkOf(resource: Declared<CommandRecord>): CheckQuery | null {
   const { unless, user, cwd, env } = resource.record;
   if (unless === undefined) return null;
   return { key: `unless:${sha256Hex(stableJson({ unless, user, cwd, env }))}`, step: commandStep(unless, resource) };
 }
 
 /** Its check, if that depends on a secret. */
-function secretChecks(resource: Declared<CommandRecord>): readonly CheckQuestion[] {
+function secretChecks(resource: Declared<CommandRecord>): readonly CheckQuery[] {
   const check = secretRefs(resource.record).length === 0 ? null : checkOf(resource);
   return check === null ? [] : [check];
 }

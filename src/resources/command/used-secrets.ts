@@ -1,7 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { CheckQuestion } from "../../model/node/node-question.ts";
+import type { CheckQuery } from "../../model/node/node-query.ts";
 import type { ProbeQuery } from "../../model/node/probe.ts";
 import { answerTo } from "../../model/node/probe.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
@@ -23,14 +23,14 @@ const storeDigest = defineOperation<{ readonly key: string; readonly digest: str
   inverse: () => [],
 });
 
-export function usedSecretsQuery({ key }: CheckQuestion): ProbeQuery {
+export function usedSecretsQuery({ key }: CheckQuery): ProbeQuery {
   return { probe: USED, key };
 }
 
-export function recordUsedSecrets({ key, step }: CheckQuestion): NodeOperation {
+export function recordUsedSecrets({ key, step }: CheckQuery): NodeOperation {
   return storeDigest({ key, digest: sha256Hex(step.run) });
 }
 
-export function hasNewSecrets(check: CheckQuestion, facts: NodeFacts): boolean {
+export function hasNewSecrets(check: CheckQuery, facts: NodeFacts): boolean {
   return answerTo(usedSecretsQuery(check), facts)[0] !== sha256Hex(check.step.run);
 }

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { mergeQuestions } from "../../model/node/node-question.ts";
+import { mergeQueries } from "../../model/node/node-query.ts";
 import { account } from "../../model/scalar.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
@@ -131,8 +131,8 @@ export const cron: ResourceType<CronRecord> = {
   shownContent: ({ record }) => fileOf(record).content,
   runs: ({ run, user, state }) =>
     run === undefined || state === "absent" ? [] : [{ step: "apply", text: run, as: user }],
-  questions: (record) =>
-    mergeQuestions([pathQueries(fileOf(record).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
+  queries: (record) =>
+    mergeQueries([pathQueries(fileOf(record).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
   observe: ({ record }, facts) => observePath(fileOf(record).path, facts),
   compare: ({ record }, facts, context) => {
     const canRun = record.state === "absent" || context.earlierDrift || DAEMONS.some((path) => standsAt(path, facts));

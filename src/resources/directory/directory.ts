@@ -2,7 +2,7 @@ import * as z from "zod";
 import { isWithin } from "../../kit/paths.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { absolutePath, boolean, mode } from "../../model/scalar.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys, relativePaths, sourcePath, withDefaultId } from "../common-keys.ts";
@@ -23,7 +23,7 @@ import type { PathDeclaration } from "../paths/path-owner.ts";
 import { pathOwner, statedOwnerKeys } from "../paths/path-owner.ts";
 import { error, pathProblems } from "../paths/path-problems.ts";
 import { removeTree } from "../paths/tree-operations.ts";
-import { directoryQuestions, onSafePath } from "../paths/unsafe-path.ts";
+import { directoryQueries, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import type { DirectoryContent } from "./directory-content.ts";
@@ -103,10 +103,10 @@ export const directory: ResourceType<DirectoryRecord> = {
   expand,
   describe,
   readsEarlier: ({ purge }) => purge === true,
-  questions: (record) => ({
-    ...NO_QUESTIONS,
+  queries: (record) => ({
+    ...NO_QUERIES,
     probes: record.state === "absent" ? [] : contentQueries(record),
-    paths: [{ path: record.path, hash: false, entries: record.state === "absent" }, ...directoryQuestions(record.path)],
+    paths: [{ path: record.path, hash: false, entries: record.state === "absent" }, ...directoryQueries(record.path)],
   }),
   observe: ({ record }, facts) => observe(record, facts),
   compare: (resource, facts, context) =>

@@ -134,7 +134,7 @@ export const download: ResourceType<DownloadRecord> = {
   claims: (record) => [record.unpack ? `unpacked:${record.path} ${record.id}` : `path:${record.path}`],
   stands: ({ record }, facts) => (record.unpack ? answers(record, facts).length > 0 : standsAt(record.path, facts)),
   removal: ({ path, unpack, state }) => (state === "absent" ? null : { path, unpack: String(unpack), state: "absent" }),
-  questions: (record) => ({
+  queries: (record) => ({
     ...pathQueries(record.path, { hash: true }),
     probes: record.unpack ? [query(record)] : [],
   }),

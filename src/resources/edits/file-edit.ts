@@ -3,7 +3,7 @@ import { sha256Hex } from "../../kit/digest.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { SecretTextQuestion } from "../../model/node/node-question.ts";
+import type { SecretTextQuery } from "../../model/node/node-query.ts";
 import { boolean } from "../../model/scalar.ts";
 import { byteContent } from "../../model/text-content.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
@@ -189,7 +189,7 @@ const refuseEdit = defineOperation<{ readonly detail: string }>("refuse-edit", {
 
 type Hooks =
   | "query"
-  | "questions"
+  | "queries"
   | "observe"
   | "compare"
   | "actions"
@@ -222,7 +222,7 @@ export function fileEditor<R extends EditRecord>(
       const found = editOf(resource, facts);
       return spliced(resource.record.path, "reason" in found ? [] : found, facts);
     },
-    questions: ({ path }) => ({ ...pathQueries(path), texts: [path] }),
+    queries: ({ path }) => ({ ...pathQueries(path), texts: [path] }),
     observe: ({ record }, facts) => observePath(record.path, facts),
     compare(resource, facts, context) {
       const { path } = resource.record;
@@ -244,7 +244,7 @@ function insertedLines(edit: Edit): readonly string[] {
 }
 
 /** Lines are cut where a secret begins. Nothing tells the further lines of a long secret from others, so then all are cut. */
-function secretText({ record: { path }, content, shown }: Declared<EditRecord>, inEmptyFile: Edit): SecretTextQuestion {
+function secretText({ record: { path }, content, shown }: Declared<EditRecord>, inEmptyFile: Edit): SecretTextQuery {
   const expected = insertedLines(inEmptyFile);
   if (!content || !shown?.content) return { path, expected, prefixes: [] };
   const [filled = [], masked = []] = [content, shown.content].map((text) =>

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { formatEnvironmentFile } from "../../kit/environment-file/environment-file-format.ts";
-import type { SecretTextQuestion } from "../../model/node/node-question.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import type { SecretTextQuery } from "../../model/node/node-query.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { absolutePath, mode } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import { textContent } from "../../model/text-content.ts";
@@ -10,7 +10,7 @@ import { commonKeys } from "../common-keys.ts";
 import type { Binding, Declared, ResourceType } from "../contract.ts";
 import { fileOperations } from "../paths/file-operations.ts";
 import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
-import { directoryQuestions, onSafePath } from "../paths/unsafe-path.ts";
+import { directoryQueries, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { compareEnv, observeEnv } from "./env-comparison.ts";
 import { ENV_DOCS } from "./env-docs.ts";
@@ -55,15 +55,15 @@ export const env: ResourceType<EnvRecord> = {
     Object.values(record.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
   bind,
   secretText,
-  questions: (record) => ({
-    ...NO_QUESTIONS,
+  queries: (record) => ({
+    ...NO_QUERIES,
     paths: [
       {
         path: record.path,
         hash: Object.values(record.vars).some((value) => typeof value !== "string"),
         entries: false,
       },
-      ...directoryQuestions(record.path),
+      ...directoryQueries(record.path),
     ],
     texts: record.state === "present" ? [record.path] : [],
   }),
@@ -79,12 +79,7 @@ export const env: ResourceType<EnvRecord> = {
 };
 
 /** The usual spellings of each assignment count as equal, so that a file which somebody else wrote can be adopted. */
-function secretText({
-  record: { path, vars },
-  secrets,
-  marked,
-  content,
-}: Declared<EnvRecord>): SecretTextQuestion | null {
+function secretText({ record: { path, vars }, secrets, marked, content }: Declared<EnvRecord>): SecretTextQuery | null {
   if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
   const expected = Object.entries(vars).flatMap(([name, written]) => {
     const value = typeof written === "string" ? written : (secrets?.valueOf(written.secret_ref) ?? "");

@@ -42,7 +42,7 @@ export const factsType: ResourceType<FactsRecord> = {
   claims: () => [],
   stands: () => true,
   removal: () => null,
-  questions: () => MACHINE_FACTS,
+  queries: () => MACHINE_FACTS,
   observe: ({ record }, facts) => contradicted(record, facts),
   compare({ record }, facts) {
     const found = contradicted(record, facts);

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { absolutePath, boolean, mode } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
 import { assumeFile } from "../../simulation/assumptions.ts";
@@ -21,7 +21,7 @@ import {
 } from "../paths/path-comparison.ts";
 import type { PathDeclaration } from "../paths/path-owner.ts";
 import { pathOwner, statedOwnerKeys } from "../paths/path-owner.ts";
-import { directoryQuestions, onSafePath } from "../paths/unsafe-path.ts";
+import { directoryQueries, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCandidate, validationRuns } from "../validate-key.ts";
@@ -99,11 +99,11 @@ export const file: ResourceType<FileRecord> = {
     if (isAttributesOnly(record)) assumeFile(node, record.path, "");
   },
   bind,
-  questions: (record) => ({
-    ...NO_QUESTIONS,
+  queries: (record) => ({
+    ...NO_QUERIES,
     paths: [
       { path: record.path, hash: record.state === "present" && !isAttributesOnly(record), entries: false },
-      ...directoryQuestions(record.path),
+      ...directoryQueries(record.path),
     ],
   }),
   observe: ({ record }, facts) => observe(record, facts),

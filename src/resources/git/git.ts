@@ -185,7 +185,7 @@ export const git: ResourceType<GitRecord> = {
   claims: ({ path }) => [`checkout:${path}`],
   stands: ({ record }, facts) => checkoutOf(record, facts).commit !== undefined,
   removal: pathOwner.removal,
-  questions: (record) => ({ ...pathQueries(record.path), probes: [query(record)] }),
+  queries: (record) => ({ ...pathQueries(record.path), probes: [query(record)] }),
   observe: ({ record }, facts) => {
     const { commit } = checkoutOf(record, facts);
     return commit === undefined ? null : { ...observePath(record.path, facts), commit };

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { account, boolean, positiveInteger } from "../../model/scalar.ts";
 import type { Inverse } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
@@ -104,7 +104,7 @@ export const group: ResourceType<GroupRecord> = {
   agrees: (one, other) => one.gid === other.gid && agreeExceptFor(one, other, "system"),
   stands: ({ record }, facts) => Boolean(find(record.name, facts)),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  questions: () => ({ ...NO_QUESTIONS, texts: ["/etc/group"] }),
+  queries: () => ({ ...NO_QUERIES, texts: ["/etc/group"] }),
   observe: ({ record }, facts) => {
     const found = find(record.name, facts);
     return found ? { exists: true, gid: found.gid } : null;

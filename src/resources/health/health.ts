@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ResourceType } from "../contract.ts";
 import type { HealthRecord } from "../health-check.ts";
 import { healthCommand } from "../health-check.ts";
@@ -21,9 +21,9 @@ export const health: ResourceType<HealthRecord> = {
   claims: () => [],
   stands: () => true,
   removal: () => "stays",
-  questions(record) {
+  queries(record) {
     const step = { run: healthCommand(record), shell: "sh", runAs: null, parcel: "", node: "", payload: null } as const;
-    return { ...NO_QUESTIONS, checks: [{ key: record.id, step, isHealth: true }] };
+    return { ...NO_QUERIES, checks: [{ key: record.id, step, isHealth: true }] };
   },
   // The output is left out: it often contains a time, which would add a commit to observed state on every audit.
   observe({ record }, { checks }) {

@@ -84,7 +84,7 @@ export const link: ResourceType<LinkRecord> = {
   ...pathOwner,
   needs: ({ path, target = "" }) => ({ paths: [linkTarget(path, target)] }),
   agrees: (one, other) => agreeExceptFor(one, other, "force"),
-  questions: ({ path }) => pathQueries(path),
+  queries: ({ path }) => pathQueries(path),
   observe: ({ record }, facts) => observePath(record.path, facts),
   compare: ({ record }, facts, context) => onSafePath(record.path, facts, context, compare(record, facts, context)),
   actions: ({ record: { path, target = "" } }, { verb }) =>

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { mergeQuestions } from "../../model/node/node-question.ts";
+import { mergeQueries } from "../../model/node/node-query.ts";
 import { boolean } from "../../model/scalar.ts";
 import { textContent } from "../../model/text-content.ts";
 import { PACKAGE_FUNCTIONS } from "../../shell/functions/packages.ts";
@@ -191,8 +191,7 @@ export const packageRepository: ResourceType<RepositoryRecord> = {
   claims: (record) => [`repository:${record.name}`, `path:${definitionPath(record)}`],
   stands: ({ record }, facts) => standsAt(definitionPath(record), facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  questions: (record) =>
-    mergeQuestions(Object.values(pathsOf(record)).map((path) => pathQueries(path, { hash: true }))),
+  queries: (record) => mergeQueries(Object.values(pathsOf(record)).map((path) => pathQueries(path, { hash: true }))),
   observe: ({ record }, facts) => observePath(definitionPath(record), facts) ?? observePath(pathsOf(record).apt, facts),
   compare,
   actions: (resource, { verb }, facts) => {

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { NodeFacts, PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { boolean } from "../../model/scalar.ts";
 import { replayPackage } from "../../simulation/from-report.ts";
 import { commonKeys, presence } from "../common-keys.ts";
@@ -101,7 +101,7 @@ export const packageType: ResourceType<PackageRecord> = {
   },
   describe: ({ hold, purge, state }) =>
     purge ? "purge" : hold === undefined || state === "absent" ? "" : `hold: ${hold}`,
-  questions: (record) => ({ ...NO_QUESTIONS, packages: [record.name] }),
+  queries: (record) => ({ ...NO_QUERIES, packages: [record.name] }),
   observe: ({ record }, facts) => observe(record, facts),
   compare,
   actions: (resource, finding, facts) =>

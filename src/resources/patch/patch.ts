@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ResourceType } from "../contract.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
@@ -33,8 +33,8 @@ export const patch: ResourceType<PatchRecord> = {
   claims: () => [],
   stands: () => true,
   removal: () => null,
-  questions: (record) => ({
-    ...NO_QUESTIONS,
+  queries: (record) => ({
+    ...NO_QUERIES,
     paths: [{ path: receiptPath(record), hash: false, entries: false }],
     texts: [receiptPath(record)],
   }),

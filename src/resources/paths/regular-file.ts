@@ -2,8 +2,8 @@ import { directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { NodeQuestions } from "../../model/node/node-question.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import type { NodeQueries } from "../../model/node/node-query.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { textContent } from "../../model/text-content.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
 import { putUnread } from "../../simulation/from-report.ts";
@@ -22,7 +22,7 @@ import {
   NOT_OBSERVED,
   PATH_OBSTACLES,
 } from "./path-docs.ts";
-import { directoryQuestions } from "./unsafe-path.ts";
+import { directoryQueries } from "./unsafe-path.ts";
 
 /** A regular file that a resource owns, whatever its content is made from. */
 export interface RegularFile extends OwnedPath {
@@ -39,8 +39,8 @@ export function generatedFile(path: string, text: string | null): RegularFile {
 export function pathQueries(
   path: string,
   wanted: { readonly hash?: boolean; readonly entries?: boolean } = {},
-): NodeQuestions {
-  return { ...NO_QUESTIONS, paths: [{ path, hash: false, entries: false, ...wanted }, ...directoryQuestions(path)] };
+): NodeQueries {
+  return { ...NO_QUERIES, paths: [{ path, hash: false, entries: false, ...wanted }, ...directoryQueries(path)] };
 }
 
 export function observePath(path: string, facts: NodeFacts): Observed | null {

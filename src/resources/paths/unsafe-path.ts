@@ -1,11 +1,11 @@
 import { directoryOf } from "../../kit/paths.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { PathQuestion } from "../../model/node/node-question.ts";
+import type { PathQuery } from "../../model/node/node-query.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
 /** The folders that lead to a path, as questions: whose they are decides whether root may write there. */
-export function directoryQuestions(path: string): readonly PathQuestion[] {
+export function directoryQueries(path: string): readonly PathQuery[] {
   return directoriesAbove(path).map((directory) => ({ path: directory, hash: false, entries: false }));
 }
 

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { type CheckFact, type NodeFacts, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { StepText } from "../../model/node/step.ts";
 import type { Finding, Observed, ResourceType, RunText } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -24,11 +24,11 @@ export const procedure: ResourceType<ProcedureRecord> = {
   // What a step made is not ours to take away: its rollback is.
   stands: () => true,
   removal: () => null,
-  questions: (record) => {
-    if (record.verify === null) return NO_QUESTIONS;
+  queries: (record) => {
+    if (record.verify === null) return NO_QUERIES;
     const verification = verificationOf(record.verify);
-    if (verification.kind === "facts") return verification.questions;
-    return { ...NO_QUESTIONS, checks: [{ key: record.id, step: stepOf(record, verification.run) }] };
+    if (verification.kind === "facts") return verification.queries;
+    return { ...NO_QUERIES, checks: [{ key: record.id, step: stepOf(record, verification.run) }] };
   },
   observe: ({ record }, facts) => observe(record, facts),
   compare: ({ record }, facts) => compare(record, facts),

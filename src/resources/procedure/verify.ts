@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { absolutePath, sha256, text } from "../../model/scalar.ts";
 import { quote } from "../../shell/text.ts";
 
@@ -34,7 +34,7 @@ export type Verification =
   | {
       readonly kind: "facts";
       readonly run: string;
-      readonly questions: NodeQuestions;
+      readonly queries: NodeQueries;
       readonly read: (facts: NodeFacts) => Reading;
     }
   | { readonly kind: "step"; readonly run: string };
@@ -83,8 +83,8 @@ function outputStep(run: string, equals: string): string {
   return `found=$(\n${run}\n) || exit\nprintf '%s\\n' "$found"\n[ "$found" = ${quote(equals)} ]`;
 }
 
-function facts(run: string, questions: Partial<NodeQuestions>, read: (facts: NodeFacts) => Reading): Verification {
-  return { kind: "facts", run, questions: { ...NO_QUESTIONS, ...questions }, read };
+function facts(run: string, queries: Partial<NodeQueries>, read: (facts: NodeFacts) => Reading): Verification {
+  return { kind: "facts", run, queries: { ...NO_QUERIES, ...queries }, read };
 }
 
 function serviceName(written: string): string {

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { agentService, HOLDER, TERMINALS_DIRECTORY, TERMINALS_SERVICE } from "../../model/node/terminals.ts";
 import { absolutePath } from "../../model/scalar.ts";
 import type { Declared, Finding, Observed, ResourceType } from "../contract.ts";
@@ -50,8 +50,8 @@ export const session: ResourceType<SessionRecord> = {
   claims: ({ name }) => [`session:${name}`],
   stands: () => false,
   removal: ({ name, state }) => (state === "started" && name !== HOLDER ? { name, state: "stopped" } : null),
-  questions: ({ name, home }) => ({
-    ...NO_QUESTIONS,
+  queries: ({ name, home }) => ({
+    ...NO_QUERIES,
     terminals: true,
     units: [...new Set([serviceOf(name), TERMINALS_SERVICE])].map((unit) => ({ name: unit, user: null })),
     paths: [...PRIVATE_DIRECTORIES, TERMINALS_DIRECTORY, home].map((path) => ({ path, hash: false, entries: false })),

@@ -128,7 +128,7 @@ export const sysctl: ResourceType<SysctlRecord> = {
   mayLockOut: ({ name }) => name.startsWith("net."),
   stands: ({ record }, facts) => standsAt(fileOf(record).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  questions: (record) => ({
+  queries: (record) => ({
     ...pathQueries(fileOf(record).path, { hash: true }),
     probes: coupledPaths(procPath(record)).map((key) => ({ probe: LIVE, key })),
   }),

@@ -1,5 +1,5 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
-import type { PathQuestion } from "../../model/node/node-question.ts";
+import type { PathQuery } from "../../model/node/node-query.ts";
 import type { Declared } from "../contract.ts";
 import { declaredPath, wholeContent } from "../paths/declared-path.ts";
 import { readUnitSettings } from "./unit-settings.ts";
@@ -16,7 +16,7 @@ interface EnabledUnit {
 const linkOf = (target: string, unit: string): string => `/etc/systemd/system/${target}.wants/${unit}`;
 
 /** The links that say at whose start the unit is started; beside others they cost no process. */
-export function linkQuestions({ name, user, enabled }: EnabledUnit): readonly PathQuestion[] {
+export function linkQueries({ name, user, enabled }: EnabledUnit): readonly PathQuery[] {
   if (user !== undefined || enabled !== true) return [];
   return TARGETS.map((target) => ({ path: linkOf(target, name), hash: false, entries: false }));
 }

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import { NO_QUESTIONS, type UnitName, unitKey } from "../../model/node/node-question.ts";
+import { NO_QUERIES, type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { isConfigurationOf } from "../../model/node/resource-name.ts";
 import { absolutePath, account, boolean, text } from "../../model/scalar.ts";
 import { commonKeys } from "../common-keys.ts";
@@ -10,7 +10,7 @@ import { dueRestart } from "../due-restart.ts";
 import { agreeExceptFor } from "../key-problems.ts";
 import { singleAction } from "../single-action.ts";
 import { validateCommand, validationRuns } from "../validate-key.ts";
-import { linkQuestions } from "./install-links.ts";
+import { linkQueries } from "./install-links.ts";
 import { compareUnit } from "./unit-comparison.ts";
 import { UNIT_DOCS } from "./unit-docs.ts";
 import { unitProblems } from "./unit-problems.ts";
@@ -83,12 +83,12 @@ export const systemdUnit: ResourceType<UnitRecord> = {
   claims: (record) => [`unit:${unitKey(unitName(record))}`],
   stands: ({ record }, facts) => stands(unitFact(record, facts), facts),
   removal,
-  questions: (record) => ({
-    ...NO_QUESTIONS,
+  queries: (record) => ({
+    ...NO_QUERIES,
     units: [unitName(record)],
     paths: [
       ...(record.unit_file === undefined ? [] : [{ path: record.unit_file, hash: false, entries: false }]),
-      ...linkQuestions(record),
+      ...linkQueries(record),
     ],
   }),
   observe: ({ record }, facts) => observe(record, facts),

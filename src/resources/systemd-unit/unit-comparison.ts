@@ -1,5 +1,5 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
-import { unitKey } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import type { CompareContext, Declared, Finding, ResourceRecord } from "../contract.ts";
 import { overridingFiles } from "../overriding-files.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";

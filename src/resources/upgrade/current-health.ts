@@ -1,10 +1,10 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { CheckQuestion } from "../../model/node/node-question.ts";
+import type { CheckQuery } from "../../model/node/node-query.ts";
 import { quote } from "../../shell/text.ts";
 import type { UpgradeRecord } from "./upgrade-record.ts";
 
 /** Runs the profile's health checks with every check and audit. A failure is retried once, in case the service is just starting. */
-export function healthChecks({ profile, health }: UpgradeRecord): readonly CheckQuestion[] {
+export function healthChecks({ profile, health }: UpgradeRecord): readonly CheckQuery[] {
   const commands = [health.application, health.sync].filter((command) => command !== null);
   if (commands.length === 0) return [];
   const run = `passes() {

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { replayPath } from "../../simulation/from-report.ts";
 import type { ResourceType } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
@@ -19,7 +19,7 @@ export const upgradeConfig: ResourceType<UpgradeConfigRecord> = {
   claims: ({ path }) => [`path:${path}`],
   stands: () => true,
   removal: () => null,
-  questions: ({ path }) => ({ ...NO_QUESTIONS, paths: [{ path, hash: true, entries: false }] }),
+  queries: ({ path }) => ({ ...NO_QUERIES, paths: [{ path, hash: true, entries: false }] }),
   observe: ({ record }, facts) => {
     const found = facts.paths.get(record.path)?.found ?? null;
     return found === null ? null : { sha256: found.sha256, mode: found.mode, owner: found.owner, group: found.group };

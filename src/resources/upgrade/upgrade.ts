@@ -25,8 +25,8 @@ export const upgrade: ResourceType<UpgradeRecord> = {
   claims: (record) => runtimeOf(record.runtime).claims(record),
   stands: () => true,
   removal: () => null,
-  questions: (record) => {
-    const own = runtimeOf(record.runtime).questions(record);
+  queries: (record) => {
+    const own = runtimeOf(record.runtime).queries(record);
     return { ...own, checks: [...own.checks, ...healthChecks(record)] };
   },
   observe: ({ record }, facts) => {

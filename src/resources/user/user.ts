@@ -4,8 +4,8 @@ import { isCompleteKey } from "../../kit/ssh/authorized-key.ts";
 import { ACCOUNT_FILES, type Account, accountOf } from "../../model/node/accounts.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { NodeQuestions } from "../../model/node/node-question.ts";
-import { NO_QUESTIONS } from "../../model/node/node-question.ts";
+import type { NodeQueries } from "../../model/node/node-query.ts";
+import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { absolutePath, account, boolean, positiveInteger } from "../../model/scalar.ts";
 import { commonKeys, presence } from "../common-keys.ts";
 import type { CompareContext, Declared, Finding, Observed, Problem, ResourceType } from "../contract.ts";
@@ -135,7 +135,7 @@ export const user: ResourceType<UserRecord> = {
   agrees: (one, other) => agreeExceptFor(one, other, "groups", "append", "system"),
   stands: ({ record }, facts) => (accountOf(record.name, facts) ?? null) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),
-  questions,
+  queries,
   observe,
   compare,
   describe: (_record, { params }) =>
@@ -143,12 +143,12 @@ export const user: ResourceType<UserRecord> = {
   actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
 };
 
-function questions(record: UserRecord): NodeQuestions {
+function queries(record: UserRecord): NodeQueries {
   if (record.authorized_keys === undefined && record.state === "present")
-    return { ...NO_QUESTIONS, texts: ACCOUNT_FILES };
+    return { ...NO_QUERIES, texts: ACCOUNT_FILES };
   const file = defaultKeyFile(record);
   return {
-    ...NO_QUESTIONS,
+    ...NO_QUERIES,
     texts: [...ACCOUNT_FILES, file],
     paths: [defaultHome(record), directoryOf(file), file].map((path) => ({ path, hash: false, entries: false })),
     probes: [loginQuery(record)],

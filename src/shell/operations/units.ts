@@ -1,7 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { UnitName } from "../../model/node/node-question.ts";
-import { unitKey } from "../../model/node/node-question.ts";
+import type { UnitName } from "../../model/node/node-query.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import * as simulatedCommands from "../../simulation/commands.ts";
 import * as simulatedUnits from "../../simulation/units/unit-operations.ts";
 import type { OperationBlock } from "../block.ts";

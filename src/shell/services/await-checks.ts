@@ -1,9 +1,9 @@
-import type { CheckQuestion } from "../../model/node/node-question.ts";
-import { CHECK_SECONDS } from "../../model/node/node-question.ts";
+import type { CheckQuery } from "../../model/node/node-query.ts";
+import { CHECK_SECONDS } from "../../model/node/node-query.ts";
 import { callStep, STEP_FUNCTIONS } from "../functions/steps.ts";
 
 /** Repeats each check until it passes or the shared time is over. The observation that follows reports the result. */
-export function awaitChecks(checks: readonly CheckQuestion[], timeoutMs: number): string {
+export function awaitChecks(checks: readonly CheckQuery[], timeoutMs: number): string {
   if (checks.length === 0) return ":";
   const loops = checks.map(
     ({ step }) => `until { ${callStep(step, String(CHECK_SECONDS))}

@@ -1,6 +1,6 @@
 import type { UnitFact } from "../../model/node/node-facts.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
-import type { UnitName } from "../../model/node/node-question.ts";
+import type { UnitName } from "../../model/node/node-query.ts";
 import { mayStartServices } from "../operations/index.ts";
 import { awaitChecks } from "./await-checks.ts";
 import RUNNING_SERVICES from "./running-services.sh";
@@ -10,13 +10,13 @@ import { DEPENDENT_PROPERTIES, onManagers } from "./service-managers.ts";
 const RUNNING = "running";
 
 /** Services that a visit may have started: then, and only then, the node is asked which of them are new. */
-export function servicesToWatch({ steps, questions, healthWait }: ChangeRequest): readonly UnitName[] {
+export function servicesToWatch({ steps, queries, healthWait }: ChangeRequest): readonly UnitName[] {
   const operations = steps.flatMap((step) => step.operations);
   // An upgrade has watched its service already.
   if (operations.some((operation) => operation.do === "watch-service")) return [];
   if (healthWait === undefined) return [];
   return healthWait.continues === true || operations.some((operation) => mayStartServices(operation))
-    ? questions.units
+    ? queries.units
     : [];
 }
 
@@ -25,7 +25,7 @@ export function servicesToWatch({ steps, questions, healthWait }: ChangeRequest)
  * before the visit (DESIGN §3.2). One process for each manager, and the wait.
  */
 export function renderHealthWait(request: ChangeRequest): string {
-  const { healthWait, questions } = request;
+  const { healthWait, queries } = request;
   const services = servicesToWatch(request);
   if (healthWait === undefined || (services.length === 0 && healthWait.checks === undefined)) return "";
   const { ms, known, checks } = healthWait;
@@ -35,7 +35,7 @@ export function renderHealthWait(request: ChangeRequest): string {
   if (checks !== undefined) {
     const awaited = (keys: readonly string[]): string =>
       awaitChecks(
-        questions.checks.filter(({ key }) => keys.includes(key)),
+        queries.checks.filter(({ key }) => keys.includes(key)),
         checks.timeoutMs,
       );
     parts.push(`if printf '%s\\n' "$rc_results" | grep -q '^end [0-9]* failed'; then`, awaited(checks.onFailure));

@@ -1,4 +1,4 @@
-import type { UnitName } from "../../model/node/node-question.ts";
+import type { UnitName } from "../../model/node/node-query.ts";
 import { quote } from "../text.ts";
 
 /** The properties that name the units to which systemd passes on a restart or reload. */

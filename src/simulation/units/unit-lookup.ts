@@ -1,5 +1,5 @@
 import { directoryOf } from "../../kit/paths.ts";
-import { type UnitName, unitKey } from "../../model/node/node-question.ts";
+import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { contentText } from "../../model/text-content.ts";
 import { type Entry, lastPart, linkTarget } from "../files/file-tree.ts";
 import type { LoadedUnit, MemoryNode } from "../memory-node.ts";

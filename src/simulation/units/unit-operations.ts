@@ -1,5 +1,5 @@
 import { directoryOf } from "../../kit/paths.ts";
-import { type UnitName, unitKey } from "../../model/node/node-question.ts";
+import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { putDirectories, putLink } from "../files/file-operations.ts";
 import type { LoadedUnit, MemoryNode, OperationResult, UnitRuntime } from "../memory-node.ts";
 import { newInvocation } from "../passing-time.ts";

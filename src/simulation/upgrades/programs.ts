@@ -1,5 +1,5 @@
 import { NO_HEALTH_DATA } from "../../model/node/node-facts.ts";
-import { unitKey } from "../../model/node/node-question.ts";
+import { unitKey } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { UNWATCHED, type Watched } from "../../model/upgrade-operation.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";

@@ -10,7 +10,7 @@ describe("a change", () => {
     const begun: number[] = [];
     const result = await reach(node()).change(
       target(),
-      request(STEPS, {}, { questions: asking({ paths: [path("/etc/a")], units: [prober] }) }),
+      request(STEPS, {}, { queries: asking({ paths: [path("/etc/a")], units: [prober] }) }),
       (index) => begun.push(index),
     );
     expect(begun).toEqual([0, 1, 2]);
@@ -67,10 +67,10 @@ describe("a change", () => {
     ] as const) {
       const web = node();
       web.crashing.set("gyrum-prober.service", { afterMs: 2000, says: "no config" });
-      const questions = asking({ units: [prober] });
+      const queries = asking({ units: [prober] });
       const result = await reach(web).change(
         target(),
-        request(STEPS, {}, { healthWait: { ms, known: [] }, questions }),
+        request(STEPS, {}, { healthWait: { ms, known: [] }, queries }),
         nothing,
       );
       if (result.kind !== "changed") throw new Error(result.kind);
@@ -88,7 +88,7 @@ describe("a change", () => {
       web.crashing.set("gyrum-prober.service", { afterMs, says: "" });
       const result = await reach(web).change(
         target(),
-        request(STEPS, {}, { healthWait: { ms: 550, known: [] }, questions: asking({ units: [prober] }) }),
+        request(STEPS, {}, { healthWait: { ms: 550, known: [] }, queries: asking({ units: [prober] }) }),
         nothing,
       );
       if (result.kind !== "changed") throw new Error(result.kind);

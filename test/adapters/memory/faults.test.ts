@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { CONNECT_FAULTS, type ConnectFault } from "../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import { node, nothing, portrait, reach, request, STEPS, target } from "./fixture.ts";
 
 describe("a fault", () => {
@@ -12,7 +12,7 @@ describe("a fault", () => {
       { node: "web-01", fault },
       { node: "other", fault: "unreachable" },
     ]);
-    expect(await transport.observe(target(), NO_QUESTIONS)).toMatchObject({ kind: "failure", outcome: fault });
+    expect(await transport.observe(target(), NO_QUERIES)).toMatchObject({ kind: "failure", outcome: fault });
     expect(await transport.change(target(), request(STEPS), nothing)).toMatchObject({
       kind: "failure",
       outcome: fault,
@@ -21,13 +21,13 @@ describe("a fault", () => {
   });
 
   it("is a node that is not there", async () => {
-    expect(await reach(node()).observe(target("web-99"), NO_QUESTIONS)).toMatchObject({ outcome: "unreachable" });
+    expect(await reach(node()).observe(target("web-99"), NO_QUERIES)).toMatchObject({ outcome: "unreachable" });
   });
 
   it("can be for one call only", async () => {
     const transport = reach(node(), [{ node: "web-01", fault: "unreachable", on: { kind: "observe", nth: 1 } }]);
     const kinds = [];
-    for (let call = 0; call < 3; call++) kinds.push((await transport.observe(target(), NO_QUESTIONS)).kind);
+    for (let call = 0; call < 3; call++) kinds.push((await transport.observe(target(), NO_QUERIES)).kind);
     expect(kinds).toEqual(["observed", "failure", "observed"]);
     expect(transport.calls("web-01")).toEqual({ observe: 3, change: 0, confirm: 0 });
   });
@@ -55,7 +55,7 @@ describe("a fault", () => {
   it("is slowness beyond a time-out, and none below it", async () => {
     const slow = (connectMs: number, programMs: number) =>
       reach(node(), [{ node: "web-01", fault: "slow", connectMs, programMs }]);
-    expect(await slow(10_001, 0).observe(target(), NO_QUESTIONS)).toMatchObject({ outcome: "unreachable" });
+    expect(await slow(10_001, 0).observe(target(), NO_QUERIES)).toMatchObject({ outcome: "unreachable" });
     expect(await slow(10_000, 180_001).change(target(), request(STEPS), nothing)).toMatchObject({
       steps: [{ code: "step-timeout" }, {}, {}],
     });
@@ -75,7 +75,7 @@ describe("a fault", () => {
     const order: string[] = [];
     await Promise.all(
       ["a", "b"].map(async (name) => {
-        await transport.observe(target(name), NO_QUESTIONS);
+        await transport.observe(target(name), NO_QUERIES);
         order.push(name);
       }),
     );

@@ -3,7 +3,7 @@ import type { Fault } from "../../../src/adapters/memory/faults.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import type { NodeTarget } from "../../../src/model/node/node.ts";
 import type { ChangeRequest, NodeOperation, Step } from "../../../src/model/node/node-operation.ts";
-import { NO_QUESTIONS, type NodeQuestions, type UnitName } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries, type UnitName } from "../../../src/model/node/node-query.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
@@ -82,7 +82,7 @@ export function request(
     runId: "run-a",
     fence: { epoch, seen, ...rest },
     steps,
-    questions: NO_QUESTIONS,
+    queries: NO_QUERIES,
     stepTimeoutMs: 180_000,
     healthWait: { ms: 500, known: [] },
     ...more,
@@ -117,8 +117,8 @@ export function unit(name: string, user: string | null = null): UnitName {
   return { name, user };
 }
 
-export function asking(parts: Partial<NodeQuestions>): NodeQuestions {
-  return { ...NO_QUESTIONS, ...parts };
+export function asking(parts: Partial<NodeQueries>): NodeQueries {
+  return { ...NO_QUERIES, ...parts };
 }
 
 export function path(at: string) {

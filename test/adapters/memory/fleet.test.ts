@@ -12,7 +12,7 @@ const write = (at: string): NodeOperation => {
 };
 const directories = ["/etc/gyrum", "/etc/gyrum/conf.d", "/srv/gyrum"];
 const files = [1, 2, 3, 4, 5, 6, 7, 8].map((number) => `/etc/gyrum/conf.d/${number}.yaml`);
-const questions = asking({
+const queries = asking({
   packages: ["gyrum-prober", "tool"],
   paths: [...directories, ...files].map(path),
   units: [prober],
@@ -37,11 +37,11 @@ describe("a thousand nodes in memory", () => {
     for (const name of fleet.keys()) {
       const to = target(name);
       for (const epoch of [1, 2]) {
-        const seen = await transport.observe(to, questions);
+        const seen = await transport.observe(to, queries);
         if (seen.kind !== "observed") throw new Error(seen.outcome);
         const result = await transport.change(
           to,
-          request(STEPS, { epoch, seen: seen.facts.fence }, { questions }),
+          request(STEPS, { epoch, seen: seen.facts.fence }, { queries }),
           () => {},
         );
         if (result.kind === "changed") done += result.steps.filter((one) => one.state === "done").length;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
 import { type Boundary, boundariesOf, ControllerKilled, type Orphan } from "../../../src/adapters/memory/faults.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { ChangeResult } from "../../../src/ports/transport.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { node, nothing, portrait, reach, request, STEPS, target } from "./fixture.ts";
@@ -20,14 +20,14 @@ describe("a link lost or a controller killed", () => {
     const change = transport.change(target(), request(STEPS), nothing);
     if (fault === "link-lost") return expect(await change).toMatchObject({ kind: "failure", outcome: "unknown" });
     await expect(change).rejects.toThrow(ControllerKilled);
-    await expect(transport.observe(target(), NO_QUESTIONS)).rejects.toThrow(ControllerKilled);
+    await expect(transport.observe(target(), NO_QUERIES)).rejects.toThrow(ControllerKilled);
   };
   /** What the next controller does: reads, decides (here: the same steps), and again when they were stale. */
   const comeAgain = async (web: MemoryNode): Promise<ChangeResult> => {
     const transport = reach(web);
     let result: ChangeResult | undefined;
     for (let round = 0; round < 3 && (result === undefined || result.kind === "stale"); round++) {
-      const seen = await transport.observe(target(), NO_QUESTIONS);
+      const seen = await transport.observe(target(), NO_QUERIES);
       if (seen.kind !== "observed") throw new Error(seen.outcome);
       const { fence } = seen.facts;
       result = await transport.change(
@@ -76,7 +76,7 @@ describe("a link lost or a controller killed", () => {
   it("is told by the node: who is at work, how far it came", async () => {
     const web = node();
     await attempt(web, "controller-killed", { step: 1, operation: 1 }, { boundaries: 0 });
-    const seen = await reach(web).observe(target(), NO_QUESTIONS);
+    const seen = await reach(web).observe(target(), NO_QUERIES);
     expect(seen).toMatchObject({
       kind: "observed",
       facts: {
@@ -85,7 +85,7 @@ describe("a link lost or a controller killed", () => {
       },
     });
     web.atWork = null;
-    expect(answer(web, NO_QUESTIONS)).toMatchObject({ busy: false, lastRun: { ended: false } });
+    expect(answer(web, NO_QUERIES)).toMatchObject({ busy: false, lastRun: { ended: false } });
   });
 
   it("makes the next run's steps stale when it had to wait for the orphan", async () => {
@@ -106,7 +106,7 @@ describe("a link lost or a controller killed", () => {
   it("makes steps stale that were decided while the orphan was at work, though it is done by now", async () => {
     const web = node();
     await attempt(web, "link-lost", { step: 1, operation: 1 }, { boundaries: 1 });
-    const seen = await reach(web).observe(target(), NO_QUESTIONS);
+    const seen = await reach(web).observe(target(), NO_QUERIES);
     if (seen.kind !== "observed") throw new Error(seen.outcome);
     const { fence, lastRun } = seen.facts;
     web.atWork?.stop();

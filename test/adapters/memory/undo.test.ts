@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
 import type { Step, WayBack } from "../../../src/model/node/node-operation.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import { planRollback } from "../../../src/plan/drift/rollback.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
@@ -18,7 +18,7 @@ function prepared(steps: readonly Step[], confirmWaitMs = 180_000) {
   const web = node();
   putFile(web, "/etc/a", "before");
   const paths = ["/etc/a", "/etc/new"].map((path) => ({ path, hash: false, entries: false }));
-  const facts = answer(web, { ...NO_QUESTIONS, paths });
+  const facts = answer(web, { ...NO_QUERIES, paths });
   const unit = { id: UNIT, onFailure: "rollback", confirmWaitMs, reversible: false } as const;
   const wayBack = planRollback(steps, facts, { unit, digest: "d", earlier: undefined });
   return { web, way: reach(web), wayBack: wayBack as WayBack };

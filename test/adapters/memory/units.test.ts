@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
-import type { UnitName } from "../../../src/model/node/node-question.ts";
+import type { UnitName } from "../../../src/model/node/node-query.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
 import { putDirectories, putFile, putLink } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";

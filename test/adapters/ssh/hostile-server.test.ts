@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { NODE_TRANSPORTS } from "../../../src/model/node/node.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { longestAnswer } from "../../../src/shell/requests.ts";
 import { NO_STEPS, SshBench } from "./local-sshd.ts";
@@ -33,12 +33,12 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
           more();
         },
       });
-      const result = await transport.observe(bench.target(port), NO_QUESTIONS);
+      const result = await transport.observe(bench.target(port), NO_QUERIES);
       expect(result).toMatchObject({
         outcome: "unknown",
         message: expect.stringContaining("more output than the limit"),
       });
-      expect(sent).toBeLessThan(longestAnswer(NO_QUESTIONS) + 16 * 1024 * 1024);
+      expect(sent).toBeLessThan(longestAnswer(NO_QUERIES) + 16 * 1024 * 1024);
     });
 
     it("that drips one byte at a time holds one place once, and no other node's", async () => {
@@ -53,16 +53,16 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       const slow = bench.target(drip.port, { name: "slow", visitTimeoutMs: 1500 });
       const [first, ...others] = await Promise.all([
         own.change(slow, NO_STEPS, () => {}),
-        ...[1, 2, 3].map((number) => own.observe(bench.target(port, { name: `n${number}` }), NO_QUESTIONS)),
+        ...[1, 2, 3].map((number) => own.observe(bench.target(port, { name: `n${number}` }), NO_QUERIES)),
       ]);
       expect(first).toMatchObject({ outcome: "in-work", message: expect.stringContaining("visit_timeout") });
       expect(others.map(({ kind }) => kind)).toEqual(["observed", "observed", "observed"]);
       const connections = drip.connections();
-      expect(await own.observe(slow, NO_QUESTIONS)).toEqual(first);
+      expect(await own.observe(slow, NO_QUERIES)).toEqual(first);
       expect(drip.connections()).toBe(connections);
       await own.close();
       const next = await bench.transport();
-      expect(await next.observe(slow, NO_QUESTIONS)).toMatchObject({ outcome: "timed-out" });
+      expect(await next.observe(slow, NO_QUERIES)).toMatchObject({ outcome: "timed-out" });
       await next.close();
     });
 
@@ -74,7 +74,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
           channel.on("close", () => clearInterval(timer));
         },
       });
-      expect(await transport.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ outcome: "unknown" });
+      expect(await transport.observe(bench.target(port), NO_QUERIES)).toMatchObject({ outcome: "unknown" });
     });
   });
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import ssh2, { type Connection, type ServerChannel, type Session } from "ssh2";
 import { sshTransport } from "../../../src/adapters/ssh/transport.ts";
 import type { NodeTarget, NodeTransport } from "../../../src/model/node/node.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 
 /** What a server does with one command. */
@@ -110,7 +110,7 @@ export const NO_STEPS = {
   runId: "run",
   fence: { epoch: 1, seen: null },
   steps: [],
-  questions: NO_QUESTIONS,
+  queries: NO_QUERIES,
   stepTimeoutMs: 1000,
 };
 

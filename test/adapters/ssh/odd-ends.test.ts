@@ -1,7 +1,7 @@
 import type { ServerChannel } from "ssh2";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { NODE_TRANSPORTS } from "../../../src/model/node/node.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { SshBench } from "./local-sshd.ts";
 
@@ -32,7 +32,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     ])("that drips bytes for ever %s is given up", async (_when, answer) => {
       const { port } = await bench.serve({ exec: (channel) => void channel.once("readable", () => answer(channel)) });
       const target = { ...bench.target(port), stepTimeoutMs: 200, visitTimeoutMs: 800 };
-      expect(await transport.observe(target, NO_QUESTIONS)).toMatchObject({ outcome: "timed-out" });
+      expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ outcome: "timed-out" });
     });
 
     it("whose end comes in one packet with its opening is told by its status all the same", async () => {
@@ -44,7 +44,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
         },
       });
       const target = bench.target(port, { become: "sudo" });
-      expect(await transport.observe(target, NO_QUESTIONS)).toMatchObject({ outcome: "sudo-refused" });
+      expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ outcome: "sudo-refused" });
     });
   });
 

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { sshTerminal } from "../../../src/adapters/ssh/terminal.ts";
 import { NODE_TRANSPORTS } from "../../../src/model/node/node.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import { realShell, SshBench } from "./local-sshd.ts";
 
 let bench: SshBench;
@@ -15,7 +15,7 @@ afterAll(() => bench?.close());
 async function observe(port: number, environment: NodeJS.ProcessEnv) {
   const transport = await bench.transport({ ROLLCALL_SSH_KEY_FILE: bench.file("user"), ...environment });
   try {
-    return await transport.observe(bench.target(port), NO_QUESTIONS);
+    return await transport.observe(bench.target(port), NO_QUERIES);
   } finally {
     await transport.close();
   }

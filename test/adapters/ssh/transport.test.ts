@@ -1,7 +1,7 @@
 import type { Connection, ServerChannel } from "ssh2";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { NODE_TRANSPORTS } from "../../../src/model/node/node.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { acceptCommands, type Behaviour, NO_STEPS, realShell, SshBench } from "./local-sshd.ts";
 
@@ -23,14 +23,14 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     it("reads the facts, and keeps the connection for the next", async () => {
       const { port, connections } = await bench.serve();
       for (let round = 0; round < 3; round++) {
-        expect(await transport.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ kind: "observed" });
+        expect(await transport.observe(bench.target(port), NO_QUERIES)).toMatchObject({ kind: "observed" });
       }
       expect(connections()).toBe(1);
     });
 
     it("with many callers of one node opens one connection", async () => {
       const { port, connections } = await bench.serve();
-      const observe = () => transport.observe(bench.target(port), NO_QUESTIONS);
+      const observe = () => transport.observe(bench.target(port), NO_QUERIES);
       const results = await Promise.all(Array.from({ length: 5 }, observe));
       expect(results.map(({ kind }) => kind)).toEqual(Array(5).fill("observed"));
       expect(connections()).toBe(1);
@@ -74,7 +74,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       const result = await transport.change(bench.target(port), NO_STEPS, (index) => heard.push(index));
       expect(result).toMatchObject({ outcome: "busy" });
       // A second exchange over the same connection: whatever was under way has arrived by then.
-      await transport.observe(bench.target(port), NO_QUESTIONS);
+      await transport.observe(bench.target(port), NO_QUERIES);
       expect(heard).toEqual([4]);
     });
   });
@@ -96,7 +96,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
 
     it.each(refused)("that is refused says so", async (behaviour) => {
       const { port } = await bench.serve(behaviour);
-      expect(await transport.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ outcome: "unsupported-node" });
+      expect(await transport.observe(bench.target(port), NO_QUERIES)).toMatchObject({ outcome: "unsupported-node" });
     });
 
     it("on a connection that has died while idle is opened on a new one", async () => {
@@ -107,9 +107,9 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
           connection.on("authentication", (context) => context.accept());
         },
       });
-      await transport.observe(bench.target(port), NO_QUESTIONS);
+      await transport.observe(bench.target(port), NO_QUERIES);
       open[0]?.end();
-      expect(await transport.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ kind: "observed" });
+      expect(await transport.observe(bench.target(port), NO_QUERIES)).toMatchObject({ kind: "observed" });
       expect(connections()).toBe(2);
     });
 
@@ -121,8 +121,8 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
         },
       });
       const target = bench.target(port, { connectTimeoutMs: 1000 });
-      await transport.observe(target, NO_QUESTIONS);
-      expect(await transport.observe(target, NO_QUESTIONS)).toMatchObject({ kind: "observed" });
+      await transport.observe(target, NO_QUERIES);
+      expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ kind: "observed" });
       expect(connections()).toBe(2);
     });
   });
@@ -137,7 +137,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
         const through = connect(port, "127.0.0.1");
         socket.pipe(through).pipe(socket);
       });
-      expect(await transport.observe(bench.target(front), NO_QUESTIONS)).toMatchObject({ kind: "observed" });
+      expect(await transport.observe(bench.target(front), NO_QUERIES)).toMatchObject({ kind: "observed" });
       expect(calls).toBe(3);
     });
 
@@ -147,28 +147,28 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
         calls++;
         socket.destroy();
       });
-      expect(await transport.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ outcome: "unreachable" });
+      expect(await transport.observe(bench.target(port), NO_QUERIES)).toMatchObject({ outcome: "unreachable" });
       expect(calls).toBe(3);
     });
 
     it("on which nobody speaks is a time-out, and is not tried again", async () => {
       let calls = 0;
       const port = await bench.serveTcp(() => void calls++);
-      const result = await transport.observe(bench.target(port, { connectTimeoutMs: 300 }), NO_QUESTIONS);
+      const result = await transport.observe(bench.target(port, { connectTimeoutMs: 300 }), NO_QUERIES);
       expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("SSH banner") });
       expect(calls).toBe(1);
     });
 
     it("that stops in the key exchange, and in the login, says so", async () => {
       const exchange = await bench.serveTcp((socket) => void socket.write("SSH-2.0-Quiet\r\n"));
-      expect(await transport.observe(bench.target(exchange, { connectTimeoutMs: 300 }), NO_QUESTIONS)).toMatchObject({
+      expect(await transport.observe(bench.target(exchange, { connectTimeoutMs: 300 }), NO_QUERIES)).toMatchObject({
         outcome: "timed-out",
         message: expect.stringContaining("key exchange"),
       });
       const { port } = await bench.serve({
         authentication: (connection) => void connection.on("authentication", () => {}),
       });
-      expect(await transport.observe(bench.target(port, { connectTimeoutMs: 500 }), NO_QUESTIONS)).toMatchObject({
+      expect(await transport.observe(bench.target(port, { connectTimeoutMs: 500 }), NO_QUERIES)).toMatchObject({
         outcome: "timed-out",
         message: expect.stringContaining("authentication"),
       });
@@ -181,7 +181,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       ["a banner and then noise", "SSH-2.0-x\r\n\0\0\0\0\0\0\0\0"],
     ])("to what is no SSH server is no success: %s", async (_what, words) => {
       const port = await bench.serveTcp((socket) => void socket.end(words, "latin1"));
-      const result = await transport.observe(bench.target(port, { connectTimeoutMs: 3000 }), NO_QUESTIONS);
+      const result = await transport.observe(bench.target(port, { connectTimeoutMs: 3000 }), NO_QUERIES);
       expect(result.kind).toBe("failure");
     });
 
@@ -189,7 +189,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       const { port, connections } = await bench.serve({
         authentication: (connection) => void connection.on("authentication", (context) => context.reject()),
       });
-      expect(await transport.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ outcome: "auth-failed" });
+      expect(await transport.observe(bench.target(port), NO_QUERIES)).toMatchObject({ outcome: "auth-failed" });
       expect(connections()).toBe(1);
     });
 
@@ -210,10 +210,10 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
         ROLLCALL_SSH_KEY: readFileSync(bench.file("wrong"), "utf8"),
         ROLLCALL_SSH_KEY_FILE: bench.file("user"),
       });
-      expect(await both.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ kind: "observed" });
+      expect(await both.observe(bench.target(port), NO_QUERIES)).toMatchObject({ kind: "observed" });
       await both.close();
       const agent = await bench.transport({ SSH_AUTH_SOCK: "/nowhere/agent" });
-      expect(await agent.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ outcome: "auth-failed" });
+      expect(await agent.observe(bench.target(port), NO_QUERIES)).toMatchObject({ outcome: "auth-failed" });
       await agent.close();
       // The program always asks first which methods there are.
       if (!isProgram) expect(asked).not.toContain("none");
@@ -232,14 +232,14 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       });
       const agent = bench.startAgent("user");
       const own = await bench.transport({ SSH_AUTH_SOCK: agent });
-      expect(await own.observe(bench.target(port), NO_QUESTIONS)).toMatchObject({ kind: "observed" });
+      expect(await own.observe(bench.target(port), NO_QUERIES)).toMatchObject({ kind: "observed" });
       await own.close();
     });
 
     it("is not even tried without a key", async () => {
       const { port, connections } = await bench.serve();
       const without = await bench.transport({});
-      await expect(without.observe(bench.target(port), NO_QUESTIONS)).rejects.toMatchObject({
+      await expect(without.observe(bench.target(port), NO_QUERIES)).rejects.toMatchObject({
         code: "ssh-key-unusable",
         message: expect.stringContaining("ROLLCALL_SSH_KEY_FILE"),
       });
@@ -248,12 +248,12 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
 
     it("to a name that does not exist is unreachable", async () => {
       const target = bench.target(22, { address: "no-such-host.invalid" });
-      expect(await transport.observe(target, NO_QUESTIONS)).toMatchObject({ outcome: "unreachable" });
+      expect(await transport.observe(target, NO_QUERIES)).toMatchObject({ outcome: "unreachable" });
     });
 
     it("is closed by close, however many stand", async () => {
       const servers = await Promise.all(Array.from({ length: 3 }, () => bench.serve()));
-      await Promise.all(servers.map(({ port }) => transport.observe(bench.target(port), NO_QUESTIONS)));
+      await Promise.all(servers.map(({ port }) => transport.observe(bench.target(port), NO_QUERIES)));
       const started = performance.now();
       await transport.close();
       expect(performance.now() - started).toBeLessThan(900);

@@ -5,7 +5,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import { check } from "../../../src/engine/run/check.ts";
 import type { NodeTarget } from "../../../src/model/node/node.ts";
-import { NO_QUESTIONS, type NodeQuestions, TEXT_LIMIT } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries, TEXT_LIMIT } from "../../../src/model/node/node-query.ts";
 import type { Observation } from "../../../src/ports/transport.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
@@ -15,12 +15,12 @@ import { applyWorks } from "../run/apply-works.ts";
 
 /** Remembers what was asked; `between` is called before the second question to a node. */
 class WatchedTransport extends MemoryTransport {
-  readonly asked: NodeQuestions[] = [];
+  readonly asked: NodeQueries[] = [];
   between: () => void = () => {};
 
-  override observe(target: NodeTarget, questions: NodeQuestions): Promise<Observation> {
-    if (this.asked.push(questions) === 2) this.between();
-    return super.observe(target, questions);
+  override observe(target: NodeTarget, queries: NodeQueries): Promise<Observation> {
+    if (this.asked.push(queries) === 2) this.between();
+    return super.observe(target, queries);
   }
 }
 
@@ -76,7 +76,7 @@ describe("check --diff", () => {
       ["/etc/env"],
       ["/etc/a", "/etc/gone"],
     ]);
-    expect(transport.asked[1]).toEqual({ ...NO_QUESTIONS, texts: expect.any(Array) });
+    expect(transport.asked[1]).toEqual({ ...NO_QUERIES, texts: expect.any(Array) });
     const shown = (diffs ?? []).map((one) => [
       one.resource,
       one.status === "text" ? one.diff.split("\n").slice(3).join("\n") : "",

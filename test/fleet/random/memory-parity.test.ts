@@ -4,7 +4,7 @@ import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { MemoryTransport } from "../../../src/adapters/memory/memory-transport.ts";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
-import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { contentText, textContent } from "../../../src/model/text-content.ts";
 import type { ChangeResult, Transport } from "../../../src/ports/transport.ts";
 import { repositoryPackage } from "../../../src/simulation/packages/package-repository.ts";
@@ -42,8 +42,8 @@ const PACKAGES = [
   "gyrum-prober",
   "nowhere",
 ];
-const QUESTIONS: NodeQuestions = {
-  ...NO_QUESTIONS,
+const QUERIES: NodeQueries = {
+  ...NO_QUERIES,
   packages: PACKAGES,
   paths: PATHS.map((path) => ({ path, hash: true, entries: true })),
   units: UNITS,
@@ -217,7 +217,7 @@ async function both(operations: readonly NodeOperation[], memory: MemoryTranspor
       fence: { epoch, seen: fence, authority },
       ...(epoch % 4 === 0 ? { owned } : {}),
       steps: [{ role: "parity", resource: "parity", needs: ["parity"], operations }],
-      questions: QUESTIONS,
+      queries: QUERIES,
       stepTimeoutMs: 30_000,
       healthWait: { ms: 400, known: [] },
     };

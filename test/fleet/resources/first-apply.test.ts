@@ -35,7 +35,7 @@ const reloads = async (): Promise<number> =>
 test("24 resources cost at most 120 processes and 6 flushes on the node", async () => {
   const counts: number[] = [];
   const counting: Transport = {
-    observe: (target, questions) => transport.observe(target, questions),
+    observe: (target, queries) => transport.observe(target, queries),
     confirm: async () => ({ kind: "confirmed" }),
     isSameHost: () => false,
     close: async () => {},

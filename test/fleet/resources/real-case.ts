@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { Role } from "../../../src/desired/desired-state.ts";
 import type { NodeFacts } from "../../../src/model/node/node-facts.ts";
-import { mergeQuestions, type NodeQuestions } from "../../../src/model/node/node-question.ts";
+import { mergeQueries, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { compareNode, type DriftEntry } from "../../../src/plan/drift/drift.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 import { nodeScope } from "../../../src/templates/node-scope.ts";
@@ -71,8 +71,8 @@ export function roleOf(one: RealCase): Role {
   };
 }
 
-export function questionsOf(role: Role): NodeQuestions {
-  return mergeQuestions(role.resources.map(({ record }) => resourceType(record.type).questions(record)));
+export function queriesOf(role: Role): NodeQueries {
+  return mergeQueries(role.resources.map(({ record }) => resourceType(record.type).queries(record)));
 }
 
 export function compareRole(role: Role, facts: NodeFacts): readonly DriftEntry[] {

@@ -3,7 +3,7 @@ import { stepsFor } from "../../../src/plan/drift/steps.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
-import { brief, compareRole, questionsOf, REAL_CASE_TYPES, type RealCase, realCases, roleOf } from "./real-case.ts";
+import { brief, compareRole, queriesOf, REAL_CASE_TYPES, type RealCase, realCases, roleOf } from "./real-case.ts";
 import { outcomes, ResourcesClient } from "./resources-client.ts";
 
 let fleet: Fleet;
@@ -34,9 +34,9 @@ async function play(one: RealCase): Promise<void> {
     expect(code, stderr).toBe(0);
   }
   const role = roleOf(one);
-  const questions = questionsOf(role);
+  const queries = queriesOf(role);
 
-  const facts = await client.observe(questions);
+  const facts = await client.observe(queries);
   const entries = compareRole(role, facts);
   expect(entries.map(brief)).toEqual(one.before.map(patternOrText));
   for (const [id, observed] of Object.entries(one.observed ?? {})) {
@@ -49,13 +49,13 @@ async function play(one: RealCase): Promise<void> {
     expect(one.after ?? []).toEqual(one.before);
     return hold(one);
   }
-  const first = await client.change(steps, questions, one.health_wait ?? 0);
+  const first = await client.change(steps, queries, one.health_wait ?? 0);
   expect(outcomes(first.steps)).toEqual(one.acted ?? steps.map(() => "done"));
   expect(compareRole(role, first.facts).map(brief)).toEqual((one.after ?? []).map(patternOrText));
   await hold(one);
 
   if (one.acted !== undefined) return;
-  const again = await client.change(steps, questions, one.health_wait ?? 0);
+  const again = await client.change(steps, queries, one.health_wait ?? 0);
   expect(outcomes(again.steps)).toEqual(steps.map(() => "done"));
   for (const resource of role.resources) {
     const { observe } = resourceType(resource.record.type);

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { NodeFacts, StepResult } from "../../../src/model/node/node-facts.ts";
 import type { NodeOperation, Step } from "../../../src/model/node/node-operation.ts";
-import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { parseVerdict } from "../../../src/shell/change-script.ts";
 import { frameReader } from "../../../src/shell/framing.ts";
 import { changeScript, factsFrom, observeScript } from "../../../src/shell/requests.ts";
@@ -21,8 +21,8 @@ export class ResourcesClient {
     this.#stepTimeoutMs = stepTimeoutMs;
   }
 
-  async observe(questions: Partial<NodeQuestions>, shell = "/bin/sh"): Promise<NodeFacts> {
-    const all = { ...NO_QUESTIONS, ...questions };
+  async observe(queries: Partial<NodeQueries>, shell = "/bin/sh"): Promise<NodeFacts> {
+    const all = { ...NO_QUERIES, ...queries };
     const boundary = randomBytes(16).toString("hex");
     const facts = factsFrom(await this.#sections(observeScript(all, { boundary }), boundary, shell), all);
     this.#fence = facts.fence;
@@ -40,7 +40,7 @@ export class ResourcesClient {
 
   async change(
     steps: readonly Step[],
-    questions: NodeQuestions = NO_QUESTIONS,
+    queries: NodeQueries = NO_QUERIES,
     healthWaitMs = 0,
   ): Promise<{ readonly steps: readonly StepResult[]; readonly facts: NodeFacts }> {
     const fence = this.#fence === undefined ? (await this.observe({})).fence : this.#fence;
@@ -51,7 +51,7 @@ export class ResourcesClient {
       runId: `test-${this.#epoch}`,
       fence: { epoch: this.#epoch, seen: fence },
       steps,
-      questions,
+      queries,
       stepTimeoutMs: this.#stepTimeoutMs,
       healthWait: { ms: healthWaitMs, known: [] },
     };
@@ -64,7 +64,7 @@ export class ResourcesClient {
     const sections = await this.#sections(script, boundary);
     const verdict = parseVerdict(sections);
     if (verdict?.kind !== "ran") throw new Error(`the change did not run: ${JSON.stringify(verdict)}`);
-    const facts = factsFrom(sections, questions);
+    const facts = factsFrom(sections, queries);
     this.#fence = facts.fence;
     return { steps: verdict.outcome.steps, facts };
   }

@@ -79,8 +79,8 @@ describe("any bytes, any name", () => {
     await sh("mkdir -p /srv/names");
     const paths = NAMES.map((name) => `/srv/names/${name}`);
     expect(outcomes(await client.act(...paths.map((path) => write(path, path))))).toEqual(paths.map(() => "done"));
-    const questions = paths.map((path) => ({ path, hash: true, entries: true }));
-    const facts = await client.observe({ paths: [...questions, { path: "/srv/names", hash: false, entries: true }] });
+    const queries = paths.map((path) => ({ path, hash: true, entries: true }));
+    const facts = await client.observe({ paths: [...queries, { path: "/srv/names", hash: false, entries: true }] });
     for (const path of paths) {
       expect(facts.paths.get(path)?.found, path).toMatchObject({ sha256: digest(new TextEncoder().encode(path)) });
     }
@@ -100,8 +100,8 @@ describe("owner and mode", () => {
       write("/srv/owners/a", "a", { mode: "4750", owner: "ops", group: "deploy" }),
       write("/srv/owners/b", "b", { mode: "0000", owner: "4711", group: "4712" }),
     );
-    const questions = ["/srv/owners/a", "/srv/owners/b"].map((path) => ({ path, hash: true, entries: false }));
-    const { paths } = await client.observe({ paths: questions });
+    const queries = ["/srv/owners/a", "/srv/owners/b"].map((path) => ({ path, hash: true, entries: false }));
+    const { paths } = await client.observe({ paths: queries });
     expect(paths.get("/srv/owners/a")?.found).toMatchObject({ mode: "4750", owner: "ops", group: "deploy" });
     expect(paths.get("/srv/owners/b")?.found).toMatchObject({ mode: "0000", owner: "4711", uid: 4711, gid: 4712 });
   });

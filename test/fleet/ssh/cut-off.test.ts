@@ -57,7 +57,7 @@ resources:
 function cutAfter(count: number): { transport: Transport; operations: () => number } {
   let seen = 0;
   const cut: Transport = {
-    observe: (target, questions) => transport.observe(target, questions),
+    observe: (target, queries) => transport.observe(target, queries),
     change: async (target, request, onStep) => {
       const left = count - seen;
       seen += request.steps.flatMap((step) => step.operations).length;

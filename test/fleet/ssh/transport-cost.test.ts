@@ -1,7 +1,7 @@
 import ssh2 from "ssh2";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { ChangeRequest, WayBack } from "../../../src/model/node/node-operation.ts";
-import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -25,10 +25,10 @@ afterAll(async () => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-function questions(count: number): NodeQuestions {
+function queries(count: number): NodeQueries {
   const numbers = Array.from({ length: count }, (_, index) => index);
   return {
-    ...NO_QUESTIONS,
+    ...NO_QUERIES,
     packages: numbers.map((number) => `package-${number}`),
     paths: numbers.map((number) => ({ path: `/etc/file-${number}`, hash: true, entries: number % 2 === 0 })),
     texts: numbers.map((number) => `/etc/text-${number}`),
@@ -53,7 +53,7 @@ test("a question costs as much for 200 resources as for one, and one round trip"
   const costs: number[] = [];
   for (const count of [1, 200]) {
     costs.push(
-      await processesOf(async () => expect((await transport.observe(target, questions(count))).kind).toBe("observed")),
+      await processesOf(async () => expect((await transport.observe(target, queries(count))).kind).toBe("observed")),
     );
   }
   expect(exec).toHaveBeenCalledTimes(2);
@@ -80,7 +80,7 @@ test("a change costs the same round trip and a fixed number of processes, and fo
       Array.from({ length: steps }, () => commandStep("true")),
     );
     return processesOf(async () => {
-      const result = await transport.change(target, { ...request, questions: questions(asked) }, () => {});
+      const result = await transport.change(target, { ...request, queries: queries(asked) }, () => {});
       expect(result.kind).toBe("changed");
     });
   };

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { loginCommand } from "../../../src/shell/reply.ts";
 import { changeScript } from "../../../src/shell/requests.ts";
@@ -96,12 +96,12 @@ describe("a link", () => {
     await factsOf(own, target);
     const nobody = targetOf(node, { port: 2, connectTimeoutMs: 5000 });
     const refused = { outcome: "unreachable", message: expect.stringContaining("ECONNREFUSED") };
-    expect(await transport.observe(nobody, NO_QUESTIONS)).toMatchObject(refused);
+    expect(await transport.observe(nobody, NO_QUERIES)).toMatchObject(refused);
     await node.cut();
     const fresh = await openTransport(fleet);
     const silent = { outcome: "unreachable", message: expect.stringContaining("TCP connection") };
-    expect(await fresh.observe(target, NO_QUESTIONS)).toMatchObject(silent);
-    expect(await own.observe(target, NO_QUESTIONS)).toMatchObject(silent);
+    expect(await fresh.observe(target, NO_QUERIES)).toMatchObject(silent);
+    expect(await own.observe(target, NO_QUERIES)).toMatchObject(silent);
     await node.heal();
     await Promise.all([own.close(), fresh.close()]);
   });
@@ -110,10 +110,10 @@ describe("a link", () => {
     const target = targetOf(node, { connectTimeoutMs: 1000 });
     const fresh = await openTransport(fleet);
     await node.freeze();
-    const result = await fresh.observe(target, NO_QUESTIONS);
+    const result = await fresh.observe(target, NO_QUERIES);
     await node.thaw();
     expect(result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("SSH banner") });
-    expect(await fresh.observe(target, NO_QUESTIONS)).toMatchObject({ kind: "observed" });
+    expect(await fresh.observe(target, NO_QUERIES)).toMatchObject({ kind: "observed" });
     await fresh.close();
   });
 
@@ -125,7 +125,7 @@ describe("a link", () => {
     await node.exec(
       "mkfifo /tmp/asked; chmod 666 /tmp/asked; echo 'echo x >/tmp/asked; read -r _ </tmp/never' >/tmp/rc; mkfifo /tmp/never; chmod 666 /tmp/never; cp /home/ops/.bashrc /tmp/keep; cat /tmp/rc /tmp/keep >/home/ops/.bashrc",
     );
-    const result = own.observe(target, NO_QUESTIONS);
+    const result = own.observe(target, NO_QUERIES);
     await node.exec("cat /tmp/asked");
     await node.freeze();
     expect(await result).toMatchObject({ outcome: "timed-out", message: expect.stringContaining("stopped answering") });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { NODE_TRANSPORTS, type NodeTarget } from "../../../src/model/node/node.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -52,7 +52,7 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
   test("all nodes at once, over one connection of the bastion, again over the connections that stand", async () => {
     await withTransport(async (transport) => {
       for (let round = 0; round < 2; round++) {
-        const results = await Promise.all(behind.map((node) => transport.observe(targetBehind(node), NO_QUESTIONS)));
+        const results = await Promise.all(behind.map((node) => transport.observe(targetBehind(node), NO_QUERIES)));
         expect(results.map(({ kind }) => kind)).toEqual(behind.map(() => "observed"));
         const machines = results.map((result) => result.kind === "observed" && result.facts.identity.machineId);
         expect(new Set(machines).size).toBe(NODES);
@@ -69,7 +69,7 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
         .split("\n")
         .filter((line) => !line.startsWith(`${address} `))
         .join("\n");
-    const observe = (transport: Transport) => transport.observe(targetBehind(node), NO_QUESTIONS);
+    const observe = (transport: Transport) => transport.observe(targetBehind(node), NO_QUERIES);
     expect(await withTransport(observe, without(bastion.address))).toMatchObject({
       outcome: "host-key-unknown",
       message: expect.stringMatching(/^jump host n1: /),
@@ -85,9 +85,9 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
     await gone.kill();
     await withTransport(async (transport) => {
       const [silent, refused, fine] = await Promise.all([
-        transport.observe(targetBehind(gone, { connectTimeoutMs: 1000 }), NO_QUESTIONS),
-        transport.observe(targetBehind(other, { port: 2, connectTimeoutMs: 1000 }), NO_QUESTIONS),
-        transport.observe(targetBehind(other), NO_QUESTIONS),
+        transport.observe(targetBehind(gone, { connectTimeoutMs: 1000 }), NO_QUERIES),
+        transport.observe(targetBehind(other, { port: 2, connectTimeoutMs: 1000 }), NO_QUERIES),
+        transport.observe(targetBehind(other), NO_QUERIES),
       ]);
       expect(silent).toMatchObject({ outcome: "unreachable", message: expect.stringContaining("TCP connection") });
       expect(refused).toMatchObject({ outcome: "unreachable", message: expect.stringContaining("jump host") });
@@ -99,7 +99,7 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
   test("a bastion that forwards nothing says so", async () => {
     await bastion.exec("echo AllowTcpForwarding no >/etc/ssh/sshd_config.d/00-no.conf; kill -HUP 1");
     const node = behind[0] as FleetNode;
-    const result = await withTransport((transport) => transport.observe(targetBehind(node), NO_QUESTIONS));
+    const result = await withTransport((transport) => transport.observe(targetBehind(node), NO_QUERIES));
     await bastion.exec("rm /etc/ssh/sshd_config.d/00-no.conf; kill -HUP 1");
     expect(result).toMatchObject({ outcome: "unreachable", message: expect.stringContaining("AllowTcpForwarding") });
   });
@@ -110,7 +110,7 @@ describe.each(NODE_TRANSPORTS)("through a bastion over %s", (transport) => {
       "mkfifo -m 666 /tmp/asked; sed -i '1i echo x >/tmp/asked; read -r _ </tmp/never' /home/ops/.bashrc; mkfifo -m 666 /tmp/never",
     );
     const result = await withTransport(async (transport) => {
-      const observing = transport.observe(targetBehind(node), NO_QUESTIONS);
+      const observing = transport.observe(targetBehind(node), NO_QUERIES);
       await node.exec("cat /tmp/asked");
       await bastion.exec("pkill -f '^sshd: ops'");
       return observing;
@@ -128,7 +128,7 @@ describe("many logins at one address", () => {
     await withTransport(async (transport) => {
       const results = await Promise.all(
         users.map((user) =>
-          transport.observe(targetOf(bastion, { user, become: "none", connectTimeoutMs: 20_000 }), NO_QUESTIONS),
+          transport.observe(targetOf(bastion, { user, become: "none", connectTimeoutMs: 20_000 }), NO_QUERIES),
         ),
       );
       expect(results.map((result) => (result.kind === "failure" ? result.message : result.kind))).toEqual(

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { NODE_TRANSPORTS, type NodeTarget } from "../../../src/model/node/node.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -76,7 +76,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     test("sudo that wants a password is refused as such, and nothing runs", async () => {
       const target = targetAs({ user: "asks" });
       const refused = { kind: "failure", outcome: "sudo-refused", message: expect.stringContaining("NOPASSWD") };
-      expect(await transport.observe(target, NO_QUESTIONS)).toEqual(refused);
+      expect(await transport.observe(target, NO_QUERIES)).toEqual(refused);
       const facts = await factsOf(transport, targetOf(node, { transport: way }));
       const request = requestFor("run-asks", facts, [commandStep("echo ran >>/root/out")]);
       expect(await transport.change(target, request, () => {})).toEqual(refused);
@@ -100,13 +100,13 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
       ],
     ])("%s is no sudo trouble", async (_what, user, usermod, outcome, message) => {
       await node.exec(`useradd -m ${user}; ${usermod} ${user}`);
-      const result = await transport.observe(targetAs({ user }), NO_QUESTIONS);
+      const result = await transport.observe(targetAs({ user }), NO_QUERIES);
       await node.exec(`userdel -r ${user}`);
       expect(result).toEqual({ kind: "failure", outcome, message: expect.stringMatching(message) });
     });
 
     test("a login that no key opens", async () => {
-      const result = await transport.observe(targetAs({ user: "nobody-here" }), NO_QUESTIONS);
+      const result = await transport.observe(targetAs({ user: "nobody-here" }), NO_QUERIES);
       expect(result).toMatchObject({
         outcome: "auth-failed",
         message: expect.stringContaining("ROLLCALL_SSH_KEY_FILE"),
@@ -118,7 +118,7 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     const observeWith = async (knownHosts: string) => {
       const own = await openTransport(fleet, { knownHosts });
       try {
-        return await own.observe(targetOf(node, { transport: way }), NO_QUESTIONS);
+        return await own.observe(targetOf(node, { transport: way }), NO_QUERIES);
       } finally {
         await own.close();
       }

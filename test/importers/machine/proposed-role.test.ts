@@ -3,12 +3,12 @@ import { readDraft } from "../../../src/desired/draft.ts";
 import { overlay } from "../../../src/desired/edit/overlay.ts";
 import { expandRoles } from "../../../src/desired/expansion/expand-roles.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import { machineQuestions } from "../../../src/importers/machine/machine-questions.ts";
+import { machineQueries } from "../../../src/importers/machine/machine-queries.ts";
 import { namedPaths } from "../../../src/importers/machine/named-paths.ts";
 import { proposedRole, roleWrites } from "../../../src/importers/machine/proposed-role.ts";
 import type { NodeFacts, UnitFact } from "../../../src/model/node/node-facts.ts";
 import { UNKNOWN_UNIT } from "../../../src/model/node/node-facts.ts";
-import { parseSurvey } from "../../../src/shell/questions/survey.ts";
+import { parseSurvey } from "../../../src/shell/queries/survey.ts";
 import { FLEET, textFiles } from "../../desired/text-files.ts";
 
 const SURVEY = `host web-01
@@ -76,8 +76,8 @@ it("a service keeps its things in the home of its account, which comes with it",
   const path = "/etc/systemd/system/shop.service";
   const accounts = { "/etc/passwd": "shop:x:99:99::/var/lib/shop:/usr/sbin/nologin\n", "/etc/group": "shop:x:99:\n" };
   const known = facts({ [path]: "User=shop\n", ...accounts });
-  const questions = machineQuestions(parseSurvey(SURVEY), known);
-  expect(questions.paths.map((one) => one.path)).toContain("/var/lib/shop");
+  const queries = machineQueries(parseSurvey(SURVEY), known);
+  expect(queries.paths.map((one) => one.path)).toContain("/var/lib/shop");
   const home = {
     found: {
       type: "directory",
@@ -127,9 +127,9 @@ it("what only a script of the service names comes too, and restarts it", () => {
   };
   const service = { id: "shop.service", activeState: "active", unitFileState: "enabled", fragmentPath: path };
   const machine = facts({ ...texts, "/etc/limits.d/shop": "9\n", "/etc/other.conf": "1\n" }, [service]);
-  const questions = machineQuestions(parseSurvey(SURVEY), machine);
-  expect(questions.texts).toEqual(expect.arrayContaining(["/etc/x.conf", "/etc/limits.d/shop"]));
-  expect(questions.texts.join()).not.toMatch(/old\.conf|z\.conf/);
+  const queries = machineQueries(parseSurvey(SURVEY), machine);
+  expect(queries.texts).toEqual(expect.arrayContaining(["/etc/x.conf", "/etc/limits.d/shop"]));
+  expect(queries.texts.join()).not.toMatch(/old\.conf|z\.conf/);
   const { resources } = proposedRole(parseSurvey(SURVEY), machine);
   const restartOn = resources.at(-1)?.keys.find(([key]) => key === "restart_on")?.[1];
   const own = ["/opt/shop/run.sh", "/opt/shop/common.sh", "/etc/x.conf", "/etc/limits.d/shop"];

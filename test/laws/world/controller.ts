@@ -4,7 +4,7 @@ import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.
 import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import type { FileContent } from "../../../src/model/file-content.ts";
 import type { Step } from "../../../src/model/node/node-operation.ts";
-import type { NodeQuestions } from "../../../src/model/node/node-question.ts";
+import type { NodeQueries } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { inOneProcess } from "../../adapters/memory/one-process.ts";
@@ -56,7 +56,7 @@ export class WatchedStore extends MemoryStore {
 /** What a world learns from the traffic of one controller. */
 export interface Witness {
   /** The node answered all of these questions. */
-  readonly read: (node: string, questions: NodeQuestions) => void;
+  readonly read: (node: string, queries: NodeQueries) => void;
   /** Steps of this role were sent to it. */
   readonly sent: (node: string, role: string) => void;
   /** Without a step; also a node that does not answer. */
@@ -91,15 +91,15 @@ export class Controller implements Transport {
   }
 
   async observe(...args: Parameters<Transport["observe"]>): ReturnType<Transport["observe"]> {
-    const [{ name }, questions] = args;
+    const [{ name }, queries] = args;
     this.#witness.looked(name);
     const answer = await this.#alive.observe(...args);
-    if (answer.kind === "observed") this.#witness.read(name, questions);
+    if (answer.kind === "observed") this.#witness.read(name, queries);
     return answer;
   }
 
   async change(...args: Parameters<Transport["change"]>): ReturnType<Transport["change"]> {
-    const [{ name }, { steps, questions }] = args;
+    const [{ name }, { steps, queries }] = args;
     this.changes.push({ node: name, nth: this.#inner.calls(name).change, steps });
     this.mostAtWork = Math.max(this.mostAtWork, ++this.#atWork);
     await this.#witness.before(name);
@@ -112,7 +112,7 @@ export class Controller implements Transport {
     for (const { role } of steps) this.#witness.sent(name, nameOf(role));
     const answer = await this.#alive.change(...args).finally(() => this.#atWork--);
     if (at >= 0 && answer.kind === "failure") this.#up.delete(name);
-    if (answer.kind === "changed") this.#witness.read(name, questions);
+    if (answer.kind === "changed") this.#witness.read(name, queries);
     return answer;
   }
 

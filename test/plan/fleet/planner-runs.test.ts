@@ -94,7 +94,7 @@ it("a log that lies in the place of another one says nothing", () => {
 });
 
 /** How often the record is asked while a fleet of so many nodes with five roles is planned. */
-function questions(count: number): number {
+function queries(count: number): number {
   const names = Array.from({ length: count }, (_, index) => `web-${String(index).padStart(5, "0")}`);
   const path = (role: string) => ({ resources: [{ type: "file", path: `/${role}`, content: "x" }] });
   const roles = Object.fromEntries(["a", "b", "c", "d", "e"].map((role) => [role, path(role)]));
@@ -118,6 +118,6 @@ function questions(count: number): number {
 }
 
 it("10,000 nodes with five roles cost ten times what 1,000 do", { timeout: 60_000 }, () => {
-  const thousand = questions(1000);
-  expect(questions(10_000)).toBe(10 * thousand);
+  const thousand = queries(1000);
+  expect(queries(10_000)).toBe(10 * thousand);
 });

@@ -1,10 +1,10 @@
 import type { NodeAuthority, NodeFence, RunRecord } from "../../../src/model/node/node-facts.ts";
 import type { Step, WayBack } from "../../../src/model/node/node-operation.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { OwnedChange } from "../../../src/model/node/owned-resource.ts";
 import { parseVerdict, renderChange, type Verdict } from "../../../src/shell/change-script.ts";
 import { STEP_FUNCTIONS } from "../../../src/shell/functions/steps.ts";
-import { type IdentityFacts, parseIdentity, renderIdentity } from "../../../src/shell/questions/identity.ts";
+import { type IdentityFacts, parseIdentity, renderIdentity } from "../../../src/shell/queries/identity.ts";
 import { type Answer, answerOf } from "../real-shells.ts";
 
 export interface Trial {
@@ -42,7 +42,7 @@ export function changeBody(trial: Trial): string {
     steps: trial.steps,
     ...(trial.owned === undefined ? {} : { owned: trial.owned }),
     ...(trial.waysBack === undefined ? {} : { waysBack: trial.waysBack }),
-    questions: NO_QUESTIONS,
+    queries: NO_QUERIES,
     stepTimeoutMs: trial.stepTimeoutMs ?? 20_000,
   };
   return `${STEP_FUNCTIONS}\n${renderChange(request, renderIdentity())}`;

@@ -5,7 +5,7 @@ import { STATE_DIRECTORY } from "../../../src/model/node/state-directory.ts";
 import { payloadOf } from "../../../src/model/node/step.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { hasPayload, shipPayload } from "../../../src/shell/functions/payloads.ts";
-import { renderChecks } from "../../../src/shell/questions/checks.ts";
+import { renderChecks } from "../../../src/shell/queries/checks.ts";
 import { fakeTools } from "../fake-tools.ts";
 import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 

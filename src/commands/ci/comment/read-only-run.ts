@@ -3,7 +3,7 @@ import { nodeWork } from "../../../engine/node/node-work.ts";
 import type { RunContext } from "../../../engine/node/run-context.ts";
 import { stableJson } from "../../../kit/stable-json.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
-import type { NodeQuestions } from "../../../model/node/node-question.ts";
+import type { NodeQueries } from "../../../model/node/node-query.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { Transport } from "../../../ports/transport.ts";
 import type { Declared } from "../../../resources/contract.ts";
@@ -31,14 +31,14 @@ export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
   const known = new Map(main.nodes.map((node) => [node.name, nodeWork(main, node, null, NO_SECRETS)] as const));
   const unread = new Map<string, string>();
   const transport: Transport = {
-    async observe(target, questions) {
+    async observe(target, queries) {
       const work = known.get(target.name);
       const reason = work === undefined ? ONLY_HERE : differing(work.target, target);
       if (work === undefined || reason !== null) {
         unread.set(target.name, reason ?? ONLY_HERE);
         return { kind: "failure", outcome: "skipped", message: reason ?? ONLY_HERE };
       }
-      const observation = await run.transport.observe(work.target, tamed(questions, work.questions));
+      const observation = await run.transport.observe(work.target, tamed(queries, work.queries));
       if (observation.kind === "failure") unread.set(target.name, `${observation.outcome}: ${observation.message}`);
       return observation;
     },
@@ -53,8 +53,8 @@ export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
   };
   const withholds = (node: string, resource: Declared): boolean => {
     if (secretRefsOf(resource).length > 0) return true;
-    const { checks, texts } = resourceType(resource.record.type).questions(resource.record, NO_SECRETS);
-    return checks.length > 0 || texts.some((path) => !known.get(node)?.questions.texts.includes(path));
+    const { checks, texts } = resourceType(resource.record.type).queries(resource.record, NO_SECRETS);
+    return checks.length > 0 || texts.some((path) => !known.get(node)?.queries.texts.includes(path));
   };
   return {
     run: { ...run, transport, withholds, secrets: withoutValues(run.secrets), parallel: main.fleet.rollout.parallel },
@@ -66,11 +66,11 @@ const NO_SECRETS = { valueOf: () => null, hash: () => "" };
 
 const ONLY_HERE = "new in this pull request: read after the merge";
 
-function tamed(questions: NodeQuestions, own: NodeQuestions): NodeQuestions {
+function tamed(queries: NodeQueries, own: NodeQueries): NodeQueries {
   // A step that nobody merged must not run.
   return {
-    ...questions,
-    texts: questions.texts.filter((path) => own.texts.includes(path)),
+    ...queries,
+    texts: queries.texts.filter((path) => own.texts.includes(path)),
     checks: [],
     secretTexts: own.secretTexts ?? [],
     payloads: [],

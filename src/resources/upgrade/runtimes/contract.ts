@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../../model/node/node-operation.ts";
-import type { CheckQuestion, NodeQuestions, UnitName } from "../../../model/node/node-question.ts";
+import type { CheckQuery, NodeQueries, UnitName } from "../../../model/node/node-query.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import type { RuntimeSettings, ServiceRecord, UpgradeRecord } from "../upgrade-record.ts";
 
@@ -35,8 +35,8 @@ export interface Runtime {
   addressProblem(url: string): ArtifactProblem | null;
 
   /** What tells the version of the running service, under `version:<profile>`. */
-  versionCheck(service: ServiceRecord): CheckQuestion;
-  questions(upgrade: UpgradeRecord): NodeQuestions;
+  versionCheck(service: ServiceRecord): CheckQuery;
+  queries(upgrade: UpgradeRecord): NodeQueries;
   standing(upgrade: UpgradeRecord, facts: NodeFacts): Standing;
   /** What a role has brought before. */
   presupposes(upgrade: UpgradeRecord): { readonly units: readonly UnitName[]; readonly files: readonly string[] };

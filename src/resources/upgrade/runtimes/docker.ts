@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { NodeFacts } from "../../../model/node/node-facts.ts";
-import { type CheckQuestion, NO_QUESTIONS } from "../../../model/node/node-question.ts";
+import { type CheckQuery, NO_QUERIES } from "../../../model/node/node-query.ts";
 import type { ArtifactProblem } from "../artifact.ts";
 import { containerReport, containerVersion } from "../container-report.ts";
 import {
@@ -36,8 +36,8 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
   addressProblem,
   versionCheck: (service) =>
     ask(service.profile, `version:${service.profile}`, containerVersion(nameOf(service.runtime), service)),
-  questions: (upgrade) => ({
-    ...NO_QUESTIONS,
+  queries: (upgrade) => ({
+    ...NO_QUERIES,
     paths: [
       ...upgrade.configs.map(({ path }) => ({ path, hash: true, entries: false })),
       { path: unwatchedPath(upgrade), hash: false, entries: false },
@@ -123,11 +123,11 @@ function addressProblem(url: string): ArtifactProblem | null {
   };
 }
 
-function ask(profile: string, key: string, run: string): CheckQuestion {
+function ask(profile: string, key: string, run: string): CheckQuery {
   return { key, step: { run, shell: "sh", runAs: null, parcel: profile, node: "", payload: null } };
 }
 
-function reportOf(upgrade: UpgradeRecord): CheckQuestion {
+function reportOf(upgrade: UpgradeRecord): CheckQuery {
   const { runtime, profile } = upgrade;
   const name = nameOf(runtime);
   return ask(profile, `container:${name}`, containerReport(name, expectedArtifacts(upgrade)));

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { sha256Hex } from "../../../kit/digest.ts";
 import type { NodeFacts, UnitFact } from "../../../model/node/node-facts.ts";
-import { NO_QUESTIONS, type UnitName } from "../../../model/node/node-question.ts";
+import { NO_QUERIES, type UnitName } from "../../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../../model/node/state-directory.ts";
 import { text } from "../../../model/scalar.ts";
 import { unpackedSumFile } from "../../../model/upgrade-operation.ts";
@@ -40,8 +40,8 @@ target_url: https://releases.example.org/${program}/v1.0.0/${program}-linux-amd6
 target_checksum: "sha256:${"0".repeat(64)}"`,
   addressProblem,
   versionCheck: (service) => versionCheck(service, unitOf(service).name),
-  questions: (upgrade) => ({
-    ...NO_QUESTIONS,
+  queries: (upgrade) => ({
+    ...NO_QUERIES,
     paths: [
       ...[upgrade.program, ...upgrade.configs.map(({ path }) => path), ...unpackedSums(upgrade)].map((path) => ({
         ...{ path, hash: true, entries: false },

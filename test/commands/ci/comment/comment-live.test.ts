@@ -6,7 +6,7 @@ import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signa
 import { runCiLiveComment } from "../../../../src/commands/ci/comment/comment-live.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";
 import type { NodeTarget } from "../../../../src/model/node/node.ts";
-import type { NodeQuestions } from "../../../../src/model/node/node-question.ts";
+import type { NodeQueries } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
 import { planMarkLines } from "../../../../src/render/plan/plan-mark.ts";
 import { textFiles } from "../../../desired/text-files.ts";
@@ -75,12 +75,12 @@ async function scene({
     ...{ units: [], running: [], users: [], managers: [], groups: [] },
   });
   const inner = memorySimulator.transport(new Map([["same", machine]]), []);
-  const asked: { target: NodeTarget; questions: NodeQuestions }[] = [];
+  const asked: { target: NodeTarget; queries: NodeQueries }[] = [];
   const changed: string[] = [];
   const transport: Transport = {
-    observe: (target, questions) => {
-      asked.push({ target, questions });
-      return inner.observe(target, questions);
+    observe: (target, queries) => {
+      asked.push({ target, queries });
+      return inner.observe(target, queries);
     },
     change: (target) => {
       changed.push(target.name);
@@ -157,8 +157,8 @@ describe("ci comment --live", () => {
   it("looks up no secret, and reads the bytes of no file that main does not read", async () => {
     const { asked, resolved, answers } = await scene();
     expect(resolved).toEqual([]);
-    expect(asked.flatMap(({ questions }) => questions.paths.map(({ path }) => path))).toContain("/etc/shadow");
-    expect(asked.flatMap(({ questions }) => questions.texts)).toEqual([]);
+    expect(asked.flatMap(({ queries }) => queries.paths.map(({ path }) => path))).toContain("/etc/shadow");
+    expect(asked.flatMap(({ queries }) => queries.texts)).toEqual([]);
     expect(answers[0]).not.toContain("the-key");
   });
 

@@ -3,13 +3,13 @@ import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PathFact } from "../../../src/model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import { parseQuestions, renderQuestions } from "../../../src/shell/questions/index.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
+import { parseQueries, renderQueries } from "../../../src/shell/queries/index.ts";
 import { fakeTools } from "../fake-tools.ts";
 import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
-const question = (path: string) => ({ path, hash: true, entries: true });
+const query = (path: string) => ({ path, hash: true, entries: true });
 
 async function ask(
   shell: readonly string[],
@@ -17,10 +17,10 @@ async function ask(
   paths: readonly string[],
   before = "",
 ): Promise<ReadonlyMap<string, PathFact>> {
-  const questions = { ...NO_QUESTIONS, paths: paths.map(question) };
-  const { frame } = await answerOf(shell, before + renderQuestions(questions), `${directory}/state`);
+  const queries = { ...NO_QUERIES, paths: paths.map(query) };
+  const { frame } = await answerOf(shell, before + renderQueries(queries), `${directory}/state`);
   expect(frame.status).toBe(0);
-  return parseQuestions(frame.sections, questions).paths;
+  return parseQueries(frame.sections, queries).paths;
 }
 
 describe.each(SHELLS)("paths, asked by %s %s", (...shell) => {
@@ -143,7 +143,7 @@ printf '%s\\n' '# owner: 0' user::rw- 'user:7:rwx #effective:r--' group::r-- mas
 
 describe("what a node prints", () => {
   const parse = (section: string, ...paths: string[]) =>
-    parseQuestions(new Map([["paths", section]]), { ...NO_QUESTIONS, paths: paths.map(question) }).paths;
+    parseQueries(new Map([["paths", section]]), { ...NO_QUERIES, paths: paths.map(query) }).paths;
   const root = '41ed:4096:0:0:root:root:/\n"/"\n';
 
   it("owners without a name are numbers", () => {

@@ -1,7 +1,7 @@
 import { addTo } from "../../kit/group-by.ts";
 import { UNKNOWN_UNIT, type UnitFact } from "../../model/node/node-facts.ts";
-import { type UnitName, unitKey } from "../../model/node/node-question.ts";
-import type { QuestionBlock } from "../block.ts";
+import { type UnitName, unitKey } from "../../model/node/node-query.ts";
+import type { QueryBlock } from "../block.ts";
 import { FIND_FAILED } from "../services/service-logs.ts";
 import { DEPENDENT_PROPERTIES, managers, onManagers } from "../services/service-managers.ts";
 import { textOf } from "../text.ts";
@@ -16,7 +16,7 @@ import unitQuery from "./units.sh";
  *     shown <number>…               units whose links are as it says
  *     enabled <number>…             units whose state follows, one a line, until something is amiss
  */
-export const units: QuestionBlock<UnitName, UnitFact> = {
+export const units: QueryBlock<UnitName, UnitFact> = {
   render: (names) => [FIND_FAILED, SHOW, onManagers(names, "rc_units_and_dependents")].join("\n"),
   parse(section, names) {
     const asked = managers(names);

@@ -1,12 +1,12 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import { renderQuestions } from "../../../src/shell/questions/index.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
+import { renderQueries } from "../../../src/shell/queries/index.ts";
 import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 const path = (name: string) => ({ path: name, hash: true, entries: true });
 const EVERYTHING = {
-  ...NO_QUESTIONS,
+  ...NO_QUERIES,
   paths: [path("/etc/hostname"), path("/etc"), path("/nowhere")],
   texts: ["/etc/hostname"],
   packages: ["dpkg", "no-such-package"],
@@ -40,7 +40,7 @@ const READERS =
 // host-state/3.closed-queries
 it.each(SHELLS)("the questions of all resource types run readers only: %s %s", (...shell) =>
   inDirectory(async (directory) => {
-    await answerOf(shell, watched(directory) + renderQuestions(EVERYTHING), `${directory}/state`);
+    await answerOf(shell, watched(directory) + renderQueries(EVERYTHING), `${directory}/state`);
     const calls = readFileSync(`${directory}/calls`, "utf8").split("\n--end\n").slice(0, -1);
     expect(calls.length).toBeGreaterThan(5);
     expect(calls.filter((call) => !READERS.test(call.replaceAll("\n", " ")))).toEqual([]);

@@ -1,5 +1,5 @@
-import { TEXT_LIMIT } from "../../model/node/node-question.ts";
-import type { QuestionBlock } from "../block.ts";
+import { TEXT_LIMIT } from "../../model/node/node-query.ts";
+import type { QueryBlock } from "../block.ts";
 import { latin1Bytes, latin1Of, quote } from "../text.ts";
 
 /**
@@ -9,7 +9,7 @@ import { latin1Bytes, latin1Of, quote } from "../text.ts";
  *     <size>:<path>     a line for each file that is there
  *     bytes             then all of them, one after the other
  */
-export const texts: QuestionBlock<string, Uint8Array | null> = {
+export const texts: QueryBlock<string, Uint8Array | null> = {
   render: (paths) => `set -- ${paths.map(quote).join(" ")}\n${READ_ARGUMENTS}`,
   parse(section, paths) {
     const found = readTexts(section);

@@ -1,5 +1,5 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
-import type { NodeQuestions } from "../../model/node/node-question.ts";
+import type { NodeQueries } from "../../model/node/node-query.ts";
 import { parseLogs, READ_LOGS } from "../services/service-logs.ts";
 import { parseChecks, renderChecks } from "./checks.ts";
 import { parseHashedLines, renderHashedLines } from "./hashed-lines.ts";
@@ -41,34 +41,34 @@ ${READ_ARGUMENTS}
 fi`;
 
 /** The questions as shell; a kind nobody asks costs nothing (DESIGN §3.2: a fixed number of processes). */
-export function renderQuestions(questions: NodeQuestions): string {
+export function renderQueries(queries: NodeQueries): string {
   const parts: string[] = [];
   const ask = (section: string, shell: string): void => {
     parts.push(`rc_section ${section}\n${shell}`);
   };
-  if (questions.packages.length > 0) ask(PACKAGES, packages.render(questions.packages));
-  if (questions.paths.length > 0) ask(PATHS, paths.render(questions.paths));
-  if (questions.units.length > 0) {
-    ask(UNITS, units.render(questions.units));
+  if (queries.packages.length > 0) ask(PACKAGES, packages.render(queries.packages));
+  if (queries.paths.length > 0) ask(PATHS, paths.render(queries.paths));
+  if (queries.units.length > 0) {
+    ask(UNITS, units.render(queries.units));
     ask(LOGS, READ_LOGS);
   }
-  const { secretTexts = [] } = questions;
-  const plain = questions.texts.filter((path) => !secretTexts.some((one) => one.path === path));
+  const { secretTexts = [] } = queries;
+  const plain = queries.texts.filter((path) => !secretTexts.some((one) => one.path === path));
   if (plain.length > 0) ask(TEXTS, texts.render(plain));
   if (secretTexts.length > 0) ask(HASHED_LINES, renderHashedLines(secretTexts));
-  if (questions.probes !== undefined) parts.push(renderProbes(questions.probes), READ_ALSO);
-  if (questions.terminals) ask(TERMINALS, renderTerminals());
-  if (questions.survey === true) ask(MACHINE, SURVEY);
+  if (queries.probes !== undefined) parts.push(renderProbes(queries.probes), READ_ALSO);
+  if (queries.terminals) ask(TERMINALS, renderTerminals());
+  if (queries.survey === true) ask(MACHINE, SURVEY);
   // Last: what people wrote may do anything, and all else is read by then.
-  if (questions.checks.length > 0) ask(CHECKS, renderChecks(questions.checks, questions.payloads));
+  if (queries.checks.length > 0) ask(CHECKS, renderChecks(queries.checks, queries.payloads));
   return parts.join("\n");
 }
 
 /** What has no entry could not be asked: the node lacks the program, or another one goes by its name. */
-export function parseQuestions(sections: ReadonlyMap<string, string>, questions: NodeQuestions): AnsweredFacts {
-  const facts = parseBuiltIn(sections, questions);
-  if (questions.probes === undefined) return facts;
-  const { answers, discovered } = parseProbes(sections, questions.probes);
+export function parseQueries(sections: ReadonlyMap<string, string>, queries: NodeQueries): AnsweredFacts {
+  const facts = parseBuiltIn(sections, queries);
+  if (queries.probes === undefined) return facts;
+  const { answers, discovered } = parseProbes(sections, queries.probes);
   const stats = discovered.map((path) => ({ path, hash: false, entries: false }));
   return {
     ...facts,
@@ -78,18 +78,18 @@ export function parseQuestions(sections: ReadonlyMap<string, string>, questions:
   };
 }
 
-function parseBuiltIn(sections: ReadonlyMap<string, string>, questions: NodeQuestions): AnsweredFacts {
+function parseBuiltIn(sections: ReadonlyMap<string, string>, queries: NodeQueries): AnsweredFacts {
   return {
-    packages: packages.parse(sections.get(PACKAGES) ?? "", questions.packages),
-    paths: paths.parse(sections.get(PATHS) ?? "", questions.paths),
-    units: withLogs(units.parse(sections.get(UNITS) ?? "", questions.units), sections.get(LOGS) ?? ""),
+    packages: packages.parse(sections.get(PACKAGES) ?? "", queries.packages),
+    paths: paths.parse(sections.get(PATHS) ?? "", queries.paths),
+    units: withLogs(units.parse(sections.get(UNITS) ?? "", queries.units), sections.get(LOGS) ?? ""),
     texts: new Map([
-      ...texts.parse(sections.get(TEXTS) ?? "", questions.texts),
-      ...parseHashedLines(sections.get(HASHED_LINES) ?? "", questions.secretTexts ?? []),
+      ...texts.parse(sections.get(TEXTS) ?? "", queries.texts),
+      ...parseHashedLines(sections.get(HASHED_LINES) ?? "", queries.secretTexts ?? []),
     ]),
-    terminals: questions.terminals ? parseTerminals(sections.get(TERMINALS)) : null,
-    checks: parseChecks(sections.get(CHECKS) ?? "", questions.checks),
-    ...(questions.survey === true ? { survey: parseSurvey(sections.get(MACHINE) ?? "") } : {}),
+    terminals: queries.terminals ? parseTerminals(sections.get(TERMINALS)) : null,
+    checks: parseChecks(sections.get(CHECKS) ?? "", queries.checks),
+    ...(queries.survey === true ? { survey: parseSurvey(sections.get(MACHINE) ?? "") } : {}),
   };
 }
 

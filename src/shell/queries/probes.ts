@@ -12,8 +12,8 @@ rc_also="$rc_also$1
 rc_also=''`;
 
 /** Runs each probe once, with all of its keys as arguments. */
-export function renderProbes(questions: readonly ProbeQuery[]): string {
-  const calls = [...groupBy(questions, ({ probe }) => probe)].map(([{ name, script }, asked]) => {
+export function renderProbes(queries: readonly ProbeQuery[]): string {
+  const calls = [...groupBy(queries, ({ probe }) => probe)].map(([{ name, script }, asked]) => {
     const keys = asked.map(({ key }) => quote(key)).join(" ");
     return `rc_run_probe() {\n${script}\n}\nrc_probe=${name}\nrc_run_probe ${keys} 2>/dev/null`;
   });
@@ -22,7 +22,7 @@ export function renderProbes(questions: readonly ProbeQuery[]): string {
 
 export function parseProbes(
   sections: ReadonlyMap<string, string>,
-  questions: readonly ProbeQuery[],
+  queries: readonly ProbeQuery[],
 ): { readonly answers: ProbeAnswers; readonly discovered: readonly string[] } {
   const lines = new Map<string, string[]>();
   for (const line of textOf(sections.get("probes") ?? "").split("\n")) {
@@ -30,7 +30,7 @@ export function parseProbes(
     if (tab !== -1) addTo(lines, line.slice(0, tab), line.slice(tab + 1));
   }
   return {
-    answers: new Map(questions.map(probeKey).map((key) => [key, lines.get(key) ?? []])),
+    answers: new Map(queries.map(probeKey).map((key) => [key, lines.get(key) ?? []])),
     discovered: lines.get("also") ?? [],
   };
 }

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { parseVerdict } from "../../../src/shell/change-script.ts";
 import { frameReader } from "../../../src/shell/framing.ts";
 import { factsFrom } from "../../../src/shell/requests.ts";
@@ -9,8 +9,8 @@ const BOUNDARY = "0123456789abcdef0123456789abcdef";
 const MEGABYTES = 2 * 1024 * 1024;
 const INVOCATION = "0".repeat(32);
 
-const QUESTIONS: NodeQuestions = {
-  ...NO_QUESTIONS,
+const QUERIES: NodeQueries = {
+  ...NO_QUERIES,
   packages: ["curl", "mail-transport-agent"],
   paths: [{ path: "/etc/motd", hash: true, entries: true }],
   units: [
@@ -91,7 +91,7 @@ function read(answer: string, piece = 32_768): number {
   for (let at = 0; at < answer.length; at += piece) reader.push(answer.slice(at, at + piece));
   const { sections } = reader.frame();
   parseVerdict(sections);
-  factsFrom(sections, QUESTIONS);
+  factsFrom(sections, QUERIES);
   return process.cpuUsage(began).user / 1000;
 }
 

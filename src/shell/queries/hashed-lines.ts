@@ -1,16 +1,16 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { groupBy } from "../../kit/group-by.ts";
-import type { SecretTextQuestion } from "../../model/node/node-question.ts";
+import type { SecretTextQuery } from "../../model/node/node-query.ts";
 import { quote, textOf } from "../text.ts";
 import FUNCTIONS from "./hashed-lines.sh";
 
 /** Reads files without sending their secrets, which sudo's session log would record. */
-export function renderHashedLines(questions: readonly SecretTextQuestion[]): string {
-  const calls = questions.map(({ path, prefixes, whole }, index) => {
+export function renderHashedLines(queries: readonly SecretTextQuery[]): string {
+  const calls = queries.map(({ path, prefixes, whole }, index) => {
     const byLine = `rc_hashed_lines ${index} ${[path, ...prefixes].map(quote).join(" ")}`;
     return whole === undefined ? byLine : `rc_is_whole ${index} ${quote(path)} ${sha256Hex(whole)} || ${byLine}`;
   });
-  const known = questions.filter(({ whole }) => whole !== undefined).map(({ path }) => quote(path));
+  const known = queries.filter(({ whole }) => whole !== undefined).map(({ path }) => quote(path));
   return [FUNCTIONS, `rc_hash_files ${known.join(" ")}`, ...calls].join("\n");
 }
 
@@ -20,17 +20,14 @@ interface Line {
 }
 
 /** Each file with the expected lines restored, and a stand-in for every other line that was cut. */
-export function parseHashedLines(
-  section: string,
-  questions: readonly SecretTextQuestion[],
-): [string, Uint8Array | null][] {
+export function parseHashedLines(section: string, queries: readonly SecretTextQuery[]): [string, Uint8Array | null][] {
   const byFile = groupBy(
     textOf(section)
       .split("\n")
       .map((line) => line.split(" ")),
     ([index]) => index,
   );
-  return questions.map(({ path, expected, whole }, index) => {
+  return queries.map(({ path, expected, whole }, index) => {
     const lines = (byFile.get(String(index)) ?? []).map(([, hash = "", ...words]) => ({
       hash,
       shown: words.join(" "),

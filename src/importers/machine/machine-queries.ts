@@ -1,7 +1,7 @@
 import { ACCOUNT_FILES } from "../../model/node/accounts.ts";
 import type { MachineSurvey } from "../../model/node/machine-survey.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import { NO_QUESTIONS, type NodeQuestions } from "../../model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { namedPaths } from "./named-paths.ts";
 import { ancestorsOf, homesOf } from "./proposed-role.ts";
 
@@ -9,14 +9,14 @@ import { ancestorsOf, homesOf } from "./proposed-role.ts";
  * All that the role's resources are made from. `read`: the texts of the machine's own units, of scripts that
  * these start, and of {@link ACCOUNT_FILES}.
  */
-export function machineQuestions(survey: MachineSurvey, read: Pick<NodeFacts, "texts">): NodeQuestions {
+export function machineQueries(survey: MachineSurvey, read: Pick<NodeFacts, "texts">): NodeQueries {
   const ofPackages = (survey.localFiles ?? []).filter((path) =>
     survey.packages.includes(/^\/etc\/([^/]+)\/[\w.@+/-]+$/.exec(path)?.[1] ?? ""),
   );
   const files = [...new Set([...survey.conffiles, ...ofPackages, ...namedPaths(read), ...survey.unitFiles])];
   const directories = [...new Set([...files.flatMap(ancestorsOf), ...homesOf(survey.unitFiles, read)])];
   return {
-    ...NO_QUESTIONS,
+    ...NO_QUERIES,
     paths: [...files, ...directories].map((path) => ({ path, hash: false, entries: false })),
     texts: [...files, ...ACCOUNT_FILES],
     units: unitNames(survey, files).map((name) => ({ name, user: null })),

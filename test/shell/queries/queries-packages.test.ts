@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PackageFact } from "../../../src/model/node/node-facts.ts";
-import { NO_QUESTIONS } from "../../../src/model/node/node-question.ts";
-import { parseQuestions, renderQuestions } from "../../../src/shell/questions/index.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
+import { parseQueries, renderQueries } from "../../../src/shell/queries/index.ts";
 import { fakeTools } from "../fake-tools.ts";
 import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
@@ -49,11 +49,11 @@ async function ask(
 ): Promise<{ facts: ReadonlyMap<string, PackageFact>; calls: string }> {
   return inDirectory(async (directory) => {
     const before = fakeTools(directory, { "dpkg-query": dpkgQuery(directory), grep: null });
-    const questions = { ...NO_QUESTIONS, packages: names };
-    const { frame } = await answerOf(shell, before + renderQuestions(questions), `${directory}/state`);
+    const queries = { ...NO_QUERIES, packages: names };
+    const { frame } = await answerOf(shell, before + renderQueries(queries), `${directory}/state`);
     expect(frame.status).toBe(0);
     return {
-      facts: parseQuestions(frame.sections, questions).packages,
+      facts: parseQueries(frame.sections, queries).packages,
       calls: readFileSync(`${directory}/calls`, "utf8"),
     };
   });
@@ -93,10 +93,10 @@ describe.each(SHELLS)("packages, asked by %s %s", (...shell) => {
 
   it("without a dpkg nothing is known", () =>
     inDirectory(async (directory) => {
-      const questions = { ...NO_QUESTIONS, packages: ["curl"] };
+      const queries = { ...NO_QUERIES, packages: ["curl"] };
       const before = fakeTools(directory, { "dpkg-query": "exit 2" });
-      const { frame } = await answerOf(shell, before + renderQuestions(questions), `${directory}/state`);
-      expect(parseQuestions(frame.sections, questions).packages).toEqual(new Map());
+      const { frame } = await answerOf(shell, before + renderQueries(queries), `${directory}/state`);
+      expect(parseQueries(frame.sections, queries).packages).toEqual(new Map());
     }));
 });
 
@@ -107,8 +107,8 @@ it("nothing that a node prints makes the reader fail", () => {
   );
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
-      const { packages } = parseQuestions(new Map([["packages", pieces.join("")]]), {
-        ...NO_QUESTIONS,
+      const { packages } = parseQueries(new Map([["packages", pieces.join("")]]), {
+        ...NO_QUERIES,
         packages: ["curl"],
       });
       expect(packages.size).toBeLessThanOrEqual(1);

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { UnitFact } from "../../../src/model/node/node-facts.ts";
-import { NO_QUESTIONS, type UnitName } from "../../../src/model/node/node-question.ts";
-import { parseQuestions, renderQuestions } from "../../../src/shell/questions/index.ts";
+import { NO_QUERIES, type UnitName } from "../../../src/model/node/node-query.ts";
+import { parseQueries, renderQueries } from "../../../src/shell/queries/index.ts";
 import runningServices from "../../../src/shell/services/running-services.sh";
 import { fakeTools } from "../fake-tools.ts";
 import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
@@ -67,15 +67,11 @@ async function ask(
   tools: Readonly<Record<string, string | null>> = { systemctl: SYSTEMCTL },
 ): Promise<{ facts: ReadonlyMap<string, UnitFact>; calls: string[] }> {
   return inDirectory(async (directory) => {
-    const questions = { ...NO_QUESTIONS, units };
-    const { frame } = await answerOf(
-      shell,
-      fakeTools(directory, tools) + renderQuestions(questions),
-      `${directory}/state`,
-    );
+    const queries = { ...NO_QUERIES, units };
+    const { frame } = await answerOf(shell, fakeTools(directory, tools) + renderQueries(queries), `${directory}/state`);
     expect(frame.status).toBe(0);
     const calls = readFileSync(`${directory}/calls`, "utf8").split("\n").slice(0, -1);
-    return { facts: parseQuestions(frame.sections, questions).units, calls };
+    return { facts: parseQueries(frame.sections, queries).units, calls };
   });
 }
 
@@ -210,8 +206,8 @@ while [ "$1" != env ]; do shift; done; exec "$@"`,
   it("(11, 14) names that look like options or hold a backslash are names", () =>
     inDirectory(async (directory) => {
       const systemctl = `for a; do printf '%s\\n' "$a"; done >>${directory}/words`;
-      const questions = { ...NO_QUESTIONS, units: system("-.mount", "my\\x2dunit.service", "--help.service") };
-      await answerOf(shell, fakeTools(directory, { systemctl }) + renderQuestions(questions), `${directory}/state`);
+      const queries = { ...NO_QUERIES, units: system("-.mount", "my\\x2dunit.service", "--help.service") };
+      await answerOf(shell, fakeTools(directory, { systemctl }) + renderQueries(queries), `${directory}/state`);
       const words = readFileSync(`${directory}/words`, "utf8").split("\n");
       expect(words.slice(words.indexOf("--"))).toEqual(["--", "-.mount", "my\\x2dunit.service", "--help.service", ""]);
       writeFileSync(`${directory}/words`, "");
@@ -221,8 +217,8 @@ while [ "$1" != env ]; do shift; done; exec "$@"`,
 it("states after the first unit without a file stay as the manager remembers them", () => {
   const shown = `${BLOCKS["a.service"]}\n\n${BLOCKS["b.service"]}\n\n${BLOCKS["alias.service"]}\n`;
   const section = `manager 0 10.5 3\n${shown}shown 3\nenabled 1 2\ndisabled\n`;
-  const { units } = parseQuestions(new Map([["units", section]]), {
-    ...NO_QUESTIONS,
+  const { units } = parseQueries(new Map([["units", section]]), {
+    ...NO_QUERIES,
     units: system("a.service", "b.service", "alias.service"),
   });
   expect([...units.values()].map(({ unitFileState }) => unitFileState)).toEqual(["disabled", "enabled", "disabled"]);
@@ -236,7 +232,7 @@ it("nothing that a node prints makes the reader fail, or an unknown unit known",
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
       const section = pieces.join("");
-      const { units } = parseQuestions(new Map([["units", section]]), { ...NO_QUESTIONS, units: system("a.service") });
+      const { units } = parseQueries(new Map([["units", section]]), { ...NO_QUERIES, units: system("a.service") });
       if (!section.includes("Id=")) expect(units.get("a.service")?.reachable).toBe(false);
     }),
   );

@@ -1,5 +1,5 @@
 import { type CheckFact, OUTPUT_LIMIT } from "../../model/node/node-facts.ts";
-import { CHECK_SECONDS, type CheckQuestion } from "../../model/node/node-question.ts";
+import { CHECK_SECONDS, type CheckQuery } from "../../model/node/node-query.ts";
 import type { Payload } from "../../model/node/step.ts";
 import { hasPayload, prunePayloads, shipPayload } from "../functions/payloads.ts";
 import { callStep, STEP_FUNCTIONS } from "../functions/steps.ts";
@@ -13,7 +13,7 @@ import { textOf } from "../text.ts";
  *
  * What it prints goes to a file: through a pipe a child that it left behind would hold up the whole look.
  */
-export function renderChecks(checks: readonly CheckQuestion[], payloads: readonly Payload[]): string {
+export function renderChecks(checks: readonly CheckQuery[], payloads: readonly Payload[]): string {
   const digests = checks.flatMap(({ step }) => step.payload?.digest ?? []);
   const ship = payloads.length === 0 ? [] : [prunePayloads(digests), ...payloads.map(shipPayload)];
   return [
@@ -29,7 +29,7 @@ export function renderChecks(checks: readonly CheckQuestion[], payloads: readonl
 
 const REMOVE = '[ "$rc_my_said" = /dev/null ] || rm -f -- "$rc_my_said"';
 
-function renderCheck({ step }: CheckQuestion, index: number): string {
+function renderCheck({ step }: CheckQuery, index: number): string {
   const run = `{ ${callStep(step, String(CHECK_SECONDS))}
 } >"$rc_my_said" 2>&1
 printf 'check ${index} %s\\n' "$?"
@@ -42,7 +42,7 @@ else echo 'check ${index} missing'
 fi`;
 }
 
-export function parseChecks(section: string, checks: readonly CheckQuestion[]): ReadonlyMap<string, CheckFact> {
+export function parseChecks(section: string, checks: readonly CheckQuery[]): ReadonlyMap<string, CheckFact> {
   const facts = new Map<string, CheckFact>();
   for (const part of section.split(/^check /m).slice(1)) {
     const [, index, status, printed = ""] = /^(\d{1,6}) (\d{1,3}|missing)\n?([\s\S]*)$/.exec(part) ?? [];

@@ -1,6 +1,6 @@
 import { addTo } from "../../kit/group-by.ts";
 import type { PackageFact, PackageInstance } from "../../model/node/node-facts.ts";
-import type { QuestionBlock } from "../block.ts";
+import type { QueryBlock } from "../block.ts";
 import { quote } from "../text.ts";
 import rpmQuery from "./rpm-query.sh";
 
@@ -12,7 +12,7 @@ import rpmQuery from "./rpm-query.sh";
  *     <name>|<want> <flag> <status>|<architecture>|<version>
  *     =<status>|<name>|<provides>        of the second one
  */
-export const packages: QuestionBlock<string, PackageFact> = {
+export const packages: QueryBlock<string, PackageFact> = {
   render(names) {
     const plain = [...new Set(names.map(nameOf))].map(quote);
     return `if ! command -v dpkg-query >/dev/null && command -v rpm >/dev/null; then

@@ -8,15 +8,15 @@ import type { Payload, StepText } from "./step.ts";
  * one round trip; each kind costs a fixed number of processes there, however many names it holds. Transports turn them
  * into shell text or answer them from memory; the answers are `NodeFacts`.
  */
-export interface NodeQuestions {
+export interface NodeQueries {
   /** dpkg package names, `:arch` allowed. */
   readonly packages: readonly string[];
-  readonly paths: readonly PathQuestion[];
+  readonly paths: readonly PathQuery[];
   readonly units: readonly UnitName[];
   /** Paths of small regular files whose bytes are wanted, {@link TEXT_LIMIT} at most. */
   readonly texts: readonly string[];
   /** Steps whose exit status is the answer. */
-  readonly checks: readonly CheckQuestion[];
+  readonly checks: readonly CheckQuery[];
   /** The sessions of the agents' tmux server. */
   readonly terminals: boolean;
   /** Put on the node before the checks are run: those that an earlier answer said it lacks. */
@@ -25,11 +25,11 @@ export interface NodeQuestions {
   readonly survey?: true;
   readonly probes?: readonly ProbeQuery[];
   /** Those of `texts` that contain secrets, at most one for each path. */
-  readonly secretTexts?: readonly SecretTextQuestion[];
+  readonly secretTexts?: readonly SecretTextQuery[];
 }
 
 /** A file whose secrets stay on the node: their lines come back as hashes. */
-export interface SecretTextQuestion {
+export interface SecretTextQuery {
   readonly path: string;
   /** How the lines with secrets begin. None: it is an environment file, in which any value may be one. */
   readonly prefixes: readonly string[];
@@ -39,7 +39,7 @@ export interface SecretTextQuestion {
   readonly whole?: string | undefined;
 }
 
-export interface CheckQuestion {
+export interface CheckQuery {
   /** Id of the resource that asks. */
   readonly key: string;
   readonly step: StepText;
@@ -53,7 +53,7 @@ export const CHECK_SECONDS = 30;
 /** Bytes; what is larger is not read. */
 export const TEXT_LIMIT = 262_144;
 
-export interface PathQuestion {
+export interface PathQuery {
   /** Absolute, without control characters. */
   readonly path: string;
   /** Also ask for the SHA-256 when a regular file is there. */
@@ -68,7 +68,7 @@ export interface UnitName {
   readonly user: string | null;
 }
 
-export const NO_QUESTIONS: NodeQuestions = {
+export const NO_QUERIES: NodeQueries = {
   packages: [],
   paths: [],
   units: [],
@@ -79,14 +79,14 @@ export const NO_QUESTIONS: NodeQuestions = {
 };
 
 /** One set of questions out of many: names once each, a path's wishes joined, in the order of first mention. */
-export function mergeQuestions(parts: readonly NodeQuestions[]): NodeQuestions {
-  const paths = new Map<string, PathQuestion>();
-  for (const question of parts.flatMap((part) => part.paths)) {
-    const known = paths.get(question.path);
-    paths.set(question.path, {
-      path: question.path,
-      hash: question.hash || (known?.hash ?? false),
-      entries: question.entries || (known?.entries ?? false),
+export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
+  const paths = new Map<string, PathQuery>();
+  for (const query of parts.flatMap((part) => part.paths)) {
+    const known = paths.get(query.path);
+    paths.set(query.path, {
+      path: query.path,
+      hash: query.hash || (known?.hash ?? false),
+      entries: query.entries || (known?.entries ?? false),
     });
   }
   const units = new Map(parts.flatMap((part) => part.units).map((unit) => [unitKey(unit), unit]));

@@ -1,6 +1,6 @@
 import type { PathFact, PathType } from "../../model/node/node-facts.ts";
-import type { PathQuestion } from "../../model/node/node-question.ts";
-import type { QuestionBlock } from "../block.ts";
+import type { PathQuery } from "../../model/node/node-query.ts";
+import type { QueryBlock } from "../block.ts";
 import { latin1Of, quote, textOf } from "../text.ts";
 
 /**
@@ -13,13 +13,13 @@ import { latin1Of, quote, textOf } from "../text.ts";
  *     sha256    what sha256sum prints
  *     empty     the empty directories, and `find <status>` at the end
  */
-export const paths: QuestionBlock<PathQuestion, PathFact> = {
-  render: (questions) => batches(inOrder(questions)).map(renderBatch).join("\n"),
-  parse(section, questions) {
+export const paths: QueryBlock<PathQuery, PathFact> = {
+  render: (queries) => batches(inOrder(queries)).map(renderBatch).join("\n"),
+  parse(section, queries) {
     const batch = readBatches(section);
     // The root is always there. Where `stat` does not say so, it says nothing that can be relied on, and no fact is given.
     if (!batch.stats.has("/")) return new Map();
-    return new Map(questions.map((question) => [question.path, factOf(question, batch)]));
+    return new Map(queries.map((query) => [query.path, factOf(query, batch)]));
   },
 };
 
@@ -32,22 +32,22 @@ const FORMAT = "%f:%s:%u:%g:%U:%G:%n\n%N";
 export const STAT_ARGUMENTS = `echo stat\nQUOTING_STYLE=c stat -c '${FORMAT}' -- / "$@" 2>/dev/null`;
 
 /** Those to hash first, so that one number in the script tells them from the rest. */
-function inOrder(questions: readonly PathQuestion[]): readonly PathQuestion[] {
-  return [...questions.filter(({ hash }) => hash), ...questions.filter(({ hash }) => !hash)];
+function inOrder(queries: readonly PathQuery[]): readonly PathQuery[] {
+  return [...queries.filter(({ hash }) => hash), ...queries.filter(({ hash }) => !hash)];
 }
 
-function batches(questions: readonly PathQuestion[]): readonly (readonly PathQuestion[])[] {
-  const all: PathQuestion[][] = [];
+function batches(queries: readonly PathQuery[]): readonly (readonly PathQuery[])[] {
+  const all: PathQuery[][] = [];
   let size = Number.POSITIVE_INFINITY;
-  for (const question of questions) {
+  for (const query of queries) {
     // With the closing NUL.
-    const length = latin1Of(question.path).length + 1;
+    const length = latin1Of(query.path).length + 1;
     size += length;
     if (size > BATCH) {
       all.push([]);
       size = length;
     }
-    all.at(-1)?.push(question);
+    all.at(-1)?.push(query);
   }
   return all;
 }
@@ -60,10 +60,10 @@ if command -v getfacl >/dev/null; then getfacl -snpP -- "$@" 2>/dev/null; else p
 esac`;
 
 /** Positional parameters are named by number in a text for `eval`, so that no path is ever read as shell. */
-function renderBatch(questions: readonly PathQuestion[]): string {
-  const hashed = questions.filter(({ hash }) => hash).length;
-  const directories = questions.flatMap(({ entries }, index) => (entries ? [`"\${${index + 1}}"`] : []));
-  const lines = [`set -- ${questions.map(({ path }) => quote(path)).join(" ")}`, STAT_ARGUMENTS, READ_ACLS];
+function renderBatch(queries: readonly PathQuery[]): string {
+  const hashed = queries.filter(({ hash }) => hash).length;
+  const directories = queries.flatMap(({ entries }, index) => (entries ? [`"\${${index + 1}}"`] : []));
+  const lines = [`set -- ${queries.map(({ path }) => quote(path)).join(" ")}`, STAT_ARGUMENTS, READ_ACLS];
   if (hashed > 0) {
     lines.push(
       "rc_number=0 rc_files=''",
@@ -141,8 +141,8 @@ function readSum(line: string, sums: Map<string, string>): void {
 
 const ESCAPED: Readonly<Record<string, string>> = { "\\": "\\", n: "\n", r: "\r" };
 
-function factOf(question: PathQuestion, batch: Batch): PathFact {
-  const path = latin1Of(question.path);
+function factOf(query: PathQuery, batch: Batch): PathFact {
+  const path = latin1Of(query.path);
   const [hex, size, uid, gid, owner, group] = batch.stats.get(path) ?? [];
   if (hex === undefined) return { found: null };
   const bits = Number.parseInt(hex, 16);
@@ -157,9 +157,9 @@ function factOf(question: PathQuestion, batch: Batch): PathFact {
       uid: Number(uid),
       gid: Number(gid),
       size: Number(size),
-      sha256: type === "file" && question.hash ? (batch.sums.get(path) ?? null) : null,
+      sha256: type === "file" && query.hash ? (batch.sums.get(path) ?? null) : null,
       target: type === "link" ? targetOf(path, batch.names.get(path) ?? "") : null,
-      empty: type === "directory" && question.entries && batch.emptyKnown ? batch.empty.has(path) : null,
+      empty: type === "directory" && query.entries && batch.emptyKnown ? batch.empty.has(path) : null,
       ...(acl === undefined ? {} : { acl }),
     },
   };

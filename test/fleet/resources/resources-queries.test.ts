@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { NO_QUESTIONS, type NodeQuestions } from "../../../src/model/node/node-question.ts";
+import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import { compareDebianVersions } from "../../../src/resources/package/debian-version.ts";
 import { frameReader } from "../../../src/shell/framing.ts";
-import { type AnsweredFacts, parseQuestions, renderQuestions } from "../../../src/shell/questions/index.ts";
+import { type AnsweredFacts, parseQueries, renderQueries } from "../../../src/shell/queries/index.ts";
 import { wholeScript } from "../../../src/shell/script.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -22,15 +22,15 @@ beforeAll(async () => {
 });
 afterAll(() => fleet?.stop());
 
-async function ask(questions: Partial<NodeQuestions>, before = ""): Promise<AnsweredFacts> {
-  const all = { ...NO_QUESTIONS, ...questions };
+async function ask(queries: Partial<NodeQueries>, before = ""): Promise<AnsweredFacts> {
+  const all = { ...NO_QUERIES, ...queries };
   const boundary = randomBytes(16).toString("hex");
-  const script = wholeScript(`${before}\n${renderQuestions(all)}`, { boundary });
+  const script = wholeScript(`${before}\n${renderQueries(all)}`, { boundary });
   const { stdout, stderr } = await node.exec("exec /bin/sh -s", { stdin: script });
   const reader = frameReader(boundary);
   reader.push(Buffer.from(stdout, "utf8").toString("latin1"));
   expect(reader.frame().status, stderr).toBe(0);
-  return parseQuestions(reader.frame().sections, all);
+  return parseQueries(reader.frame().sections, all);
 }
 
 const PATHS = ["empty", "full", "pipe", "link", "file", "a\\b", "none"].map((name) => ({
@@ -71,9 +71,9 @@ test("many names cost the processes of one, on systemd and dpkg too", async () =
     printf '#!/bin/sh\\necho %s >>/run/calls\\nexec %s "$@"\\n' $tool "$(command -v $tool)" >/srv/counting/$tool
     chmod 755 /srv/counting/$tool; done
     for i in $(seq 1 200); do printf '[Service]\\nExecStart=/bin/true\\n' >/etc/systemd/system/many-$i.service; touch /srv/q/$i; done`);
-  const counted = async (questions: Partial<NodeQuestions>): Promise<string> => {
+  const counted = async (queries: Partial<NodeQueries>): Promise<string> => {
     await node.exec("rm -f /run/calls");
-    await ask(questions, "PATH=/srv/counting:$PATH");
+    await ask(queries, "PATH=/srv/counting:$PATH");
     return (await node.exec("sort /run/calls")).stdout;
   };
   const one = {
