@@ -97,7 +97,7 @@ export function fleetAt(directory: string, heard: (secret: string) => void = () 
     /** What a verb that has read main does not know: commits here that are not there yet. null: there are none. */
     async unpushedNote(): Promise<string | null> {
       if (main === null || (await history.commit("HEAD"))?.id === main.commit) return null;
-      const { unpushed } = await repository.standing();
+      const { unpushed } = await repository.status();
       return unpushed ? `your local commits are not on ${main.branch} yet, and do not count before: git push` : null;
     },
     commits: remoteCommits(directory, signing),

@@ -71,7 +71,7 @@ async function bundledAction(
 /** The first branch that is pushed to an empty repository becomes its default branch. */
 async function defaultBranch({ directory, repository }: Fleet, online: boolean): Promise<string> {
   const { askGit } = await import("../adapters/git/git-process.ts");
-  const known = online ? (await repository.main())?.branch : (await repository.standing()).mainBranch;
+  const known = online ? (await repository.main())?.branch : (await repository.status()).mainBranch;
   return known?.replace(/^origin\//, "") || (await askGit(directory, "branch", "--show-current")) || "main";
 }
 

@@ -16,7 +16,7 @@ import { newRegistrations } from "./parcels/new-registrations.ts";
 
 /** What is wrong with a change, held against what it is to be merged into (DESIGN §3.1, §3.2, §3.3). */
 export async function againstBase(
-  repository: Pick<Repository, "fleetFileEdits" | "standing">,
+  repository: Pick<Repository, "fleetFileEdits" | "status">,
   base: DesiredFiles,
   { draft, state }: { readonly draft: Draft; readonly state: DesiredState | null },
   /** null: signatures are not asked for. */

@@ -3,7 +3,7 @@ import { FLEET_FILE } from "../desired/layout.ts";
 import { problemOf } from "../desired/problem-at.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import type { Repository, RepositoryStanding } from "../ports/repository.ts";
+import type { Repository, RepositoryStatus } from "../ports/repository.ts";
 import { EXIT, type Refusal } from "./result.ts";
 import { commitOf } from "./way-to-main.ts";
 
@@ -14,10 +14,10 @@ import { commitOf } from "./way-to-main.ts";
 export async function comparedBase(
   repository: Pick<Repository, "at">,
   asked: string | null,
-  standing: () => Promise<RepositoryStanding>,
+  readStatus: () => Promise<RepositoryStatus>,
 ): Promise<DesiredFiles | undefined | { readonly refusal: Refusal; readonly exitCode: number }> {
   if (asked === null) {
-    const { mainBranch, merged, dirty, behind } = await standing();
+    const { mainBranch, merged, dirty, behind } = await readStatus();
     return mainBranch === null || (merged && dirty.length === 0) ? undefined : repository.at(behind ?? mainBranch);
   }
   // A shallow clone must fail here, not find that nothing changed.
@@ -27,7 +27,7 @@ export async function comparedBase(
 }
 
 /** What a merge does is only known where main's newer changes are in it. Nothing is said of what is not to be merged. */
-export function behindMain({ behind, merged, mainBranch, dirty }: RepositoryStanding): readonly Diagnostic[] {
+export function behindMain({ behind, merged, mainBranch, dirty }: RepositoryStatus): readonly Diagnostic[] {
   if (behind === null || (merged && dirty.length === 0)) return [];
   const commit = dirty.length === 0 ? "" : `${commitOf({ dirty })} && `;
   const message = `${mainBranch} has newer changes of the fleet, which are missing here`;
@@ -37,7 +37,7 @@ export function behindMain({ behind, merged, mainBranch, dirty }: RepositoryStan
 /** On main, the files of the last reconciled commit, with which the next run will compare. Undefined if there is nothing to compare. */
 export async function lastReconciledFiles(
   repository: Pick<Repository, "at" | "lineage" | "lastReconciled">,
-  { merged, head }: RepositoryStanding,
+  { merged, head }: RepositoryStatus,
 ): Promise<DesiredFiles | undefined> {
   const files = merged && head !== null ? await repository.at(head) : undefined;
   const branch = files && readFleet(files).value?.value.observedBranch;

@@ -24,7 +24,7 @@ export async function isIncremented(
 
 /** Drops `stale-generation` for a branch that incremented the generation before the base reached the same number. */
 export async function allowingSharedGeneration(
-  repository: Pick<Repository, "fleetFileEdits" | "standing">,
+  repository: Pick<Repository, "fleetFileEdits" | "status">,
   base: DesiredFiles,
   files: DesiredFiles,
   diagnostics: readonly Diagnostic[],
@@ -33,6 +33,6 @@ export async function allowingSharedGeneration(
   if (others.length === diagnostics.length) return diagnostics;
   const generation = generationOf(files)?.generation;
   if (generation === undefined || generation !== generationOf(base)?.generation) return diagnostics;
-  const { head } = await repository.standing(files);
+  const { head } = await repository.status(files);
   return head !== null && (await isIncremented(repository, base.origin, head, generation)) ? others : diagnostics;
 }

@@ -19,7 +19,7 @@ export async function mergedState(repository: Repository): Promise<MergedState |
   const files = main === null ? undefined : await repository.at(main.commit);
   if (main === null || files === undefined) {
     const message = "no main branch was found; rollcall runs only what is merged";
-    const way = wayToMain(await repository.standing());
+    const way = wayToMain(await repository.status());
     const hint =
       way === null
         ? "commit to the branch main, or fetch origin; to use another branch without a remote: git config init.defaultBranch NAME"
@@ -29,7 +29,7 @@ export async function mergedState(repository: Repository): Promise<MergedState |
   const state = loadState(files);
   if (!("exitCode" in state)) return { ...main, state, files };
   const isMended = !("exitCode" in loadState(await repository.workingTree()));
-  const way = isMended ? wayToMain(await repository.standing()) : null;
+  const way = isMended ? wayToMain(await repository.status()) : null;
   if (way === null) return { ...state, exitCode: EXIT.refused };
   const message = `the files on ${main.branch} are not valid, and those here are`;
   return refused({ code: "main-invalid", message, hint: `next: ${way}` }, EXIT.refused);

@@ -4,7 +4,7 @@ import type { Clock } from "../ports/clock.ts";
 import type { BranchEditor, DesiredEditor } from "../ports/desired-editor.ts";
 import type { Forge } from "../ports/forge.ts";
 import type { History } from "../ports/history.ts";
-import type { LockStanding } from "../ports/lock-standing.ts";
+import type { LockStatus } from "../ports/lock-status.ts";
 import type { HeldLock, ObservedStore } from "../ports/observed-store.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import type { Recheck } from "../ports/recheck.ts";
@@ -23,7 +23,7 @@ export interface Ports {
   /** Of the observed branch of that name. Asked for only where there is git history. */
   readonly store: (branch: string) => ObservedStore;
   /** Of the observed branch of that name: whether the run has the fleet's lock still. */
-  readonly lockStands: (branch: string, own: Pick<HeldLock, "runId" | "epoch">) => Promise<LockStanding>;
+  readonly lockStands: (branch: string, own: Pick<HeldLock, "runId" | "epoch">) => Promise<LockStatus>;
   readonly simulator: Simulator;
   readonly signatures: SignatureVerifier;
   readonly recheck: Recheck;

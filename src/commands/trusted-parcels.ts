@@ -3,7 +3,7 @@ import type { Parcel } from "../desired/parcels/parcel.ts";
 import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import { unitId } from "../model/unit.ts";
 import type { ObservedRecord } from "../observed/observed-record.ts";
-import { proofStanding } from "../plan/status/proof-standing.ts";
+import { proofStatus } from "../plan/status/proof-status.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
 import { inheritedConfigs } from "../units/earlier-upgrades.ts";
@@ -44,7 +44,7 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
     const targets = state.nodes.filter(({ name }) => targetsOf.get(unitId("parcel", id))?.has(name));
     return targets.some((node) => {
       const context = { record, ignores: () => undefined };
-      const proof = proofStanding({ id: unitId("parcel", id), repeats: false }, digest, node, context);
+      const proof = proofStatus({ id: unitId("parcel", id), repeats: false }, digest, node, context);
       return proof.kind !== "valid" || isStillRead(once, proof.proof.at, now);
     });
   };

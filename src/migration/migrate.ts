@@ -36,7 +36,7 @@ export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<
   const tree = await repository.workingTree();
   const fleet = readFleet(tree);
   if (fleet.value === null) return validity(null, fleet.diagnostics);
-  const hasHistory = (await repository.standing(tree)).head !== null;
+  const hasHistory = (await repository.status(tree)).head !== null;
   const stored = hasHistory ? await fetchState(directory, fleet.value.value.observedBranch) : null;
   const newer = stored && newerFileAmong(stored.observed, []);
   if (newer !== null) throw new Refused({ code: "record-newer", message: newer, hint: UPDATE_HINT });
@@ -91,7 +91,7 @@ function needsConversion(tree: DesiredFiles, stored: StoredState | null, isLegac
 /** Digests and addresses are taken from the working tree, so it must not be older than main. */
 async function requireUpToDate({ repository }: MigratePorts): Promise<void> {
   await repository.main();
-  if ((await repository.standing()).behind === null) return;
+  if ((await repository.status()).behind === null) return;
   throw new Refused({
     code: "behind-main",
     message: "main has changes that this working tree lacks",

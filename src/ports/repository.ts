@@ -8,7 +8,7 @@ export interface Repository {
   /** Desired files at a commit, branch or tag. */
   at(ref: string): Promise<DesiredFiles | undefined>;
   /** What `apply` must know before it acts (DESIGN §5). `tree`: the working tree, where it was read already. */
-  standing(tree?: DesiredFiles): Promise<RepositoryStanding>;
+  status(tree?: DesiredFiles): Promise<RepositoryStatus>;
   /** The tip of the main branch, fetched anew where there is a remote (DESIGN §3.6). null: there is no main branch. */
   main(): Promise<{ readonly branch: string; readonly commit: string } | null>;
   /** Stable name of the remote (model/remote-name.ts); null: there is none. */
@@ -53,7 +53,7 @@ export interface Lineage {
   readonly recordedFleetFile: FileContent | undefined;
 }
 
-export interface RepositoryStanding {
+export interface RepositoryStatus {
   /** False: the folder is not in a git repository. */
   readonly git: boolean;
   /** Full commit id; null before the first commit. */

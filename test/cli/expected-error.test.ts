@@ -17,7 +17,7 @@ test("a broken repository is git's to explain", async () => {
   execFileSync("git", ["init", "-q", directory]);
   writeFileSync(join(directory, ".git", "HEAD"), "nonsense\n");
   const failure = await gitRepository(directory)
-    .standing()
+    .status()
     .catch((error: unknown) => error);
   expect(failure).toBeInstanceOf(Trouble);
   expect(failure).toMatchObject({ code: "git-failed", hint: expect.stringContaining("status") });

@@ -16,12 +16,12 @@ export function adviceOf({ units }: Board): string[] {
 
 /** Rule 3 of DESIGN §3.4: a printed command that is carried out changes the plan. Each line is one that does not. */
 export async function idleAdvice(world: World, runs: Runs, key: string): Promise<string[]> {
-  const before = standingOf(world.board);
+  const before = statusOf(world.board);
   const idle: string[] = [];
   for (const command of [...adviceOf(world.board), ...aboutReturned(world)]) {
     const after = command === "rollcall reconcile" ? await runs.after(world, key) : world.clone();
     if (command !== "rollcall reconcile") await follow(after, command);
-    if (standingOf(after.board) === before) idle.push(`${command} changes nothing`);
+    if (statusOf(after.board) === before) idle.push(`${command} changes nothing`);
   }
   return idle;
 }
@@ -38,7 +38,7 @@ function aboutReturned(world: World): string[] {
 }
 
 /** What people read of the plan, without moments. */
-function standingOf({ units, silent }: Board): string {
+function statusOf({ units, silent }: Board): string {
   return JSON.stringify([
     silent.map(({ node, reason }) => [node, reason]),
     ...units.map(({ unit, digest, next, applied, pending }) => [

@@ -4,7 +4,7 @@ import type { ObservedRecord } from "../../src/observed/observed-record.ts";
 import { readRecord } from "../../src/observed/read-record.ts";
 import { foldRollout } from "../../src/plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../src/plan/rollout/rollout.ts";
-import { downStanding } from "../../src/plan/status/down-verdict.ts";
+import { downStatus } from "../../src/plan/status/down-verdict.ts";
 import { silenceOf } from "../../src/plan/status/reachability.ts";
 import { declarationsOf } from "../../src/units/index.ts";
 import { secretPathOf } from "./world/declared.ts";
@@ -62,7 +62,7 @@ function recordParts(record: ObservedRecord, { refs, state, declared, nowMs }: W
     state.nodes.map(({ name, down }) => {
       const heartbeat = record.heartbeats.get(name);
       const silence = silenceOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
-      return [name, silence?.reason, downStanding(down, heartbeat, now).standing];
+      return [name, silence?.reason, downStatus(down, heartbeat, now).standing];
     }),
     rollouts
       .filter(({ digest, state: standing }) => wanted.has(digest) || !TERMINAL.has(standing))

@@ -51,7 +51,7 @@ describe("how a container stands", () => {
     ["runs a version that it does not start from", facts("running - null", "v1.0.0"), { obstacle: "other-version" }],
     ["has something to say", facts("running - null\n\nports change"), { notes: ["ports change"] }],
   ])("%s", (_name, seen, expected) => {
-    expect(docker.standing(RECORD, seen)).toMatchObject(expected);
+    expect(docker.status(RECORD, seen)).toMatchObject(expected);
   });
 });
 

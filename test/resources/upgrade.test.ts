@@ -95,7 +95,7 @@ describe("an upgrade's actions", () => {
       addressProblem: () => null,
       versionCheck: () => ({ key: "version:api", step: STEP }),
       queries: () => NO_QUERIES,
-      standing: () => ({ obstacle: null, differs: [], version: null }),
+      status: () => ({ obstacle: null, differs: [], version: null }),
       presupposes: () => ({ units: [], files: [] }),
       claims: () => [],
       ...{ startMs: () => 0, stopMs: () => 0 },
@@ -123,7 +123,7 @@ describe("how a service stands", () => {
     ["still runs the old file", facts("old \nv1.4.2", target), { differs: ["old-process"] }],
     ["has the bytes and says another version", facts("current \nv1.9.9", target), { differs: ["version"] }],
   ])("%s", (_name, seen, expected) => {
-    expect(systemd.standing(RECORD, seen)).toMatchObject(expected);
+    expect(systemd.status(RECORD, seen)).toMatchObject(expected);
   });
 });
 
@@ -156,8 +156,8 @@ describe("a program that was replaced after the upgrade", () => {
   });
 
   it("does not count as rolled back, unlike the program of the backup", () => {
-    expect(systemd.standing(back, withProgram("9")).differs).toEqual(["upgraded"]);
-    expect(systemd.standing(back, withProgram("1")).differs).toEqual([]);
+    expect(systemd.status(back, withProgram("9")).differs).toEqual(["upgraded"]);
+    expect(systemd.status(back, withProgram("1")).differs).toEqual([]);
   });
 
   it("is compared with the upgrade's artifacts before a rollback replaces it", () => {
@@ -167,7 +167,7 @@ describe("a program that was replaced after the upgrade", () => {
   });
 
   it("is reported with its version and its package", () => {
-    expect(systemd.standing(RECORD, withProgram("9"))).toMatchObject({
+    expect(systemd.status(RECORD, withProgram("9"))).toMatchObject({
       version: "v9.0.0",
       notes: ["/usr/local/bin/api belongs to the package other-api"],
     });

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { mergeRow, rolloutView } from "../../src/commands/ci/merge/merge-rows.ts";
-import { standingPlan } from "../../src/plan/fleet/unit-status.ts";
+import { currentPlan } from "../../src/plan/fleet/unit-status.ts";
 import { rolloutIssue } from "../../src/render/github/merge-issues.ts";
 import { mergeSummary } from "../../src/render/github/merge-summary.ts";
 import type { World } from "../laws/world/world.ts";
@@ -40,7 +40,7 @@ export async function expectAnswers(world: World, { exits, says, next = "" }: An
 
 /** The summary of a merge run and the issue of the rollout; null: it has none. */
 function onGitHub(world: World): { readonly summary: string; readonly issue: string | null } {
-  const [plan] = standingPlan(world.state, world.record, new Date(world.nowMs)).units;
+  const [plan] = currentPlan(world.state, world.record, new Date(world.nowMs)).units;
   if (plan === undefined) throw new Error("there is no unit");
   const issue = rolloutView(plan, null);
   const view = { generation: 1, commit: null, standing: "", accepted: null };

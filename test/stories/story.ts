@@ -1,4 +1,4 @@
-import { standingPlan } from "../../src/plan/fleet/unit-status.ts";
+import { currentPlan } from "../../src/plan/fleet/unit-status.ts";
 import { PLAIN } from "../../src/render/text/colour.ts";
 import { BY_HAND } from "../laws/honesty.ts";
 import { operationsOf } from "../laws/operations.ts";
@@ -93,7 +93,7 @@ export function seen(world: World) {
     ),
     /** By unit, the waves of the next run; or why there are none. */
     due: Object.fromEntries(
-      standingPlan(world.state, world.record, new Date(world.nowMs)).units.map(({ unit, next }) => [
+      currentPlan(world.state, world.record, new Date(world.nowMs)).units.map(({ unit, next }) => [
         nameOf(unit.id),
         next.kind === "start" ? next.waves.map((wave) => wave.join(" ")).join(" | ") : next.kind,
       ]),

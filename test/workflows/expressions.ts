@@ -4,13 +4,13 @@ import { data, Evaluator, Lexer, Parser } from "@actions/expressions";
 export type Contexts = Readonly<Record<string, unknown>>;
 
 /** Of a job: what it needs; of a step: what came before it. */
-export type Standing = "success" | "failure" | "cancelled";
+export type Status = "success" | "failure" | "cancelled";
 
 const NO_ARGUMENTS = { minArgs: 0, maxArgs: 0 };
 const STATUS = /\b(always|success|failure|cancelled)\s*\(/i;
 
 /** Evaluated by GitHub's own package; throws where that does, an unknown context included. */
-function evaluate(source: string, contexts: Contexts, standing: Standing = "success"): unknown {
+function evaluate(source: string, contexts: Contexts, standing: Status = "success"): unknown {
   const answers = {
     always: true,
     success: standing === "success",
@@ -30,7 +30,7 @@ function evaluate(source: string, contexts: Contexts, standing: Standing = "succ
 }
 
 /** Whether an `if:` lets it run; one that names no status asks for success besides. */
-export function holds(condition: unknown, contexts: Contexts, standing: Standing): boolean {
+export function holds(condition: unknown, contexts: Contexts, standing: Status): boolean {
   if (condition === undefined) return standing === "success";
   const text = String(condition).trim();
   const source = /^\$\{\{([\s\S]*)\}\}$/.exec(text)?.[1] ?? text;

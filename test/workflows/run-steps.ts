@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { asText, type Contexts, filled, holds, type Standing } from "./expressions.ts";
+import { asText, type Contexts, filled, holds, type Status } from "./expressions.ts";
 import { STAND_INS, type StandIn } from "./stand-ins.ts";
 import type { Step } from "./workflow-file.ts";
 
@@ -36,7 +36,7 @@ export interface StepResult {
 }
 
 export interface StepsResult {
-  readonly standing: Standing;
+  readonly standing: Status;
   readonly steps: readonly StepResult[];
   /** The `steps` context. */
   readonly byId: Record<string, Omit<StepResult, "log" | "name">>;
@@ -54,7 +54,7 @@ export async function runSteps(
 ): Promise<StepsResult> {
   const results: StepResult[] = [];
   const byId: StepsResult["byId"] = {};
-  let standing: Standing = "success";
+  let standing: Status = "success";
   for (const [index, step] of steps.entries()) {
     const here = {
       ...contexts,

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { givesSecrets, type Permissions, permissionsOf, starts, type WorkflowEvent } from "./event.ts";
-import { asText, type Contexts, filled, holds, type Standing } from "./expressions.ts";
+import { asText, type Contexts, filled, holds, type Status } from "./expressions.ts";
 import { type Place, runSteps, type StepResult } from "./run-steps.ts";
 import type { Job, Workflow } from "./workflow-file.ts";
 
@@ -75,7 +75,7 @@ async function textsBelow(directory: string): Promise<Texts> {
 }
 
 interface Needed {
-  result: Standing | "skipped";
+  result: Status | "skipped";
   outputs: Texts;
 }
 
@@ -128,7 +128,7 @@ class Run {
 
   private async job(id: string, job: Job): Promise<JobResult[]> {
     const needs = Object.fromEntries(needsOf(job).map((one) => [one, this.done.get(one) as Needed]));
-    const standing = standingOf(this.ancestors(id));
+    const standing = statusOf(this.ancestors(id));
     const contexts = { ...this.shared, needs };
     if (!holds(job.if, contexts, standing)) {
       this.done.set(id, { result: "skipped", outputs: {} });
@@ -254,7 +254,7 @@ class Run {
 
 const needsOf = (job: Job): readonly string[] => [job.needs ?? []].flat();
 
-function standingOf(needs: readonly Needed[]): Standing {
+function statusOf(needs: readonly Needed[]): Status {
   if (needs.some((one) => one.result === "failure")) return "failure";
   // After a skipped one neither success() nor failure() holds.
   return needs.some((one) => one.result === "skipped") ? "cancelled" : "success";

@@ -4,7 +4,7 @@ import { parseJson } from "../../kit/parse-json.ts";
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Lineage, Repository, RepositoryStanding } from "../../ports/repository.ts";
+import type { Lineage, Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
 import { gitDirectoryOf } from "./git-directory.ts";
@@ -36,10 +36,10 @@ export function gitRepository(directory: string): Repository {
   return {
     workingTree,
     at,
-    standing: async (files) => {
+    status: async (files) => {
       if (!inGit(root)) return OUTSIDE;
       const here = files ?? (await workingTree());
-      return standing(root, here, (head) => commits.differing(head, here));
+      return readStatus(root, here, (head) => commits.differing(head, here));
     },
     main: async () => (inGit(root) ? fetchedMain(root, () => mainBranchOf(root)) : null),
     remote: async () => (await origin())?.names[0] ?? null,
@@ -56,7 +56,7 @@ export function gitRepository(directory: string): Repository {
   };
 }
 
-const OUTSIDE: RepositoryStanding = {
+const OUTSIDE: RepositoryStatus = {
   git: false,
   head: null,
   dirty: [],
@@ -71,11 +71,11 @@ function inGit(directory: string): boolean {
 }
 
 /** `differing`: desired files whose bytes are not those of the commit, read when it is asked for. */
-async function standing(
+async function readStatus(
   root: string,
   tree: DesiredFiles,
   differing: (head: string) => Promise<() => readonly string[]>,
-): Promise<RepositoryStanding> {
+): Promise<RepositoryStatus> {
   const head = (await commitOf(root, "HEAD")) ?? null;
   const main = await mainBranchOf(root);
   const none = async (...range: readonly string[]) => (await line(root, "rev-list", "--max-count=1", ...range)) === "";

@@ -1,4 +1,4 @@
-import type { LockStanding } from "../../ports/lock-standing.ts";
+import type { LockStatus } from "../../ports/lock-status.ts";
 import type { HeldLock } from "../../ports/observed-store.ts";
 import { runGit } from "../git/git-process.ts";
 import { converse, fetchRefs, fetchTip, type GitRefusal, hasRemote, REMOTE, refusalOf } from "../git/git-remote.ts";
@@ -58,7 +58,7 @@ export async function lockStands(
   directory: string,
   branch: string,
   own: Pick<HeldLock, "runId" | "epoch">,
-): Promise<LockStanding> {
+): Promise<LockStatus> {
   const names = refNames(branch);
   const known = trackingNames(names);
   const answer = await fetchRefs(directory, [`+${names.lock}:${known.lock}`]);

@@ -27,7 +27,7 @@ export function withoutRemote(directory: string, { repository, simulator, clock 
     repository: {
       ...repository,
       async main() {
-        const { mainBranch: branch } = await repository.standing();
+        const { mainBranch: branch } = await repository.status();
         const commit = branch === null ? undefined : await commitOf(directory, branch);
         return branch === null || commit === undefined ? null : { branch, commit };
       },

@@ -1,6 +1,6 @@
 import { join, sep } from "node:path";
 import { notListed, problem, type SecretProblem, type SecretSource } from "./contract.ts";
-import { gitStanding } from "./git-standing.ts";
+import { gitFileStatus } from "./git-file-status.ts";
 import { SECRET_LIMIT, secretText } from "./secret-text.ts";
 import { isBelow, locate, readSmallFile } from "./small-file.ts";
 
@@ -39,9 +39,9 @@ function forbiddenPlace(path: string, what: string): SecretProblem | null {
 }
 
 function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv): SecretProblem | null {
-  const standing = gitStanding(path, environment);
-  if (standing.kind === "kept-out") return null;
-  if (standing.kind === "tracked") {
+  const status = gitFileStatus(path, environment);
+  if (status.kind === "kept-out") return null;
+  if (status.kind === "tracked") {
     const hint = "Rotate the secret, remove the file from git and add it to .gitignore; or encrypt it and use age:.";
     return problem(
       "secret-committed",
@@ -49,10 +49,10 @@ function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv):
       hint,
     );
   }
-  if (standing.kind === "not-ignored") {
+  if (status.kind === "not-ignored") {
     const hint = "Add it to .gitignore, or keep it outside the repository.";
     return problem("secret-not-ignored", `${what} is in a git work tree and not ignored`, hint);
   }
   const hint = "rollcall uses the file only if git confirms that it is not committed.";
-  return problem("git-failed", `git cannot tell whether ${what} is committed: ${standing.message}`, hint);
+  return problem("git-failed", `git cannot tell whether ${what} is committed: ${status.message}`, hint);
 }

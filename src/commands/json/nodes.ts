@@ -1,8 +1,8 @@
-import type { NodeStanding } from "../../plan/status/node-standing.ts";
+import type { NodeStatus } from "../../plan/status/node-status.ts";
 import type { AgentStatus } from "../../units/agents/agent-status.ts";
 import { fields, type JsonObject } from "./fields.ts";
 
-export function nodeJson(node: NodeStanding): JsonObject {
+export function nodeJson(node: NodeStatus): JsonObject {
   return {
     ...fields(node, "node", "class", "os", "address", "port", "user", "jump", "aliases", "labels"),
     ...fields(node, "contact", "detail", "last_answer"),

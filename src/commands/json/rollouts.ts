@@ -1,6 +1,6 @@
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
-import type { GroupStanding } from "../../plan/groups/group-standing.ts";
+import type { GroupStatus } from "../../plan/groups/group-status.ts";
 import type { RolloutLine } from "../../render/run/rollout-list.ts";
 import { fields, type JsonObject } from "./fields.ts";
 
@@ -21,7 +21,7 @@ export function rolloutLineJson(line: RolloutLine): JsonObject {
   };
 }
 
-export function groupJson(group: GroupStanding): JsonObject {
+export function groupJson(group: GroupStatus): JsonObject {
   return {
     ...fields(group, "id", "state", "failure_policy", "next"),
     components: group.components.map((component) => ({

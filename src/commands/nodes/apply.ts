@@ -4,7 +4,7 @@ import { inParallel } from "../../kit/in-parallel.ts";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
-import type { Repository, RepositoryStanding } from "../../ports/repository.ts";
+import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { renderCheck } from "../../render/run/fleet-result.ts";
 import { checkJson } from "../json/checks.ts";
 import type { OpenRun } from "../ports.ts";
@@ -54,9 +54,10 @@ export async function runApply(
   const ports = { repository, open, signatures: record.signatures };
   return runOverNodes(ports, options, EXIT.refused, async (fleet) => {
     if (options.dryRun) return dryRun(fleet, options);
-    const standing = await repository.standing(fleet.files);
-    const objection = objectionTo(standing);
-    if (objection !== null && (!allowUnmerged || standing.head === null)) return refused(objection, EXIT.refused);
+    const repositoryStatus = await repository.status(fleet.files);
+    const objection = objectionTo(repositoryStatus);
+    if (objection !== null && (!allowUnmerged || repositoryStatus.head === null))
+      return refused(objection, EXIT.refused);
     const escapes = [
       ...(objection === null ? [] : [{ gate: objection.code, reason: reason ?? "" }]),
       ...(allowUnrecorded ? [{ gate: "unrecorded", reason: reason ?? "" }] : []),
@@ -118,9 +119,9 @@ const DIFF_OF_APPLY: Refusal = {
 };
 
 /** Only what was reviewed is applied: a clean tree whose HEAD is on the main branch. */
-export function objectionTo(standing: RepositoryStanding): Refusal | null {
+export function objectionTo(repositoryStatus: RepositoryStatus): Refusal | null {
   const way = 'or pass --allow-unmerged --reason "…"';
-  if (!standing.git || standing.head === null) {
+  if (!repositoryStatus.git || repositoryStatus.head === null) {
     const message = "this directory has no git history, so nothing in it was reviewed";
     return {
       code: "unmerged",
@@ -128,29 +129,29 @@ export function objectionTo(standing: RepositoryStanding): Refusal | null {
       hint: "commit it to the main branch: git init -b main && git add -A && git commit",
     };
   }
-  if (standing.dirty.length > 0) {
-    const [first] = standing.dirty;
-    const more = standing.dirty.length > 1 ? ` and ${standing.dirty.length - 1} more` : "";
+  if (repositoryStatus.dirty.length > 0) {
+    const [first] = repositoryStatus.dirty;
+    const more = repositoryStatus.dirty.length > 1 ? ` and ${repositoryStatus.dirty.length - 1} more` : "";
     return {
       code: "dirty-tree",
       message: `uncommitted changes: ${first}${more}`,
-      hint: `${commitOf(standing)}, or git stash, ${way}`,
+      hint: `${commitOf(repositoryStatus)}, or git stash, ${way}`,
     };
   }
-  if (standing.mainBranch === null) {
+  if (repositoryStatus.mainBranch === null) {
     const message = "no main branch was found, so HEAD cannot be checked against it";
     return { code: "unmerged", message, hint: `create the branch main or fetch origin, ${way}` };
   }
-  if (!standing.merged) {
-    const message = `HEAD ${standing.head.slice(0, 12)} is not on ${standing.mainBranch}`;
-    return { code: "unmerged", message, hint: `${wayToMain(standing)}, ${way}` };
+  if (!repositoryStatus.merged) {
+    const message = `HEAD ${repositoryStatus.head.slice(0, 12)} is not on ${repositoryStatus.mainBranch}`;
+    return { code: "unmerged", message, hint: `${wayToMain(repositoryStatus)}, ${way}` };
   }
-  if (standing.behind) {
-    const message = `HEAD ${standing.head.slice(0, 12)} is behind ${standing.mainBranch}, which changed the fleet since`;
+  if (repositoryStatus.behind) {
+    const message = `HEAD ${repositoryStatus.head.slice(0, 12)} is behind ${repositoryStatus.mainBranch}, which changed the fleet since`;
     return {
       code: "behind-main",
       message,
-      hint: `check out ${standing.mainBranch}, or revert what should be undone, ${way}`,
+      hint: `check out ${repositoryStatus.mainBranch}, or revert what should be undone, ${way}`,
     };
   }
   return null;

@@ -30,19 +30,19 @@ export async function runAudit(
 ): Promise<CommandResult> {
   const { repository, recheck } = ports;
   return runOverNodes(ports, selection, EXIT.notObserved, async ({ files, works, run, view, state }) => {
-    const standing = await repository.standing(files);
-    const objection = objectionTo(standing);
-    const store = standing.head === null ? null : ports.store(state.fleet.observedBranch);
+    const repositoryStatus = await repository.status(files);
+    const objection = objectionTo(repositoryStatus);
+    const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);
     const locked = objection === null ? ((await store?.objection()) ?? null) : null;
     if (locked !== null) return refused(locked, EXIT.notObserved);
-    const { mainBranch: branch, head: commit } = standing;
+    const { mainBranch: branch, head: commit } = repositoryStatus;
     const pages = (record: ObservedRecord) =>
       recordPages({ state, branch: branch ?? "main", commit: commit ?? "" }, record, run.clock.now());
     const main: AuditScope["main"] =
       objection === null ? { is: true, recheck, pages } : { is: false, why: objection.message };
     const result = await audit(works, run, { state, store, main });
-    const came = auditStanding(works, result);
-    const audited = { ...result, ...came, generation: state.fleet.generation, toMain: wayToMain(standing) };
+    const came = auditStatus(works, result);
+    const audited = { ...result, ...came, generation: state.fleet.generation, toMain: wayToMain(repositoryStatus) };
     const answer = {
       exitCode: auditExit(came, result),
       document: auditJson(result, view.leftOut),
@@ -62,7 +62,7 @@ function auditNews({ outcomes, corrective, unread }: Audited["view"], { runId, c
 
 /** An audit that is over, for who tells of it. */
 export interface Audited {
-  readonly view: AuditResult & AuditStanding & { readonly generation: number; readonly toMain: string | null };
+  readonly view: AuditResult & AuditStatus & { readonly generation: number; readonly toMain: string | null };
   readonly answer: CommandResult;
   readonly run: RunContext;
   /** What was audited is main's, unchanged. */
@@ -70,14 +70,14 @@ export interface Audited {
 }
 
 /** What an audit comes to. */
-export interface AuditStanding {
+export interface AuditStatus {
   /** Of whom nothing is known as it is now, and no live verdict says why. */
   readonly unread: readonly string[];
   /** Why nothing at all was proved by this audit; null: something was. Never green on zero. */
   readonly nothing: string | null;
 }
 
-function auditStanding(works: readonly NodeWork[], result: AuditResult): AuditStanding {
+function auditStatus(works: readonly NodeWork[], result: AuditResult): AuditStatus {
   const { outcomes, verdicts, compared, atWork } = result;
   const down = new Set(verdicts.filter(({ standing }) => standing === "down").map(({ node }) => node));
   const unread = outcomes.filter(
@@ -99,7 +99,7 @@ function auditStanding(works: readonly NodeWork[], result: AuditResult): AuditSt
   return { unread: unread.map(({ node }) => node), nothing };
 }
 
-function auditExit({ unread, nothing }: AuditStanding, result: AuditResult): number {
+function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): number {
   const { corrective, intentional, hadRecord, recorded, damaged } = result;
   // Without a record nobody can tell whose doing it is.
   const drift = corrective.length > 0 || (!hadRecord && intentional.length > 0);

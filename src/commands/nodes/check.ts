@@ -18,7 +18,7 @@ export async function runCheck(ports: NodePorts, options: CheckOptions): Promise
     const result = await comparedFleet(fleet, options);
     const exitCode = checkExit(result.outcomes);
     // What was merged since may be on the nodes already.
-    const isOld = exitCode === EXIT.failed && (await ports.repository.standing(fleet.files)).behind;
+    const isOld = exitCode === EXIT.failed && (await ports.repository.status(fleet.files)).behind;
     return {
       exitCode,
       document: checkJson(result, view.leftOut),

@@ -1,6 +1,6 @@
 import { type CheckResult, check } from "../../engine/run/check.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
-import { downStanding } from "../../plan/status/down-verdict.ts";
+import { downStatus } from "../../plan/status/down-verdict.ts";
 import { type AsideFinding, withoutSetAside } from "../../plan/status/set-aside.ts";
 import type { ChosenFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
@@ -18,7 +18,7 @@ export async function comparedFleet(
     const node = works.find((work) => work.node.name === one.node)?.node;
     if (node === undefined || node.down === null || OUTCOMES[one.outcome].observed) return one;
     const isNamed = [node.name, ...node.aliases].some((name) => named.includes(name));
-    if (isNamed || downStanding(node.down, undefined, run.clock.now()).standing !== "down") return one;
+    if (isNamed || downStatus(node.down, undefined, run.clock.now()).standing !== "down") return one;
     return { node: node.name, outcome: "skipped", message: `marked down: "${node.down.reason}"` };
   });
   return { ...result, outcomes };

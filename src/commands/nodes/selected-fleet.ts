@@ -54,7 +54,7 @@ export async function chosenFleet(
 
 /** Nothing is asked of the remote: nodes can be read while it is away. */
 async function fetchedMain(repository: NodePorts["repository"], otherwise: DesiredFiles): Promise<DesiredFiles> {
-  const { mainBranch } = await repository.standing(otherwise);
+  const { mainBranch } = await repository.status(otherwise);
   return (mainBranch === null ? undefined : await repository.at(mainBranch)) ?? otherwise;
 }
 

@@ -27,7 +27,7 @@ import { type Blocked, type Prepared, prepareRegistration, type RegistrationWish
 
 export interface RegisterDoors {
   readonly editor: DesiredEditor;
-  readonly repository: Pick<Repository, "standing" | "at">;
+  readonly repository: Pick<Repository, "status" | "at">;
   readonly signer: ParcelSigner;
   readonly signatures: SignatureVerifier;
 }
@@ -46,7 +46,7 @@ export async function runRegister(doors: RegisterDoors, given: RegisterWish): Pr
   const wish = { ...given, branchPoint: generationIn(await doors.editor.branchPoint?.())?.generation };
   if (wish.allowed.length > 0 && wish.reason.trim() === "") return refused(REASON_MISSING, EXIT.usage);
   const { repository, editor } = doors;
-  const { mainBranch } = await repository.standing();
+  const { mainBranch } = await repository.status();
   const main = mainBranch === null ? undefined : await repository.at(mainBranch);
   const first = await editor.exclusively((files, freshId) => ({
     writes: [],

@@ -18,12 +18,12 @@ export async function fleetThen(ports: PastPorts, asked: Date): Promise<BoardPor
       EXIT.usage,
     );
   }
-  const standing = async () => ({ ...(await repository.standing()), head: commit, dirty: [], merged: true });
+  const readStatus = async () => ({ ...(await repository.status()), head: commit, dirty: [], merged: true });
   return {
     ...ports,
     isPast: true,
     clock: { now: () => moment },
-    repository: { ...repository, main: async () => ({ ...main, commit }), standing },
+    repository: { ...repository, main: async () => ({ ...main, commit }), status: readStatus },
     store: (branch) => ({ read: () => store(branch).read(moment) }),
   };
 }

@@ -24,7 +24,7 @@ import type { History } from "../../ports/history.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
-import type { RepositoryStanding } from "../../ports/repository.ts";
+import type { RepositoryStatus } from "../../ports/repository.ts";
 import { againstBase } from "../against-base.ts";
 import { behindMain, comparedBase } from "../compared-base.ts";
 import { copiedFleet } from "../copied-fleet.ts";
@@ -59,7 +59,7 @@ interface MadeFrom {
   readonly input: PredictionInput;
   readonly observed: ObservedFiles;
   readonly live: ObservedFiles;
-  readonly standing: RepositoryStanding;
+  readonly repositoryStatus: RepositoryStatus;
 }
 
 export type PlanAnswer = Planned | { readonly refusal: Refusal; readonly exitCode: number };
@@ -76,16 +76,19 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanWish): Promise<
   const headFiles = await repository.workingTree();
   const draft = readDraft(headFiles);
   const judged = judgeDraft(draft);
-  const standing = await repository.standing(headFiles);
-  const baseFiles = await comparedBase(repository, wish.base, async () => standing);
+  const repositoryStatus = await repository.status(headFiles);
+  const baseFiles = await comparedBase(repository, wish.base, async () => repositoryStatus);
   if (baseFiles !== undefined && "refusal" in baseFiles) return baseFiles;
   const against =
     baseFiles === undefined
       ? []
       : await againstBase(repository, baseFiles, { draft, state: judged.state }, ports.signatures);
-  const behind = wish.base === null ? behindMain(standing) : [];
+  const behind = wish.base === null ? behindMain(repositoryStatus) : [];
   const diagnostics = sortDiagnostics([...behind, ...judged.diagnostics, ...against]);
-  const head = { commit: standing.dirty.length === 0 ? standing.head : null, generation: judged.generation };
+  const head = {
+    commit: repositoryStatus.dirty.length === 0 ? repositoryStatus.head : null,
+    generation: judged.generation,
+  };
   const { state } = judged;
   if (state === null) {
     const { blocks, warnings } = findingsOf(diagnostics);
@@ -93,7 +96,7 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanWish): Promise<
   }
   const copied = ports.open === null ? null : await copiedFleet(state.fleet, repository);
   if (copied !== null) return { refusal: copied, exitCode: EXIT.refused };
-  const store = standing.head === null ? null : ports.store(state.fleet.observedBranch);
+  const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);
   const { observed, live } = store === null ? { observed: NO_FILES, live: NO_FILES } : await store.read();
   const record = store === null ? NO_RECORD : readRecord(observed, live);
   const damaged = record.damaged.map(({ path, message }) => ({
@@ -105,7 +108,7 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanWish): Promise<
   }));
   const base = await baseOf(ports, wish.base, wish.base === null ? undefined : baseFiles, record);
   // An older checkout of main is no merge.
-  const isOlder = standing.merged && standing.behind;
+  const isOlder = repositoryStatus.merged && repositoryStatus.behind;
   const { blocks, warnings } = findingsOf(
     isOlder ? diagnostics : await contentFence(repository, headFiles, record, diagnostics),
   );
@@ -114,7 +117,7 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanWish): Promise<
   const answer = await planned(ports, { state, record, base, source: { ...source, trust } });
   return "refusal" in answer
     ? answer
-    : { document: answer.document, made: { state, input: answer.input, observed, live, standing } };
+    : { document: answer.document, made: { state, input: answer.input, observed, live, repositoryStatus } };
 }
 
 interface Base {

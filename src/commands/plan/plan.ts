@@ -4,7 +4,7 @@ import { FLEET_RECORD } from "../../model/observed/observed-layout.ts";
 import { FAULT_HINT, parseFaults } from "../../plan/document/simulated-faults.ts";
 import { boardExit, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
-import type { Repository, RepositoryStanding } from "../../ports/repository.ts";
+import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { renderSimulation } from "../../render/board/simulation.ts";
 import { type PlanView, renderPlan } from "../../render/plan/plan.ts";
 import { numberFenced } from "../fenced.ts";
@@ -19,12 +19,14 @@ export async function runPlan(ports: PlanPorts, wish: PlanWish, view: PlanView):
   const answer = await answerOf(ports, wish);
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
   const { document, made } = answer;
-  return planResult(document, { ...view, next: made === null ? null : nextStep(made.standing, document) });
+  return planResult(document, { ...view, next: made === null ? null : nextStep(made.repositoryStatus, document) });
 }
 
 /** Only what is on main is carried out, and by a run. */
-function nextStep(standing: RepositoryStanding, { counts }: PlanDocument): string | null {
-  return commitOf(standing) ?? wayToMain(standing) ?? (counts.units === 0 ? null : "rollcall reconcile");
+function nextStep(repositoryStatus: RepositoryStatus, { counts }: PlanDocument): string | null {
+  return (
+    commitOf(repositoryStatus) ?? wayToMain(repositoryStatus) ?? (counts.units === 0 ? null : "rollcall reconcile")
+  );
 }
 
 async function answerOf(ports: PlanPorts, wish: PlanWish): Promise<PlanAnswer> {
@@ -82,11 +84,11 @@ export async function runSimulation(
 async function fencedPlan(planned: Planned, repository: Pick<Repository, "lineage">): Promise<Planned> {
   const { document, made } = planned;
   const { commit } = document.head;
-  if (made === null || commit === null || !made.standing.merged) return planned;
+  if (made === null || commit === null || !made.repositoryStatus.merged) return planned;
   const { refusal } = await numberFenced(repository, { state: made.state, commit }, made.input.record);
   if (refusal === null) return planned;
   // An older checkout of main is no merge; main's own tip that does not descend has been rewritten.
-  if (refusal.code === "not-descending" && made.standing.behind) return planned;
+  if (refusal.code === "not-descending" && made.repositoryStatus.behind) return planned;
   const isOfRecord = refusal.code === "record-damaged" || refusal.code === "record-newer";
   if (refusal.code !== "shallow-clone")
     return blocked(planned, refusal, isOfRecord ? FLEET_RECORD : "roster/fleet.yaml");

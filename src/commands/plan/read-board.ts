@@ -97,7 +97,7 @@ async function wantedState(repository: Repository): Promise<{
 }> {
   const main = await repository.main();
   const tree = await repository.workingTree();
-  const { head, dirty, merged } = await repository.standing(tree);
+  const { head, dirty, merged } = await repository.status(tree);
   const history = head !== null;
   const unmerged = dirty.length > 0 || !merged;
   const files = main === null ? undefined : await repository.at(main.commit);

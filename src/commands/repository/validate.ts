@@ -21,17 +21,17 @@ export async function runValidate(
   const tree = await repository.workingTree();
   const draft = readDraft(tree);
   const { state, generation, diagnostics } = judgeDraft(draft);
-  let asked: ReturnType<Repository["standing"]> | undefined;
-  const standing = () => {
-    asked ??= repository.standing(tree);
+  let asked: ReturnType<Repository["status"]> | undefined;
+  const readStatus = () => {
+    asked ??= repository.status(tree);
     return asked;
   };
   const baseFiles =
-    (await comparedBase(repository, base, standing)) ?? (await lastReconciledFiles(repository, await standing()));
+    (await comparedBase(repository, base, readStatus)) ?? (await lastReconciledFiles(repository, await readStatus()));
   if (baseFiles === undefined) return validity(generation, diagnostics);
   if ("refusal" in baseFiles) return refused(baseFiles.refusal, baseFiles.exitCode);
   const against = await againstBase(repository, baseFiles, { draft, state }, signatures);
-  const behind = base === null ? behindMain(await standing()) : [];
+  const behind = base === null ? behindMain(await readStatus()) : [];
   return validity(generation, sortDiagnostics([...behind, ...diagnostics, ...against]));
 }
 

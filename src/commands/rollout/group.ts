@@ -1,19 +1,19 @@
-import type { GroupStanding } from "../../plan/groups/group-standing.ts";
+import type { GroupStatus } from "../../plan/groups/group-status.ts";
 import { renderGroup } from "../../render/run/group.ts";
 import { groupJson } from "../json/rollouts.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
-const GOOD: ReadonlySet<GroupStanding["state"]> = new Set(["pending", "running", "completed"]);
+const GOOD: ReadonlySet<GroupStatus["state"]> = new Set(["pending", "running", "completed"]);
 
 /** `rollout status`, `get` and `nodes` of a group. 0 · 1 it is stopped, or part of it failed. */
-export function groupAnswer(group: GroupStanding): CommandResult {
+export function groupAnswer(group: GroupStatus): CommandResult {
   const exitCode = GOOD.has(group.state) ? EXIT.ok : EXIT.failed;
   return { exitCode, document: groupJson(group), text: (paint) => renderGroup(group, paint) };
 }
 
 /** A signal to a group goes to each of its components; it is refused where all refuse it. */
 export async function signalGroup(
-  { id, components }: GroupStanding,
+  { id, components }: GroupStatus,
   say: string,
   signal: (unit: string) => Promise<CommandResult>,
 ): Promise<CommandResult> {

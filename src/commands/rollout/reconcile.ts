@@ -15,7 +15,7 @@ import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
 import type { News } from "../../plan/rollout/rollout-news.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
-import type { Lineage, RepositoryStanding } from "../../ports/repository.ts";
+import type { Lineage, RepositoryStatus } from "../../ports/repository.ts";
 import { type LeftToJobs, renderReconcile } from "../../render/run/reconcile.ts";
 import { copiedFleet } from "../copied-fleet.ts";
 import { fenced } from "../fenced.ts";
@@ -114,7 +114,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
   const { observedBranch, rollout } = before.state.fleet;
   const copied = await copiedFleet(before.state.fleet, ports.repository);
   if (copied !== null) return refused(copied, EXIT.refused);
-  const standing = await ports.repository.standing();
+  const repositoryStatus = await ports.repository.status();
   const { ending } = options;
   const opened = ports.open(rollout.parallel);
   const run = ending === undefined ? opened : { ...opened, runId: ending.handed.run_id };
@@ -130,7 +130,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
       };
       const locked = { merged: before, store: doors.store, run: doors.run, lock: doors.run.lock };
       const ownPorts = { ...ports, ...(sameMerge && { companion: sameMerge }) };
-      return carryOut(ownPorts, options, { ...locked, tookOver: null, standing });
+      return carryOut(ownPorts, options, { ...locked, tookOver: null, repositoryStatus });
     });
     if (idle !== null) return idle;
   }
@@ -144,7 +144,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
       return refused({ code: "main-moved", message, hint: "run rollcall reconcile again" }, EXIT.refused);
     }
     const context = { ...run, lock, parallel: merged.state.fleet.rollout.parallel };
-    return carryOut(ports, options, { merged, store, run: context, lock, tookOver, standing });
+    return carryOut(ports, options, { merged, store, run: context, lock, tookOver, repositoryStatus });
   });
 }
 
@@ -155,13 +155,13 @@ interface Locked {
   readonly lock: HeldLock;
   readonly tookOver: string | null;
   /** Of this folder, which may hold what main does not have yet. */
-  readonly standing: RepositoryStanding;
+  readonly repositoryStatus: RepositoryStatus;
 }
 
 async function carryOut(
   { repository, signatures, interrupted, companion }: ReconcilePorts,
   { actor, budgetMs, mainRewritten, stateLost = false, reason, isScheduled = false, shards, ending }: ReconcileOptions,
-  { merged, store, run: plain, lock, tookOver, standing }: Locked,
+  { merged, store, run: plain, lock, tookOver, repositoryStatus }: Locked,
 ): Promise<CommandResult> {
   const { commit } = merged;
   let { state } = merged;
@@ -196,7 +196,7 @@ async function carryOut(
   const isMeant = mainRewritten && refusal?.code === "not-descending";
   if (refusal !== null && !isMeant) {
     const here = generationOf(await repository.workingTree())?.generation ?? 0;
-    return refused(mendedHere(refusal, standing, here > state.fleet.generation), EXIT.refused);
+    return refused(mendedHere(refusal, repositoryStatus, here > state.fleet.generation), EXIT.refused);
   }
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
@@ -241,7 +241,7 @@ async function carryOut(
       left_to_jobs: leftToJobsJson(left),
       took_over: tookOver,
     },
-    text: (paint) => renderReconcile({ ...result, units, left, tookOver, toMain: wayToMain(standing) }, paint),
+    text: (paint) => renderReconcile({ ...result, units, left, tookOver, toMain: wayToMain(repositoryStatus) }, paint),
   });
 }
 
@@ -287,11 +287,11 @@ const OF_HISTORY: ReadonlySet<string> = new Set<MergeRefusal["code"]>([
 ]);
 
 /** A line that mends main does so in this folder only where that stands at main, and did not mend it already. */
-function mendedHere(refusal: Refusal, standing: RepositoryStanding, isRaised: boolean): Refusal {
+function mendedHere(refusal: Refusal, repositoryStatus: RepositoryStatus, isRaised: boolean): Refusal {
   if (OF_HISTORY.has(refusal.code)) return refusal;
-  const way = isRaised ? wayToMain(standing) : null;
+  const way = isRaised ? wayToMain(repositoryStatus) : null;
   if (way !== null) return { ...refusal, hint: `it is incremented here, and not on main yet: ${way}` };
-  return standing.behind ? { ...refusal, hint: `git pull first. ${refusal.hint}` } : refusal;
+  return repositoryStatus.behind ? { ...refusal, hint: `git pull first. ${refusal.hint}` } : refusal;
 }
 
 /** See {@link runReconcile}. Where nothing is applied anywhere, silence is no excuse (DESIGN §3.4: zero is not success). */

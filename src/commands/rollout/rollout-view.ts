@@ -6,8 +6,8 @@ import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { readRecord } from "../../observed/read-record.ts";
 import { readSegments } from "../../observed/read-segments.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import { standingPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
-import { type GroupStanding, groupStandings } from "../../plan/groups/group-standing.ts";
+import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
+import { type GroupStatus, groupStatuses } from "../../plan/groups/group-status.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
@@ -32,7 +32,7 @@ export interface RolloutView {
   /** How each unit stands that main asks for; empty where `wanted` is null. */
   readonly statuses: ReadonlyMap<string, UnitStatus>;
   /** By id. */
-  readonly groups: ReadonlyMap<string, GroupStanding>;
+  readonly groups: ReadonlyMap<string, GroupStatus>;
   /** By the name of a node: those that it had before. */
   readonly aliases: ReadonlyMap<string, readonly string[]>;
   /** Those units as main declares them. */
@@ -47,7 +47,7 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   const store = ports.store(state?.fleet.observedBranch ?? DEFAULT_BRANCH);
   const { observed, live } = await store.read();
   const record = readRecord(observed, live);
-  const plans = state === null || !merged ? null : standingPlan(state, record, ports.clock.now()).units;
+  const plans = state === null || !merged ? null : currentPlan(state, record, ports.clock.now()).units;
   return {
     store,
     plans,
@@ -58,7 +58,7 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
     units: new Map(plans?.map(({ unit }) => [unit.id, unit])),
     statuses: new Map(plans?.map((plan) => [plan.unit.id, unitStatus(plan)])),
     aliases: new Map(state?.nodes.map(({ name, aliases }) => [name, aliases])),
-    groups: groupStandings(plans ?? []),
+    groups: groupStatuses(plans ?? []),
     damaged: record.damaged
       .filter(({ path }) => path.startsWith("rollouts/"))
       .map(({ path, message }) => `${path}: ${message}`),

@@ -17,7 +17,7 @@ export interface BumpOptions {
 
 export interface BumpPorts {
   readonly editor: DesiredEditor;
-  readonly repository: Pick<Repository, "at" | "standing" | "lineage">;
+  readonly repository: Pick<Repository, "at" | "status" | "lineage">;
 }
 
 /**
@@ -28,10 +28,10 @@ export async function runGenerationBump(
   { editor, repository }: BumpPorts,
   { generation, above, bases: asked = [] }: BumpOptions,
 ): Promise<CommandResult> {
-  const standing = await repository.standing();
-  const bases = [await lastReconciledFiles(repository, standing)];
+  const repositoryStatus = await repository.status();
+  const bases = [await lastReconciledFiles(repository, repositoryStatus)];
   for (const ref of [null, ...asked]) {
-    const base = await comparedBase(repository, ref, async () => standing);
+    const base = await comparedBase(repository, ref, async () => repositoryStatus);
     if (base !== undefined && "refusal" in base) return refused(base.refusal, base.exitCode);
     bases.push(base);
   }

@@ -14,7 +14,7 @@ import {
   proposedRole,
   roleWrites,
 } from "../../importers/machine/proposed-role.ts";
-import { authorityStanding } from "../../plan/status/authority.ts";
+import { authorityStatus } from "../../plan/status/authority.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { renderImportedNode } from "../../render/repository/imported-node.ts";
@@ -78,7 +78,7 @@ export async function runImportNode(
   const resources = proposal.resources.filter(({ id }) => !differing.some(({ what }) => what === id));
   const missed = [...proposal.missed, ...differing];
   const { authority } = machine.facts;
-  const isForeign = authorityStanding({ adopt: null }, first.fleet, authority) === "foreign";
+  const isForeign = authorityStatus({ adopt: null }, first.fleet, authority) === "foreign";
   const guard = { generation: wanted.generation };
   return runEdit(
     editor,

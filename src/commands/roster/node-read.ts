@@ -1,4 +1,4 @@
-import { type NodeStanding, nodeStandings } from "../../plan/status/node-standing.ts";
+import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts";
 import { renderNode, renderNodeList } from "../../render/board/nodes.ts";
 import { nodeJson } from "../json/nodes.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
@@ -6,14 +6,14 @@ import { type CommandResult, EXIT, meant, refused } from "../result.ts";
 
 /** `node list`: a line each. Reads repository and record; no node is asked. */
 export async function runNodeList(ports: BoardPorts): Promise<CommandResult> {
-  const nodes = await standings(ports);
+  const nodes = await statuses(ports);
   if ("exitCode" in nodes) return nodes;
   return { exitCode: EXIT.ok, document: { nodes: nodes.map(nodeJson) }, text: (paint) => renderNodeList(nodes, paint) };
 }
 
 /** `node show NODE`: all that is known of one machine, by its name or an alias. */
 export async function runNodeShow(ports: BoardPorts, name: string): Promise<CommandResult> {
-  const nodes = await standings(ports);
+  const nodes = await statuses(ports);
   if ("exitCode" in nodes) return nodes;
   const found = nodes.find(({ node, aliases }) => node === name || aliases.includes(name));
   if (found === undefined) {
@@ -27,8 +27,8 @@ export async function runNodeShow(ports: BoardPorts, name: string): Promise<Comm
   return { exitCode: EXIT.ok, document: nodeJson(found), text: (paint) => renderNode(found, paint) };
 }
 
-async function standings(ports: BoardPorts): Promise<readonly NodeStanding[] | CommandResult> {
+async function statuses(ports: BoardPorts): Promise<readonly NodeStatus[] | CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
-  return nodeStandings(read.state, read.record, read.board, ports.clock.now());
+  return nodeStatuses(read.state, read.record, read.board, ports.clock.now());
 }

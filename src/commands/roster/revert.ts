@@ -116,7 +116,7 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   const name = parseUnit(unit)?.name ?? unit;
   const earlier = kindOf(unit)?.earlier ?? null;
   if (earlier === null) return { ...notAState(name), exitCode: EXIT.failed };
-  if ((await ports.repository.standing()).head === null) return { ...NO_HISTORY, exitCode: EXIT.failed };
+  if ((await ports.repository.status()).head === null) return { ...NO_HISTORY, exitCode: EXIT.failed };
   const { observed, live } = await ports.store(readDraft(now).fleet?.value.observedBranch ?? "observed").read();
   const record = readRecord(observed, live);
   const reverted = { unit, name, earlier, record };

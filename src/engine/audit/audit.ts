@@ -12,7 +12,7 @@ import { applyChange, type Doubt, doubtfulMarkers, workingCopy } from "../../obs
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { newerRecord } from "../../plan/fleet/merge-fence.ts";
 import { type SilentNode, silentNodes } from "../../plan/fleet/silent-nodes.ts";
-import { standingPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
+import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type NodeAtWork, nodesAtWork } from "../../plan/rollout/nodes-at-work.ts";
 import { type AuditFindings, auditFindings } from "../../plan/status/audit-findings.ts";
 import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
@@ -86,7 +86,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
   const asked = works.map(({ node }) => node);
   const doubts = doubtsOf(looks, record, addressesOf(scope.state.nodes));
   const seen = { ...record, ...overlaid(record, looks, heartbeats), states: statesAfter(record, doubts) };
-  const { units } = standingPlan(scope.state, seen, run.clock.now());
+  const { units } = currentPlan(scope.state, seen, run.clock.now());
   return {
     ...withoutSetAside({ reports, outcomes }, scope.state, run.clock.now()),
     ...findings,

@@ -2,7 +2,7 @@ import { inParallel } from "../../kit/in-parallel.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";
-import { type DownStanding, downStanding } from "../../plan/status/down-verdict.ts";
+import { type DownStatus, downStatus } from "../../plan/status/down-verdict.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { AuditScope } from "./audit-scope.ts";
@@ -15,7 +15,7 @@ export interface AuditedVerdict {
   readonly since: string;
   /** `reachable`, or the probe. */
   readonly recheck: string;
-  readonly standing: Exclude<DownStanding["standing"], "none">;
+  readonly standing: Exclude<DownStatus["standing"], "none">;
   /** What it said just now; null: it was not asked, and `message` says why. */
   readonly asked: NonNullable<Heartbeat["recheck"]> | null;
   readonly message: string;
@@ -46,7 +46,7 @@ async function recheckOne({ node }: NodeWork, context: Context): Promise<Audited
   const said = await ask(node, down.recheck, context);
   const before = record.heartbeats.get(name);
   const after = said.asked === null ? before : withRecheck(before, said.asked);
-  const { standing } = downStanding(down, after, run.clock.now());
+  const { standing } = downStatus(down, after, run.clock.now());
   if (standing === "none") throw new Error(`${name} has a verdict`);
   const { reason, by, since, recheck } = down;
   return { node: name, reason, by, since, recheck, standing, ...said, hint: hintOf(name, standing) };

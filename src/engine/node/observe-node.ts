@@ -7,7 +7,7 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { changesBy, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
 import { type ReleaseDrift, releaseDrift } from "../../plan/drift/release-drift.ts";
 import { type OwnedReading, releasedItems, releaseQueries } from "../../plan/drift/released.ts";
-import { adoptCommand, authorityStanding, fleetName } from "../../plan/status/authority.ts";
+import { adoptCommand, authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import type { NodeFailure, Observation } from "../../ports/transport.ts";
 import { restartsBeside } from "./dependent-restarts.ts";
 import { itemWithoutSecrets } from "./masked.ts";
@@ -86,9 +86,9 @@ export function accepted(work: NodeWork, observation: Observation): Observation 
     );
   }
   if (newerState !== undefined) return newerStateFailure(newerState);
-  const standing = authorityStanding(node, fleet, authority);
-  if (authority === null || standing === "own") return observation;
-  if (standing === "foreign") {
+  const status = authorityStatus(node, fleet, authority);
+  if (authority === null || status === "own") return observation;
+  if (status === "foreign") {
     const message = `managed by ${fleetName(authority)} since ${authority.since}; to take it over: ${adoptCommand(node.name)}`;
     return refused("foreign-fleet", message);
   }
@@ -101,7 +101,7 @@ export function newerStateFailure(newerState: string): NodeFailure {
 
 /** The node obeys another fleet until a visit takes it over, whatever else there is to do. */
 export function isTakeover({ work, facts }: Pick<ObservedNode, "work" | "facts">): boolean {
-  return authorityStanding(work.node, work.fleet, facts.authority) === "takeover";
+  return authorityStatus(work.node, work.fleet, facts.authority) === "takeover";
 }
 
 /** What the roles ask, and what is to be known of released resources. */

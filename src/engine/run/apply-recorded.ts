@@ -6,7 +6,7 @@ import { unitOfItem } from "../../observed/recorded-items.ts";
 import type { FleetPlan, PlanOptions } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
-import { downStanding } from "../../plan/status/down-verdict.ts";
+import { downStatus } from "../../plan/status/down-verdict.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { missingSecrets } from "../node/secret-values.ts";
@@ -124,7 +124,7 @@ function withoutNamedVerdicts(state: DesiredState, named: ReadonlySet<string>): 
 function isDown(name: string, state: DesiredState, ledger: Ledger, run: RunContext): boolean {
   const node = state.nodes.find((one) => one.name === name);
   const heartbeat = ledger.record.heartbeats.get(name);
-  return downStanding(node?.down ?? null, heartbeat, run.clock.now()).standing === "down";
+  return downStatus(node?.down ?? null, heartbeat, run.clock.now()).standing === "down";
 }
 
 /** The node was read whole; told is what was asked for. */

@@ -146,7 +146,7 @@ class Reconciliation {
       if (this.#atWork.has(unit.id) && next.kind === "nothing" && rollout?.state === "completed" && !isSaid)
         ledger.append(unit.id, unit.digest, { event: "completed" });
     }
-    if (this.#marks && reviews.length > 0 && !this.#standing().units.some(({ next }) => YET_TO_BEGIN.has(next.kind)))
+    if (this.#marks && reviews.length > 0 && !this.#status().units.some(({ next }) => YET_TO_BEGIN.has(next.kind)))
       this.#markReconciled([]);
     // Once more, with the last board; after a lost lock the record is another run's.
     const isOurs = this.#stopCheck.stop?.reason !== "lock-lost";
@@ -290,7 +290,7 @@ class Reconciliation {
   }
 
   /** How units stand now, on all of their nodes, whichever were asked for. */
-  #standing(): FleetPlan {
+  #status(): FleetPlan {
     const { state, ledger, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
     const { nodes, isExplicit: _isExplicit, ...asked } = options;
     // Drift that `apply NODE` leaves behind is not due: the next `reconcile` would not repair it.
@@ -311,7 +311,7 @@ class Reconciliation {
       run_id: this.#run.runId,
       generation: state.fleet.generation,
       commit,
-      units: this.#standing().units.map(unitAfter),
+      units: this.#status().units.map(unitAfter),
       courses: plan.units.flatMap(({ unit, rollout }) =>
         rollout !== null && this.#atWork.has(unit.id) ? [courseOf(rollout)] : [],
       ),

@@ -9,7 +9,7 @@ import { rotatedSecrets, secretChange } from "../../observed/recorded-items.ts";
 import type { DriftEntry } from "../../plan/drift/drift.ts";
 import { type BlockedRole, blockedRoles, impossibleEdits, isGuarding } from "../../plan/drift/requirements.ts";
 import { actedOn } from "../../plan/drift/steps.ts";
-import { authorityStanding, fleetName } from "../../plan/status/authority.ts";
+import { authorityStatus, fleetName } from "../../plan/status/authority.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { rolesAtWork } from "../node/node-work.ts";
@@ -103,7 +103,7 @@ function stillUnhealthy({ entries, work }: ObservedNode): string {
 function adoptionWords({ work, facts }: ObservedNode): string {
   const { node, fleet } = work;
   if (node.adopt === null) return "";
-  if (facts.authority !== null && authorityStanding(node, fleet, facts.authority) === "takeover")
+  if (facts.authority !== null && authorityStatus(node, fleet, facts.authority) === "takeover")
     return `managed by ${fleetName(facts.authority)} until the next run takes it over`;
   return `the takeover is done; remove its line: rollcall node adopt ${node.name} --remove`;
 }

@@ -3,7 +3,7 @@ import { STRATEGY_NAMES } from "../observed/rollout-event.ts";
 import { commitId, count, digest, label, words } from "../recorded-scalar.ts";
 import { moment, name, unitId } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
-import { STANDINGS } from "./unit-standing.ts";
+import { UNIT_STATUS_CODES } from "./unit-status-code.ts";
 
 /** `commit`, branch or folder that the board takes for what is wanted. */
 const desiredSchema = z.strictObject({
@@ -38,7 +38,7 @@ const unitSchema = z.strictObject({
   /** False: it is only observed, and counts for nothing. */
   enforced: z.boolean(),
   /** How it stands, in the word that every other answer has for it. */
-  standing: z.enum(STANDINGS),
+  standing: z.enum(UNIT_STATUS_CODES),
   /** Some node is pending or claimed. */
   behind: z.boolean(),
   /** How many nodes should have it, or must let go of it. Each is in exactly one of the four lists. */

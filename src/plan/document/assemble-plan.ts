@@ -16,7 +16,7 @@ import { declarationOf } from "../../units/index.ts";
 import { attemptsOf, sharedVisits, startingPlans } from "../fleet/attempts.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { Availability } from "../stages/availability.ts";
-import { downStanding } from "../status/down-verdict.ts";
+import { downStatus } from "../status/down-verdict.ts";
 import { silenceOf } from "../status/reachability.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
 import { nodeDurations } from "./expected-duration.ts";
@@ -175,7 +175,7 @@ function nodesOf(plans: readonly UnitPlan[], source: PlanSource): PlannedNode[] 
 
 function nodeFacts(node: Node, { record, now, state, asked }: PlanSource): PlannedNode {
   const heartbeat = record.heartbeats.get(node.name);
-  const live = downStanding(node.down, heartbeat, now).standing === "down";
+  const live = downStatus(node.down, heartbeat, now).standing === "down";
   const answeredAt = asked?.get(node.name) ?? null;
   const silence = silenceOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
   const observedAt = heartbeat?.observed_at ?? null;

@@ -7,11 +7,11 @@ import type { Cell } from "../status/cell.ts";
 import { stopWords } from "../status/rollout-cause.ts";
 import { escapesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
 import { silentNodes } from "./silent-nodes.ts";
-import { standingPlan, unitStatus } from "./unit-status.ts";
+import { currentPlan, unitStatus } from "./unit-status.ts";
 
 /** The four states of every unit that some node is asked for (DESIGN §5), as they stand at this moment. */
 export function boardOf(state: DesiredState, record: ObservedRecord, now: Date, desired: Board["desired"]): Board {
-  const plan = standingPlan(state, record, now);
+  const plan = currentPlan(state, record, now);
   return {
     generation: plan.generation,
     desired,

@@ -6,7 +6,7 @@ import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { type Cell, isUnrepairable, skipReasonOf } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
-import type { ProofStanding } from "../status/proof-standing.ts";
+import type { ProofStatus } from "../status/proof-status.ts";
 
 /**
  * Why a target is due. `joined`: it never had the unit · `changed`: it had something else · `heal`: it had just this, and it is gone,
@@ -31,7 +31,7 @@ export interface LeftOutTarget {
 
 /** What is known of a target beside its cell. */
 export interface TargetFacts {
-  readonly proof: ProofStanding;
+  readonly proof: ProofStatus;
   /** Marked down, or it did not answer in this run. */
   readonly away: boolean;
   readonly observedAt: string | null;
@@ -85,13 +85,13 @@ export function dueTarget(
   return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadItself(unit, target, proof) };
 }
 
-function hadItself({ spec }: Unit, { cohort, digest }: UnitTarget, proof: ProofStanding): boolean {
+function hadItself({ spec }: Unit, { cohort, digest }: UnitTarget, proof: ProofStatus): boolean {
   if (proof.kind !== "lost" && proof.kind !== "unread" && proof.kind !== "unfinished") return false;
   // The spec of a Jinja role changes with the values of any node, which must not delay a repair on this one.
   return proof.marker.proved?.spec === spec || (cohort !== undefined && proof.marker.proved?.digest === digest);
 }
 
-function becauseOf({ action, digest }: UnitTarget, proof: ProofStanding): DueBecause {
+function becauseOf({ action, digest }: UnitTarget, proof: ProofStatus): DueBecause {
   if (action === "release") return "leaving";
   if (proof.kind === "none") return "joined";
   if (proof.kind === "other-digest" || proof.kind === "secret-changed") return "changed";

@@ -13,7 +13,7 @@ import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
 import type { UnitNext, UnitPlan } from "./fleet-plan.ts";
 
 /** What the decision about one unit rests on. `cells` are those of its targets. */
-export interface Standing extends Pick<UnitPlan, "unit" | "cells" | "rollout" | "held" | "proved"> {
+export interface UnitSituation extends Pick<UnitPlan, "unit" | "cells" | "rollout" | "held" | "proved"> {
   /** Nothing keeps them back but the unit itself. */
   readonly due: readonly DueTarget[];
   readonly leftOut: readonly LeftOutTarget[];
@@ -32,12 +32,12 @@ export interface Standing extends Pick<UnitPlan, "unit" | "cells" | "rollout" | 
 type Start = Extract<UnitNext, { kind: "start" }>;
 
 /** What comes next of a unit (DESIGN §3.4): derived anew each time from signals, proofs and failures. Pure. */
-export function nextOf(given: Standing): UnitNext {
-  const standing = withApprovedClaims(given);
-  const { unit, rollout, held, visited } = standing;
+export function nextOf(given: UnitSituation): UnitNext {
+  const situation = withApprovedClaims(given);
+  const { unit, rollout, held, visited } = situation;
   if (!unit.enforced) return { kind: "observe" };
-  const due = standing.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
-  if (due.length === 0) return afterRollback(rollout) ?? settled(standing);
+  const due = situation.due.filter(({ candidate: { node } }) => rollout?.skipped.has(node) !== true);
+  if (due.length === 0) return afterRollback(rollout) ?? settled(situation);
   if (unit.refusal !== null) return { kind: "stopped", state: "paused", ...unit.refusal };
   if (held !== null) return stopped(held, held.hold.detail, [wayOn(held)]);
   const failures = failuresOf(due, rollout);
@@ -47,39 +47,45 @@ export function nextOf(given: Standing): UnitNext {
   );
   const isUnclear = [...failures.values()].some(({ outcome }) => holdsAll(outcome, unit));
   const isForced = rollout?.forced === true;
-  const hold = isForced ? null : isUnclear ? "unproved" : holdOf([...failures.keys(), ...silent], standing);
+  const hold = isForced ? null : isUnclear ? "unproved" : holdOf([...failures.keys(), ...silent], situation);
   // Who had it itself waits for no proof that is missing, only for a threshold that was passed.
-  const cohorts = unprovenCohorts(unit, standing.proved);
+  const cohorts = unprovenCohorts(unit, situation.proved);
   const failedCohorts = new Set(
     [...failures.keys(), ...silent].flatMap(({ candidate }) => cohorts.get(candidate.node) ?? []),
   );
   const able = due
-    .filter(({ isOwn, candidate }) => isOwn || standing.atOnce || !failedCohorts.has(cohorts.get(candidate.node) ?? ""))
+    .filter(
+      ({ isOwn, candidate }) => isOwn || situation.atOnce || !failedCohorts.has(cohorts.get(candidate.node) ?? ""),
+    )
     .filter((one) => !failures.has(one) && !one.candidate.away && !visited.has(one.candidate.node))
     .filter(({ isOwn, because }) => hold === null || (hold === "unproved" && isOwn && because !== "leaving"));
-  if (able.length > 0) return claimedCanary(standing) ?? unapproved(standing) ?? startInHours(standing, due, able);
+  if (able.length > 0) return claimedCanary(situation) ?? unapproved(situation) ?? startInHours(situation, due, able);
   if (rollout !== null && failures.size > 0) {
     const words = [...failures.values()].slice(0, 3).map(failureWords).join("; ");
     const detail =
       hold === "threshold" ? `${failures.size} nodes failed, more than failure_threshold: ${words}` : words;
-    return stopped(rollout, detail, standing.remedies([...failures.keys()]));
+    return stopped(rollout, detail, situation.remedies([...failures.keys()]));
   }
   if (rollout !== null && hold !== null) {
     const cutOff = silent.filter(({ isOpen }) => isOpen);
     // Nodes that were unreachable before anything was sent to them say nothing about the change.
-    if (cutOff.length === 0) return waitingForUnreachable(standing, due, silent);
+    if (cutOff.length === 0) return waitingForUnreachable(situation, due, silent);
     const names = cutOff.map(({ candidate: { node } }) => node).join(", ");
     const detail = `${names} has not answered since the change started, which may have cut it off`;
-    return stopped(rollout, detail, standing.remedies(silent));
+    return stopped(rollout, detail, situation.remedies(silent));
   }
-  return settled(standing);
+  return settled(situation);
 }
 
-function waitingForUnreachable(standing: Standing, due: readonly DueTarget[], silent: readonly DueTarget[]): UnitNext {
-  if (due.length === silent.length) return settled(standing);
+function waitingForUnreachable(
+  situation: UnitSituation,
+  due: readonly DueTarget[],
+  silent: readonly DueTarget[],
+): UnitNext {
+  if (due.length === silent.length) return settled(situation);
   const names = silent.map(({ candidate }) => candidate.node);
   const detail = `${some(names)} did not answer and was not changed; that exceeds failure_threshold, so the other nodes wait`;
-  const hint = `rollcall rollout skip ${standing.unit.id} ${names.join(" ")} --reason "…"`;
+  const hint = `rollcall rollout skip ${situation.unit.id} ${names.join(" ")} --reason "…"`;
   return { kind: "stopped", state: "paused", detail, hint };
 }
 
@@ -107,19 +113,19 @@ export function hoursOf({ risk, pace }: Pick<Unit, "risk" | "pace">): Unit["pace
 }
 
 /** What an earlier run has begun on a node is brought to an end at any time. */
-function startInHours(standing: Standing, due: readonly DueTarget[], able: readonly DueTarget[]): UnitNext {
-  const { opens } = standing;
+function startInHours(situation: UnitSituation, due: readonly DueTarget[], able: readonly DueTarget[]): UnitNext {
+  const { opens } = situation;
   const now = opens === null ? able : able.filter(({ isOpen }) => isOpen);
-  if (opens === null || now.length > 0) return start(standing, due, now);
+  if (opens === null || now.length > 0) return start(situation, due, now);
   return { kind: "out-of-hours", opens, nodes: able.map(({ candidate: { node } }) => node) };
 }
 
 /** Claims that an operator approved stand in for verified canaries when waves are formed. They still never count as applied. */
-function withApprovedClaims(standing: Standing): Standing {
-  const { unit, rollout } = standing;
-  if (unit.provable || rollout === null) return standing;
+function withApprovedClaims(situation: UnitSituation): UnitSituation {
+  const { unit, rollout } = situation;
+  if (unit.provable || rollout === null) return situation;
   const accepted = unit.strategy === "safe" ? rollout.succeeded.keys() : rollout.approvedNodes;
-  return { ...standing, proved: kinOf(unit, [...accepted]) };
+  return { ...situation, proved: kinOf(unit, [...accepted]) };
 }
 
 /** A node that has left the roster since still counts: removing the canary must not open the next wave. */
@@ -129,7 +135,7 @@ function kinOf({ targets }: Unit, names: readonly string[]): readonly Kin[] {
 }
 
 /** A canary that is only claimed blocks the next wave wherever a failed one would, until a person has checked it. */
-function claimedCanary({ unit, rollout, proved, due, atOnce }: Standing): UnitNext | null {
+function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): UnitNext | null {
   if (unit.provable || rollout === null || rollout.forced || atOnce) return null;
   if (due.every(({ candidate }) => rollout.succeeded.has(candidate.node))) return null;
   const claimed = [...rollout.succeeded.keys()].filter((node) => !rollout.approvedNodes.has(node));
@@ -140,7 +146,7 @@ function claimedCanary({ unit, rollout, proved, due, atOnce }: Standing): UnitNe
 }
 
 /** A state that the old version cannot read any more is worth a look by a person. */
-function unapproved({ unit, rollout, proved }: Standing): UnitNext | null {
+function unapproved({ unit, rollout, proved }: UnitSituation): UnitNext | null {
   const { batch } = unit.policy;
   if (batch?.approval !== true || rollout === null || rollout.approved || rollout.takenBack !== null) return null;
   if (proved.length < batch.canaries) return null;
@@ -150,7 +156,7 @@ function unapproved({ unit, rollout, proved }: Standing): UnitNext | null {
 }
 
 /** Whether failures keep others back: of nodes that are to have it and of those that release it, each for its like. */
-function holdOf(inTheWay: readonly DueTarget[], { unit, proved, released, atOnce }: Standing): HoldReason | null {
+function holdOf(inTheWay: readonly DueTarget[], { unit, proved, released, atOnce }: UnitSituation): HoldReason | null {
   if (atOnce) return null;
   const { holds } = strategy(unit.strategy);
   const of = (isLeaving: boolean) =>
@@ -174,18 +180,18 @@ function isCutOff({ candidate: { node, away }, isOpen }: DueTarget, visited: Rea
 }
 
 /** First who is to have it, then who releases it: one proves nothing of the other. */
-function start(standing: Standing, due: readonly DueTarget[], able: readonly DueTarget[]): Start {
-  const { unit, rollout, leftOut } = standing;
+function start(situation: UnitSituation, due: readonly DueTarget[], able: readonly DueTarget[]): Start {
+  const { unit, rollout, leftOut } = situation;
   const isAble = new Set(able);
   const [coming, leaving] = [false, true].map((isLeaving) =>
     due.filter((one) => (one.because === "leaving") === isLeaving && (one.candidate.away || isAble.has(one))),
   ) as [DueTarget[], DueTarget[]];
   const isLeaving = able.every(({ because }) => because === "leaving");
   const now = isLeaving ? leaving : coming;
-  const name = rollout?.forced === true || standing.atOnce ? "safe" : unit.strategy;
-  const { waves: first, reasons } = wavesOf(standing, now, { name, isLeaving });
-  const last = isLeaving || leaving.length === 0 ? [] : wavesOf(standing, leaving, { name, isLeaving: true }).waves;
-  const waves = [...openFirst(first, now, standing), ...last].filter((wave) => wave.length > 0);
+  const name = rollout?.forced === true || situation.atOnce ? "safe" : unit.strategy;
+  const { waves: first, reasons } = wavesOf(situation, now, { name, isLeaving });
+  const last = isLeaving || leaving.length === 0 ? [] : wavesOf(situation, leaving, { name, isLeaving: true }).waves;
+  const waves = [...openFirst(first, now, situation), ...last].filter((wave) => wave.length > 0);
   const inWaves = new Set(waves.flat());
   const targets = [...now, ...(isLeaving ? [] : leaving)].flatMap(({ candidate: { node, action, digest } }) =>
     inWaves.has(node) ? { node, action, digest } : [],
@@ -196,7 +202,7 @@ function start(standing: Standing, due: readonly DueTarget[], able: readonly Due
 
 /** Nodes that had this very spec themselves need no other node's proof and come first. */
 function wavesOf(
-  { unit, proved, released }: Standing,
+  { unit, proved, released }: UnitSituation,
   now: readonly DueTarget[],
   { name, isLeaving }: { readonly name: Start["strategy"]; readonly isLeaving: boolean },
 ): Pick<Start, "waves" | "reasons"> {
@@ -238,7 +244,7 @@ function becauseOf(due: readonly DueTarget[], rollout: Rollout | null): Start["b
 }
 
 /** No node is to be visited: all is well only where one proved it (DESIGN §3.4: zero applied is not success). */
-function settled({ unit, cells }: Standing): UnitNext {
+function settled({ unit, cells }: UnitSituation): UnitNext {
   if (unit.targets.length === 0 || cells.some(({ state }) => state === "applied")) return { kind: "nothing" };
   const counts = new Map<string, number>();
   for (const cell of cells) {
@@ -254,10 +260,10 @@ function stopped({ state }: Rollout, detail: string, commands: readonly string[]
 }
 
 /** Where their silence may hold others, those whom the change may have cut off are asked before these. */
-function openFirst(waves: Start["waves"], now: readonly DueTarget[], standing: Standing): Start["waves"] {
+function openFirst(waves: Start["waves"], now: readonly DueTarget[], situation: UnitSituation): Start["waves"] {
   const open = now.filter(({ isOpen }) => isOpen);
-  const hasCanaryWave = standing.proved.length === 0 && standing.unit.strategy !== "safe";
-  if (hasCanaryWave || standing.rollout?.forced === true || holdOf(open, standing) === null) return waves;
+  const hasCanaryWave = situation.proved.length === 0 && situation.unit.strategy !== "safe";
+  if (hasCanaryWave || situation.rollout?.forced === true || holdOf(open, situation) === null) return waves;
   const names = new Set(open.map(({ candidate: { node } }) => node));
   const first = waves.flat().filter((node) => names.has(node));
   return [first, ...waves.map((wave) => wave.filter((node) => !names.has(node)))].filter((wave) => wave.length > 0);

@@ -19,7 +19,7 @@ import type { Cell } from "../status/cell.ts";
 import { isUnrepairable } from "../status/cell.ts";
 import { ignoredDrift } from "../status/ignored-drift.ts";
 import { movedSince, openVisitsOf } from "../status/open-visits.ts";
-import { comparedItems, isUnseen, type ProofStanding, type SeenNode } from "../status/proof-standing.ts";
+import { comparedItems, isUnseen, type ProofStatus, type SeenNode } from "../status/proof-status.ts";
 import { type NodeFacts, nodeFacts } from "../status/reachability.ts";
 import { cellsOf, proofsOf, type StatusContext, seenNodes } from "../status/status.ts";
 import { BlockedUnits, type Earlier, leavingLast, unitsRequiring } from "./blocked-units.ts";
@@ -192,10 +192,10 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
 /** Earlier releases left macOS nodes out. Updating rollcall alone must not start their parcels: that takes a commit or an `apply`. */
 function withSkippedMacs(
   unit: Unit,
-  proofs: readonly ProofStanding[],
+  proofs: readonly ProofStatus[],
   rollout: Rollout | null,
   { options, record, state }: Context,
-): readonly ProofStanding[] {
+): readonly ProofStatus[] {
   if (unit.portable !== true || options.isFirstRun === true || record.reconciled?.generation !== state.fleet.generation)
     return proofs;
   const [first] = (record.rollouts.get(rollout?.id ?? "") ?? []).filter((one) => one.event === "created");
@@ -207,7 +207,7 @@ function withSkippedMacs(
   });
 }
 
-function needsCheck(proof: ProofStanding | undefined): boolean {
+function needsCheck(proof: ProofStatus | undefined): boolean {
   return proof?.kind === "unread" || (proof?.kind === "elsewhere" && proof.isUnread);
 }
 
@@ -297,7 +297,7 @@ function isVisited({ id }: Unit, node: string, { options, facts }: Context): boo
 /** Of each target, in their order. */
 interface Known {
   readonly cells: readonly Cell[];
-  readonly proofs: readonly ProofStanding[];
+  readonly proofs: readonly ProofStatus[];
 }
 
 function provedOn({ targets, spec }: Unit, { cells, proofs }: Known): readonly Kin[] {
@@ -382,7 +382,7 @@ function dueOf(
   return due.map((one) => (one.isOpen ? one : { ...one, candidate: { ...one.candidate, halfway: false } }));
 }
 
-function targetFacts(unit: Unit, { node: name, digest }: UnitTarget, proof: ProofStanding, context: Context) {
+function targetFacts(unit: Unit, { node: name, digest }: UnitTarget, proof: ProofStatus, context: Context) {
   const facts = context.facts.get(name);
   if (facts === undefined) throw new Error(`${name} is a target of ${unit.id} and no node`);
   const unseen = unit.reversible && lookAt(unit, name, digest, context)?.some(isUnseen) === true;

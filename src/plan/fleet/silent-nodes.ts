@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 import { silenceHint } from "../status/authority.ts";
-import { downStanding } from "../status/down-verdict.ts";
+import { downStatus } from "../status/down-verdict.ts";
 import { causeOfSilence, type Silence, silenceOf } from "../status/reachability.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
@@ -35,7 +35,7 @@ export function silentNodes(
     const heartbeat = heartbeats.get(node.name);
     const silence = silenceOf(heartbeat, now, staleMs);
     if (heartbeat === undefined || silence === null || node.inactive !== undefined) return [];
-    if (downStanding(node.down, heartbeat, now).standing === "down") return [];
+    if (downStatus(node.down, heartbeat, now).standing === "down") return [];
     const { observed_at: since } = heartbeat;
     const isStale = since !== null && Math.abs(now.getTime() - Date.parse(since)) > staleMs;
     return [

@@ -1,6 +1,6 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { some } from "../../kit/text.ts";
-import type { Standing } from "../../model/document/unit-standing.ts";
+import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
@@ -11,7 +11,7 @@ import { planFleet } from "./planner.ts";
 
 /** How a unit stands and what to do next. Whoever tells people of a unit prints this value and adds no words of its own. */
 export interface UnitStatus {
-  readonly standing: Standing;
+  readonly standing: UnitStatusCode;
   /** One line: why, and which nodes; may be empty. */
   readonly detail: string;
   /** The command that moves it on, or two joined by ", or "; empty where none is needed or none helps. */
@@ -21,11 +21,11 @@ export interface UnitStatus {
 type Pending = Extract<Cell, { state: "pending" }>;
 
 /** How all units stand now. Who did not answer is taken to stay silent: a run that would only meet silence is no progress. */
-export function standingPlan(state: DesiredState, record: ObservedRecord, now: Date): FleetPlan {
+export function currentPlan(state: DesiredState, record: ObservedRecord, now: Date): FleetPlan {
   return planFleet(state, record, now, { heal: state.fleet.drift.heal, silentStay: true, keepsHours: true });
 }
 
-/** `plan`: of a {@link standingPlan}. */
+/** `plan`: of a {@link currentPlan}. */
 export function unitStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "cells" | "next">): UnitStatus {
   if (!unit.enforced) return { standing: "observed", detail: "", hint: "" };
   switch (next.kind) {
@@ -56,7 +56,7 @@ export function isSettled({ standing }: Pick<UnitStatus, "standing">): boolean {
   return SETTLED.has(standing);
 }
 
-const SETTLED: ReadonlySet<Standing> = new Set([
+const SETTLED: ReadonlySet<UnitStatusCode> = new Set([
   "applied",
   "observed",
   "no-targets",
@@ -74,7 +74,7 @@ const BECAUSE: Readonly<Record<Extract<UnitNext, { kind: "start" }>["because"], 
   leaving: "to be released from nodes that no longer declare it",
 };
 
-function stoppedAs(state: string): Standing {
+function stoppedAs(state: string): UnitStatusCode {
   if (state === "rolled_back") return "rolled-back";
   return state === "paused" || state === "canceled" ? state : "failed";
 }
@@ -127,7 +127,7 @@ const LEFT = [
   "not-qualified",
   "silent",
   "down",
-] as const satisfies readonly Standing[];
+] as const satisfies readonly UnitStatusCode[];
 
 const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
   failed: "failed",
@@ -146,7 +146,7 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
   disabled: "down",
 };
 
-function detailOf({ standing, own }: { readonly standing: Standing; readonly own: readonly Pending[] }): string {
+function detailOf({ standing, own }: { readonly standing: UnitStatusCode; readonly own: readonly Pending[] }): string {
   const names = some(own.map(({ node }) => node));
   const [only = "", ...others] = new Set(own.map(({ detail }) => detail));
   if (others.length > 0 || only === "") return names;

@@ -27,7 +27,7 @@ function fold(events: readonly RolloutEvent[]): Rollout | null {
   const draft = events.reduce(draftAfter, null);
   if (draft === null) return null;
   const { supersededBy, digests: _, begun: __, due: ___, ...rollout } = draft;
-  return { ...rollout, ...standingOf(draft, supersededBy) };
+  return { ...rollout, ...rolloutState(draft, supersededBy) };
 }
 
 /** Changes the draft that it is given. */
@@ -114,7 +114,7 @@ function advance(draft: Draft, event: Exclude<RolloutEvent, Created | { event: "
         acceptAlreadyTrue: event.accept_already_true,
         mayBeClaimed,
       };
-      const answer = signalAnswer({ ...draft, ...standingOf(draft, draft.supersededBy) }, wanted);
+      const answer = signalAnswer({ ...draft, ...rolloutState(draft, draft.supersededBy) }, wanted);
       const isMute = needsReason(wanted) && (event.reason ?? "").trim() === "";
       const why = answer.allowed ? (isMute ? "it needs a reason" : null) : answer.message;
       if (why === null) applySignal(draft, event);
@@ -206,7 +206,7 @@ function moved({ node, wave, attempts }: RolloutNode, event: NodeEvent): Rollout
 }
 
 /** The one word for people, and why. */
-export function standingOf(draft: Draft, supersededBy: string | null): Pick<Rollout, "state" | "reason"> {
+export function rolloutState(draft: Draft, supersededBy: string | null): Pick<Rollout, "state" | "reason"> {
   const { hold, failures, skipped, openVisits, nodes } = draft;
   if (hold !== null) {
     const state = hold.signal === "pause" ? "paused" : "canceled";

@@ -1,7 +1,7 @@
 import type { CloudEvent } from "../../model/document/cloud-event.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import { draftAfter, standingOf } from "./fold-rollout.ts";
+import { draftAfter, rolloutState } from "./fold-rollout.ts";
 import { wayOn } from "./fold-rollout-signal.ts";
 import type { Rollout, RolloutState } from "./rollout.ts";
 import type { Draft } from "./rollout-draft.ts";
@@ -36,7 +36,7 @@ export function newsOf(events: readonly RolloutEvent[], from = 0): readonly News
     const before = state;
     // Forward, the state of a node that succeeded decides nothing alone, and asking after each would take too long.
     if (event.event !== "node-succeeded" || draft.takenBack !== null)
-      state = standingOf(draft, draft.supersededBy).state;
+      state = rolloutState(draft, draft.supersededBy).state;
     if (index >= from) found.push(...toldBy(event, draft, { isFirst, before, state: state ?? "pending" }));
   });
   return found;
@@ -65,7 +65,7 @@ function toldBy(
   });
   const { isFirst, before, state } = change;
   const ofRollout = (type: CloudEvent["type"]) => {
-    const standing = standingOf(draft, draft.supersededBy);
+    const standing = rolloutState(draft, draft.supersededBy);
     const next = wayOn({ ...draft, ...standing });
     const why = standing.reason === null ? {} : { reason: standing.reason.detail };
     return news(type, draft.id, { state, ...why, ...(next === "" ? {} : { next }), ...progressOf(draft) });

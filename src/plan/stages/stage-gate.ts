@@ -8,7 +8,7 @@ import { rolloutId, unitOfOwner } from "../../model/unit.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
-import type { Standing } from "../fleet/next-round.ts";
+import type { UnitSituation } from "../fleet/next-round.ts";
 import type { Cell } from "../status/cell.ts";
 import { unhealthyRoles } from "./availability.ts";
 
@@ -34,7 +34,7 @@ export function stageContext(
   };
 }
 
-export interface GateInput extends Pick<Standing, "unit" | "cells"> {
+export interface GateInput extends Pick<UnitSituation, "unit" | "cells"> {
   readonly index: number;
   /** The nodes of this stage that wait for the gate. */
   readonly waiting: readonly string[];

@@ -1,7 +1,7 @@
 import type { UnitTarget } from "../../units/contract.ts";
 import type { DueTarget } from "../fleet/due-targets.ts";
 import type { UnitNext, UnitStage } from "../fleet/fleet-plan.ts";
-import { nextOf, type Standing } from "../fleet/next-round.ts";
+import { nextOf, type UnitSituation } from "../fleet/next-round.ts";
 import type { StageContext, StageGate } from "./stage-gate.ts";
 import { stageGate } from "./stage-gate.ts";
 
@@ -19,14 +19,14 @@ type Start = Extract<UnitNext, { kind: "start" }>;
  * the due nodes that wait for other units too. `shape` divides the waves of one stage further.
  */
 export function stagedNext(
-  standing: Standing,
+  situation: UnitSituation,
   all: readonly DueTarget[],
   context: StageContext,
   shape: (next: UnitNext) => UnitNext,
 ): Staged {
-  const { unit, cells } = standing;
-  if (context.stages.length === 0 || standing.atOnce || !unit.enforced || all.length === 0)
-    return { next: shape(nextOf(standing)), stages: [], witnesses: [] };
+  const { unit, cells } = situation;
+  if (context.stages.length === 0 || situation.atOnce || !unit.enforced || all.length === 0)
+    return { next: shape(nextOf(situation)), stages: [], witnesses: [] };
   const coming = new Set<string>();
   const witnesses = new Set<string>();
   const nexts: UnitNext[] = [];
@@ -35,22 +35,22 @@ export function stagedNext(
     const own = all.filter(({ candidate }) => isOwn(candidate));
     const nodes = own.map(({ candidate }) => candidate.node);
     if (own.length === 0) return { name, nodes, state: "skipped", detail: "nothing to change", version: "" };
-    const exempt = exemptions(standing, own, isOwn);
+    const exempt = exemptions(situation, own, isOwn);
     const waiting = nodes.filter((node) => !exempt.has(node));
     const { witnesses: relied, ...gate } =
       waiting.length === 0 ? OPEN : stageGate({ unit, cells, index, waiting, coming }, context);
     for (const node of relied) witnesses.add(node);
-    const due = standing.due.filter(
+    const due = situation.due.filter(
       ({ candidate }) => isOwn(candidate) && (gate.state === "open" || exempt.has(candidate.node)),
     );
     const next = shape(
       nextOf({
-        ...standing,
+        ...situation,
         unit: { ...unit, targets: unit.targets.filter(isOwn) },
         cells: cells.filter(isOwn),
         due,
-        proved: standing.proved.filter(isOwn),
-        released: standing.released.filter(isOwn),
+        proved: situation.proved.filter(isOwn),
+        released: situation.released.filter(isOwn),
       }),
     );
     if (due.length > 0) nexts.push(next);
@@ -61,8 +61,8 @@ export function stagedNext(
   const next =
     joined(starts) ??
     nexts.find(({ kind }) => kind !== "nothing" && kind !== "no-node") ??
-    waitingAt(stages, standing) ??
-    nextOf({ ...standing, due: [] });
+    waitingAt(stages, situation) ??
+    nextOf({ ...situation, due: [] });
   return { next, stages, witnesses: [...witnesses] };
 }
 
@@ -70,7 +70,7 @@ const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] 
 
 /** Repairs, returns to a node's last applied content, rollbacks of upgrades, and new nodes that get what their stage already runs. */
 function exemptions(
-  { unit, cells }: Standing,
+  { unit, cells }: UnitSituation,
   due: readonly DueTarget[],
   isOwn: (target: UnitTarget) => boolean,
 ): ReadonlySet<string> {
@@ -96,11 +96,11 @@ function joined([first, ...later]: readonly Start[]): Start | undefined {
   };
 }
 
-function waitingAt(stages: readonly UnitStage[], standing: Standing): UnitNext | undefined {
+function waitingAt(stages: readonly UnitStage[], situation: UnitSituation): UnitNext | undefined {
   const stage = closedStage(stages);
   if (stage === undefined) return undefined;
   // A pause is more telling than the gate behind it.
-  if (standing.held !== null) return nextOf(standing);
+  if (situation.held !== null) return nextOf(situation);
   return { kind: "waiting", on: [`stage ${stage.name}`], nodes: stages.flatMap(({ nodes }) => nodes), stage };
 }
 

@@ -8,17 +8,17 @@ type Identity = Fleet["identity"];
  * A node obeys one fleet (DESIGN §3.7). `own`: this one, or none yet · `takeover`: another one, until the next visit, as its
  * `adopt` line says · `foreign`: another one.
  */
-export type AuthorityStanding = "own" | "takeover" | "foreign";
+export type AuthorityStatus = "own" | "takeover" | "foreign";
 
 /**
  * An `adopt` line takes the node from the fleet that had it when the line was written, and from none that came later: so it has no
  * effect any more once it was carried out, also where the other fleet takes the node back.
  */
-export function authorityStanding(
+export function authorityStatus(
   { adopt }: Pick<Node, "adopt">,
   fleet: Identity,
   found: NodeAuthority | null,
-): AuthorityStanding {
+): AuthorityStatus {
   if (found === null || found.fleet === fleet?.id) return "own";
   const isMeant = fleet !== null && adopt !== null && Date.parse(found.since) <= Date.parse(adopt.at);
   return isMeant ? "takeover" : "foreign";

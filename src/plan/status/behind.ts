@@ -6,9 +6,9 @@ import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Holder } from "../rollout/holder.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import type { Cell } from "./cell.ts";
-import type { DownStanding } from "./down-verdict.ts";
+import type { DownStatus } from "./down-verdict.ts";
 import type { OpenVisits } from "./open-visits.ts";
-import type { ProofStanding } from "./proof-standing.ts";
+import type { ProofStatus } from "./proof-status.ts";
 
 export type PendingCause = Pick<Extract<Cell, { state: "pending" }>, "reason" | "since" | "detail" | "hint">;
 
@@ -17,11 +17,11 @@ export interface Behind {
   readonly unit: Unit;
   readonly target: UnitTarget;
   readonly node: Node;
-  readonly proof: Exclude<ProofStanding, { kind: "valid" }>;
+  readonly proof: Exclude<ProofStatus, { kind: "valid" }>;
   readonly heartbeat: Heartbeat | undefined;
   /** Whom to look at when it is silent: itself, or a jump host. */
   readonly silentBy: string;
-  readonly down: DownStanding;
+  readonly down: DownStatus;
   /** Of the unit's digest; null: there was none. */
   readonly rollout: Rollout | null;
   readonly open: OpenVisits;

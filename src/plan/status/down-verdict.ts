@@ -5,7 +5,7 @@ import type { Heartbeat } from "../../model/observed/node-record.ts";
 const DOWN_DAYS = 30;
 const DAY_MS = 86_400_000;
 
-export type DownStanding =
+export type DownStatus =
   | { readonly standing: "none" }
   /** Only this keeps a node out of waves. `until`: RFC 3339. */
   | { readonly standing: "down"; readonly until: string }
@@ -15,7 +15,7 @@ export type DownStanding =
   | { readonly standing: "recovered"; readonly until: string; readonly at: string };
 
 /** Whether a down verdict still holds. In doubt it does not: the node is attempted then, and its failure is loud. */
-export function downStanding(down: DownVerdict | null, heartbeat: Heartbeat | undefined, now: Date): DownStanding {
+export function downStatus(down: DownVerdict | null, heartbeat: Heartbeat | undefined, now: Date): DownStatus {
   if (down === null) return { standing: "none" };
   const since = Date.parse(down.since);
   // A date is its whole day, and somewhere it has begun a day earlier; beyond that a verdict of the future is none yet.

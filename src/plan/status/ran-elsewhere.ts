@@ -3,7 +3,7 @@ import { addressOf } from "../../desired/node-address.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import type { ProofStanding } from "./proof-standing.ts";
+import type { ProofStatus } from "./proof-status.ts";
 
 interface Known {
   readonly nodes: ReadonlyMap<string, Node>;
@@ -16,10 +16,10 @@ interface Known {
  */
 export function withRunsElsewhere(
   unit: Unit,
-  proofs: readonly ProofStanding[],
+  proofs: readonly ProofStatus[],
   rollout: Rollout | null,
   { nodes, record }: Known,
-): readonly ProofStanding[] {
+): readonly ProofStatus[] {
   if (unit.repeats || unit.reversible || proofs.every(({ kind }) => kind === "valid")) return proofs;
   const addressByName = new Map(rollout?.succeeded);
   const nameByAddress = new Map<string, string>();
@@ -29,7 +29,7 @@ export function withRunsElsewhere(
     nameByAddress.set(marker.address, node);
     for (const name of [node, ...formerly]) addressByName.set(name, marker.address);
   }
-  return proofs.map((proof, index): ProofStanding => {
+  return proofs.map((proof, index): ProofStatus => {
     const node = nodes.get(unit.targets[index]?.node ?? "");
     if (node === undefined || (proof.kind !== "none" && proof.kind !== "unread" && proof.kind !== "other-machine"))
       return proof;

@@ -2,7 +2,7 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { READ_FIRST } from "../../strategies/reachability.ts";
-import { downStanding } from "./down-verdict.ts";
+import { downStatus } from "./down-verdict.ts";
 
 /** Why nothing is known of a node as it is now (rollout-model §6). */
 export interface Silence {
@@ -55,7 +55,7 @@ export function nodeFacts(
     const heartbeat = record.heartbeats.get(node.name);
     const silence = silenceOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
     return {
-      down: downStanding(node.down, heartbeat, now).standing === "down",
+      down: downStatus(node.down, heartbeat, now).standing === "down",
       observedAt: heartbeat?.observed_at ?? (readFirst?.has(node.name) ? READ_FIRST : null),
       silent: silence !== null && silence.reason !== "never-reported",
       unreachable: silence?.reason === "unreachable",

@@ -5,10 +5,10 @@ import { isStateDamaged } from "../../observed/record-damage.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Behind } from "./behind.ts";
 import type { Cell } from "./cell.ts";
-import { downStanding } from "./down-verdict.ts";
+import { downStatus } from "./down-verdict.ts";
 import type { Ignores } from "./ignored-drift.ts";
 import { pendingCause } from "./pending-cause.ts";
-import { comparedItems, type ProofStanding, proofOn, type SeenNode, seenNode } from "./proof-standing.ts";
+import { comparedItems, type ProofStatus, proofOn, type SeenNode, seenNode } from "./proof-status.ts";
 import { withRunsElsewhere } from "./ran-elsewhere.ts";
 import { causeOfSilence } from "./reachability.ts";
 import { orUnrepairable } from "./unrepairable-cause.ts";
@@ -55,7 +55,7 @@ export function proofsOf(
   unit: Unit,
   context: Pick<StatusContext, "nodes" | "record" | "ignores" | "rollout">,
   seen: ReadonlyMap<string, SeenNode> = seenNodes(context),
-): readonly ProofStanding[] {
+): readonly ProofStatus[] {
   const proofs = unit.targets.map(({ node: name, digest }) => {
     const node = seen.get(name);
     return node === undefined ? NO_PROOF : proofOn(unit, digest, node, context);
@@ -67,7 +67,7 @@ export function seenNodes({ nodes, record }: Pick<StatusContext, "nodes" | "reco
   return new Map([...nodes].map(([name, node]) => [name, seenNode(node, record)]));
 }
 
-function cellOf(unit: Unit, target: UnitTarget, proof: ProofStanding, context: StatusContext): Cell {
+function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: StatusContext): Cell {
   if (proof.kind === "valid" && unit.provable && target.action === "converge") {
     const { grade, at } = proof.proof;
     return { node: target.node, unit: unit.id, state: "applied", grade, at, lastRead: proof.lastRead };
@@ -97,12 +97,12 @@ function pendingCell(
   unit: Unit,
   target: UnitTarget,
   node: Node,
-  proof: Exclude<ProofStanding, { kind: "valid" }>,
+  proof: Exclude<ProofStatus, { kind: "valid" }>,
   context: StatusContext,
 ): Cell {
   const { record, rollout, open, held, damage, missing, contested, brokenBy, now, staleMs, heal, generation } = context;
   const heartbeat = record.heartbeats.get(node.name);
-  const down = downStanding(node.down, heartbeat, now);
+  const down = downStatus(node.down, heartbeat, now);
   const illegible = isStateDamaged(node.name, record);
   const known = {
     unit,

@@ -3,10 +3,10 @@ import { staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { isStaleSecret, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import type { PendingCause } from "./behind.ts";
-import type { ProofStanding } from "./proof-standing.ts";
+import type { ProofStatus } from "./proof-status.ts";
 
 /** A failing health check or a stale secret is not a change on the node, and no apply repairs it. */
-export function orUnrepairable(cause: PendingCause, proof: ProofStanding, node: string): PendingCause {
+export function orUnrepairable(cause: PendingCause, proof: ProofStatus, node: string): PendingCause {
   if (cause.reason !== "proof-lost" || proof.kind !== "lost") return cause;
   const stale = proof.items.filter(isStaleSecret);
   if (stale.length > 0)

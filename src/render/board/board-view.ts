@@ -7,7 +7,7 @@ import type { PendingReason } from "../../plan/status/cell.ts";
 import { GRADE_WORDS } from "../text/grade-words.ts";
 import { type GroupWords, type NodeWords, sameWords } from "../text/node-groups.ts";
 import { nodeNames } from "../text/node-names.ts";
-import { STANDING_WORDS } from "./standing.ts";
+import { STATUS_LABELS } from "./status-labels.ts";
 
 /** One of the four states of a unit, or what is to be said loudly beside them: as words, for a terminal or a page. */
 export interface BoardRow {
@@ -63,7 +63,7 @@ export function boardBlock(unit: BoardUnit, lasting: boolean): BoardBlock {
     unit,
     name: unit.version === null ? unit.unit : `${unit.unit} v${unit.version}`,
     targets: plural(unit.targets, "target"),
-    standing: standingOf(unit),
+    standing: statusOf(unit),
     rows,
     loud: loudOf(unit),
     next: rows.some(({ lines }) => lines.some(({ hint }) => hint === unit.next.hint)) ? "" : unit.next.hint,
@@ -191,11 +191,11 @@ function restLine(groups: readonly GroupWords[]): BoardLine {
 const TELLING: ReadonlySet<BoardUnit["next"]["kind"]> = new Set(["start", "stopped", "waiting", "out-of-hours"]);
 
 /** Of what is left on some nodes their own rows say more. */
-function standingOf({ standing, next, pending }: BoardUnit): string {
+function statusOf({ standing, next, pending }: BoardUnit): string {
   const failed = pending.filter(({ reason }) => reason === "failed" || reason === "cut-off").map(({ node }) => node);
   if (standing === "failed" && failed.length > 0) return `failed on ${nodeNames(failed)}`;
   const why = TELLING.has(next.kind) ? next.detail : "";
-  return [STANDING_WORDS[standing], why].filter((part) => part !== "").join(": ");
+  return [STATUS_LABELS[standing], why].filter((part) => part !== "").join(": ");
 }
 
 function loudOf(unit: BoardUnit): BoardBlock["loud"] {

@@ -1,12 +1,12 @@
 import { plural } from "../../kit/text.ts";
-import type { NodeStanding, UnitThere } from "../../plan/status/node-standing.ts";
+import type { NodeStatus, UnitThere } from "../../plan/status/node-status.ts";
 import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
 import { shownMoment } from "../text/moment.ts";
 import { visible } from "../text/printable.ts";
 import { whyPending, withoutCode } from "./board-view.ts";
 
-export const CONTACT: Readonly<Record<NodeStanding["contact"], string>> = {
+export const CONTACT: Readonly<Record<NodeStatus["contact"], string>> = {
   ok: "answers",
   down: "marked down",
   "never-reported": "never contacted",
@@ -16,21 +16,21 @@ export const CONTACT: Readonly<Record<NodeStanding["contact"], string>> = {
 };
 
 /** `node list`: the fleet at a glance, a line a node. */
-export function renderNodeList(nodes: readonly NodeStanding[], paint: Paint): string {
+export function renderNodeList(nodes: readonly NodeStatus[], paint: Paint): string {
   if (nodes.length === 0) return "no nodes yet\nnext: rollcall node add NAME --class CLASS --address ADDRESS\n";
   const head = ["NODE", "CLASS", "ADDRESS", "UNITS", "CONTACT", "LAST ANSWER"];
   const [title = "", ...lines] = columns([head, ...nodes.map(rowOf)].map((row) => row.map(visible)));
   return `${paint.dim(title)}\n${lines.map((line, index) => colourOf(nodes[index], paint)(line)).join("\n")}\n`;
 }
 
-function rowOf({ node, class: kind, address, units, contact, last_answer }: NodeStanding): readonly string[] {
+function rowOf({ node, class: kind, address, units, contact, last_answer }: NodeStatus): readonly string[] {
   const counted = units.filter(({ state }) => state !== "observed" && state !== "not-for-me");
   const applied = counted.filter(({ state }) => state === "applied").length;
   const last = contact === "not-kept" ? "" : last_answer === null ? "never" : shownMoment(last_answer);
   return [node, kind, address, `${applied} of ${counted.length} applied`, CONTACT[contact], last];
 }
 
-function colourOf(node: NodeStanding | undefined, paint: Paint): (text: string) => string {
+function colourOf(node: NodeStatus | undefined, paint: Paint): (text: string) => string {
   const behind = node?.units.some(({ state }) => state === "pending" || state === "claimed") ?? false;
   return behind || node?.contact !== "ok" ? paint.yellow : (text) => text;
 }
@@ -38,7 +38,7 @@ function colourOf(node: NodeStanding | undefined, paint: Paint): (text: string) 
 const MOST_ITEMS = 20;
 
 /** `node show`: who it is, what it has, since when and by whom, and what differed when it was last read. */
-export function renderNode(node: NodeStanding, paint: Paint): string {
+export function renderNode(node: NodeStatus, paint: Paint): string {
   const { user, address, port, jump, contact, detail, last_answer, items } = node;
   const way = `${user}@${address}:${port}${jump === null ? "" : ` through ${jump}`}`;
   const labels = Object.entries(node.labels).map(([key, value]) => `${key}=${value}`);

@@ -1,7 +1,7 @@
 import { some } from "../../kit/text.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
-import { STANDING_WORDS } from "../board/standing.ts";
+import { STATUS_LABELS } from "../board/status-labels.ts";
 import { cut } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { shownMoment } from "../text/moment.ts";
@@ -43,7 +43,7 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
   const { unit, id, round, generation, detail } = view;
   const mark = `<!-- rollcall:rollout id=${id} -->`;
   const facts = [
-    `**${STANDING_WORDS[view.standing]}**`,
+    `**${STATUS_LABELS[view.standing]}**`,
     `generation ${generation} at ${markdownCode(view.commit?.slice(0, 12) ?? "never merged")}`,
     `round ${round}`,
     `started by ${markdownText(cut(view.startedBy, 100))} ${shownMoment(view.startedAt)}`,

@@ -1,15 +1,15 @@
 import { some } from "../../kit/text.ts";
-import type { Standing } from "../../model/document/unit-standing.ts";
+import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { Moved } from "../../plan/document/plan-diff.ts";
-import { STANDING_WORDS } from "../board/standing.ts";
+import { STATUS_LABELS } from "../board/status-labels.ts";
 import { cut } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 
 /** How a unit stands in a merge run. */
 export interface MergeRow {
   readonly unit: string;
-  readonly standing: Standing;
+  readonly standing: UnitStatusCode;
   /** Counted from 1; null: no waves were formed. */
   readonly wave: number | null;
   readonly waves: number;
@@ -82,7 +82,7 @@ function table(rows: readonly MergeRow[]): readonly string[] {
       const wave = row.wave === null ? "" : `${row.wave} of ${row.waves}`;
       const cells = [
         markdownCode(row.unit),
-        `**${STANDING_WORDS[row.standing]}**`,
+        `**${STATUS_LABELS[row.standing]}**`,
         wave,
         `${row.applied} of ${row.targets}`,
         String(row.failed.length),

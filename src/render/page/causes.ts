@@ -2,7 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { Board, BoardUnit, PendingNode } from "../../model/document/board.ts";
 import { behindWords, boardBlock, forAll, reasonWords, withoutCode } from "../board/board-view.ts";
-import { STANDING_WORDS } from "../board/standing.ts";
+import { STATUS_LABELS } from "../board/status-labels.ts";
 import { type GroupWords, sameWords } from "../text/node-groups.ts";
 import { nodeNames } from "../text/node-names.ts";
 import type { PageView } from "./page-view.ts";
@@ -93,7 +93,7 @@ function wholeUnit(unit: BoardUnit, held: readonly GroupWords[]): Cause {
   const reasons = isFailed ? held.slice(0, MOST_REASONS).map(({ what }) => what) : [next.detail];
   const others = pending.length - held.reduce((sum, { nodes }) => sum + nodes.length, 0);
   return {
-    ...{ subject: unit.unit, what: isFailed ? boardBlock(unit, true).standing : STANDING_WORDS[standing], units: [] },
+    ...{ subject: unit.unit, what: isFailed ? boardBlock(unit, true).standing : STATUS_LABELS[standing], units: [] },
     since: moments.sort()[0] ?? null,
     why: [...new Set(reasons), others === 0 ? "" : `${plural(others, isFailed ? "more node" : "node")} pending`].filter(
       (one) => one !== "",

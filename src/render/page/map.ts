@@ -1,6 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { BoardUnit } from "../../model/document/board.ts";
-import type { NodeStanding } from "../../plan/status/node-standing.ts";
+import type { NodeStatus } from "../../plan/status/node-status.ts";
 import { reasonWords } from "../board/board-view.ts";
 import { CONTACT } from "../board/nodes.ts";
 import { type Html, html, NOTHING } from "./html.ts";
@@ -38,7 +38,7 @@ const KINDS = { role: "Roles", parcel: "Parcels and upgrades", agent: "Agents" }
   string
 >;
 
-function classes(nodes: readonly NodeStanding[]): readonly Column[] {
+function classes(nodes: readonly NodeStatus[]): readonly Column[] {
   const all = [...groupBy(nodes, (node) => node.class)]
     .map(([name, own]) => ({ name, nodes: own.map(({ node }) => node).sort() }))
     .sort((a, b) => b.nodes.length - a.nodes.length);
@@ -81,7 +81,7 @@ function cell(node: string, marks: ReadonlyMap<string, Mark>, words: ReadonlyMap
 }
 
 /** Said once for a node, however many units it has. */
-function answers(nodes: readonly NodeStanding[], columns: readonly Column[], few: boolean): Html {
+function answers(nodes: readonly NodeStatus[], columns: readonly Column[], few: boolean): Html {
   const marks = new Map(nodes.map(({ node, contact }) => [node, contact === "ok" ? "applied" : "silent"] as const));
   const cells = few
     ? nodes.map(({ contact }) =>

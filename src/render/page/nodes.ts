@@ -1,6 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
-import type { NodeStanding, UnitThere } from "../../plan/status/node-standing.ts";
+import type { NodeStatus, UnitThere } from "../../plan/status/node-status.ts";
 import { whyPending } from "../board/board-view.ts";
 import { CONTACT } from "../board/nodes.ts";
 import { type Cause, withoutRepeats } from "./causes.ts";
@@ -18,11 +18,11 @@ ${body}</section>
 `;
 }
 
-function table(all: readonly NodeStanding[], causes: readonly Cause[]): Html {
+function table(all: readonly NodeStatus[], causes: readonly Cause[]): Html {
   return html`<div class=scroll tabindex=0 role=region aria-label=Nodes><table class=list><thead><tr><th scope=col>node<th scope=col>class<th scope=col>contact<th scope=col>last answer<th scope=col>units<th scope=col>last applied</thead><tbody>${all.map((node) => line(node, causes))}</tbody></table></div>`;
 }
 
-function line(node: NodeStanding, causes: readonly Cause[]): Html {
+function line(node: NodeStatus, causes: readonly Cause[]): Html {
   const { node: name, class: kind, os, contact, detail, last_answer, units } = node;
   const last = units
     .flatMap(({ unit, last_applied }) => (last_applied === null ? [] : { unit, ...last_applied }))
@@ -55,14 +55,14 @@ const STATES = {
   observed: "only observed",
 } as const satisfies Record<UnitThere["state"], string>;
 
-function alike(all: readonly NodeStanding[]): Html {
+function alike(all: readonly NodeStatus[]): Html {
   const groups = groupBy(all, ({ class: kind, contact, units }) =>
     JSON.stringify([kind, contact, ...units.map(({ unit, state }) => `${unit} ${state}`)]),
   );
   return html`${[...groups.values()]
     .sort((a, b) => b.length - a.length)
     .map((group) => {
-      const [{ class: kind, contact, units }] = group as [NodeStanding];
+      const [{ class: kind, contact, units }] = group as [NodeStatus];
       const others = units.filter(({ state }) => state !== "applied");
       const rest = others.map(({ unit, state }) => `${unit} ${STATES[state]}`).join(", ");
       const away = contact === "ok" ? NOTHING : html`, <b class=you>${CONTACT[contact]}</b>`;

@@ -6,7 +6,7 @@ import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../plan/rollout/rollout.ts";
 import { silenceHint } from "../../plan/status/authority.ts";
 import { ignoredDrift } from "../../plan/status/ignored-drift.ts";
-import { type NodeStanding, nodeStandings } from "../../plan/status/node-standing.ts";
+import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts";
 import { type AsideReason, type Finding, setAside } from "../../plan/status/set-aside.ts";
 
 /** All that the page shows, as plain data, so that secrets can be masked in it before there is markup. */
@@ -16,7 +16,7 @@ export interface PageView {
   readonly board: Board;
   /** The board's silent nodes, each with the command that asks it again. */
   readonly silent: Board["silent"];
-  readonly nodes: readonly NodeStanding[];
+  readonly nodes: readonly NodeStatus[];
   /** Why `apply` leaves a difference alone, or null if it would fix it. */
   readonly asideReason: (finding: Finding) => AsideReason | null;
   /** Newest first. */
@@ -66,7 +66,7 @@ export function pageView(state: DesiredState, record: ObservedRecord, board: Boa
     at: now.toISOString(),
     board,
     silent: board.silent.map((one) => ({ ...one, hint: hints.get(one.node) ?? one.hint })),
-    nodes: nodeStandings(state, record, board, now),
+    nodes: nodeStatuses(state, record, board, now),
     rollouts: [...record.rollouts.values()]
       .flatMap(rolloutView)
       .sort((a, b) => Date.parse(b.begun) - Date.parse(a.begun)),

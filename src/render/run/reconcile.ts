@@ -1,9 +1,9 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
-import type { Standing } from "../../model/document/unit-standing.ts";
+import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { UnitCourse } from "../../plan/rollout/progress.ts";
-import { STANDING_WORDS, standingColour } from "../board/standing.ts";
+import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
 import { nodeNames } from "../text/node-names.ts";
@@ -13,7 +13,7 @@ import { courseLines, wrapped } from "./progress.ts";
 /** How a unit stands after a run, for its text. */
 export interface UnitView {
   readonly unit: string;
-  readonly standing: Standing;
+  readonly standing: UnitStatusCode;
   readonly detail: string;
   readonly hint: string;
   readonly applied: number;
@@ -100,10 +100,10 @@ function releasedLines({ units, outcomes }: ReconcileView, paint: Paint): readon
 }
 
 /** What nothing was done about and nothing is to be done about. */
-const QUIET: ReadonlySet<Standing> = new Set(["applied", "observed", "no-targets"]);
+const QUIET: ReadonlySet<UnitStatusCode> = new Set(["applied", "observed", "no-targets"]);
 
 function quietLines(units: readonly UnitView[], paint: Paint): readonly string[] {
-  const folded = (label: string, standing: Standing): readonly string[] => {
+  const folded = (label: string, standing: UnitStatusCode): readonly string[] => {
     // A role that no node has is no news.
     const names = units.filter((one) => one.standing === standing && one.targets > 0).map(({ unit }) => unit);
     return names.length === 0 ? [] : wrapped(`${label}: ${names.join(" ")}`, "", paint.dim);
@@ -175,7 +175,7 @@ function loudLines({ tookOver, units, damaged }: ReconcileView, paint: Paint): r
 }
 
 export function unitCells({ unit, standing, applied, targets }: UnitView, paint: Paint): readonly string[] {
-  const word = standingColour(standing, paint)(STANDING_WORDS[standing]);
+  const word = statusColour(standing, paint)(STATUS_LABELS[standing]);
   return [paint.bold(unit), word, `${applied} of ${targets} applied`];
 }
 

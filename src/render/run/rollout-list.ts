@@ -1,6 +1,6 @@
-import type { Standing } from "../../model/document/unit-standing.ts";
+import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
-import { STANDING_WORDS, standingColour } from "../board/standing.ts";
+import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
 import { shownMoment } from "../text/moment.ts";
@@ -18,7 +18,7 @@ export interface RolloutLine {
   readonly round: number;
   readonly state: Rollout["state"];
   /** How the unit stands by the plan; null: it is history, or main cannot be read. */
-  readonly standing: Standing | null;
+  readonly standing: UnitStatusCode | null;
   readonly reason: Rollout["reason"];
   readonly generation: number;
   readonly wave: number;
@@ -42,7 +42,7 @@ export function renderRolloutList(
       line.id,
       line.standing === null
         ? stateWord(line, paint)
-        : standingColour(line.standing, paint)(STANDING_WORDS[line.standing]),
+        : statusColour(line.standing, paint)(STATUS_LABELS[line.standing]),
       `${line.applied}/${line.targets} applied${line.failed === 0 ? "" : `, ${line.failed} failed`}`,
       line.ended ? `round ${line.round}` : `wave ${Math.max(line.wave, 1)} of ${line.waves}, round ${line.round}`,
       `${shownMoment(line.last_at)}${line.current === false ? paint.dim("· not the version on main") : ""}`,

@@ -2,7 +2,7 @@ import { plural } from "../../kit/text.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import type { UnitStatus } from "../../plan/fleet/unit-status.ts";
 import type { Rollout, RolloutNode } from "../../plan/rollout/rollout.ts";
-import { STANDING_WORDS, standingColour } from "../board/standing.ts";
+import { STATUS_LABELS, statusColour } from "../board/status-labels.ts";
 import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
 import { GRADE_WORDS } from "../text/grade-words.ts";
@@ -50,7 +50,7 @@ export function renderUnitStatus(unit: string, status: UnitStatus, paint: Paint)
 }
 
 function headLines(name: string, { standing, detail }: UnitStatus, paint: Paint): readonly string[] {
-  const word = standingColour(standing, paint)(STANDING_WORDS[standing]);
+  const word = statusColour(standing, paint)(STATUS_LABELS[standing]);
   return [`${paint.bold(name)}  ${word}`, ...(detail === "" ? [] : [`  ${visible(detail)}`])];
 }
 

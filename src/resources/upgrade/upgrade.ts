@@ -5,7 +5,7 @@ import type { Action, Finding, ResourceType } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { MINUTE, type Phase, UPGRADE_ACTIONS } from "./actions.ts";
 import { healthChecks, isServiceUnhealthy } from "./current-health.ts";
-import type { Runtime, Standing } from "./runtimes/contract.ts";
+import type { Runtime, ServiceStatus } from "./runtimes/contract.ts";
 import { runtimeOf } from "./runtimes/index.ts";
 import { UPGRADE_DOCS } from "./upgrade-docs.ts";
 import { ACTION_NAMES, GLANCE_MS, UNSEEN, type UpgradeRecord } from "./upgrade-record.ts";
@@ -30,7 +30,7 @@ export const upgrade: ResourceType<UpgradeRecord> = {
     return { ...own, checks: [...own.checks, ...healthChecks(record)] };
   },
   observe: ({ record }, facts) => {
-    const { version, differs, obstacle } = standingOf(record, facts);
+    const { version, differs, obstacle } = statusOf(record, facts);
     return { version, differs: obstacle === null ? differs : [obstacle] };
   },
   compare: ({ record }, facts) => compare(record, facts),
@@ -47,17 +47,17 @@ export const upgrade: ResourceType<UpgradeRecord> = {
     return { ...record, overwritesEdits, direction: undoes ? "back" : "forward", health: { ...record.health, waitMs } };
   },
   evidence: ({ record }, facts) => {
-    const { version, notes = [] } = standingOf(record, facts);
+    const { version, notes = [] } = statusOf(record, facts);
     return [version === null ? `${record.program} is the declared one` : `runs ${version}`, ...notes].join("; ");
   },
 };
 
-function standingOf(record: UpgradeRecord, facts: NodeFacts): Standing {
-  return runtimeOf(record.runtime).standing(record, facts);
+function statusOf(record: UpgradeRecord, facts: NodeFacts): ServiceStatus {
+  return runtimeOf(record.runtime).status(record, facts);
 }
 
 function compare(record: UpgradeRecord, facts: NodeFacts): Finding | null {
-  const { obstacle, differs, version, notes = [] } = standingOf(record, facts);
+  const { obstacle, differs, version, notes = [] } = statusOf(record, facts);
   const reason = notes.length === 0 ? {} : { reason: notes.join("; ") };
   if (obstacle !== null) return { ...unsatisfiable(obstacle), params: { version, ...reason } };
   if (differs.length === 0)

@@ -22,7 +22,7 @@ it("desired files are read and checked once where the working tree and several c
   onTestFinished(() => checks.mockRestore());
   expect(loadDesired(tree).state?.nodes).toHaveLength(3);
   expect(checks).toHaveBeenCalledTimes(3);
-  expect((await repository.standing(tree)).dirty).toEqual([]);
+  expect((await repository.status(tree)).dirty).toEqual([]);
   for (const ref of ["HEAD", "HEAD~1"]) {
     const files = await repository.at(ref);
     expect(names.map((name) => files?.read(path(name)) === tree.read(path(name)))).toEqual([
@@ -44,5 +44,5 @@ it("what was read stays as it was while the working tree goes on changing", asyn
   fleet.write({ "roster/fleet.yaml": "changed", "roster/known_hosts": null });
   const commit = await repository.at("HEAD");
   expect([text(commit, "roster/fleet.yaml"), text(commit, "roster/known_hosts")]).toEqual(["a", "b"]);
-  expect((await repository.standing()).dirty).toEqual(["roster/fleet.yaml", "roster/known_hosts"]);
+  expect((await repository.status()).dirty).toEqual(["roster/fleet.yaml", "roster/known_hosts"]);
 });

@@ -44,7 +44,7 @@ describe("desired files", () => {
     fleet.write({ "roster/nodes/a.yaml": "new" });
     const repository = gitRepository(fleet.root);
     expect((await repository.at("HEAD"))?.paths).toEqual(["roster/fleet.yaml"]);
-    expect((await repository.standing()).dirty).toEqual(["roster/nodes/a.yaml"]);
+    expect((await repository.status()).dirty).toEqual(["roster/nodes/a.yaml"]);
   });
 
   it("follow links that stay inside, and refuse all others", async () => {
@@ -123,8 +123,8 @@ describe("desired files", () => {
 
 describe("standing", () => {
   it("outside git", async () => {
-    const standing = await gitRepository(temporaryDirectory()).standing();
-    expect(standing).toEqual({
+    const repositoryStatus = await gitRepository(temporaryDirectory()).status();
+    expect(repositoryStatus).toEqual({
       git: false,
       head: null,
       dirty: [],
@@ -139,7 +139,7 @@ describe("standing", () => {
     const fleet = gitFleet();
     const repository = gitRepository(fleet.root);
     fleet.write({ "roster/fleet.yaml": "a", "elsewhere.txt": "b" });
-    expect(await repository.standing()).toEqual({
+    expect(await repository.status()).toEqual({
       git: true,
       head: null,
       dirty: ["roster/fleet.yaml"],
@@ -149,7 +149,7 @@ describe("standing", () => {
       unpushed: false,
     });
     const first = fleet.commit();
-    expect(await repository.standing()).toEqual({
+    expect(await repository.status()).toEqual({
       git: true,
       head: first,
       dirty: [],
@@ -159,11 +159,11 @@ describe("standing", () => {
       unpushed: false,
     });
     fleet.git("switch", "--quiet", "--create", "work");
-    expect((await repository.standing()).merged).toBe(true);
+    expect((await repository.status()).merged).toBe(true);
     const second = fleet.commit({ "roster/fleet.yaml": "b" });
-    expect(await repository.standing()).toMatchObject({ head: second, mainBranch: "main", merged: false });
+    expect(await repository.status()).toMatchObject({ head: second, mainBranch: "main", merged: false });
     fleet.git("switch", "--quiet", "--detach", first);
-    expect(await repository.standing()).toMatchObject({ head: first, merged: true });
+    expect(await repository.status()).toMatchObject({ head: first, merged: true });
   });
 
   it("sees changed, deleted, renamed and untracked files with odd names", async () => {
@@ -173,7 +173,7 @@ describe("standing", () => {
     fleet.write({ "roster/b": "changed", "parcels/p": null, 'host-roles/"q"': "new", "README.md": "changed" });
     fleet.git("rm", "--quiet", "--cached", "roster/c c");
     const dirty = ['host-roles/"q"', "parcels/p", "roster/a", "roster/b", "roster/ä"];
-    expect((await gitRepository(fleet.root).standing()).dirty).toEqual(dirty);
+    expect((await gitRepository(fleet.root).status()).dirty).toEqual(dirty);
   });
 
   it("is the same in a linked work tree", async () => {
@@ -182,7 +182,7 @@ describe("standing", () => {
     const linked = temporaryDirectory();
     fleet.git("worktree", "add", "--quiet", "--detach", linked);
     writeFileSync(`${linked}/roster/a`, "2");
-    expect(await gitRepository(linked).standing()).toMatchObject({ head, merged: true, dirty: ["roster/a"] });
+    expect(await gitRepository(linked).status()).toMatchObject({ head, merged: true, dirty: ["roster/a"] });
   });
 
   it("skips ignored files, but sees those that git was told to assume unchanged", async () => {
@@ -193,7 +193,7 @@ describe("standing", () => {
     fleet.write({ "roster/a": "x", "roster/b": "y", "host-roles/web/files/s.conf": "z" });
     expect(fleet.git("status", "--porcelain")).toBe("");
     const dirty = ["roster/a", "roster/b"];
-    expect((await gitRepository(fleet.root).standing()).dirty).toEqual(dirty);
+    expect((await gitRepository(fleet.root).status()).dirty).toEqual(dirty);
   });
 
   it("is behind once the main branch has changed the fleet, and not for anything else", async () => {
@@ -201,11 +201,11 @@ describe("standing", () => {
     const first = fleet.commit({ "roster/a": "1" });
     fleet.commit({ "README.md": "2" });
     fleet.git("switch", "--quiet", "--detach", first);
-    expect(await gitRepository(fleet.root).standing()).toMatchObject({ merged: true, behind: null });
+    expect(await gitRepository(fleet.root).status()).toMatchObject({ merged: true, behind: null });
     fleet.git("switch", "--quiet", "main");
     fleet.commit({ "roster/a": "3" });
     fleet.git("switch", "--quiet", "--detach", first);
-    expect(await gitRepository(fleet.root).standing()).toMatchObject({ merged: true, behind: first });
+    expect(await gitRepository(fleet.root).status()).toMatchObject({ merged: true, behind: first });
   });
 
   it("with a remote counts as merged only what the remote has", async () => {
@@ -214,11 +214,11 @@ describe("standing", () => {
     const fleet = gitFleet();
     fleet.git("remote", "add", "origin", upstream.root);
     const local = fleet.commit({ "roster/fleet.yaml": "b" });
-    expect(await gitRepository(fleet.root).standing()).toMatchObject({ head: local, mainBranch: null, merged: false });
+    expect(await gitRepository(fleet.root).status()).toMatchObject({ head: local, mainBranch: null, merged: false });
     fleet.git("fetch", "--quiet", "origin");
-    expect(await gitRepository(fleet.root).standing()).toMatchObject({ mainBranch: "origin/main", merged: false });
+    expect(await gitRepository(fleet.root).status()).toMatchObject({ mainBranch: "origin/main", merged: false });
     fleet.git("reset", "--quiet", "--hard", "origin/main");
-    expect(await gitRepository(fleet.root).standing()).toMatchObject({ mainBranch: "origin/main", merged: true });
+    expect(await gitRepository(fleet.root).status()).toMatchObject({ mainBranch: "origin/main", merged: true });
   });
 
   it("is unpushed where a push of the main branch is all that is missing", async () => {
@@ -228,7 +228,7 @@ describe("standing", () => {
     fleet.git("remote", "add", "origin", upstream.root);
     fleet.git("fetch", "--quiet", "origin");
     fleet.git("reset", "--quiet", "--hard", "origin/main");
-    const unpushed = async () => (await gitRepository(fleet.root).standing()).unpushed;
+    const unpushed = async () => (await gitRepository(fleet.root).status()).unpushed;
     expect(await unpushed()).toBe(false);
     fleet.commit({ "roster/fleet.yaml": "b" });
     expect(await unpushed()).toBe(true);
@@ -246,7 +246,7 @@ describe("standing", () => {
     upstream.git("branch", "--move", "trunk");
     const clone = temporaryDirectory();
     upstream.git("clone", "--quiet", upstream.root, clone);
-    expect(await gitRepository(clone).standing()).toMatchObject({ mainBranch: "origin/trunk", merged: true });
+    expect(await gitRepository(clone).status()).toMatchObject({ mainBranch: "origin/trunk", merged: true });
   });
 
   it("reaches the remote as the caller's variables say, which editors, desktops and runners set", async () => {
@@ -270,7 +270,7 @@ describe("standing", () => {
     Object.assign(process.env, { GIT_DIR: join(other.root, ".git"), GIT_INDEX_FILE: join(other.root, ".git/index") });
     try {
       const repository = gitRepository(fleet.root);
-      expect(await repository.standing()).toMatchObject({ head, dirty: [] });
+      expect(await repository.status()).toMatchObject({ head, dirty: [] });
       expect(text(await repository.at("HEAD"), "roster/fleet.yaml")).toBe("a");
     } finally {
       for (const [name, value] of Object.entries(before)) {

@@ -39,13 +39,13 @@ class AuditTrial {
     this.world.off = new Set(away);
     const answer = await this.world.ask(({ repository, clock, open, signatures }) => {
       const standing = async () => ({
-        ...(await repository.standing()),
+        ...(await repository.status()),
         merged: !this.unpushed,
         unpushed: this.unpushed,
       });
       return runCiAudit({
         ...{ run, clock, open, signatures, forge, forgeProblem: forge === null ? "no GitHub token is set" : "" },
-        repository: { ...repository, standing },
+        repository: { ...repository, status: standing },
         store: () => new MemoryStore(this.world.refs, clock, faults),
         recheck: { run: async () => ({ passed: false, message: "" }) },
       });

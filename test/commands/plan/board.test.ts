@@ -4,7 +4,7 @@ import { type BoardOptions, runBoard } from "../../../src/commands/plan/board.ts
 import type { Board } from "../../../src/model/document/board.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import type { ObservedFiles } from "../../../src/ports/observed-store.ts";
-import type { Lineage, Repository, RepositoryStanding } from "../../../src/ports/repository.ts";
+import type { Lineage, Repository, RepositoryStatus } from "../../../src/ports/repository.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { FLEET, node, role, textFiles } from "../../desired/text-files.ts";
 
@@ -18,7 +18,7 @@ const files = (roles: string, more: Readonly<Record<string, string>> = {}) =>
     ...more,
   });
 
-const CLEAN: RepositoryStanding = {
+const CLEAN: RepositoryStatus = {
   git: true,
   head: MAIN,
   dirty: [],
@@ -33,20 +33,20 @@ const ALL: BoardOptions = { unit: null, markdown: false, page: null };
 
 interface World {
   readonly merged?: ReturnType<typeof textFiles> | null;
-  readonly standing?: Partial<RepositoryStanding>;
+  readonly repositoryStatus?: Partial<RepositoryStatus>;
   readonly lineage?: Partial<Lineage>;
 }
 
 /** Main asks for `edge`, the working tree for `other`; `asked` are the branches of the record that were asked for. */
 async function board(
   options: Partial<BoardOptions> = {},
-  { merged = files("edge"), standing = {}, lineage = {} }: World = {},
+  { merged = files("edge"), repositoryStatus = {}, lineage = {} }: World = {},
 ) {
   const asked: string[] = [];
   const repository: Repository = {
     workingTree: async () => files("other"),
     at: async (ref) => (ref === MAIN && merged !== null ? merged : undefined),
-    standing: async () => ({ ...CLEAN, ...standing }),
+    status: async () => ({ ...CLEAN, ...repositoryStatus }),
     main: async () => (merged === null ? null : { branch: "origin/main", commit: MAIN }),
     remote: async () => null,
     lineage: async () => ({ ...SAME, ...lineage }),
@@ -76,7 +76,7 @@ describe("board", () => {
     ["is dirty", { dirty: ["roster/fleet.yaml"] }],
     ["stands on an unmerged commit", { merged: false }],
   ])("says that it leaves out what the working tree has when that %s", async (_what, standing) => {
-    const { shown, document } = await board({}, { standing });
+    const { shown, document } = await board({}, { repositoryStatus: standing });
     expect(unitsOf(document)).toEqual(["role:edge"]);
     expect(shown).toContain("local changes that are not on origin/main are not shown");
   });
@@ -91,7 +91,10 @@ describe("board", () => {
   });
 
   it("is about the working tree, and says so, only where there is no main branch", async () => {
-    const { shown, document } = await board({}, { merged: null, standing: { mainBranch: null, merged: false } });
+    const { shown, document } = await board(
+      {},
+      { merged: null, repositoryStatus: { mainBranch: null, merged: false } },
+    );
     expect(unitsOf(document)).toEqual(["role:other"]);
     expect(shown).toContain("no main branch found: showing the unreviewed working tree");
   });
@@ -107,7 +110,7 @@ describe("board", () => {
   it("asks for no record where there is no history", async () => {
     const { asked, exitCode } = await board(
       {},
-      { merged: null, standing: { git: false, head: null, mainBranch: null } },
+      { merged: null, repositoryStatus: { git: false, head: null, mainBranch: null } },
     );
     expect([asked, exitCode]).toEqual([[], 1]);
   });

@@ -27,7 +27,7 @@ function doors(
   const asked: string[] = [];
   const repository = {
     ...plain.repository,
-    standing: async () => ({ ...(await plain.repository.standing()), merged: true, ...over }),
+    status: async () => ({ ...(await plain.repository.status()), merged: true, ...over }),
     lineage: async (_head: string, recorded: string | null) => {
       asked.push(String(recorded));
       return { ...NEWER, ...lineage };

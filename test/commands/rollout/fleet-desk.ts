@@ -262,7 +262,7 @@ export class FleetDesk {
     return {
       workingTree: async () => files,
       at: async (ref) => (this.earlier === null || ref === commit ? files : textFiles(this.earlier)),
-      standing: async () => ({
+      status: async () => ({
         ...{ git: this.hasHistory, head: this.hasHistory ? commit : null, dirty: [] },
         ...{ mainBranch: main.branch, merged: this.isMerged, behind: null, unpushed: false },
       }),

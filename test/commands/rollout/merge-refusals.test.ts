@@ -117,7 +117,7 @@ describe.each([
 it("apply refuses a folder without git history, whatever is allowed", async () => {
   const world = await merged();
   const standing = async () => ({ ...MERGED, git: false });
-  const result = await apply(world, { standing }, { allowUnmerged: true, reason: "now" });
+  const result = await apply(world, { status: standing }, { allowUnmerged: true, reason: "now" });
   expect([result?.exitCode, codeOf(result), world.told?.changed.size]).toEqual([2, "unmerged", 0]);
 });
 
@@ -171,8 +171,8 @@ describe("reconcile", () => {
     const after = checkoutOf(world.history);
     let asked = 0;
     const main = () => (asked++ === 0 ? before : after).main();
-    const standing = async () => ({ ...(await after.standing()), unpushed: true });
-    const result = await reconcile(world, { main, standing });
+    const standing = async () => ({ ...(await after.status()), unpushed: true });
+    const result = await reconcile(world, { main, status: standing });
     expect([result?.exitCode, world.record.reconciled?.generation]).toEqual([0, 3]);
     expect(result?.text(PLAIN)).toMatch(/\nnext: git push\n$/);
     expect(world.refs.observed.files.get("board.md")).toContain("`role:a v3`");

@@ -62,7 +62,7 @@ export function doorsTo(refs: MemoryRefs, faults: readonly StoreFault[] = [], ma
       main: async () => (main ? { branch: "main", commit: "c".repeat(40) } : null),
       at: async () => FILES,
       workingTree: async () => FILES,
-      standing: nobodyAsks,
+      status: nobodyAsks,
       lineage: nobodyAsks,
       remote: async () => null,
     },

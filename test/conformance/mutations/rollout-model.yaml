@@ -28,7 +28,7 @@
   find: proof.kind === "valid" && unit.provable &&
   replace: proof.kind === "valid" &&
 - rows: [1.applied]
-  file: src/plan/status/proof-standing.ts
+  file: src/plan/status/proof-status.ts
   find: if (marker.digest !== digest) return
   replace: if (false) return
 - rows: [1.applied-only-counts, 7.board-1-claimed]

@@ -46,7 +46,7 @@ async function audit(world: World, more: Audit = {}) {
   const files = textFiles(texts);
   const standing = { ...MERGED, merged: isMerged, head: hasHistory ? "a".repeat(40) : null };
   const result = await world.ask((doors) => {
-    const repository = { ...doors.repository, workingTree: async () => files, standing: async () => standing };
+    const repository = { ...doors.repository, workingTree: async () => files, status: async () => standing };
     const store = () => new MemoryStore(world.refs, doors.clock, faults);
     return runAudit({ ...doors, repository, store, recheck }, { ...WHOLE_FLEET, nodes });
   });

@@ -3,7 +3,7 @@ import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.
 import { promote } from "../../../src/commands/rollout/promote.ts";
 import { escalations } from "../../../src/plan/document/escalation.ts";
 import { boardOf } from "../../../src/plan/fleet/board.ts";
-import { standingPlan, unitStatus } from "../../../src/plan/fleet/unit-status.ts";
+import { currentPlan, unitStatus } from "../../../src/plan/fleet/unit-status.ts";
 import { renderSimulation } from "../../../src/render/board/simulation.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { NEXT, reviewed, SETTLED } from "../../promises/planned.ts";
@@ -42,7 +42,7 @@ async function settled() {
     world.nowMs += minutes * MINUTE;
     return (await world.reconcile(state, settings)).result.outcomes.map(({ node }) => node).join(" ");
   };
-  const plans = (state) => standingPlan(state, world.record, world.clock.now()).units;
+  const plans = (state) => currentPlan(state, world.record, world.clock.now()).units;
   const approve = async (state, reason = null) => {
     const view = { plans: plans(state), store: new MemoryStore(world.refs, world.clock) };
     return (
@@ -127,7 +127,7 @@ it("says that new nodes, and simulated faults, wait behind a closed stage", asyn
 
 it("suggests the unit when a promotion names it without its kind", async () => {
   const world = new World([]);
-  const plans = standingPlan(fleet("one"), world.record, world.clock.now()).units;
+  const plans = currentPlan(fleet("one"), world.record, world.clock.now()).units;
   const { document } = await promote({ plans }, { unit: "web", reason: null }, world.clock.now());
   expect(JSON.stringify(document)).toContain("did you mean role:web?");
 });

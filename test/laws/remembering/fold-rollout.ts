@@ -6,8 +6,8 @@ export {
   backWords,
   draftAfter,
   failureWords,
+  rolloutState,
   signalAnswer,
-  standingOf,
 } from "../../../src/plan/rollout/fold-rollout.ts";
 
 const ids = new WeakMap<RolloutEvent, string>();

@@ -1,4 +1,4 @@
-import type { Repository, RepositoryStanding } from "../../../src/ports/repository.ts";
+import type { Repository, RepositoryStatus } from "../../../src/ports/repository.ts";
 import { type Declared, filesOf } from "./declared.ts";
 
 /** By its place among the merges. */
@@ -16,7 +16,7 @@ export function checkoutOf(history: readonly Declared[]): Repository {
     remote: async () => null,
     at: async (commit) => filesOf(history.find((_, index) => commitOf(index) === commit) ?? last),
     main: async () => ({ branch: "main", commit }),
-    standing: async () => ({ ...MERGED, head: commit }),
+    status: async () => ({ ...MERGED, head: commit }),
     lineage: async (head, recorded) => ({
       shallow: false,
       descends: true,
@@ -31,7 +31,7 @@ function fleetFileOf(declared: Declared | undefined) {
   return declared && filesOf(declared).read("roster/fleet.yaml");
 }
 
-export const MERGED: RepositoryStanding = {
+export const MERGED: RepositoryStatus = {
   ...{ git: true, head: null, dirty: [], mainBranch: "main" },
   ...{ merged: true, behind: null, unpushed: false },
 };

@@ -147,7 +147,7 @@ export class World {
   applyUnmerged(node: string, tree: Declared, death: Death | null = null): Promise<CommandResult | null> {
     const options = { ...WHOLE_FLEET, nodes: [node], dryRun: false, diff: false, allowUnmerged: true, reason: "night" };
     const standing = { ...MERGED, head: "b".repeat(40), dirty: ["host-roles"], merged: false };
-    const unmerged = { workingTree: async () => filesOf(tree), standing: async () => standing };
+    const unmerged = { workingTree: async () => filesOf(tree), status: async () => standing };
     const verb = ({ repository, open, store, signatures }: Doors) =>
       runApply({ ...repository, ...unmerged }, open, options, { store, signatures, actor: "o" });
     return this.#run(death, verb, false);

@@ -75,7 +75,7 @@ export function doorsOf(scenario: Scenario): PlanPorts {
   const repository: Partial<Repository> = {
     workingTree: async () => scenario.head,
     at: async (ref) => (ref === "base" || ref === COMMIT ? (scenario.base ?? undefined) : undefined),
-    standing: async () => ({
+    status: async () => ({
       git: true,
       head: HEAD,
       dirty: [],

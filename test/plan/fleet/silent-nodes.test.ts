@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { silentNodes } from "../../../src/plan/fleet/silent-nodes.ts";
-import { standingPlan } from "../../../src/plan/fleet/unit-status.ts";
+import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
 import { causeOfSilence } from "../../../src/plan/status/reachability.ts";
 import { silentWords } from "../../../src/render/board/board-view.ts";
 import { textFiles } from "../../desired/text-files.ts";
@@ -57,7 +57,7 @@ it("what is due behind it sends to it, and to no other", () => {
       ["web", "web"],
     ],
   ]);
-  const { units } = standingPlan(state, { ...NO_RECORD, heartbeats }, NOW);
+  const { units } = currentPlan(state, { ...NO_RECORD, heartbeats }, NOW);
   expect(units[0]?.cells).toMatchObject([{ node: "deep", hint: "rollcall audit gate" }, {}, {}, {}, {}]);
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Heartbeat } from "../../../src/model/observed/node-record.ts";
-import { downStanding } from "../../../src/plan/status/down-verdict.ts";
+import { downStatus } from "../../../src/plan/status/down-verdict.ts";
 import { heartbeat } from "../recorded.ts";
 
 const NOW = new Date("2026-11-30T10:00:00Z");
@@ -70,11 +70,11 @@ describe("a down verdict", () => {
     ],
   ])("%s", (_what, verdict, beat, expected) => {
     const down = { reason: "psu dead", recheck: "reachable", by: "octocat", ...verdict };
-    const standing = downStanding(down, beat === null ? undefined : heartbeat(beat), NOW);
+    const standing = downStatus(down, beat === null ? undefined : heartbeat(beat), NOW);
     expect("until" in standing ? `${standing.standing} until ${standing.until}` : standing.standing).toBe(expected);
   });
 
   it("is none where nobody has said so", () => {
-    expect(downStanding(null, heartbeat(), NOW)).toEqual({ standing: "none" });
+    expect(downStatus(null, heartbeat(), NOW)).toEqual({ standing: "none" });
   });
 });

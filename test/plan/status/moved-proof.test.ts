@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { proofStanding } from "../../../src/plan/status/proof-standing.ts";
+import { proofStatus } from "../../../src/plan/status/proof-status.ts";
 import { MACHINE, marker, NO_RECORD, report, stateOf } from "../recorded.ts";
 
 it.each([
@@ -18,7 +18,7 @@ it.each([
     const [node] = stateOf({ "web-01": {} }, {}).nodes;
     if (node === undefined) throw new Error("there is no node");
     const { digest = "" } = markers[0] ?? {};
-    const standing = proofStanding({ id: unit, repeats: false }, digest, node, { record, ignores: () => undefined });
+    const standing = proofStatus({ id: unit, repeats: false }, digest, node, { record, ignores: () => undefined });
     expect(standing.kind).toBe(kind);
   },
 );

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Trouble } from "../../../kit/expected-error.ts";
 import type { NodeTarget } from "../../../model/node/node.ts";
-import { gitStanding } from "../../secrets/git-standing.ts";
+import { gitFileStatus } from "../../secrets/git-file-status.ts";
 import { type ConnectOnce, connector } from "../connect.ts";
 import { connectFailure, isFailure } from "../connect-failure.ts";
 import { type ConnectionPool, connectionPool } from "../connection-pool.ts";
@@ -44,8 +44,8 @@ export function opensshConnections(setting: OpensshSetting): ConnectionPool {
       ...wordsFor(target, bastion),
     ];
     const identity = identityOf(setting.knownHosts, target.address, target.port);
-    const standing = await login(target, { words, identity, offers, certificate, timeoutMs });
-    return isFailure(standing) ? standing : opensshLink(standing, socket);
+    const stderr = await login(target, { words, identity, offers, certificate, timeoutMs });
+    return isFailure(stderr) ? stderr : opensshLink(stderr, socket);
   };
   const pool = connectionPool(connector(connectOnce));
   return {
@@ -111,7 +111,7 @@ async function refuseCommitted(file: string): Promise<void> {
     const hint = "name a readable file, or unset ROLLCALL_SSH_CONFIG";
     throw new Trouble(`${file}: ${error.code}`, { code: "ssh-config", hint, cause: error });
   });
-  if ((await gitStanding(path, process.env)).kind === "kept-out") return;
+  if ((await gitFileStatus(path, process.env)).kind === "kept-out") return;
   throw new Trouble(`${file} is in a git repository, and an ssh_config can run programs`, {
     code: "ssh-config",
     hint: "keep it on this machine only, outside of any clone",

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import type { Reply } from "../../../shell/reply.ts";
 import { childEnvironment } from "../../system/environment.ts";
 import { type Link, listenTo, type Output, type Session, type Unopened } from "../link.ts";
-import type { Standing } from "./login.ts";
+import type { OpensshMaster } from "./login.ts";
 import { option, start } from "./program.ts";
 
 export interface OpensshLink extends Link {
@@ -22,7 +22,7 @@ const LONGEST_LINE = 200;
 const LOG_KEPT = 64 * 1024;
 
 /** Sessions over a connection that stands behind `socket`. */
-export function opensshLink(standing: Standing, socket: string): OpensshLink {
+export function opensshLink(stderr: OpensshMaster, socket: string): OpensshLink {
   const through = ["-F", "none", ...option("ControlPath", socket), "-o", "ProxyCommand=false", "--", "node"];
   return {
     through,
@@ -37,8 +37,8 @@ export function opensshLink(standing: Standing, socket: string): OpensshLink {
       return code ?? NO_STATUS;
     },
     end: () => void tellMaster(socket, TERMINATE),
-    once: (event, listener) => standing.once(event, listener),
-    removeListener: (event, listener) => standing.removeListener(event, listener),
+    once: (event, listener) => stderr.once(event, listener),
+    removeListener: (event, listener) => stderr.removeListener(event, listener),
   };
 }
 

@@ -27,13 +27,13 @@ const KEPT_SECONDS = 60;
 const LOG_KEPT = 64 * 1024;
 
 /** The program holds its end of this open for as long as the connection stands. */
-export type Standing = NonNullable<ChildProcess["stderr"]>;
+export type OpensshMaster = NonNullable<ChildProcess["stderr"]>;
 
 /** A connection that stands in the background once the login has succeeded: then, and only then, `ssh -f` ends with 0. */
-export async function login(target: NodeTarget, setting: LoginSetting): Promise<Standing | ConnectFailure> {
+export async function login(target: NodeTarget, setting: LoginSetting): Promise<OpensshMaster | ConnectFailure> {
   const master = ["-v", "-f", "-N", "-M", "-o", `ControlPersist=${KEPT_SECONDS}`];
-  const { code, log, standing } = await runLogin([...master, ...setting.words], setting.timeoutMs);
-  if (code === 0) return standing;
+  const { code, log, stderr } = await runLogin([...master, ...setting.words], setting.timeoutMs);
+  if (code === 0) return stderr;
   if (code === null) return connectTimedOut(target, phaseOf(log));
   return loginFailure(target, log, setting);
 }
@@ -42,7 +42,7 @@ export async function login(target: NodeTarget, setting: LoginSetting): Promise<
 function runLogin(
   words: readonly string[],
   timeoutMs: number,
-): Promise<{ readonly code: number | null; readonly log: string; readonly standing: Standing }> {
+): Promise<{ readonly code: number | null; readonly log: string; readonly stderr: OpensshMaster }> {
   return new Promise((resolve) => {
     const child = start("ssh", words);
     const timer = setTimeout(() => {
@@ -56,7 +56,7 @@ function runLogin(
     child.stdout.resume();
     const settle = (code: number | null): void => {
       clearTimeout(timer);
-      resolve({ code, log, standing: child.stderr });
+      resolve({ code, log, stderr: child.stderr });
     };
     // A login that failed closes its streams too; one that stands keeps them.
     child.on("exit", (code) => {

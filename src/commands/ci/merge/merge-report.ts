@@ -2,7 +2,7 @@ import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import type { ObservedRecord } from "../../../observed/observed-record.ts";
 import { readRecord } from "../../../observed/read-record.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
-import { standingPlan } from "../../../plan/fleet/unit-status.ts";
+import { currentPlan } from "../../../plan/fleet/unit-status.ts";
 import type { Clock } from "../../../ports/clock.ts";
 import type { CommitState } from "../../../ports/forge.ts";
 import { NO_FILES } from "../../../ports/no-files.ts";
@@ -188,7 +188,7 @@ export class MergeReport implements Companion {
 
   #plans(): readonly UnitPlan[] {
     const merge = this.#merge;
-    return merge === null ? [] : standingPlan(merge.state, this.#record(merge), this.#ports.clock.now()).units;
+    return merge === null ? [] : currentPlan(merge.state, this.#record(merge), this.#ports.clock.now()).units;
   }
 
   #view({ standing, todo }: Pick<MergeView, "standing" | "todo">): MergeView {

@@ -3,7 +3,7 @@ import { groupBy } from "../../../kit/group-by.ts";
 import { isSettled } from "../../../plan/fleet/unit-status.ts";
 import type { Secrets } from "../../../ports/secrets.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
-import { STANDING_WORDS } from "../../../render/board/standing.ts";
+import { STATUS_LABELS } from "../../../render/board/status-labels.ts";
 import type { ReportProblem } from "../../../render/github/merge-summary.ts";
 import type { Paint } from "../../../render/text/colour.ts";
 import { reportProblemJson, reviewJson } from "../../json/ci.ts";
@@ -147,7 +147,7 @@ function lastWords(report: MergeReport, { exitCode }: CommandResult, refusal: Re
     return { standing: `waiting for the next stage: ${staged.join(", ")}`, todo };
   const others = units.filter(({ standing }) => standing !== "applied" && standing !== "no-targets");
   if (exitCode === EXIT.ok && others.length > 0) {
-    const parts = [...groupBy(others, ({ standing }) => STANDING_WORDS[standing])].map(
+    const parts = [...groupBy(others, ({ standing }) => STATUS_LABELS[standing])].map(
       ([words, those]) => `${words}: ${those.map(({ unit }) => unit).join(", ")}`,
     );
     return { standing: `${parts.join("; ")}; the rest is applied`, todo };

@@ -51,7 +51,7 @@ export function atCommit(repository: Repository, commit: string): Repository {
       if (files === undefined) throw new Error(`commit ${commit} is not in this clone`);
       return files;
     },
-    standing: async () => ({
+    status: async () => ({
       git: true,
       head: commit,
       dirty: [],

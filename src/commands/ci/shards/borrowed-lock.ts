@@ -1,10 +1,10 @@
 import type { Clock } from "../../../ports/clock.ts";
-import type { LockStanding } from "../../../ports/lock-standing.ts";
+import type { LockStatus } from "../../../ports/lock-status.ts";
 import type { HeldLock } from "../../../ports/observed-store.ts";
 
 interface Terms extends Pick<HeldLock, "runId" | "epoch"> {
   readonly clock: Clock;
-  stands(): Promise<LockStanding>;
+  stands(): Promise<LockStatus>;
 }
 
 /** Milliseconds between two looks at who has it. */
@@ -53,9 +53,9 @@ export class BorrowedLock implements HeldLock {
 
   /** A remote that is away for a while ends no wave that had begun. */
   async #lostTo(): Promise<string | null> {
-    const standing = await this.#terms.stands();
-    if (standing.kind === "lost") return standing.by;
-    if (standing.kind === "unknown") return this.#wasHeld ? null : `unknown, ${standing.why}`;
+    const status = await this.#terms.stands();
+    if (status.kind === "lost") return status.by;
+    if (status.kind === "unknown") return this.#wasHeld ? null : `unknown, ${status.why}`;
     this.#wasHeld = true;
     return null;
   }

@@ -6,7 +6,7 @@ import type { ArtifactProblem } from "../artifact.ts";
 import type { RuntimeSettings, ServiceRecord, UpgradeRecord } from "../upgrade-record.ts";
 
 /** How a node's service stands, for the comparison. */
-export interface Standing {
+export interface ServiceStatus {
   /** Reason why nothing may be done there: it does not run the profile. null: it does. */
   readonly obstacle: string | null;
   /** What differs from the upgrade: stable codes. */
@@ -37,7 +37,7 @@ export interface Runtime {
   /** What tells the version of the running service, under `version:<profile>`. */
   versionCheck(service: ServiceRecord): CheckQuery;
   queries(upgrade: UpgradeRecord): NodeQueries;
-  standing(upgrade: UpgradeRecord, facts: NodeFacts): Standing;
+  status(upgrade: UpgradeRecord, facts: NodeFacts): ServiceStatus;
   /** What a role has brought before. */
   presupposes(upgrade: UpgradeRecord): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
   /** First the service that is away meanwhile, then the files that change: claims such as `unit:api.service`. */

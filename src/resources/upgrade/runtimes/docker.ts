@@ -12,9 +12,9 @@ import {
   unwatchedPath,
 } from "../kept-files.ts";
 import { versionSaid } from "../running-version.ts";
-import { serviceStanding } from "../service-standing.ts";
+import { serviceStatus } from "../service-status.ts";
 import { GLANCE_MS, type RuntimeSettings, type UpgradeRecord } from "../upgrade-record.ts";
-import type { Runtime, Standing } from "./contract.ts";
+import type { Runtime, ServiceStatus } from "./contract.ts";
 
 interface DockerSettings extends RuntimeSettings {
   /** Its name. */
@@ -44,7 +44,7 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
     ],
     checks: [docker.versionCheck(upgrade), reportOf(upgrade)],
   }),
-  standing,
+  status: readStatus,
   presupposes: (upgrade) => ({ units: [], files: configPaths(upgrade) }),
   claims: (upgrade) => [`container:${nameOf(upgrade.runtime)}`, ...upgrade.configs.map(({ path }) => `path:${path}`)],
   startMs: () => 0,
@@ -153,14 +153,14 @@ function seenOf({ runtime }: UpgradeRecord, { checks }: Pick<NodeFacts, "checks"
   return { state, sha256, stopMs: (Number(stop) || 0) * 1000, notes: notes.filter((line) => line !== "") };
 }
 
-function standing(upgrade: UpgradeRecord, facts: NodeFacts): Standing {
+function readStatus(upgrade: UpgradeRecord, facts: NodeFacts): ServiceStatus {
   const seen = seenOf(upgrade, facts);
-  const of = (obstacle: string): Standing => ({ obstacle, differs: [], version: null });
+  const of = (obstacle: string): ServiceStatus => ({ obstacle, differs: [], version: null });
   if (seen === null || seen.state === "silent") return of("not-observed");
   if (seen.state === "none") return of("no-service");
   if (seen.state === "doubled") return of("backup-running");
   const isReplaced = expectedArtifacts(upgrade).some(({ sha256 }) => sha256 === seen.sha256);
   const isRunning = seen.state === "running" || seen.state === "restarting";
   const said = versionSaid(upgrade, facts);
-  return { ...serviceStanding(upgrade, { isReplaced, isRunning, said }, facts), notes: seen.notes };
+  return { ...serviceStatus(upgrade, { isReplaced, isRunning, said }, facts), notes: seen.notes };
 }

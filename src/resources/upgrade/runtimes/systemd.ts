@@ -17,10 +17,10 @@ import {
 } from "../kept-files.ts";
 import { backupManifest, checksumBefore, packageNotes, packageQuery } from "../program-origin.ts";
 import { versionCheck, versionSaid } from "../running-version.ts";
-import { serviceStanding } from "../service-standing.ts";
+import { serviceStatus } from "../service-status.ts";
 import { GLANCE_MS, type RuntimeSettings, type UpgradeRecord } from "../upgrade-record.ts";
 import { versionIn } from "../version-text.ts";
-import type { Runtime, Standing } from "./contract.ts";
+import type { Runtime, ServiceStatus } from "./contract.ts";
 
 interface SystemdSettings extends RuntimeSettings {
   /** `api.service`. */
@@ -53,7 +53,7 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
     units: [unitOf(upgrade)],
     checks: [versionCheck(upgrade, unitOf(upgrade).name)],
   }),
-  standing,
+  status: readStatus,
   presupposes: (upgrade) => ({ units: [unitOf(upgrade)], files: keptPaths(upgrade) }),
   claims: (upgrade) => [
     `unit:${unitOf(upgrade).name}`,
@@ -127,11 +127,11 @@ function unpackedSums(upgrade: UpgradeRecord): readonly string[] {
 /** Running: what the service manager has not given up. */
 const RUNNING = new Set(["active", "reloading", "activating"]);
 
-function standing(upgrade: UpgradeRecord, facts: NodeFacts): Standing {
+function readStatus(upgrade: UpgradeRecord, facts: NodeFacts): ServiceStatus {
   const unit = factOf(upgrade, facts);
   const said = versionSaid(upgrade, facts);
   const file = facts.paths.get(upgrade.program)?.found ?? null;
-  const of = (obstacle: string): Standing => ({
+  const of = (obstacle: string): ServiceStatus => ({
     ...{ obstacle, differs: [] },
     version: said === null ? null : versionIn(said.output),
   });
@@ -145,7 +145,7 @@ function standing(upgrade: UpgradeRecord, facts: NodeFacts): Standing {
   const isForeign = !isReplaced && (checksumBefore(upgrade, facts) ?? sum) !== sum;
   const seen = { isReplaced, isForeign, isRunning: RUNNING.has(unit.activeState), said };
   const notes = isReplaced || upgrade.artifacts.length === 0 ? [] : packageNotes(upgrade, facts);
-  return { ...serviceStanding(upgrade, seen, facts), ...(notes.length === 0 ? {} : { notes }) };
+  return { ...serviceStatus(upgrade, seen, facts), ...(notes.length === 0 ? {} : { notes }) };
 }
 
 const ADDRESS = /^https?:\/\/([^/?#\s'"\\]+)([^?#\s'"\\]*)[^\s'"\\]*$/;

@@ -122,7 +122,7 @@ async function scene({
       main: async () => ({ branch: "origin/main", commit: BASE }),
       at: async (ref) => (ref === MERGE ? CHANGE : MAIN),
       workingTree: async () => MAIN,
-      standing: async () => ({
+      status: async () => ({
         git: true,
         head: BASE,
         dirty: [],

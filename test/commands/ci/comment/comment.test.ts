@@ -85,7 +85,7 @@ async function scene(body: string, { role = "write", type = "User", action = "cr
       main: async () => ({ branch: "origin/main", commit: "c".repeat(40) }),
       at: async () => FILES,
       workingTree: async () => FILES,
-      standing: async () => ({
+      status: async () => ({
         git: true,
         head: null,
         dirty: [],

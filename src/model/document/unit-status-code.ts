@@ -2,7 +2,7 @@
  * How a unit stands, in one word. Terminal, board, summary, issue and rollout status all say this one and no other:
  * closed, stable codes.
  */
-export const STANDINGS = [
+export const UNIT_STATUS_CODES = [
   /** Every target has it, as far as it is known. */
   "applied",
   /** `mode: observe`: never acted on, never counted. */
@@ -37,4 +37,4 @@ export const STANDINGS = [
   /** What is left runs another version than the upgrade starts from, or not the service at all. */
   "not-qualified",
 ] as const;
-export type Standing = (typeof STANDINGS)[number];
+export type UnitStatusCode = (typeof UNIT_STATUS_CODES)[number];

@@ -17,7 +17,7 @@ import type { Unit } from "../../units/contract.ts";
 import type { Ignores } from "./ignored-drift.ts";
 
 /** What the marker of a unit on a node is worth now (DESIGN §3.4): computed each time, stored nowhere. */
-export type ProofStanding =
+export type ProofStatus =
   /** Nothing of it was ever begun there, or all of it was released. */
   | { readonly kind: "none" }
   /** Applied. `lastRead`: the newest observation that found it so (RFC 3339). */
@@ -49,12 +49,12 @@ export interface ProofContext {
 }
 
 /** `digest`: what the node is asked for. Applied is `valid`, and nothing else is. */
-export function proofStanding(
+export function proofStatus(
   { id, repeats, kin = [] }: Pick<Unit, "id" | "repeats" | "kin">,
   digest: string,
   node: Node,
   context: ProofContext,
-): ProofStanding {
+): ProofStatus {
   return proofOn({ id, repeats, kin }, digest, seenNode(node, context.record), context);
 }
 
@@ -91,7 +91,7 @@ export function proofOn(
   digest: string,
   seen: SeenNode,
   context: ProofContext,
-): ProofStanding {
+): ProofStatus {
   const { node } = seen;
   const marker = seen.state?.markers.find((one) => one.unit === id);
   if (marker === undefined || marker.result === "released") return { kind: "none" };
@@ -124,7 +124,7 @@ function afterLooks(
   proof: Proof,
   { node, report, observedAt, isClean }: SeenNode,
   context: ProofContext,
-): ProofStanding {
+): ProofStatus {
   const { unit, digest } = marker;
   if (!isClean && report?.against[unit] !== markerId(marker))
     return { kind: "valid", marker, proof, lastRead: marker.at };

@@ -4,7 +4,7 @@ import { gitEnvironment } from "../git/git-environment.ts";
 import { runGitSync } from "../git/start-git.ts";
 
 /** What git makes of a file: `kept-out` is one that it ignores, or that is in no work tree. */
-export type GitStanding =
+export type GitFileStatus =
   | { readonly kind: "tracked" }
   | { readonly kind: "not-ignored" }
   | { readonly kind: "kept-out" }
@@ -12,7 +12,7 @@ export type GitStanding =
   | { readonly kind: "unknown"; readonly message: string };
 
 /** Asked in the file's own folder, so that a work tree other than the fleet's counts too. `path` holds no links. */
-export function gitStanding(path: string, environment: NodeJS.ProcessEnv): GitStanding {
+export function gitFileStatus(path: string, environment: NodeJS.ProcessEnv): GitFileStatus {
   const directory = dirname(path);
   if (!inWorkTree(directory)) return { kind: "kept-out" };
   const options = ["--literal-pathspecs", "ls-files", "-t", "-z", "--cached", "--others", "--exclude-standard"];

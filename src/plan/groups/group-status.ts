@@ -3,7 +3,7 @@ import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { isSettled, type UnitStatus, unitStatus } from "../fleet/unit-status.ts";
 
 /** A group of upgrades as its components stand (DESIGN §3.5): computed each time, stored nowhere. */
-export interface GroupStanding {
+export interface GroupStatus {
   /** `parcel:autumn`. */
   readonly id: string;
   readonly state: "pending" | "running" | "paused" | "canceled" | "partial" | "failed" | "rolled_back" | "completed";
@@ -22,12 +22,12 @@ export interface GroupStanding {
   readonly next: string;
 }
 
-export function groupStandings(plans: readonly UnitPlan[]): ReadonlyMap<string, GroupStanding> {
+export function groupStatuses(plans: readonly UnitPlan[]): ReadonlyMap<string, GroupStatus> {
   const places = new Map(plans.flatMap(({ unit: { group } }) => (group === undefined ? [] : [[group.id, group]])));
-  return new Map([...places].map(([id, place]) => [id, standingOf(place, plans)]));
+  return new Map([...places].map(([id, place]) => [id, statusOf(place, plans)]));
 }
 
-function standingOf({ id, policy, components }: GroupPlace, plans: readonly UnitPlan[]): GroupStanding {
+function statusOf({ id, policy, components }: GroupPlace, plans: readonly UnitPlan[]): GroupStatus {
   const all = components.map(({ name, version, unit }, index) => {
     const plan = plans.find((one) => one.unit.id === unit);
     const applied = plan?.cells.filter(({ state }) => state === "applied").length ?? 0;
@@ -38,7 +38,7 @@ function standingOf({ id, policy, components }: GroupPlace, plans: readonly Unit
   const failed = all.find(({ status }) => status?.standing === "failed");
   const cells = plans.find(({ unit }) => unit.id === failed?.unit)?.cells ?? [];
   const nodes = cells.flatMap((cell) => (cell.state === "pending" && IN_THE_WAY.has(cell.reason) ? [cell.node] : []));
-  const hints: Partial<Record<GroupStanding["state"], string>> = {
+  const hints: Partial<Record<GroupStatus["state"], string>> = {
     rolled_back: `rollcall rollout start ${id}`,
     paused: `rollcall rollout resume ${id}`,
     canceled: `rollcall rollout start ${id}`,
@@ -57,9 +57,9 @@ function standingOf({ id, policy, components }: GroupPlace, plans: readonly Unit
 /** A node that the change may have cut off keeps the others back as one that failed does. */
 const IN_THE_WAY: ReadonlySet<string> = new Set(["failed", "cut-off"]);
 
-function stateOf(all: GroupStanding["components"], policy: GroupPlace["policy"]): GroupStanding["state"] {
-  const standings = all.flatMap(({ status }) => status?.standing ?? []);
-  const has = (...words: string[]) => standings.some((standing) => words.includes(standing));
+function stateOf(all: GroupStatus["components"], policy: GroupPlace["policy"]): GroupStatus["state"] {
+  const statuses = all.flatMap(({ status }) => status?.standing ?? []);
+  const has = (...words: string[]) => statuses.some((standing) => words.includes(standing));
   const isBegun = all.some(({ applied }) => applied > 0);
   if (has("rolled-back")) return "rolled_back";
   if (has("failed")) return policy === "manual" ? "paused" : policy === "partial_ok" && isBegun ? "partial" : "failed";

@@ -1,8 +1,8 @@
-import type { Standing } from "../../model/document/unit-standing.ts";
+import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Paint } from "../text/colour.ts";
 
 /** What each standing is called, wherever it is told. */
-export const STANDING_WORDS: Readonly<Record<Standing, string>> = {
+export const STATUS_LABELS: Readonly<Record<UnitStatusCode, string>> = {
   applied: "applied",
   observed: "only observed",
   "no-targets": "no targets left",
@@ -22,7 +22,7 @@ export const STANDING_WORDS: Readonly<Record<Standing, string>> = {
   "not-qualified": "does not qualify",
 };
 
-export function standingColour(standing: Standing, paint: Paint): Paint["bold"] {
+export function statusColour(standing: UnitStatusCode, paint: Paint): Paint["bold"] {
   if (standing === "applied") return paint.green;
   if (standing === "failed") return paint.red;
   return standing === "observed" || standing === "no-targets" ? paint.dim : paint.yellow;

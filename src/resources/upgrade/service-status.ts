@@ -1,7 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { unwatchedPath } from "./kept-files.ts";
 import type { VersionSaid } from "./running-version.ts";
-import type { Standing } from "./runtimes/contract.ts";
+import type { ServiceStatus } from "./runtimes/contract.ts";
 import { UNSEEN, type UpgradeRecord } from "./upgrade-record.ts";
 import { namesVersion, versionIn } from "./version-text.ts";
 
@@ -16,10 +16,10 @@ interface ServiceSeen {
 }
 
 /** The comparison that is the same for every runtime. */
-export function serviceStanding(upgrade: UpgradeRecord, seen: ServiceSeen, facts: NodeFacts): Standing {
+export function serviceStatus(upgrade: UpgradeRecord, seen: ServiceSeen, facts: NodeFacts): ServiceStatus {
   const { said, isReplaced, isRunning } = seen;
   const version = said === null ? null : versionIn(said.output);
-  const of = (obstacle: string | null, differs: readonly string[]): Standing => ({ obstacle, differs, version });
+  const of = (obstacle: string | null, differs: readonly string[]): ServiceStatus => ({ obstacle, differs, version });
   const written = upgrade.configs.filter(
     ({ path, content }) => facts.paths.get(path)?.found?.sha256 === content.sha256,
   );

@@ -1,5 +1,5 @@
 /** What a process that cannot renew a run's lock reads of it. */
-export type LockStanding =
+export type LockStatus =
   | { readonly kind: "held" }
   | { readonly kind: "lost"; readonly by: string }
   /** The remote does not answer. */

@@ -2,11 +2,11 @@ import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
-import { downStanding } from "./down-verdict.ts";
+import { downStatus } from "./down-verdict.ts";
 import { silenceOf } from "./reachability.ts";
 
 /** One node by repository and record: what `node list` and `node show` print. */
-export interface NodeStanding {
+export interface NodeStatus {
   readonly node: string;
   readonly class: string;
   readonly os: string;
@@ -46,12 +46,12 @@ export interface UnitThere {
   } | null;
 }
 
-export function nodeStandings(
+export function nodeStatuses(
   state: DesiredState,
   known: ObservedRecord,
   board: Board,
   now: Date,
-): readonly NodeStanding[] {
+): readonly NodeStatus[] {
   const record = recordOfNow(known, state.nodes);
   const actors = actorsOf(record);
   const there = new Map<string, UnitThere[]>(state.nodes.map(({ name }) => [name, []]));
@@ -73,7 +73,7 @@ const NOT_KEPT = { contact: "not-kept", detail: "", last_answer: null } as const
 function contactOf(node: Node, { heartbeats }: ObservedRecord, { fleet }: DesiredState, now: Date) {
   const heartbeat = heartbeats.get(node.name);
   const last_answer = heartbeat?.observed_at ?? null;
-  if (downStanding(node.down, heartbeat, now).standing === "down")
+  if (downStatus(node.down, heartbeat, now).standing === "down")
     return { contact: "down" as const, detail: node.down?.reason ?? "", last_answer };
   const silence = silenceOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
   return { contact: silence?.reason ?? ("ok" as const), detail: silence?.detail ?? "", last_answer };
