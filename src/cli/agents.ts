@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
-import type { AgentLook } from "../commands/agents/agent-status.ts";
+import type { AgentCommand } from "../commands/agents/agent-status.ts";
 import type { AgentVerb } from "../desired/agents/agent-edits.ts";
 import type { Fleet } from "./fleet.ts";
 import { type SelectionFlags, selecting, selection } from "./nodes.ts";
@@ -12,7 +12,7 @@ const LOOKS = {
   status: "show the agents of nodes: running or not, and what differs, read-only",
   doctor: "like status, with an explanation and a fix for each finding",
   verify: "the same as status; exit 1 when anything differs",
-} as const satisfies Record<AgentLook, string>;
+} as const satisfies Record<AgentCommand, string>;
 
 /** The verbs that look at agents (DESIGN §3.6, §5). */
 export function addAgentVerbs(program: Command, run: Run): void {

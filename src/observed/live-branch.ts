@@ -10,7 +10,7 @@ import { forgotten, heartbeatsText, nodeReportText } from "./record-files.ts";
 
 interface LiveReport {
   readonly node: string;
-  readonly look: NewReport;
+  readonly newReport: NewReport;
 }
 
 /** What a run has for `observed-live` (DESIGN §4): signs of life and reports, on top of what others put there. */
@@ -36,8 +36,8 @@ export class LiveNotes {
     this.#heartbeats.set(node, heartbeat);
   }
 
-  report(node: string, look: NewReport): void {
-    this.#reports.push({ node, look });
+  report(node: string, newReport: NewReport): void {
+    this.#reports.push({ node, newReport });
   }
 
   /** In the order in which they were made. */
@@ -48,9 +48,9 @@ export class LiveNotes {
   writes(files: ObservedFiles, now: Date): ObservedWrites {
     const writes = new Map<string, string | null>(forgotten(files, this.#nodes).map((path) => [path, null]));
     const reports = new Map<string, NodeReport>();
-    for (const { node, look } of this.#reports) {
+    for (const { node, newReport } of this.#reports) {
       const before = reports.get(node) ?? nodeReportSchema.safeParse(parsed(files, liveReportPath(node))).data;
-      reports.set(node, mergedReport(before, look));
+      reports.set(node, mergedReport(before, newReport));
     }
     for (const [node, report] of reports) writes.set(liveReportPath(node), nodeReportText(report));
     const heartbeats = heartbeatsIn(files);

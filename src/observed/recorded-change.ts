@@ -18,7 +18,7 @@ import { nodeReportText, nodeStateText, reconciledText } from "./record-files.ts
 export type RecordedChange =
   /** `machineId`: which machine said it; undefined: the one that is known. */
   | { readonly kind: "marker"; readonly node: string; readonly machineId?: string | null; readonly marker: Marker }
-  | { readonly kind: "looked"; readonly node: string; readonly look: NewReport }
+  | { readonly kind: "looked"; readonly node: string; readonly newReport: NewReport }
   /** A node has another name. */
   | (Renamed & { readonly kind: "renamed" })
   | { readonly kind: "reconciled"; readonly reconciled: Reconciled };
@@ -69,7 +69,7 @@ export function applyChange(record: ChangingRecord, change: RecordedChange): voi
     }
     case "looked": {
       const previous = record.reports.get(change.node);
-      record.reports.set(change.node, mergedReport(previous, change.look));
+      record.reports.set(change.node, mergedReport(previous, change.newReport));
       return;
     }
     case "renamed":

@@ -82,7 +82,7 @@ async function askReadOnly(
   const boundary = newBoundary();
   const limits = {
     idleTimeoutMs: target.stepTimeoutMs,
-    longestMs: Math.min(longestLookMs(queries), target.visitTimeoutMs),
+    longestMs: Math.min(longestCheckMs(queries), target.visitTimeoutMs),
     mostBytes: longestAnswer(queries),
   };
   const talk = { boundary, script: scriptOf({ boundary }), ...limits, onStep: () => {} };
@@ -284,7 +284,7 @@ function unopenedFailure(unopened: Unopened, target: NodeTarget): NodeFailure {
 }
 
 /** A look takes a second or two. Checks and files that are shipped for them may take their time. */
-function longestLookMs({ checks, payloads }: NodeQueries): number {
+function longestCheckMs({ checks, payloads }: NodeQueries): number {
   return payloads.length > 0 ? Number.POSITIVE_INFINITY : 60_000 + checks.length * 1000 * CHECK_SECONDS;
 }
 

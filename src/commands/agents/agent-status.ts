@@ -9,13 +9,13 @@ import { type NodePorts, runOverNodes } from "../nodes/selected-fleet.ts";
 import type { Selection } from "../nodes/selectors.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
-export type AgentLook = "status" | "doctor" | "verify";
+export type AgentCommand = "status" | "doctor" | "verify";
 
 /**
  * `status`, `doctor` and `verify`: the agents as they are now, read-only (DESIGN §3.6, §5). The first two end with 0 whatever they find;
  * `verify` with 1 when anything differs, is unmanaged or could not be read.
  */
-export function runAgentStatus(ports: NodePorts, selection: Selection, verb: AgentLook): Promise<CommandResult> {
+export function runAgentStatus(ports: NodePorts, selection: Selection, verb: AgentCommand): Promise<CommandResult> {
   return runOverNodes(ports, selection, EXIT.failed, async ({ works, run }) => {
     const having = works.filter(({ node }) => node.agents.length > 0);
     run.progress.event({ kind: "begin", task: "check", nodes: having.map(({ node }) => node.name) });

@@ -64,7 +64,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
   const observations = await observeFleet(works, run);
   const outcomes: NodeOutcome[] = [];
   const reports: DriftReport[] = [];
-  const looks = new Map<string, NodeReport>();
+  const nodeReports = new Map<string, NodeReport>();
   for (const observation of observations) {
     if (observation.kind === "left") {
       outcomes.push(observation.outcome);
@@ -76,16 +76,21 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     outcomes.push(outcome);
     reports.push(driftReport(observed, run, { dryRun: true }));
     const look = heldAgainst(newReport(observed, run.secrets), record);
-    looks.set(outcome.node, mergedReport(record.reports.get(outcome.node), look));
+    nodeReports.set(outcome.node, mergedReport(record.reports.get(outcome.node), look));
   }
   keyMustOpenSome(outcomes);
-  const found = auditFindings(scope.state, record, looks, run.clock.now());
-  const { findings, counts } = delayAlerts(found, record, [...looks.keys()], scope.state.fleet.drift.alertAfter ?? 1);
+  const found = auditFindings(scope.state, record, nodeReports, run.clock.now());
+  const { findings, counts } = delayAlerts(
+    found,
+    record,
+    [...nodeReports.keys()],
+    scope.state.fleet.drift.alertAfter ?? 1,
+  );
   const verdicts = await recheckVerdicts(works, { record, outcomes, main: scope.main, run });
   const heartbeats = heartbeatsOf(outcomes, { record, verdicts, startedAt, run, counts });
   const asked = works.map(({ node }) => node);
-  const doubts = doubtsOf(looks, record, addressesOf(scope.state.nodes));
-  const seen = { ...record, ...overlaid(record, looks, heartbeats), states: statesAfter(record, doubts) };
+  const doubts = doubtsOf(nodeReports, record, addressesOf(scope.state.nodes));
+  const seen = { ...record, ...overlaid(record, nodeReports, heartbeats), states: statesAfter(record, doubts) };
   const { units } = currentPlan(scope.state, seen, run.clock.now());
   return {
     ...withoutSetAside({ reports, outcomes }, scope.state, run.clock.now()),
@@ -98,26 +103,34 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     hadRecord: record.commit !== null,
     recorded:
       trouble ??
-      (await publishAudit(scope, { heartbeats, looks, doubts, states: record.states, observed, startedAt, run })),
+      (await publishAudit(scope, {
+        heartbeats,
+        reports: nodeReports,
+        doubts,
+        states: record.states,
+        observed,
+        startedAt,
+        run,
+      })),
   };
 }
 
 function overlaid(
   { reports, heartbeats }: ObservedRecord,
-  looks: ReadonlyMap<string, NodeReport>,
+  nodeReports: ReadonlyMap<string, NodeReport>,
   beats: ReadonlyMap<string, Heartbeat>,
 ): Pick<ObservedRecord, "reports" | "heartbeats"> {
-  return { reports: new Map([...reports, ...looks]), heartbeats: new Map([...heartbeats, ...beats]) };
+  return { reports: new Map([...reports, ...nodeReports]), heartbeats: new Map([...heartbeats, ...beats]) };
 }
 
 /** Of nodes that stood at these addresses before: what was found there says that theirs may have changed. */
 function doubtsOf(
-  looks: ReadonlyMap<string, NodeReport>,
+  reports: ReadonlyMap<string, NodeReport>,
   record: ObservedRecord,
   addresses: ReadonlyMap<string, string>,
 ): readonly Doubt[] {
   const known = workingCopy(record);
-  return [...looks.values()].flatMap(({ node: visited, address, items }) =>
+  return [...reports.values()].flatMap(({ node: visited, address, items }) =>
     [...new Set(items.map(unitOfItem))].flatMap((unit) =>
       doubtfulMarkers(known, { visited, unit, address }, addresses),
     ),

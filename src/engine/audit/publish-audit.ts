@@ -15,7 +15,7 @@ import { driftWrites } from "./record-drift.ts";
 /** What an audit has for the record. */
 interface Audited {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
-  readonly looks: ReadonlyMap<string, NodeReport>;
+  readonly reports: ReadonlyMap<string, NodeReport>;
   readonly doubts: readonly Doubt[];
   readonly states: ObservedRecord["states"];
   /** As it was when the audit began. */
@@ -28,16 +28,16 @@ interface Audited {
 /** Heartbeats and full reports go to `observed-live`, which has no history; what is news of a node also to `observed` (DESIGN §4). */
 export async function publishAudit(
   { state, store, main }: AuditScope,
-  { heartbeats, looks, doubts, states, observed, startedAt, run }: Audited,
+  { heartbeats, reports, doubts, states, observed, startedAt, run }: Audited,
 ): Promise<Recorded> {
   if (store === null) return { ok: null, why: "this directory has no git history, so there is no record" };
   if (!main.is) return { ok: null, why: `${main.why}; the observed state is of main only` };
   const known = new Set(state.nodes.map(({ name }) => name));
-  const live = await store.publish((files) => liveWrites(files, { known, heartbeats, looks, now: run.clock.now() }));
+  const live = await store.publish((files) => liveWrites(files, { known, heartbeats, reports, now: run.clock.now() }));
   const finder = { at: startedAt, run_id: run.runId, actor: "audit" };
   const drift = (files: ObservedFiles) =>
     new Map([
-      ...driftWrites(files, looks.values(), state, { ...finder, states, now: run.clock.now() }),
+      ...driftWrites(files, reports.values(), state, { ...finder, states, now: run.clock.now() }),
       ...doubtWrites(files, doubts),
     ]);
   if (live.kind === "failed" || live.kind === "lock-lost" || drift(observed).size === 0) return recordedBy(live);
@@ -56,13 +56,13 @@ function recordedBy(answer: RecordAnswer): Recorded {
   return { ok: false, code, message, hint };
 }
 
-interface Published extends Pick<Audited, "heartbeats" | "looks"> {
+interface Published extends Pick<Audited, "heartbeats" | "reports"> {
   readonly known: ReadonlySet<string>;
   readonly now: Date;
 }
 
 /** On top of whatever stands there by now: of two attempts at one node the later one stays. */
-function liveWrites(live: ObservedFiles, { known, heartbeats, looks, now }: Published): ObservedWrites {
+function liveWrites(live: ObservedFiles, { known, heartbeats, reports, now }: Published): ObservedWrites {
   const before = readRecord(NO_FILES, live);
   const merged = new Map([...before.heartbeats].filter(([node]) => known.has(node)));
   const writes = new Map<string, string | null>();
@@ -70,8 +70,8 @@ function liveWrites(live: ObservedFiles, { known, heartbeats, looks, now }: Publ
     const other = before.heartbeats.get(node);
     if (other !== undefined && isOvertaken(heartbeat.attempted_at, other.attempted_at, now)) continue;
     merged.set(node, heartbeat);
-    const look = looks.get(node);
-    if (look !== undefined) writes.set(liveReportPath(node), nodeReportText(look));
+    const report = reports.get(node);
+    if (report !== undefined) writes.set(liveReportPath(node), nodeReportText(report));
   }
   writes.set(HEARTBEATS, heartbeatsText(merged));
   for (const path of forgotten(live, known)) writes.set(path, null);

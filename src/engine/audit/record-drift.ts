@@ -24,7 +24,7 @@ import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.t
  */
 export function driftWrites(
   files: ObservedFiles,
-  looks: Iterable<NodeReport>,
+  reports: Iterable<NodeReport>,
   state: DesiredState,
   {
     at,
@@ -40,16 +40,16 @@ export function driftWrites(
   const writes = new Map<string, string | null>();
   const news: FoundDrift[] = [];
   const isKnown = knownIn(files, now);
-  for (const look of looks) {
-    const [before, there] = [reportIn(files, look.node), stateIn(files, look.node) ?? states.get(look.node)];
-    const found = foundDrift(before, look, there?.markers ?? [], at);
+  for (const report of reports) {
+    const [before, there] = [reportIn(files, report.node), stateIn(files, report.node) ?? states.get(report.node)];
+    const found = foundDrift(before, report, there?.markers ?? [], at);
     const late = new Set(found.filter(isKnown).map(({ unit }) => unit));
     const own = found.filter(({ unit }) => !late.has(unit));
-    if (own.length === 0 && wasKnown(before, look, there, state)) continue;
+    if (own.length === 0 && wasKnown(before, report, there, state)) continue;
     news.push(...own);
     const standing = new Map(there?.markers.map((marker) => [marker.unit as string, markerId(marker)]));
-    const isCompared = (unit: string) => !late.has(unit) && look.against[unit] === standing.get(unit);
-    writes.set(nodeReportPath(look.node), nodeReportText(mergedReport(before, { report: look, isCompared })));
+    const isCompared = (unit: string) => !late.has(unit) && report.against[unit] === standing.get(unit);
+    writes.set(nodeReportPath(report.node), nodeReportText(mergedReport(before, { report, isCompared })));
   }
   return new Map([...writes, ...driftEvents(files, news, finder, now)]);
 }
@@ -57,12 +57,12 @@ export function driftWrites(
 /** Whether the record would say the same of the node without this look. */
 function wasKnown(
   before: NodeReport | undefined,
-  look: NodeReport,
+  report: NodeReport,
   there: NodeState | undefined,
   state: DesiredState,
 ): boolean {
-  const machine = (before ?? there ?? look).machine_id;
-  return machine === look.machine_id && differing(before, there, state) === differing(look, there, state);
+  const machine = (before ?? there ?? report).machine_id;
+  return machine === report.machine_id && differing(before, there, state) === differing(report, there, state);
 }
 
 /** What differs and is not to be expected: of units that were applied as they are asked for, or that are only observed. */

@@ -17,15 +17,15 @@ import type { ObservedNode } from "./observe-node.ts";
  * With the markers that it is held against: those that stood when the node was read. Of a unit that is to leave the node it says
  * nothing, and what was seen of it before still holds: the unit may come back.
  */
-export function heldAgainst(look: NewReport, { states }: Pick<ObservedRecord, "states">): NewReport {
-  const { report } = look;
+export function heldAgainst(newReport: NewReport, { states }: Pick<ObservedRecord, "states">): NewReport {
+  const { report } = newReport;
   const markers = states.get(report.node)?.markers ?? [];
   const compared = markers.filter(({ unit }) => report.digests[unit] !== undefined);
   const against = Object.fromEntries(compared.map((marker) => [marker.unit, markerId(marker)]));
   const leaving = new Set(
     markers.flatMap(({ unit, result }) => (result === "released" || report.digests[unit] !== undefined ? [] : [unit])),
   );
-  const isCompared = (unit: string) => !leaving.has(unit as UnitId) && look.isCompared(unit);
+  const isCompared = (unit: string) => !leaving.has(unit as UnitId) && newReport.isCompared(unit);
   return { isCompared, report: { ...report, against } };
 }
 

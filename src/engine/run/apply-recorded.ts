@@ -10,7 +10,7 @@ import { downStatus } from "../../plan/status/down-verdict.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { missingSecrets } from "../node/secret-values.ts";
-import type { NodeLook } from "../visit/node-look.ts";
+import type { NodeCheck } from "../visit/node-check.ts";
 import { withCopies } from "../visit/reported-copies.ts";
 import { Visits } from "../visit/visits.ts";
 import { type HeldUnit, heldUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
@@ -76,7 +76,7 @@ export async function applyRecorded(
   const visits = new Visits({ state, secrets, record: ledger.record, now: run.clock.now() });
   const failed = commit === null ? [] : failedUnits(planWith(all), { nodes: asked, units });
   // Who does not answer is not tried, so that its failure stands.
-  const met = await visits.look([...new Set(failed.flatMap(({ nodes }) => nodes))], run);
+  const met = await visits.check([...new Set(failed.flatMap(({ nodes }) => nodes))], run);
   const retried = retryFailed(
     failed,
     new Set(met.flatMap(({ node, outcome }) => (outcome === null ? node : []))),
@@ -89,7 +89,7 @@ export async function applyRecorded(
   }
   const down = request.nodes.filter((name) => isDown(name, state, ledger, run));
   const lookFirst = request.nodes.filter((name) => !down.includes(name));
-  const before = await visits.look(lookFirst, run);
+  const before = await visits.check(lookFirst, run);
   const turns = { visits, lookFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
   const result = await reconcile({ state, commit, actor, ledger, options, ...turns }, run);
   const held = heldUnits(asked, planWith(options));
@@ -111,8 +111,8 @@ export async function applyRecorded(
 }
 
 /** What was seen on the way to a refusal counts all the same. */
-async function published(looks: readonly NodeLook[], ledger: Ledger): Promise<void> {
-  for (const look of looks) ledger.looked(look);
+async function published(checks: readonly NodeCheck[], ledger: Ledger): Promise<void> {
+  for (const check of checks) ledger.recordCheck(check);
   await ledger.publish();
 }
 
@@ -130,11 +130,11 @@ function isDown(name: string, state: DesiredState, ledger: Ledger, run: RunConte
 /** The node was read whole; told is what was asked for. */
 function reportsOf(
   name: string,
-  looks: Readonly<Record<"before" | "after", readonly NodeLook[]>>,
+  checks: Readonly<Record<"before" | "after", readonly NodeCheck[]>>,
   units: ReadonlySet<string> | null,
 ): readonly DriftReport[] {
   return (["before", "after"] as const).flatMap((stage) => {
-    const drift = looks[stage].find(({ node }) => node === name)?.drift ?? null;
+    const drift = checks[stage].find(({ node }) => node === name)?.drift ?? null;
     if (drift === null) return [];
     const items = drift.items.filter((item) => units?.has(unitOfItem(item)) ?? true);
     return [{ ...drift, stage, items, stats: driftStats(items) }];
@@ -143,7 +143,7 @@ function reportsOf(
 
 interface Applied {
   readonly result: ReconcileResult;
-  readonly before: readonly NodeLook[];
+  readonly before: readonly NodeCheck[];
   readonly held: readonly HeldUnit[];
   readonly down: readonly string[];
   readonly state: DesiredState;

@@ -26,7 +26,8 @@ async function readFirst(plans: readonly StartingPlan[], context: RolloutRun): P
   const nodes = new Set(requiring.flatMap(nextNodes).filter((node) => !read.has(node)));
   if (nodes.size === 0 || !(await stopCheck.mayGoOn())) return false;
   for (const node of nodes) read.add(node);
-  for (const { node, look } of await visits.look([...nodes], run)) if (look !== null) ledger.report(node, look);
+  for (const { node, newReport } of await visits.check([...nodes], run))
+    if (newReport !== null) ledger.report(node, newReport);
   return true;
 }
 

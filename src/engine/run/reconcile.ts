@@ -12,7 +12,7 @@ import { wordsHeard } from "../../plan/rollout/holder.ts";
 import { courseOf, type UnitCourse } from "../../plan/rollout/progress.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type HandedWave, handOut, isForOthers } from "../shards/hand-out.ts";
-import type { NodeLook } from "../visit/node-look.ts";
+import type { NodeCheck } from "../visit/node-check.ts";
 import type { Visits } from "../visit/visits.ts";
 import { restore } from "./drains.ts";
 import { runWaves, together } from "./joint-waves.ts";
@@ -34,7 +34,7 @@ export interface ReconcileRequest {
   /** What the run is about, and whether drift on nodes is repaired; left out: all, as `drift.heal` says. */
   readonly options?: PlanOptions;
   /** Read before anything is planned: what changed on them is known then. */
-  readonly lookFirst?: readonly string[];
+  readonly checkFirst?: readonly string[];
   /** References that this run has no value for: what names them waits. */
   readonly missingSecrets: ReadonlySet<string>;
   /** The merge run sets what is reconciled (DESIGN §3.1); a run over chosen nodes does not. */
@@ -112,10 +112,10 @@ class Reconciliation {
   }
 
   async run(): Promise<ReconcileResult> {
-    const { ledger, state, commit, marksReconciled, remark, reviews = [], lookFirst = [], done } = this.#request;
+    const { ledger, state, commit, marksReconciled, remark, reviews = [], checkFirst = [], done } = this.#request;
     const { generation } = state.fleet;
     // Nobody looks again at what a merge changed once it is marked: a run that ends before leaves both to the next one.
-    const hasLooked = done === undefined ? await this.#look(lookFirst) : lookFirst.length === 0;
+    const hasLooked = done === undefined ? await this.#checkNodes(checkFirst) : checkFirst.length === 0;
     this.#marks = marksReconciled && hasLooked;
     if (state.parcels.size > 0) this.#finished = finishedParcels(this.#plan());
     const before = ledger.revision;
@@ -129,7 +129,7 @@ class Reconciliation {
       ledger.revision === before ||
       (await this.#record(`chore(reconcile): generation ${generation} starts${remark ? ` (${remark})` : ""}`));
     const mayBegin = isRecorded && done === undefined;
-    if (mayBegin) await this.#look([...new Set(this.#plan().units.flatMap(({ unread }) => unread))]);
+    if (mayBegin) await this.#checkNodes([...new Set(this.#plan().units.flatMap(({ unread }) => unread))]);
     // What operators said during the last wave comes with its record.
     while (await this.#rest(mayBegin));
     // Other processes of this run may have to get the lock.
@@ -186,15 +186,15 @@ class Reconciliation {
   }
 
   /** False: the run ends before it. */
-  async #look(names: readonly string[]): Promise<boolean> {
+  async #checkNodes(names: readonly string[]): Promise<boolean> {
     if (names.length === 0) return true;
     if (!(await this.#stopCheck.mayGoOn())) return false;
     this.#run.progress.event({ kind: "begin", task: "check", nodes: names });
     const { ledger, visits } = this.#request;
-    const looks = await visits.look(names, this.#run);
-    for (const look of looks) {
-      const { node, outcome } = look;
-      ledger.looked(look);
+    const checks = await visits.check(names, this.#run);
+    for (const check of checks) {
+      const { node, outcome } = check;
+      ledger.recordCheck(check);
       if (outcome !== null && !OUTCOMES[outcome.outcome].observed) this.#silent.add(node);
     }
     return true;
@@ -251,13 +251,13 @@ class Reconciliation {
   async #findAnswering({ unit }: UnitPlan): Promise<void> {
     const next = this.#plan().units.find((plan) => plan.unit.id === unit.id)?.next;
     const names = next?.kind === "start" ? next.waves.flat().slice(0, this.#run.parallel) : [];
-    const looks = await this.#request.visits.look(names, this.#run);
+    const checks = await this.#request.visits.check(names, this.#run);
     // What was read counts, also for units that this is not about.
-    for (const { node, look } of looks) if (look !== null) this.#request.ledger.report(node, look);
-    for (const look of looks.filter(isSilent)) {
-      this.#visited.add(visitKey(unit.id, look.node));
-      this.#request.ledger.heartbeat(look.outcome);
-      this.#visits.push({ unit: unit.id, outcome: look.outcome, reports: [] });
+    for (const { node, newReport } of checks) if (newReport !== null) this.#request.ledger.report(node, newReport);
+    for (const check of checks.filter(isSilent)) {
+      this.#visited.add(visitKey(unit.id, check.node));
+      this.#request.ledger.heartbeat(check.outcome);
+      this.#visits.push({ unit: unit.id, outcome: check.outcome, reports: [] });
     }
   }
 
@@ -329,6 +329,6 @@ class Reconciliation {
 
 const YET_TO_BEGIN: ReadonlySet<UnitNext["kind"]> = new Set(["start", "waiting", "out-of-hours"]);
 
-function isSilent(look: NodeLook): look is NodeLook & { readonly outcome: NodeOutcome } {
-  return look.outcome !== null;
+function isSilent(check: NodeCheck): check is NodeCheck & { readonly outcome: NodeOutcome } {
+  return check.outcome !== null;
 }

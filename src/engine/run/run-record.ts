@@ -37,7 +37,7 @@ import type {
 import type { Secrets } from "../../ports/secrets.ts";
 import { recordedWords } from "../node/masked.ts";
 import { heldAgainst } from "../node/node-report.ts";
-import type { NodeLook } from "../visit/node-look.ts";
+import type { NodeCheck } from "../visit/node-check.ts";
 
 /** Whose ledger it is, and what it may say. */
 export interface LedgerContext {
@@ -164,21 +164,21 @@ export class Ledger {
   }
 
   /** The node was read just now. */
-  report(node: string, look: NewReport): void {
-    const held = heldAgainst(look, this.#known);
+  report(node: string, newReport: NewReport): void {
+    const held = heldAgainst(newReport, this.#known);
     const { reports, states } = this.#known;
     const at = this.#context.clock.now().toISOString();
     const seen = mergedReport(reports.get(node), held);
     this.#found.push(...foundDrift(reports.get(node), seen, states.get(node)?.markers ?? [], at));
-    this.#change({ kind: "looked", node, look: held });
+    this.#change({ kind: "looked", node, newReport: held });
     this.#live.report(node, held);
     const address = this.#addresses.get(node) ?? "";
-    for (const unit of new Set(look.report.items.map(unitOfItem))) this.#castDoubt(node, { unit, address });
+    for (const unit of new Set(newReport.report.items.map(unitOfItem))) this.#castDoubt(node, { unit, address });
   }
 
   /** All that one look says. */
-  looked({ node, look, outcome }: Pick<NodeLook, "node" | "look" | "outcome">): void {
-    if (look !== null) this.report(node, look);
+  recordCheck({ node, newReport, outcome }: Pick<NodeCheck, "node" | "newReport" | "outcome">): void {
+    if (newReport !== null) this.report(node, newReport);
     this.heartbeat(outcome ?? { node, outcome: "converged", message: "" });
   }
 
@@ -291,7 +291,8 @@ export class Ledger {
   }
 
   #overlayLive(): void {
-    for (const { node, look } of this.#live.reports()) applyChange(this.#known, { kind: "looked", node, look });
+    for (const { node, newReport } of this.#live.reports())
+      applyChange(this.#known, { kind: "looked", node, newReport });
   }
 }
 

@@ -14,7 +14,7 @@ import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withoutSecrets } from "../node/masked.ts";
 import { type Attempt, begunMarker, type CarriedOut, startedEvent } from "../visit/markers.ts";
-import type { NodeLook } from "../visit/node-look.ts";
+import type { NodeCheck } from "../visit/node-check.ts";
 import { copiesEvent, withCopies } from "../visit/reported-copies.ts";
 import type { Applied } from "../visit/visits.ts";
 import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
@@ -91,13 +91,13 @@ export class RunningWave {
       await this.record("ends");
       return null;
     }
-    const looked = await visits.lookFor(this.unit, this.#announced.nodes, run);
-    const looks = new Map(looked.map((look) => [look.node, look]));
-    const able = this.#targets().filter(({ node }) => !this.#isLeft(looks.get(node)));
+    const checks = await visits.lookFor(this.unit, this.#announced.nodes, run);
+    const nodeChecks = new Map(checks.map((check) => [check.node, check]));
+    const able = this.#targets().filter(({ node }) => !this.#isLeft(nodeChecks.get(node)));
     const names = able.map(({ node }) => node);
     await visits.prepare(this.unit, names, run);
     const changing = able.filter((target) => visits.hasSteps(this.unit, target));
-    this.#begin(changing, ({ node }) => looks.get(node)?.machineId ?? null);
+    this.#begin(changing, ({ node }) => nodeChecks.get(node)?.machineId ?? null);
     return able;
   }
 
@@ -127,9 +127,9 @@ export class RunningWave {
   }
 
   /** A node that may not be visited: it is silent, or not the machine that it should be. */
-  #isLeft(look: NodeLook | undefined): boolean {
-    if (look === undefined || look.outcome === null) return false;
-    this.#settle(look.node, { outcome: look.outcome, marker: null, look: null, drift: [] });
+  #isLeft(check: NodeCheck | undefined): boolean {
+    if (check === undefined || check.outcome === null) return false;
+    this.#settle(check.node, { outcome: check.outcome, marker: null, newReport: null, drift: [] });
     return true;
   }
 
@@ -170,7 +170,7 @@ export class RunningWave {
       this.#settle(node, {
         outcome,
         marker: failure.isUndone ? null : { ...marker, result: "differs" },
-        look: null,
+        newReport: null,
         drift: [],
       });
       return;
@@ -245,12 +245,12 @@ export class RunningWave {
     for (const one of await visits.differing(this.unit, earlier, run, alreadyRead)) this.#settle(one.outcome.node, one);
   }
 
-  #settle(node: string, { outcome, marker, look, drift, saved = [] }: CarriedOut): void {
+  #settle(node: string, { outcome, marker, newReport, drift, saved = [] }: CarriedOut): void {
     const { ledger, onNode, run } = this.#context;
     const { unit } = this.#plan;
     if (marker !== null) ledger.mark(node, marker, marker.machine_id);
     else if (!OUTCOMES[outcome.outcome].open) this.#unbegin(node);
-    if (look !== null) ledger.report(node, look);
+    if (newReport !== null) ledger.report(node, newReport);
     ledger.heartbeat(outcome);
     const isApplied = marker?.result === "converged" || marker?.result === "released";
     const rotated = isApplied ? rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5) : [];
@@ -303,8 +303,8 @@ export class RunningWave {
     for (const { node } of postponed) {
       this.#unbegin(node);
       if (this.#isOutdated) visited.delete(visitKey(this.unit.id, node));
-      const { look } = visits.lastLook(node, run);
-      if (look !== null) ledger.report(node, look);
+      const { newReport } = visits.lastLook(node, run);
+      if (newReport !== null) ledger.report(node, newReport);
       this.#append({ event: "node-postponed", node });
     }
     if (stop?.reason === "unrecorded") return;

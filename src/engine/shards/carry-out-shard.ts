@@ -38,7 +38,7 @@ export async function carryOutShard(
     append: (_unit, _digest, body) => claims.append(body),
     mark: (node, marker) => claims.mark(node, marker),
     markerOn: (node) => claims.of(node).marker ?? undefined,
-    report: (node, look) => claims.report(node, look),
+    report: (node, newReport) => claims.report(node, newReport),
     heartbeat: (outcome) => claims.end(outcome),
     mayAnswer: () => shard.othersFollow,
     flush: async () => ({ kind: "unchanged", files: NO_FILES }),

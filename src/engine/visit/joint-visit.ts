@@ -130,17 +130,17 @@ function outcomeFor(
 /** `look`: what was read last. */
 export function carriedOut(
   { part: { unit, target, attempt }, outcome, after, waysBack, saved = [] }: UnitEnd,
-  { before: whole, look }: { readonly before: ObservedNode; readonly look: NewReport | null },
+  { before: whole, newReport }: { readonly before: ObservedNode; readonly newReport: NewReport | null },
   run: RunContext,
 ): CarriedOut {
   const before = ofUnit(whole, unit);
   const first = driftReport(before, run, { dryRun: false, stage: "before" });
-  if (after === null) return { outcome, marker: null, look, saved, drift: [first] };
+  if (after === null) return { outcome, marker: null, newReport, saved, drift: [first] };
   const grade = gradeOf(before, target, attempt);
   return {
     outcome,
     marker: OUTCOMES[outcome.outcome].open ? null : markerOf({ unit, target, attempt, grade, after, outcome, run }),
-    look,
+    newReport,
     wayBack: waysBack[0] ?? null,
     saved,
     drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],

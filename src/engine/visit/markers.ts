@@ -35,7 +35,7 @@ export interface CarriedOut {
   /** null: that of the visit's beginning stands, since no run knows its end. */
   readonly marker: Marker | null;
   /** What the node answered last; null: it did not. */
-  readonly look: NewReport | null;
+  readonly newReport: NewReport | null;
   /** As it still lies on the node; left out: there is none. */
   readonly wayBack?: WayBack | null;
   /** A health check of the unit fails there, so the node proves nothing as a canary. */

@@ -32,7 +32,7 @@ import { withoutEnd } from "./endless-visits.ts";
 import { asApart, carriedOut, jointVisit, type Part } from "./joint-visit.ts";
 import { type Attempt, type CarriedOut, gradeOf, markerOf, visitKind } from "./markers.ts";
 import { afterNeededReboot } from "./needed-reboot.ts";
-import { type NodeLook, noLook } from "./node-look.ts";
+import { type NodeCheck, unobservedCheck } from "./node-check.ts";
 import { outputFilter, verdictAsRead } from "./node-verdict.ts";
 import { copiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { errorSummary } from "./service-failures.ts";
@@ -73,7 +73,7 @@ export class Visits {
   readonly #record: VisitsOptions["record"];
   readonly #statesBefore: ObservedRecord["states"];
   readonly #now: Date;
-  readonly #looks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();
+  readonly #checks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();
   /** Nodes that this run visits for what happened once, by unit: they are asked about it however long ago it was proved. */
   readonly #visited = new Map<string, ReadonlySet<string>>();
   /** By node: units that were applied there, and whose way back still lies there. */
@@ -90,27 +90,28 @@ export class Visits {
   }
 
   /** Reads nodes side by side, each in one round trip; those that were read a moment ago are not asked again. */
-  async look(names: readonly string[], run: RunContext): Promise<readonly NodeLook[]> {
+  async check(names: readonly string[], run: RunContext): Promise<readonly NodeCheck[]> {
     const stale = names.filter((name) => !this.#isFresh(name, run));
     await inParallel(stale, run.parallel, async (name) => {
       this.#keep(name, await observeNode(this.#work(name, null), run), run);
     });
     const others = this.#key.others(this.#nodes, this.#record, run.parallel);
-    if (others.length > 0) await this.look(others, run);
-    return names.map((name) => this.#lookAt(name, run));
+    if (others.length > 0) await this.check(others, run);
+    return names.map((name) => this.#checkNode(name, run));
   }
 
   /** The same, of nodes that are to be visited for this unit. */
-  async lookFor(unit: Unit, names: readonly string[], run: RunContext): Promise<readonly NodeLook[]> {
+  async lookFor(unit: Unit, names: readonly string[], run: RunContext): Promise<readonly NodeCheck[]> {
     if (!unit.repeats) {
       this.#visited.set(unit.id, new Set([...(this.#visited.get(unit.id) ?? []), ...names]));
       for (const name of names) {
-        const look = this.#looks.get(name)?.observation;
-        const wasAsked = look?.kind !== "observed" || look.observed.work.everyRole.some((one) => one.unit === unit.id);
-        if (!wasAsked) this.#looks.delete(name);
+        const check = this.#checks.get(name)?.observation;
+        const wasAsked =
+          check?.kind !== "observed" || check.observed.work.everyRole.some((one) => one.unit === unit.id);
+        if (!wasAsked) this.#checks.delete(name);
       }
     }
-    return this.look(names, run);
+    return this.check(names, run);
   }
 
   /** Nodes get what a unit's checks may name, before anything is decided by these. */
@@ -125,8 +126,8 @@ export class Visits {
   }
 
   /** How a node was left, without asking it again. */
-  lastLook(name: string, run: RunContext): NodeLook {
-    return this.#lookAt(name, run);
+  lastLook(name: string, run: RunContext): NodeCheck {
+    return this.#checkNode(name, run);
   }
 
   /** Whether a visit for this unit would do something there, as the last look has it. */
@@ -138,12 +139,17 @@ export class Visits {
 
   /** Makes it so, or finds it so, and reads it back; or releases it. Never throws for what a node does. */
   async carryOut(unit: Unit, target: RolloutTarget, attempt: Attempt, run: RunContext): Promise<CarriedOut> {
-    const [look] = await this.look([target.node], run);
+    const [check] = await this.check([target.node], run);
     const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
     const before = found === null ? null : expectingHealth(found, attempt.earlier, target.digest);
-    if (look === undefined || before === null || look.outcome !== null)
-      return { outcome: look?.outcome ?? noLook(target.node).outcome, marker: null, look: null, drift: [] };
-    const whole = this.#looks.get(target.node)?.observation;
+    if (check === undefined || before === null || check.outcome !== null)
+      return {
+        outcome: check?.outcome ?? unobservedCheck(target.node).outcome,
+        marker: null,
+        newReport: null,
+        drift: [],
+      };
+    const whole = this.#checks.get(target.node)?.observation;
     const { earlier, othersFollow } = attempt;
     const unreported = unreportedCopies(before.facts, earlier);
     const alone = undoneAlone(unit, target.digest, before, earlier, run);
@@ -153,7 +159,7 @@ export class Visits {
       return {
         outcome: alone,
         marker,
-        look: look.look,
+        newReport: check.newReport,
         saved: unreported,
         drift: [driftReport(before, run, { dryRun: false })],
       };
@@ -177,14 +183,14 @@ export class Visits {
       ...unreported,
       ...(visited.saved ?? (after === null || !visited.acted ? [] : copiesOfRun(after.facts, run.runId))),
     ];
-    this.#looks.delete(target.node);
+    this.#checks.delete(target.node);
     run.progress.event({ kind: "finished", node: target.node, outcome: outcome.outcome });
     const first = driftReport(before, run, { dryRun: false, stage: "before" });
     // What was read before it fell silent counts for the node's other units.
     if (after === null) {
       const holdsOthers = attempt.othersFollow && OUTCOMES[outcome.outcome].open;
       const end = holdsOthers ? withoutEnd(outcome, attempt.marker, before, { unit, target, run }) : null;
-      return { outcome, marker: null, look: look.look, saved, drift: [first], ...end };
+      return { outcome, marker: null, newReport: check.newReport, saved, drift: [first], ...end };
     }
     const last = this.#whole(after);
     if (!isSilent) this.#keep(target.node, last, run);
@@ -197,7 +203,7 @@ export class Visits {
     return {
       outcome,
       marker,
-      look: newReport(last.observed, run.secrets),
+      newReport: newReport(last.observed, run.secrets),
       wayBack,
       saved,
       drift: [first, second],
@@ -211,10 +217,15 @@ export class Visits {
     name: string,
     run: RunContext,
   ): Promise<ReadonlyMap<Part, CarriedOut> | null> {
-    const [look] = await this.look([name], run);
+    const [check] = await this.check([name], run);
     const met = this.#observed(name, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
-    if (look === undefined || met === null || look.outcome !== null) {
-      const left = { outcome: look?.outcome ?? noLook(name).outcome, marker: null, look: null, drift: [] };
+    if (check === undefined || met === null || check.outcome !== null) {
+      const left = {
+        outcome: check?.outcome ?? unobservedCheck(name).outcome,
+        marker: null,
+        newReport: null,
+        drift: [],
+      };
       return new Map(parts.map((part) => [part, left]));
     }
     const before = asApart(expectingHealth(met));
@@ -222,10 +233,10 @@ export class Visits {
     const { after, ends } = await jointVisit(before, parts, run);
     for (const { part, outcome } of ends)
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
-    this.#looks.delete(name);
+    this.#checks.delete(name);
     const last = after === null ? null : this.#whole(after);
     if (last !== null && !ends.some(({ isSilent }) => isSilent)) this.#keep(name, last, run);
-    const whole = { before, look: last === null ? look.look : newReport(last.observed, run.secrets) };
+    const whole = { before, newReport: last === null ? check.newReport : newReport(last.observed, run.secrets) };
     const done = new Map(ends.map((end) => [end.part, carriedOut(end, whole, run)]));
     for (const [{ unit }, end] of done) this.#keepWayBack(unit, name, end);
     return done;
@@ -239,16 +250,16 @@ export class Visits {
     alreadyRead: Set<string>,
   ): Promise<readonly CarriedOut[]> {
     for (const { target } of applied) {
-      if (!alreadyRead.has(target.node)) this.#looks.delete(target.node);
+      if (!alreadyRead.has(target.node)) this.#checks.delete(target.node);
       alreadyRead.add(target.node);
     }
-    const looks = await this.look(
+    const checks = await this.check(
       applied.map(({ target }) => target.node),
       run,
     );
     const read = applied.map(async ({ target, attempt, wayBack }, index): Promise<readonly CarriedOut[]> => {
       const found = this.#observedFor(unit, target.node);
-      if (looks[index]?.outcome !== null || found === null) return [];
+      if (checks[index]?.outcome !== null || found === null) return [];
       const now = verdictAsRead(found, run);
       if (now.outcome === "converged") return [];
       const died = { ...now, message: `it was applied, and failed soon after: ${now.message}` };
@@ -258,7 +269,7 @@ export class Visits {
       const whole = this.#whole(last);
       this.#keep(target.node, whole, run);
       const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];
-      return [{ outcome, marker, look: newReport(whole.observed, run.secrets), drift }];
+      return [{ outcome, marker, newReport: newReport(whole.observed, run.secrets), drift }];
     });
     return (await Promise.all(read)).flat();
   }
@@ -281,7 +292,7 @@ export class Visits {
 
   /** No change is running there, the role's health checks pass, and none of its services is down. */
   async isServing(name: string, role: string, run: RunContext): Promise<boolean> {
-    await this.look([name], run);
+    await this.check([name], run);
     const observed = this.#observed(name, new Set([role]));
     if (observed === null || observed.facts.busy) return false;
     // After a rollback the node lacks what only the new version has, checks included.
@@ -296,10 +307,10 @@ export class Visits {
   /** Runs a command that belongs to no resource, one at a time on each node. Returns why it failed. */
   runOn(name: string, what: string, text: string, run: RunContext): Promise<string | null> {
     const result = Promise.resolve(this.#commands.get(name)).then(async () => {
-      this.#looks.delete(name);
-      const [look] = await this.look([name], run);
+      this.#checks.delete(name);
+      const [check] = await this.check([name], run);
       const observed = this.#observed(name, new Set());
-      if (observed === null || look?.outcome) return look?.outcome?.message ?? "it could not be read";
+      if (observed === null || check?.outcome) return check?.outcome?.message ?? "it could not be read";
       const done = await carryOutSteps(
         observed,
         [{ role: what, resource: what, needs: [], operations: [{ do: "run-command", run: text, creates: null }] }],
@@ -330,20 +341,20 @@ export class Visits {
   }
 
   #isFresh(name: string, run: RunContext): boolean {
-    const look = this.#looks.get(name);
-    return look !== undefined && run.clock.now().getTime() - look.at <= FRESH_MS;
+    const check = this.#checks.get(name);
+    return check !== undefined && run.clock.now().getTime() - check.at <= FRESH_MS;
   }
 
   #keep(name: string, observation: NodeObservation, run: RunContext): void {
-    this.#looks.set(name, { observation, at: run.clock.now().getTime() });
+    this.#checks.set(name, { observation, at: run.clock.now().getTime() });
     this.#key.heard(name, observation.kind === "left" ? observation.outcome : null);
     if (observation.kind === "observed") this.#machines.seen(name, observation.observed.facts.identity.machineId);
   }
 
-  #lookAt(name: string, run: RunContext): NodeLook {
-    const observation = this.#looks.get(name)?.observation;
-    if (observation === undefined) return noLook(name);
-    if (observation.kind === "left") return { ...noLook(name), outcome: observation.outcome };
+  #checkNode(name: string, run: RunContext): NodeCheck {
+    const observation = this.#checks.get(name)?.observation;
+    if (observation === undefined) return unobservedCheck(name);
+    if (observation.kind === "left") return { ...unobservedCheck(name), outcome: observation.outcome };
     const { observed } = observation;
     const { machineId } = observed.facts.identity;
     const others = this.#machines.othersOf(name, run.transport);
@@ -351,7 +362,7 @@ export class Visits {
       node: name,
       machineId,
       outcome: others.length > 0 ? duplicateMachine(name, others) : null,
-      look: newReport(observed, run.secrets),
+      newReport: newReport(observed, run.secrets),
       drift: driftReport(observed, run, { dryRun: false, stage: "before" }),
     };
   }
@@ -362,7 +373,7 @@ export class Visits {
   }
 
   #observed(name: string, only: ReadonlySet<string>, visit: VisitKind | null = null): ObservedNode | null {
-    const observation = this.#looks.get(name)?.observation;
+    const observation = this.#checks.get(name)?.observation;
     if (observation?.kind !== "observed") return null;
     const { facts, startedAt, finishedAt } = observation.observed;
     const work = this.#work(name, only);

@@ -81,7 +81,8 @@ export function decisionLines(document: PlanDocument, frame: PlanFrame, detail: 
   if (decisions.length === 0) return [];
   const whys = removalsByPlace(document);
   const kinds = [...groupBy(decisions, ({ code }) => code)];
-  const isNew = (decision: PlanDecision) => frame.look.kind === "moved" && !frame.look.seen.has(decisionKey(decision));
+  const isNew = (decision: PlanDecision) =>
+    frame.previous.kind === "moved" && !frame.previous.seen.has(decisionKey(decision));
   return [
     "",
     "**To decide**",

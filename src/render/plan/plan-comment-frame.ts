@@ -11,11 +11,11 @@ export interface PlanFrame {
   readonly files: string | null;
   /** Sentences of our own on how this plan came to be: of a fork, without what could not be asked. */
   readonly notes: readonly string[];
-  readonly look: LastLook;
+  readonly previous: PreviousPlan;
 }
 
 /** What became of the plan that people saw before. */
-export type LastLook =
+export type PreviousPlan =
   | { readonly kind: "first" }
   | { readonly kind: "same"; readonly head: string }
   | {

@@ -6,7 +6,7 @@ import { markdownCode } from "../text/markdown-text.ts";
 import { shownMoment } from "../text/moment.ts";
 import { commandSection } from "./plan-comment-commands.ts";
 import { blockLines, bounded, countOf, decisionLines, lossLines, warningLines } from "./plan-comment-decisions.ts";
-import { type Detail, type LastLook, type PlanFrame, STAGES } from "./plan-comment-frame.ts";
+import { type Detail, type PlanFrame, type PreviousPlan, STAGES } from "./plan-comment-frame.ts";
 import { unitSections, unitTable } from "./plan-comment-units.ts";
 import { cut, htmlCode, htmlText, namesCode, nodesByName, sentence, unitName } from "./plan-comment-words.ts";
 import { planMarkLines } from "./plan-mark.ts";
@@ -47,7 +47,7 @@ function withDetail(document: PlanDocument, frame: PlanFrame, detail: Detail): s
     ...warningLines(document, frame, detail),
     ...countLines(document, frame, detail),
     ...unitTable(document, detail),
-    ...lookLines(frame.look, detail),
+    ...lookLines(frame.previous, detail),
     ...unitSections(document.units, nodes, detail),
     ...(document.units.length === 0 ? [] : factLines(document, detail)),
     ...footer(document, frame, detail),
@@ -125,19 +125,19 @@ function storyOf({ basis, observed_at, silent, down }: PlannedNode): string {
   return [read, ...(silent ? ["no answer since"] : []), ...since].join(", ");
 }
 
-function lookLines(look: LastLook, detail: Detail): readonly string[] {
-  switch (look.kind) {
+function lookLines(previous: PreviousPlan, detail: Detail): readonly string[] {
+  switch (previous.kind) {
     case "first":
       return [];
     case "same":
-      return ["", `No changes since the last plan (${short(look.head)}).`];
+      return ["", `No changes since the last plan (${short(previous.head)}).`];
     case "gone":
       return [
         "",
-        `**Since the last plan (${short(look.head)}):** comparison not possible, ${sentence(look.why, detail)}. Review the whole plan.`,
+        `**Since the last plan (${short(previous.head)}):** comparison not possible, ${sentence(previous.why, detail)}. Review the whole plan.`,
       ];
     case "moved": {
-      const { head, base, observed, moved } = look;
+      const { head, base, observed, moved } = previous;
       const why = [
         ...(head.from === head.to ? [] : [`change ${short(head.from)} → ${short(head.to)}`]),
         ...(base.from === base.to ? [] : [`base ${short(base.from)} → ${short(base.to)}`]),

@@ -70,7 +70,11 @@ async function propose({ path, from, to }: ProposedEdit, stage: Stage, audience:
 
 async function showComment(stage: Stage, { signal, stream, commentFile }: Audience): Promise<null> {
   const plan = JSON.parse(await runQuietly(stage, ["plan", "--diff", "--json"], signal));
-  const comment = planComment(plan, { mark: null, run: null, files: null, notes: [], look: { kind: "first" } }, 65_536);
+  const comment = planComment(
+    plan,
+    { mark: null, run: null, files: null, notes: [], previous: { kind: "first" } },
+    65_536,
+  );
   if (commentFile !== undefined) writeFileSync(commentFile, comment);
   for (const line of planExcerpt(comment)) narrator(stream).line(`  │ ${line}`);
   return null;

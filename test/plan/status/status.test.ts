@@ -140,8 +140,8 @@ describe("the four states", () => {
     fc.assert(
       fc.property(anything, (given) => {
         const { marker, report, node } = given;
-        const look = report?.against === markerId({ result: "converged", run_id: "run-1" }) ? report : null;
-        const known = look === null ? "a" : look.machine_id;
+        const nodeReport = report?.against === markerId({ result: "converged", run_id: "run-1" }) ? report : null;
+        const known = nodeReport === null ? "a" : nodeReport.machine_id;
         const proved =
           marker?.unit === "role:edge" &&
           marker.result === "converged" &&
@@ -150,8 +150,8 @@ describe("the four states", () => {
           marker.machine_id === known &&
           (node.machineId === null || node.machineId === known) &&
           given.visited_as === undefined;
-        const drift = look?.items.some((one) => one.role === "edge" && one.severity !== "warn") ?? false;
-        const isDoubted = look !== null && (look.digests?.["role:edge"] !== "1" || drift);
+        const drift = nodeReport?.items.some((one) => one.role === "edge" && one.severity !== "warn") ?? false;
+        const isDoubted = nodeReport !== null && (nodeReport.digests?.["role:edge"] !== "1" || drift);
         const expected = proved && !isDoubted && given.provable && !given.release;
         if (expected) applied += 1;
         expect(cellOf(given).state === "applied").toBe(expected);

@@ -22,7 +22,7 @@ export const FRAME: PlanFrame = {
   run: "https://github.com/acme/fleet/actions/runs/17",
   files: `https://github.com/acme/fleet/blob/${"e".repeat(40)}`,
   notes: [],
-  look: { kind: "first" },
+  previous: { kind: "first" },
 };
 
 /** `ROLLCALL_ACCEPT=1` writes golden files anew; they are read before they are accepted. */

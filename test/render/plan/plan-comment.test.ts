@@ -69,7 +69,7 @@ const STORIES: readonly (readonly [string, () => Promise<readonly [PlanDocument,
         moved: moved(before, after),
         seen: new Set(before.decisions.map(decisionKey)),
       };
-      return [after, { look }];
+      return [after, { previous: look }];
     },
   ],
 ];

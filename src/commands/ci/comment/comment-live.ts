@@ -106,7 +106,7 @@ function liveAnswer(to: number, { document, unread, head }: LivePlan, run: strin
   const nodes = `${asked.length} of ${plural(document.nodes.length, "node")}`;
   const headline = `**Live plan** of ${markdownCode(head.slice(0, 7))}: ${nodes} read just now, nothing changed. File content on nodes is not shown here.`;
   const start = renderCommentAnswer({ to, headline, output: null, after: list });
-  const frame = { mark: null, run, files: null, notes: [], look: { kind: "first" as const } };
+  const frame = { mark: null, run, files: null, notes: [], previous: { kind: "first" as const } };
   const plan = planComment(document, frame, FORGE_BODY_LIMIT - start.length - 100);
   return { to, headline, output: null, after: [...list, plan] };
 }

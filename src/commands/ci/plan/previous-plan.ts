@@ -2,7 +2,7 @@ import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { moved } from "../../../plan/document/plan-diff.ts";
 import type { History } from "../../../ports/history.ts";
 import { decisionKey } from "../../../render/plan/plan-comment-decisions.ts";
-import type { LastLook } from "../../../render/plan/plan-comment-frame.ts";
+import type { PreviousPlan } from "../../../render/plan/plan-comment-frame.ts";
 import type { PlanMark } from "../../../render/plan/plan-mark.ts";
 import { type RecomputePorts, recomputedPlan } from "./recomputed-plan.ts";
 
@@ -10,12 +10,12 @@ import { type RecomputePorts, recomputedPlan } from "./recomputed-plan.ts";
  * What became of the plan that the comment showed before (DESIGN §6). Both sides are made from commits alone, so that what is
  * told to have moved lies in the change, its base or the record, and not in who answered when.
  */
-export async function lastLook(
+export async function previousPlan(
   ports: RecomputePorts & { readonly history: Pick<History, "merged"> },
   before: PlanMark,
   now: Omit<PlanMark, "digest">,
   shown: PlanDocument,
-): Promise<LastLook> {
+): Promise<PreviousPlan> {
   // The merge commit of the earlier plan may have existed only on its runner.
   const canMerge = before.base !== null && (await ports.commits.fetch(before.head));
   const merge = (canMerge && (await ports.history.merged(before.base, before.head))) || before.merge;

@@ -11,7 +11,7 @@ import { renderPlan } from "../../../render/plan/plan.ts";
 import { planAnnotations } from "../../../render/plan/plan-annotations.ts";
 import { planComment } from "../../../render/plan/plan-comment.ts";
 import { NUMBERS } from "../../../render/plan/plan-comment-decisions.ts";
-import type { LastLook, PlanFrame } from "../../../render/plan/plan-comment-frame.ts";
+import type { PlanFrame, PreviousPlan } from "../../../render/plan/plan-comment-frame.ts";
 import { PLAN_MARK, type PlanMark, readPlanMark } from "../../../render/plan/plan-mark.ts";
 import { planSummary } from "../../../render/plan/plan-summary.ts";
 import { PLAIN } from "../../../render/text/colour.ts";
@@ -22,7 +22,7 @@ import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { withConflicts } from "./change-conflicts.ts";
 import { failure, type Posting, postPlan } from "./post-plan.ts";
-import { lastLook } from "./previous-plan.ts";
+import { previousPlan } from "./previous-plan.ts";
 import { type PullSubject, subjectOf } from "./pull-request-subject.ts";
 import { atCommit } from "./recomputed-plan.ts";
 import { rememberedPlans, rememberPlan } from "./remembered-plan.ts";
@@ -146,7 +146,7 @@ function frameOf({ run }: TellingPorts, subject: PullSubject, document: PlanDocu
     run: run.url,
     files: run.pages === null ? null : `${run.pages}/blob/${head}/${encodeURI(run.prefix ?? "")}`.slice(0, -1),
     notes,
-    look: { kind: "first" },
+    previous: { kind: "first" },
   };
 }
 
@@ -174,8 +174,8 @@ async function tellPullRequest(
     await keepPlan(ports, forge, mark);
     return { kind: "left", why: "it is up to date" };
   }
-  const look = await lookAt(ports, known.value, document, frame);
-  const body = planComment(document, { ...frame, look }, FORGE_BODY_LIMIT);
+  const previous = await previousPlanOf(ports, known.value, document, frame);
+  const body = planComment(document, { ...frame, previous }, FORGE_BODY_LIMIT);
   await run.document("comment.md", body);
   const posting = await postPlan(forge, number, body, known.value);
   if (mark !== null && posting.kind !== "failed") await keepPlan(ports, forge, mark);
@@ -190,18 +190,18 @@ async function keepPlan({ run }: TellingPorts, forge: Forge, mark: PlanMark): Pr
   run.annotate({ level: "warning", text });
 }
 
-async function lookAt(
+async function previousPlanOf(
   ports: TellingPorts,
   known: ForgeComment | null,
   document: PlanDocument,
   { mark }: PlanFrame,
-): Promise<LastLook> {
+): Promise<PreviousPlan> {
   if (known === null || mark === null) return { kind: "first" };
   const named = readPlanMark(known.body)?.head ?? mark.head;
   const kept = ports.forge === null ? null : await rememberedPlans(ports.forge, named);
   const before = kept?.kind === "ok" ? kept.value.find(({ mark: { digest } }) => digest !== mark.digest) : undefined;
   if (before === undefined) return { kind: "gone", head: named, why: "the previous plan was not kept" };
-  return lastLook(ports, before.mark, mark, document);
+  return previousPlan(ports, before.mark, mark, document);
 }
 
 function resultOf(document: PlanDocument, posting: Posting, { fromRun }: PullRequestWish): CommandResult {

@@ -8,7 +8,7 @@ interface Terms extends Pick<HeldLock, "runId" | "epoch"> {
 }
 
 /** Milliseconds between two looks at who has it. */
-const LOOK_EVERY_MS = 180_000;
+const CHECK_EVERY_MS = 180_000;
 
 /**
  * The fleet's lock in a process to which a run has left it (decision 034): it can be read there, and not renewed. A job that is started again
@@ -16,8 +16,8 @@ const LOOK_EVERY_MS = 180_000;
  */
 export class BorrowedLock implements HeldLock {
   readonly #terms: Terms;
-  #lookedAt = Number.NEGATIVE_INFINITY;
-  #look: Promise<string | null> = Promise.resolve(null);
+  #checkedAt = Number.NEGATIVE_INFINITY;
+  #checkLock: Promise<string | null> = Promise.resolve(null);
   #wasHeld = false;
 
   constructor(terms: Terms) {
@@ -34,11 +34,11 @@ export class BorrowedLock implements HeldLock {
 
   async keep(): Promise<{ readonly lost: string | null }> {
     const now = this.#terms.clock.now().getTime();
-    if (now - this.#lookedAt >= LOOK_EVERY_MS) {
-      this.#lookedAt = now;
-      this.#look = this.#lostTo();
+    if (now - this.#checkedAt >= CHECK_EVERY_MS) {
+      this.#checkedAt = now;
+      this.#checkLock = this.#lostTo();
     }
-    return { lost: await this.#look };
+    return { lost: await this.#checkLock };
   }
 
   async confirm(): Promise<boolean> {
