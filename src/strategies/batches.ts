@@ -1,6 +1,6 @@
 import { sha256Hex } from "../kit/digest.ts";
 import type { BatchPolicy, Candidate, HoldReason, Kin, WavePolicy } from "./contract.ts";
-import { silence } from "./reachability.ts";
+import { unreachableRank } from "./reachability.ts";
 
 /** What rolling, canary and all_at_once share: batches, and the share that may fail (DESIGN §3.4). */
 export const ONE_BY_ONE: BatchPolicy = { size: 1, canaries: 1, seed: "", force: false, approval: false };
@@ -13,12 +13,12 @@ export function inOrder(candidates: readonly Candidate[], seed?: string): readon
   const lots = new Map(candidates.map(({ node }) => [node, seed === undefined ? node : sha256Hex(`${seed} ${node}`)]));
   const lot = ({ node }: Candidate) => lots.get(node) ?? "";
   return candidates
-    .filter(({ away }) => !away)
+    .filter(({ unavailable }) => !unavailable)
     .sort(
       (a, b) =>
         Number(b.halfway) - Number(a.halfway) ||
         Number(a.unfit) - Number(b.unfit) ||
-        silence(a) - silence(b) ||
+        unreachableRank(a) - unreachableRank(b) ||
         (lot(a) < lot(b) ? -1 : 1),
     );
 }

@@ -1,6 +1,6 @@
 import { groupBy } from "../kit/group-by.ts";
 import type { Candidate, Kin, WaveInput } from "./contract.ts";
-import { byName, isAlike, kindOf, lastAnswered, silence } from "./reachability.ts";
+import { byName, isAlike, kindOf, lastAnswered, unreachableRank } from "./reachability.ts";
 
 export interface CanaryChoice {
   readonly node: Candidate;
@@ -16,7 +16,7 @@ export function canaryOf(pool: readonly Candidate[], { policy, candidates, other
   if (halfway.length > 0) {
     const node = firstOf(halfway);
     const why = `${node.node}: the last change did not succeed there, ${lastAnswered(node)}`;
-    return { node, why, warnings: silenceWarning(node) };
+    return { node, why, warnings: unreachableWarning(node) };
   }
   const fit = pool.filter(({ unfit }) => !unfit);
   const able = fit.length > 0 ? fit : pool;
@@ -24,24 +24,32 @@ export function canaryOf(pool: readonly Candidate[], { policy, candidates, other
   if (named !== undefined) {
     const kin = all.filter((one) => isAlike(one, named)).length;
     const why = `${named.node}: declared in canary:; ${kindOf(named)} (${kin} of ${all.length}), ${lastAnswered(named)}`;
-    return { node: named, why, warnings: silenceWarning(named) };
+    return { node: named, why, warnings: unreachableWarning(named) };
   }
   const { alike, why } = majorityOf(able, all);
   const node = firstOf(alike);
   const warnings = wanted === null ? [] : [passedOver(wanted, node.node, candidates)];
-  return { node, why: `${node.node}: ${why}, ${lastAnswered(node)}`, warnings: [...warnings, ...silenceWarning(node)] };
+  return {
+    node,
+    why: `${node.node}: ${why}, ${lastAnswered(node)}`,
+    warnings: [...warnings, ...unreachableWarning(node)],
+  };
 }
 
 function passedOver(wanted: string, instead: string, all: readonly Candidate[]): string {
   const candidate = all.find(({ node }) => node === wanted);
   const reason =
-    candidate === undefined ? "does not change now" : candidate.away ? "is down or does not answer" : "failed before";
+    candidate === undefined
+      ? "does not change now"
+      : candidate.unavailable
+        ? "is down or does not answer"
+        : "failed before";
   return `the declared canary ${wanted} ${reason}; ${instead} goes first`;
 }
 
 /** Such a canary will most likely not answer and cost a look: better said before. */
-function silenceWarning(canary: Candidate): readonly string[] {
-  if (silence(canary) === 0) return [];
+function unreachableWarning(canary: Candidate): readonly string[] {
+  if (unreachableRank(canary) === 0) return [];
   return [`the canary ${canary.node} ${lastAnswered(canary).replace("never", "has never")}`];
 }
 
@@ -73,7 +81,7 @@ function ranked(pool: readonly Candidate[], all: readonly Kin[], keyOf: (one: Ki
   const sizes = groupBy(all, keyOf);
   return [...groupBy(pool, keyOf)]
     .map(([key, members]) => {
-      const fresh = members.filter((one) => silence(one) === 0).length;
+      const fresh = members.filter((one) => unreachableRank(one) === 0).length;
       return { key, members, size: sizes.get(key)?.length ?? 0, fresh };
     })
     .sort((a, b) => b.size - a.size || b.fresh - a.fresh || (a.key < b.key ? -1 : 1));
@@ -105,7 +113,7 @@ export function companionOf(canary: Candidate, pool: readonly Candidate[]): Comp
 }
 
 function firstOf(candidates: readonly Candidate[]): Candidate {
-  const [first] = [...candidates].sort((a, b) => silence(a) - silence(b) || byName(a, b));
+  const [first] = [...candidates].sort((a, b) => unreachableRank(a) - unreachableRank(b) || byName(a, b));
   if (first === undefined) throw new Error("there are no candidates");
   return first;
 }

@@ -4,9 +4,9 @@ import type { Candidate, Kin } from "./contract.ts";
 export const READ_FIRST = "the run reads it first";
 
 /** Whether a node is likely to answer: only as much as lasts, so that the same fleet gets the same waves an hour later. */
-export function silence({ silent, observedAt }: Candidate): number {
+export function unreachableRank({ missedLastContact, observedAt }: Candidate): number {
   if (observedAt === null) return 2;
-  return silent ? 1 : 0;
+  return missedLastContact ? 1 : 0;
 }
 
 export function lastAnswered({ observedAt }: Candidate): string {

@@ -5,7 +5,7 @@ import { readRecord } from "../../src/observed/read-record.ts";
 import { foldRollout } from "../../src/plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../src/plan/rollout/rollout.ts";
 import { downStatus } from "../../src/plan/status/down-verdict.ts";
-import { silenceOf } from "../../src/plan/status/reachability.ts";
+import { unreachabilityOf } from "../../src/plan/status/reachability.ts";
 import { declarationsOf } from "../../src/units/index.ts";
 import { secretPathOf } from "./world/declared.ts";
 import { earlierVersion, lastWithRole } from "./world/merges.ts";
@@ -61,7 +61,7 @@ function recordParts(record: ObservedRecord, { refs, state, declared, nowMs }: W
     ...[reportsOf(record), reportsOf(withoutLive)],
     state.nodes.map(({ name, down }) => {
       const heartbeat = record.heartbeats.get(name);
-      const silence = silenceOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
+      const silence = unreachabilityOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
       return [name, silence?.reason, downStatus(down, heartbeat, now).standing];
     }),
     rollouts

@@ -27,7 +27,7 @@ export function auditJson(result: AuditResult, leftOut: LeftOut): JsonObject {
     corrective: result.corrective.map(findingJson),
     intentional: result.intentional.map(findingJson),
     aside: result.aside.map(asideJson),
-    silence: result.silence.map((node) => fields(node, "node", "reason", "since", "hint", "behind", "detail")),
+    silence: result.unreachable.map((node) => fields(node, "node", "reason", "since", "hint", "behind", "detail")),
     at_work: result.atWork.map((node) => fields(node, "node", "unit", "run_id")),
     units: result.units.map((unit) => ({
       unit: unit.unit,

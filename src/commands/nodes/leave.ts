@@ -74,7 +74,7 @@ const AGENTS = "/etc/systemd/system/rollcall-agents.service";
 async function left(target: NodeTarget, run: RunContext): Promise<Refusal | null> {
   const queries = { ...NO_QUERIES, texts: [AGENTS] };
   const seen = await run.transport.observe(target, queries);
-  if (seen.kind === "failure") return silent(seen.message);
+  if (seen.kind === "failure") return unreachable(seen.message);
   const { texts, undone } = seen.facts;
   if (texts.get(AGENTS) !== null)
     return needed(
@@ -85,10 +85,10 @@ async function left(target: NodeTarget, run: RunContext): Promise<Refusal | null
     return needed("a change there is still being rolled back", "try again in a few minutes");
   const result = await plainChange(target, seen.facts, { steps: [], leaves: true }, run);
   if (!("kind" in result)) return null;
-  return result.outcome === "busy" ? needed(result.message, "run the same command again") : silent(result.message);
+  return result.outcome === "busy" ? needed(result.message, "run the same command again") : unreachable(result.message);
 }
 
-function silent(message: string): Refusal {
+function unreachable(message: string): Refusal {
   return { code: "not-answering", message, hint: "nothing is known to be removed; run the same command again" };
 }
 

@@ -48,6 +48,6 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
 function ofUnit(board: Board, name: string): Board {
   const units = board.units.filter(({ unit }) => unit === name);
   const nodes = new Set(units.flatMap(({ applied, pending }) => [...applied, ...pending.map(({ node }) => node)]));
-  const silent = board.silent.filter(({ node, behind }) => [node, ...behind].some((one) => nodes.has(one)));
-  return { ...board, units, silent };
+  const unreachable = board.silent.filter(({ node, behind }) => [node, ...behind].some((one) => nodes.has(one)));
+  return { ...board, units, silent: unreachable };
 }

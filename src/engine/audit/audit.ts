@@ -11,8 +11,8 @@ import { readRecord } from "../../observed/read-record.ts";
 import { applyChange, type Doubt, doubtfulMarkers, workingCopy } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { newerRecord } from "../../plan/fleet/merge-fence.ts";
-import { type SilentNode, silentNodes } from "../../plan/fleet/silent-nodes.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
+import { type UnreachableNode, unreachableNodes } from "../../plan/fleet/unreachable-nodes.ts";
 import { type NodeAtWork, nodesAtWork } from "../../plan/rollout/nodes-at-work.ts";
 import { type AuditFindings, auditFindings } from "../../plan/status/audit-findings.ts";
 import type { DriftCounts } from "../../plan/status/delay-alerts.ts";
@@ -36,7 +36,7 @@ export interface AuditResult extends AuditFindings {
   readonly atWork: readonly NodeAtWork[];
   readonly reports: readonly DriftReport[];
   readonly outcomes: readonly NodeOutcome[];
-  readonly silence: readonly SilentNode[];
+  readonly unreachable: readonly UnreachableNode[];
   readonly verdicts: readonly AuditedVerdict[];
   /** How each unit stands after it, in the order of a run: what the board says from now on. */
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
@@ -97,7 +97,7 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     ...findings,
     atWork: all.flatMap(({ node }) => busy.get(node.name) ?? []),
     verdicts,
-    silence: silentNodes(asked, heartbeats, scope.state, units, run.clock.now()),
+    unreachable: unreachableNodes(asked, heartbeats, scope.state, units, run.clock.now()),
     units: units.map((plan) => ({ unit: plan.unit.id, ...unitStatus(plan) })),
     damaged: record.damaged,
     hadRecord: record.commit !== null,

@@ -47,9 +47,9 @@ export class KeyTrial {
     const refusals = outcomes.filter(({ outcome }) => outcome === "auth-failed").length;
     if (this.#isOpen || refusals === 0) return [];
     // Who did not answer the last time will hardly tell.
-    const isSilent = (name: string) => (heartbeats.get(name)?.failing_since ?? null) !== null;
+    const isUnreachable = (name: string) => (heartbeats.get(name)?.failing_since ?? null) !== null;
     const left = [...nodes.values()].filter(
-      ({ name, down }) => down === null && !this.#outcomes.has(name) && !isSilent(name),
+      ({ name, down }) => down === null && !this.#outcomes.has(name) && !isUnreachable(name),
     );
     if (left.length > 0 && refusals < ENOUGH) return left.slice(0, most).map(({ name }) => name);
     keyMustOpenSome(outcomes);

@@ -92,7 +92,7 @@ class Reconciliation {
   /** {@link visitKey}: each is visited once in a run, so that it ends. */
   readonly #visited = new Set<string>();
   readonly #atWork: Set<string>;
-  readonly #silent = new Set<string>();
+  readonly #unreachable = new Set<string>();
   /** Whether this run says that it began what main asks for. */
   #marks = false;
   readonly #isFirstRun: boolean;
@@ -195,7 +195,7 @@ class Reconciliation {
     for (const check of checks) {
       const { node, outcome } = check;
       ledger.recordCheck(check);
-      if (outcome !== null && !OUTCOMES[outcome.outcome].observed) this.#silent.add(node);
+      if (outcome !== null && !OUTCOMES[outcome.outcome].observed) this.#unreachable.add(node);
     }
     return true;
   }
@@ -254,7 +254,7 @@ class Reconciliation {
     const checks = await this.#request.visits.check(names, this.#run);
     // What was read counts, also for units that this is not about.
     for (const { node, newReport } of checks) if (newReport !== null) this.#request.ledger.report(node, newReport);
-    for (const check of checks.filter(isSilent)) {
+    for (const check of checks.filter(isUnreachable)) {
       this.#visited.add(visitKey(unit.id, check.node));
       this.#request.ledger.heartbeat(check.outcome);
       this.#visits.push({ unit: unit.id, outcome: check.outcome, reports: [] });
@@ -306,7 +306,7 @@ class Reconciliation {
   #result(published: Awaited<ReturnType<Ledger["publish"]>>): ReconcileResult {
     const { state, commit, ledger } = this.#request;
     const plan = this.#plan(new Set());
-    const silent = this.#visits.filter(({ outcome }) => !OUTCOMES[outcome.outcome].observed);
+    const unreachable = this.#visits.filter(({ outcome }) => !OUTCOMES[outcome.outcome].observed);
     return {
       run_id: this.#run.runId,
       generation: state.fleet.generation,
@@ -319,7 +319,7 @@ class Reconciliation {
       reports: this.#visits.flatMap(({ reports }) => reports),
       stopped: this.#stopCheck.stop,
       unfinished: plan.units.flatMap(unfinishedNodes),
-      silent: [...new Set([...this.#silent, ...silent.map(({ outcome }) => outcome.node)])].sort(),
+      silent: [...new Set([...this.#unreachable, ...unreachable.map(({ outcome }) => outcome.node)])].sort(),
       unrecorded: ledger.unrecorded(),
       unpublished: published.kind === "failed" ? { code: published.code, message: published.message } : null,
       damaged: ledger.record.damaged,
@@ -329,6 +329,6 @@ class Reconciliation {
 
 const YET_TO_BEGIN: ReadonlySet<UnitNext["kind"]> = new Set(["start", "waiting", "out-of-hours"]);
 
-function isSilent(check: NodeCheck): check is NodeCheck & { readonly outcome: NodeOutcome } {
+function isUnreachable(check: NodeCheck): check is NodeCheck & { readonly outcome: NodeOutcome } {
   return check.outcome !== null;
 }

@@ -79,8 +79,8 @@ function replay({ node, marker, look, outcome, ends }: NodeClaim, { unit, digest
   if (marker !== null) ledger.mark(node, marker, marker.machine_id);
   else if (begun !== undefined) ledger.mark(node, { ...begun, result: "released" });
   if (look !== null) {
-    const silent = new Set<string>(look.not_compared);
-    ledger.report(node, { report: look.report, isCompared: (one) => !silent.has(one) });
+    const unreachable = new Set<string>(look.not_compared);
+    ledger.report(node, { report: look.report, isCompared: (one) => !unreachable.has(one) });
   }
   if (outcome !== null) ledger.heartbeat(outcome);
   for (const end of ends) ledger.append(unit, digest, end);

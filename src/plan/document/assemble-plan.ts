@@ -17,7 +17,7 @@ import { attemptsOf, sharedVisits, startingPlans } from "../fleet/attempts.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
 import { Availability } from "../stages/availability.ts";
 import { downStatus } from "../status/down-verdict.ts";
-import { silenceOf } from "../status/reachability.ts";
+import { unreachabilityOf } from "../status/reachability.ts";
 import { unmanagedLogins } from "../trust/unmanaged-logins.ts";
 import { nodeDurations } from "./expected-duration.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
@@ -177,7 +177,7 @@ function nodeFacts(node: Node, { record, now, state, asked }: PlanSource): Plann
   const heartbeat = record.heartbeats.get(node.name);
   const live = downStatus(node.down, heartbeat, now).standing === "down";
   const answeredAt = asked?.get(node.name) ?? null;
-  const silence = silenceOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
+  const unreachability = unreachabilityOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
   const observedAt = heartbeat?.observed_at ?? null;
   return {
     node: node.name,
@@ -185,7 +185,7 @@ function nodeFacts(node: Node, { record, now, state, asked }: PlanSource): Plann
     os: node.os,
     basis: answeredAt !== null ? "live" : observedAt === null ? "never" : "audit",
     observed_at: answeredAt ?? observedAt,
-    silent: answeredAt === null && silence !== null && silence.reason !== "never-reported",
+    silent: answeredAt === null && unreachability !== null && unreachability.reason !== "never-reported",
     down:
       live && node.down !== null
         ? { reason: node.down.reason, since: node.down.since, recheck: node.down.recheck }

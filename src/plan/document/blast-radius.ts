@@ -57,9 +57,9 @@ function lastHealthy(
   }
   return [...interrupted].flatMap(([name, nodes]) => {
     const all = healthy.get(name) ?? new Set<string>();
-    const away = new Set(nodes);
-    const isLast = all.size > 0 && [...all].every((node) => away.has(node));
-    return isLast ? [{ class: name, wave: index, nodes: [...away].sort() }] : [];
+    const unavailable = new Set(nodes);
+    const isLast = all.size > 0 && [...all].every((node) => unavailable.has(node));
+    return isLast ? [{ class: name, wave: index, nodes: [...unavailable].sort() }] : [];
   });
 }
 

@@ -103,7 +103,7 @@ interface Grave {
 /** What an item takes away or interrupts; one item may be both. */
 function grave({ unit, node, item }: PlannedVisit): Grave[] {
   const { resource: subject, kind, verb, params } = item;
-  const away = kind === "remove" || verb === "stop" || (verb === "upgrade" && params.downgrade === true);
+  const unavailable = kind === "remove" || verb === "stop" || (verb === "upgrade" && params.downgrade === true);
   const restarts = restartOf(item) === "restart";
   const one = (code: Grave["code"], what: string): Grave => ({
     code,
@@ -114,7 +114,7 @@ function grave({ unit, node, item }: PlannedVisit): Grave[] {
     key: `${what} ${unit} ${node} ${subject}`,
   });
   return [
-    ...(away ? [one("destructive", "would be removed")] : []),
+    ...(unavailable ? [one("destructive", "would be removed")] : []),
     ...(isPurging(item) ? [one("destructive", "would be purged")] : []),
     ...(restarts ? [one("restart", "would be restarted")] : []),
   ];

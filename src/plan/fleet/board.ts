@@ -6,8 +6,8 @@ import { type Rollout, TERMINAL } from "../rollout/rollout.ts";
 import type { Cell } from "../status/cell.ts";
 import { stopWords } from "../status/rollout-cause.ts";
 import { escapesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
-import { silentNodes } from "./silent-nodes.ts";
 import { currentPlan, unitStatus } from "./unit-status.ts";
+import { unreachableNodes } from "./unreachable-nodes.ts";
 
 /** The four states of every unit that some node is asked for (DESIGN §5), as they stand at this moment. */
 export function boardOf(state: DesiredState, record: ObservedRecord, now: Date, desired: Board["desired"]): Board {
@@ -18,7 +18,7 @@ export function boardOf(state: DesiredState, record: ObservedRecord, now: Date, 
     at: null,
     observed: { commit: record.commit, read_at: lastAnswer(record), unsigned: false },
     units: plan.units.filter(({ unit }) => unit.targets.length > 0).map(unitOf),
-    silent: silentNodes(state.nodes, record.heartbeats, state, plan.units, now).map((one) => ({
+    silent: unreachableNodes(state.nodes, record.heartbeats, state, plan.units, now).map((one) => ({
       ...one,
       behind: [...one.behind],
     })),

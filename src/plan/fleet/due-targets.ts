@@ -33,9 +33,9 @@ export interface LeftOutTarget {
 export interface TargetFacts {
   readonly proof: ProofStatus;
   /** Marked down, or it did not answer in this run. */
-  readonly away: boolean;
+  readonly unavailable: boolean;
   readonly observedAt: string | null;
-  readonly silent: boolean;
+  readonly missedLastContact: boolean;
   /** It has all of it, and nobody knows whether it is healthy with it. */
   readonly unseen: boolean;
 }
@@ -59,7 +59,7 @@ export function dueTarget(
   unit: Unit,
   target: UnitTarget,
   cell: Cell,
-  { proof, away, observedAt, silent, unseen }: TargetFacts,
+  { proof, unavailable, observedAt, missedLastContact, unseen }: TargetFacts,
   { rollout, open, heal, isExplicit, provenDigests, isNamed }: DueOptions,
 ): DueTarget | undefined {
   if (cell.state !== "pending" || isUnrepairable(cell.reason) || skipReasonOf(cell) !== null) return undefined;
@@ -79,9 +79,20 @@ export function dueTarget(
   const isFirst = isOpen || unseen || (isNamed && marker !== null);
   // What it failed at works elsewhere: the machine is at fault, or lies, and no other waits for it again.
   const isOdd = marker !== null && provenDigests.has(marker.digest);
-  const halfway = isFirst || (marker !== null && !isSame && !silent && !hasFailedOften && !isOdd);
+  const halfway = isFirst || (marker !== null && !isSame && !missedLastContact && !hasFailedOften && !isOdd);
   const unfit = !isFirst && (isSame || hasFailedOften || isOdd);
-  const candidate = { node, action, digest, class: ofClass, os, away, halfway, unfit, observedAt, silent };
+  const candidate = {
+    node,
+    action,
+    digest,
+    class: ofClass,
+    os,
+    unavailable,
+    halfway,
+    unfit,
+    observedAt,
+    missedLastContact,
+  };
   return { because: becauseOf(target, proof), candidate, isOpen, isOwn: hadItself(unit, target, proof) };
 }
 

@@ -42,22 +42,22 @@ export function nextOf(given: UnitSituation): UnitNext {
   if (held !== null) return stopped(held, held.hold.detail, [wayOn(held)]);
   const failures = failuresOf(due, rollout);
   const { byShare = false } = strategy(unit.strategy);
-  const silent = due.filter(
+  const unreachable = due.filter(
     (one) => isCutOff(one, visited) || (byShare && visited.has(one.candidate.node) && !failures.has(one)),
   );
   const isUnclear = [...failures.values()].some(({ outcome }) => holdsAll(outcome, unit));
   const isForced = rollout?.forced === true;
-  const hold = isForced ? null : isUnclear ? "unproved" : holdOf([...failures.keys(), ...silent], situation);
+  const hold = isForced ? null : isUnclear ? "unproved" : holdOf([...failures.keys(), ...unreachable], situation);
   // Who had it itself waits for no proof that is missing, only for a threshold that was passed.
   const cohorts = unprovenCohorts(unit, situation.proved);
   const failedCohorts = new Set(
-    [...failures.keys(), ...silent].flatMap(({ candidate }) => cohorts.get(candidate.node) ?? []),
+    [...failures.keys(), ...unreachable].flatMap(({ candidate }) => cohorts.get(candidate.node) ?? []),
   );
   const able = due
     .filter(
       ({ isOwn, candidate }) => isOwn || situation.atOnce || !failedCohorts.has(cohorts.get(candidate.node) ?? ""),
     )
-    .filter((one) => !failures.has(one) && !one.candidate.away && !visited.has(one.candidate.node))
+    .filter((one) => !failures.has(one) && !one.candidate.unavailable && !visited.has(one.candidate.node))
     .filter(({ isOwn, because }) => hold === null || (hold === "unproved" && isOwn && because !== "leaving"));
   if (able.length > 0) return claimedCanary(situation) ?? unapproved(situation) ?? startInHours(situation, due, able);
   if (rollout !== null && failures.size > 0) {
@@ -67,12 +67,12 @@ export function nextOf(given: UnitSituation): UnitNext {
     return stopped(rollout, detail, situation.remedies([...failures.keys()]));
   }
   if (rollout !== null && hold !== null) {
-    const cutOff = silent.filter(({ isOpen }) => isOpen);
+    const cutOff = unreachable.filter(({ isOpen }) => isOpen);
     // Nodes that were unreachable before anything was sent to them say nothing about the change.
-    if (cutOff.length === 0) return waitingForUnreachable(situation, due, silent);
+    if (cutOff.length === 0) return waitingForUnreachable(situation, due, unreachable);
     const names = cutOff.map(({ candidate: { node } }) => node).join(", ");
     const detail = `${names} has not answered since the change started, which may have cut it off`;
-    return stopped(rollout, detail, situation.remedies(silent));
+    return stopped(rollout, detail, situation.remedies(unreachable));
   }
   return settled(situation);
 }
@@ -80,10 +80,10 @@ export function nextOf(given: UnitSituation): UnitNext {
 function waitingForUnreachable(
   situation: UnitSituation,
   due: readonly DueTarget[],
-  silent: readonly DueTarget[],
+  unreachable: readonly DueTarget[],
 ): UnitNext {
-  if (due.length === silent.length) return settled(situation);
-  const names = silent.map(({ candidate }) => candidate.node);
+  if (due.length === unreachable.length) return settled(situation);
+  const names = unreachable.map(({ candidate }) => candidate.node);
   const detail = `${some(names)} did not answer and was not changed; that exceeds failure_threshold, so the other nodes wait`;
   const hint = `rollcall rollout skip ${situation.unit.id} ${names.join(" ")} --reason "…"`;
   return { kind: "stopped", state: "paused", detail, hint };
@@ -175,8 +175,8 @@ function failuresOf(due: readonly DueTarget[], rollout: Rollout | null): Readonl
 }
 
 /** The visit itself may have cut the way there: that is no silence like any other, and marking it down does not end it. */
-function isCutOff({ candidate: { node, away }, isOpen }: DueTarget, visited: ReadonlySet<string>): boolean {
-  return isOpen && (away || visited.has(node));
+function isCutOff({ candidate: { node, unavailable }, isOpen }: DueTarget, visited: ReadonlySet<string>): boolean {
+  return isOpen && (unavailable || visited.has(node));
 }
 
 /** First who is to have it, then who releases it: one proves nothing of the other. */
@@ -184,7 +184,7 @@ function start(situation: UnitSituation, due: readonly DueTarget[], able: readon
   const { unit, rollout, leftOut } = situation;
   const isAble = new Set(able);
   const [coming, leaving] = [false, true].map((isLeaving) =>
-    due.filter((one) => (one.because === "leaving") === isLeaving && (one.candidate.away || isAble.has(one))),
+    due.filter((one) => (one.because === "leaving") === isLeaving && (one.candidate.unavailable || isAble.has(one))),
   ) as [DueTarget[], DueTarget[]];
   const isLeaving = able.every(({ because }) => because === "leaving");
   const now = isLeaving ? leaving : coming;
@@ -206,11 +206,11 @@ function wavesOf(
   now: readonly DueTarget[],
   { name, isLeaving }: { readonly name: Start["strategy"]; readonly isLeaving: boolean },
 ): Pick<Start, "waves" | "reasons"> {
-  const goesFirst = ({ isOwn, candidate }: DueTarget): boolean => !isLeaving && isOwn && !candidate.away;
+  const goesFirst = ({ isOwn, candidate }: DueTarget): boolean => !isLeaving && isOwn && !candidate.unavailable;
   const own = now.filter(goesFirst);
   const others = now.filter((one) => !goesFirst(one)).map(({ candidate }) => candidate);
   const input = { policy: unit.policy, others: othersOf(unit, now, proved) };
-  if (others.every(({ away }) => away)) {
+  if (others.every(({ unavailable }) => unavailable)) {
     const alone = strategy("safe").waves({ ...input, candidates: now.map(({ candidate }) => candidate), proved: [] });
     return { ...alone, reasons: { ...alone.reasons, canary: "none needed, these nodes had this version before" } };
   }

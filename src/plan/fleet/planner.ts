@@ -117,9 +117,9 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const waiting = new Map(
     (missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size === 0 ? [] : all).flatMap(
       ({ candidate }) => {
-        const { node, action, away } = candidate;
+        const { node, action, unavailable } = candidate;
         // It waits for nothing but its own return.
-        if (away) return [];
+        if (unavailable) return [];
         const on =
           action === "release"
             ? (earlier.get(node) ?? [])
@@ -386,8 +386,8 @@ function targetFacts(unit: Unit, { node: name, digest }: UnitTarget, proof: Proo
   const facts = context.facts.get(name);
   if (facts === undefined) throw new Error(`${name} is a target of ${unit.id} and no node`);
   const unseen = unit.reversible && lookAt(unit, name, digest, context)?.some(isUnseen) === true;
-  const away = facts.down || (facts.silent && isVisited(unit, name, context));
-  return { proof, away, silent: facts.silent, observedAt: facts.observedAt, unseen };
+  const unavailable = facts.down || (facts.missedLastContact && isVisited(unit, name, context));
+  return { proof, unavailable, missedLastContact: facts.missedLastContact, observedAt: facts.observedAt, unseen };
 }
 
 /** Nothing begins for nodes of which none may be visited. */

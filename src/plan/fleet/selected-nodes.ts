@@ -6,7 +6,9 @@ import type { AskedNodes, RefusedNode, UnitNext } from "./fleet-plan.ts";
 export function askedOf(next: UnitNext, nodes: ReadonlySet<string>, due: readonly DueTarget[]): AskedNodes {
   if (next.kind !== "start") return { attempt: [], refused: [] };
   const [first = [], ...later] = next.waves;
-  const away = due.flatMap(({ candidate }) => (candidate.away && nodes.has(candidate.node) ? [candidate.node] : []));
+  const away = due.flatMap(({ candidate }) =>
+    candidate.unavailable && nodes.has(candidate.node) ? [candidate.node] : [],
+  );
   const refused = later.flatMap((members, index): RefusedNode[] =>
     members.flatMap((node) =>
       nodes.has(node) ? [{ node, wave: index + 2, why: notYet(index + 2, first, next.waves.length) }] : [],

@@ -41,12 +41,12 @@ export function adoptCommand(node: string): string {
 }
 
 /** Says why it is silent, and keeps it where it answers again: a check would keep nothing. */
-export function askAgain(node: string): string {
+export function auditCommand(node: string): string {
   return `rollcall audit ${node}`;
 }
 
 /** What to do about a node of which nothing is known as it is now. `staleMs`: for so long runs wait for it, then somebody says that it is down. */
-export function silenceHint(
+export function unreachableHint(
   { name, adopt }: Pick<Node, "name" | "adopt">,
   heartbeat: Heartbeat | undefined,
   { now, staleMs }: { readonly now: Date; readonly staleMs: number },
@@ -59,5 +59,5 @@ export function silenceHint(
   // It answered the last time, and nobody has asked it since.
   if (since === null && last !== null) return "rollcall audit";
   const isGone = since !== null && last !== null && now.getTime() - Date.parse(last) > staleMs;
-  return isGone ? `rollcall node down ${name} --reason "…"` : askAgain(name);
+  return isGone ? `rollcall node down ${name} --reason "…"` : auditCommand(name);
 }

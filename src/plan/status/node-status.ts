@@ -3,7 +3,7 @@ import type { Board, BoardUnit } from "../../model/document/board.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
 import { downStatus } from "./down-verdict.ts";
-import { silenceOf } from "./reachability.ts";
+import { unreachabilityOf } from "./reachability.ts";
 
 /** One node by repository and record: what `node list` and `node show` print. */
 export interface NodeStatus {
@@ -75,8 +75,8 @@ function contactOf(node: Node, { heartbeats }: ObservedRecord, { fleet }: Desire
   const last_answer = heartbeat?.observed_at ?? null;
   if (downStatus(node.down, heartbeat, now).standing === "down")
     return { contact: "down" as const, detail: node.down?.reason ?? "", last_answer };
-  const silence = silenceOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
-  return { contact: silence?.reason ?? ("ok" as const), detail: silence?.detail ?? "", last_answer };
+  const unreachability = unreachabilityOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
+  return { contact: unreachability?.reason ?? ("ok" as const), detail: unreachability?.detail ?? "", last_answer };
 }
 
 interface Cell extends Pick<UnitThere, "state" | "reason" | "detail" | "hint"> {

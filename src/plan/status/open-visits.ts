@@ -35,8 +35,8 @@ export function openVisitsOf(rollout: Rollout | null, known: Known): OpenVisits 
 
 /** Silent where they are now: any of them may be the machine that has left its address and its name. */
 function neverMet({ nodes, record }: Known): readonly Node[] {
-  const isSilent = ({ name }: Node) => (record.heartbeats.get(name)?.failing_since ?? null) !== null;
-  return [...nodes.values()].filter((node) => isSilent(node) && !isMetAt(node, record));
+  const isUnreachable = ({ name }: Node) => (record.heartbeats.get(name)?.failing_since ?? null) !== null;
+  return [...nodes.values()].filter((node) => isUnreachable(node) && !isMetAt(node, record));
 }
 
 function isMetAt(node: Node, { reports }: ObservedRecord): boolean {

@@ -3,12 +3,12 @@ import { needsExplicitApply, secretChange } from "../../observed/recorded-items.
 import { backWords } from "../rollout/fold-rollout.ts";
 import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { waysOut } from "../rollout/taken-back.ts";
-import { askAgain, silenceHint } from "./authority.ts";
+import { auditCommand, unreachableHint } from "./authority.ts";
 import type { Behind, PendingCause } from "./behind.ts";
 import type { PendingReason } from "./cell.ts";
 import { firstSeen, isBeyondApply, itemsWords } from "./item-words.ts";
 import { missingSecretsText } from "./missing-secrets.ts";
-import { silenceOf } from "./reachability.ts";
+import { unreachabilityOf } from "./reachability.ts";
 import { rolloutCause } from "./rollout-cause.ts";
 
 /**
@@ -25,7 +25,7 @@ export function pendingCause(behind: Behind): PendingCause {
     takenBack(behind) ??
     failed(behind) ??
     known(behind) ??
-    silent(behind) ??
+    unreachable(behind) ??
     secretless(behind) ??
     unproved(behind) ??
     rolloutCause(behind);
@@ -122,13 +122,13 @@ function known({ node, down, generation }: Behind): PendingCause | null {
   return { reason: "down", since, detail: `${reason} (${by}), until ${day(down.until)}; ${back}`, hint: "" };
 }
 
-function silent({ unit, node, open, heartbeat, silentBy, now, staleMs }: Behind): PendingCause | null {
-  const silence = silenceOf(heartbeat, now, staleMs);
-  if (silence === null) return null;
-  const { reason, since, detail } = silence;
+function unreachable({ unit, node, open, heartbeat, silentBy, now, staleMs }: Behind): PendingCause | null {
+  const unreachability = unreachabilityOf(heartbeat, now, staleMs);
+  if (unreachability === null) return null;
+  const { reason, since, detail } = unreachability;
   const named = open.get(node.name);
   if (named === undefined || reason !== "unreachable") {
-    const hint = silentBy === node.name ? silenceHint(node, heartbeat, { now, staleMs }) : askAgain(silentBy);
+    const hint = silentBy === node.name ? unreachableHint(node, heartbeat, { now, staleMs }) : auditCommand(silentBy);
     return { reason, since, detail, hint };
   }
   const hint = `rollcall rollout retry ${unit.id} ${named}`;

@@ -5,7 +5,7 @@ import { READ_FIRST } from "../../strategies/reachability.ts";
 import { downStatus } from "./down-verdict.ts";
 
 /** Why nothing is known of a node as it is now (rollout-model §6). */
-export interface Silence {
+export interface Unreachability {
   readonly reason: "never-reported" | "unreachable" | "stale";
   /** RFC 3339; null: nobody knows. */
   readonly since: string | null;
@@ -14,7 +14,7 @@ export interface Silence {
 }
 
 /** null: it answered the last time, and that is no longer ago than `staleMs`. */
-export function silenceOf(heartbeat: Heartbeat | undefined, now: Date, staleMs: number): Silence | null {
+export function unreachabilityOf(heartbeat: Heartbeat | undefined, now: Date, staleMs: number): Unreachability | null {
   if (heartbeat === undefined) return { reason: "never-reported", since: null, detail: "" };
   const { observed_at, failing_since, message, outcome } = heartbeat;
   if (failing_since !== null)
@@ -26,20 +26,20 @@ export function silenceOf(heartbeat: Heartbeat | undefined, now: Date, staleMs: 
 }
 
 /** Whom to look at first: the furthest jump host on the way there that does not answer either, or the node itself. */
-export function causeOfSilence(
+export function unreachableCause(
   node: string,
   nodes: ReadonlyMap<string, Pick<Node, "jump">>,
   isFailing: (node: string) => boolean,
 ): string {
   const jump = nodes.get(node)?.jump ?? null;
-  return jump !== null && isFailing(node) && isFailing(jump) ? causeOfSilence(jump, nodes, isFailing) : node;
+  return jump !== null && isFailing(node) && isFailing(jump) ? unreachableCause(jump, nodes, isFailing) : node;
 }
 
 /** How a node was last reached, as waves are formed by it. */
 export interface NodeFacts {
   readonly down: boolean;
   readonly observedAt: string | null;
-  readonly silent: boolean;
+  readonly missedLastContact: boolean;
   /** It did not answer the last time. */
   readonly unreachable: boolean;
 }
@@ -53,12 +53,12 @@ export function nodeFacts(
 ): ReadonlyMap<string, NodeFacts> {
   const factsOf = (node: Node): NodeFacts => {
     const heartbeat = record.heartbeats.get(node.name);
-    const silence = silenceOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
+    const unreachability = unreachabilityOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
     return {
       down: downStatus(node.down, heartbeat, now).standing === "down",
       observedAt: heartbeat?.observed_at ?? (readFirst?.has(node.name) ? READ_FIRST : null),
-      silent: silence !== null && silence.reason !== "never-reported",
-      unreachable: silence?.reason === "unreachable",
+      missedLastContact: unreachability !== null && unreachability.reason !== "never-reported",
+      unreachable: unreachability?.reason === "unreachable",
     };
   };
   return new Map(nodes.map((node) => [node.name, factsOf(node)]));

@@ -1,7 +1,7 @@
 import { plural } from "../../kit/text.ts";
 import { wayOn } from "../rollout/fold-rollout-signal.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { askAgain } from "./authority.ts";
+import { auditCommand } from "./authority.ts";
 import type { Behind, PendingCause } from "./behind.ts";
 import { firstSeen, itemsWords } from "./item-words.ts";
 
@@ -32,7 +32,7 @@ export function stopWords({ state, reason }: Pick<Rollout, "state" | "reason">):
 function onlyObserved({ node, compared }: Behind): Omit<PendingCause, "reason"> {
   const hint = `rollcall check ${node.name}`;
   if (compared === null)
-    return { since: null, detail: "not observed since the declaration changed", hint: askAgain(node.name) };
+    return { since: null, detail: "not observed since the declaration changed", hint: auditCommand(node.name) };
   if (compared.length === 0) return { since: null, detail: "as declared", hint };
   const detail = `${plural(compared.length, "difference")}: ${itemsWords(compared)}`;
   return { since: firstSeen(compared), detail, hint };

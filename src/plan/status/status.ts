@@ -10,7 +10,7 @@ import type { Ignores } from "./ignored-drift.ts";
 import { pendingCause } from "./pending-cause.ts";
 import { comparedItems, type ProofStatus, proofOn, type SeenNode, seenNode } from "./proof-status.ts";
 import { withRunsElsewhere } from "./ran-elsewhere.ts";
-import { causeOfSilence } from "./reachability.ts";
+import { unreachableCause } from "./reachability.ts";
 import { orUnrepairable } from "./unrepairable-cause.ts";
 
 /** What the states of a unit's targets follow from, beside the unit itself. */
@@ -110,7 +110,7 @@ function pendingCell(
     node,
     proof,
     heartbeat,
-    silentBy: node.jump === null ? node.name : causeOfSilence(node.name, context.nodes, isFailingIn(record)),
+    silentBy: node.jump === null ? node.name : unreachableCause(node.name, context.nodes, isFailingIn(record)),
     down,
     rollout,
     open,

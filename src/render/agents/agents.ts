@@ -17,17 +17,17 @@ export interface AgentsView {
 /** `status`, `doctor` and `verify` for people: a line an agent, then what is amiss with it. */
 export function renderAgents({ agents, unread, explains }: AgentsView, paint: Paint): string {
   const rows = agents.flatMap((agent) => agentRows(agent, paint));
-  const silent = unread.map(({ node, outcome, message }) => [node, paint.red(outcome), visible(message)]);
+  const unreachable = unread.map(({ node, outcome, message }) => [node, paint.red(outcome), visible(message)]);
   const codes = [...new Set(agents.flatMap(({ findings }) => findings.map(({ code }) => code)))];
   const advice = codes.flatMap((code) => ["", paint.bold(code), ...AGENT_ADVICE[code].map((line) => `  ${line}`)]);
   const declared = agents.filter(({ agent }) => agent !== null);
   const good = declared.filter(({ findings }) => findings.length === 0).length;
   const none = "no agents declared on these nodes; add one: rollcall node agent add NODE NAME launch.command=COMMAND";
   return [
-    ...columns([...rows, ...silent]),
+    ...columns([...rows, ...unreachable]),
     ...(explains ? advice : []),
-    ...(rows.length + silent.length === 0 ? [] : [""]),
-    declared.length + silent.length === 0 ? none : `${plural(declared.length, "agent")}: ${good} as declared`,
+    ...(rows.length + unreachable.length === 0 ? [] : [""]),
+    declared.length + unreachable.length === 0 ? none : `${plural(declared.length, "agent")}: ${good} as declared`,
     ...(explains || codes.length === 0 ? [] : ["what it means: rollcall doctor"]),
     "changes on their way to nodes: rollcall board",
     "",

@@ -3,7 +3,7 @@ import { itemName } from "../../model/node/resource-name.ts";
 import type { Finding } from "../../plan/status/set-aside.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
-import { awayNodes, silentWords } from "../board/board-view.ts";
+import { countUnreachable, describeUnreachable } from "../board/board-view.ts";
 import { cut } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { shownMoment } from "../text/moment.ts";
@@ -41,11 +41,11 @@ const STAGES: readonly Detail[] = [
 
 /** Whether people have to be told: something changed on a node, is silent, stale or broken, or nothing was proved. */
 export function isAlert(view: AuditView): boolean {
-  const { corrective, intentional, hadRecord, silence, verdicts, damaged, unread, nothing } = view;
+  const { corrective, intentional, hadRecord, unreachable, verdicts, damaged, unread, nothing } = view;
   return (
     corrective.length > 0 ||
     (!hadRecord && intentional.length > 0) ||
-    silence.length > 0 ||
+    unreachable.length > 0 ||
     unread.length > 0 ||
     nothing !== null ||
     damaged.length > 0 ||
@@ -58,8 +58,8 @@ export function auditTitle(view: AuditView): string {
   const parts = [
     ...(drifted === 0 ? [] : [`${plural(drifted, "node")} changed`]),
     ...(view.hadRecord || view.intentional.length === 0 ? [] : ["nodes differ, no earlier run to compare with"]),
-    ...(view.silence.length === 0 ? [] : [`${awayNodes(view.silence)} not responding`]),
-    ...(view.unread.length > awayNodes(view.silence) ? [`${view.unread.length} not read`] : []),
+    ...(view.unreachable.length === 0 ? [] : [`${countUnreachable(view.unreachable)} not responding`]),
+    ...(view.unread.length > countUnreachable(view.unreachable) ? [`${view.unread.length} not read`] : []),
     ...(view.damaged.length === 0 ? [] : ["the observed state is unreadable"]),
   ];
   return `Audit: ${parts.length === 0 ? (view.nothing ?? "needs attention") : parts.join(", ")}`;
@@ -86,7 +86,8 @@ export function auditOver(view: AuditView, { run, at }: AuditFrame): string {
 }
 
 function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): string {
-  const { corrective, intentional, silence, verdicts, damaged, expiredIgnores, nothing, recorded, hadRecord } = view;
+  const { corrective, intentional, unreachable, verdicts, damaged, expiredIgnores, nothing, recorded, hadRecord } =
+    view;
   const facts = [
     `Audit of ${shownMoment(at.toISOString())}`,
     `generation ${view.generation}`,
@@ -130,9 +131,9 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
     ),
     ...section(
       "Not responding",
-      silence,
+      unreachable,
       detail,
-      (one) => `${markdownCode(one.node)} ${text(silentWords(one, false))}`,
+      (one) => `${markdownCode(one.node)} ${text(describeUnreachable(one, false))}`,
     ),
     ...section(
       "Marked down, but outdated",

@@ -4,13 +4,13 @@ import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import { unitOfOwner } from "../../model/unit.ts";
-import type { SilentNode } from "../../plan/fleet/silent-nodes.ts";
+import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
 import type { NodeAtWork } from "../../plan/rollout/nodes-at-work.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
 import type { Finding } from "../../plan/status/set-aside.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
-import { silentWords } from "../board/board-view.ts";
+import { describeUnreachable } from "../board/board-view.ts";
 import type { FleetView } from "../run/fleet-result.ts";
 import { some } from "../run/fleet-result.ts";
 import { asideLines, findingCells } from "../run/set-aside.ts";
@@ -24,7 +24,7 @@ export interface AuditView extends AuditFindings {
   readonly atWork: readonly NodeAtWork[];
   readonly outcomes: readonly NodeOutcome[];
   readonly reports: readonly Pick<DriftReport, "host" | "items">[];
-  readonly silence: readonly SilentNode[];
+  readonly unreachable: readonly UnreachableNode[];
   readonly verdicts: readonly VerdictView[];
   readonly units: readonly { readonly unit: string; readonly hint: string }[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
@@ -76,7 +76,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
       ({ node, detail }) => [node, visible(detail)],
       paint,
     ),
-    section(paint.red("not responding"), view.silence, silenceRow, paint),
+    section(paint.red("not responding"), view.unreachable, unreachableRow, paint),
     section(paint.dim("being changed by a run, not checked"), view.atWork, ({ node, unit }) => [node, unit], paint),
     section(paint.yellow("marked down"), view.verdicts, verdictRow, paint),
     section(paint.yellow("no longer ignored"), view.expiredIgnores, ignoreRow, paint),
@@ -115,8 +115,12 @@ function secretless({ host, items }: AuditView["reports"][number]): string[][] {
 
 const same = (row: readonly string[]): readonly string[] => row;
 
-function silenceRow(silent: SilentNode): string[] {
-  return [silent.node, visible(silentWords(silent, false)), silent.hint === "" ? "" : `next: ${silent.hint}`];
+function unreachableRow(unreachable: UnreachableNode): string[] {
+  return [
+    unreachable.node,
+    visible(describeUnreachable(unreachable, false)),
+    unreachable.hint === "" ? "" : `next: ${unreachable.hint}`,
+  ];
 }
 
 function verdictRow({ node, standing, reason, by, since, message, hint }: VerdictView): string[] {
@@ -163,13 +167,13 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
 /** What the board says to do, each command once; where all is well, none. */
 export function nextCommands({
   units,
-  silence,
+  unreachable,
   verdicts,
   toMain,
-}: Pick<AuditView, "units" | "silence" | "verdicts" | "toMain">): string[] {
+}: Pick<AuditView, "units" | "unreachable" | "verdicts" | "toMain">): string[] {
   // Until then every other command is about what main has.
   if (toMain !== null) return [toMain];
-  const commands = [...units, ...silence, ...verdicts].flatMap(({ hint }) => (hint === "" ? [] : [hint]));
+  const commands = [...units, ...unreachable, ...verdicts].flatMap(({ hint }) => (hint === "" ? [] : [hint]));
   return [...new Set(commands)].slice(0, MOST_COMMANDS);
 }
 

@@ -1,6 +1,13 @@
 import type { Board } from "../../model/document/board.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
-import { type BoardBlock, type BoardLine, boardBlock, boardSummary, silentBeside, silentWords } from "./board-view.ts";
+import {
+  type BoardBlock,
+  type BoardLine,
+  boardBlock,
+  boardSummary,
+  describeUnreachable,
+  unreachableNote,
+} from "./board-view.ts";
 
 /**
  * The board as Markdown, for `board.md` on the observed branch and for summaries of jobs (DESIGN §4). Equal meaning has equal
@@ -19,7 +26,7 @@ export function boardMarkdown(board: Board): string {
     ...enforced.flatMap(section),
     ...(observed.length === 0 ? [] : ["", "## Only observed, never changed, not counted", "", ...table(observed)]),
     ...observed.flatMap(section),
-    ...silentLines(board),
+    ...unreachableLines(board),
     "",
   ].join("\n");
 }
@@ -69,12 +76,12 @@ function lineText({ names, what, hint }: BoardLine): string {
   return `${markdownCode(names)} ${markdownText(what)}${way}`;
 }
 
-function silentLines(board: Board): readonly string[] {
-  const silent = silentBeside(board);
-  if (silent.length === 0) return [];
-  const lines = silent.map(
+function unreachableLines(board: Board): readonly string[] {
+  const unreachable = unreachableNote(board);
+  if (unreachable.length === 0) return [];
+  const lines = unreachable.map(
     (one) =>
-      `- ${markdownCode(one.node)} ${markdownText(silentWords(one, true))}${one.hint === "" ? "" : `, next: ${markdownCode(one.hint)}`}`,
+      `- ${markdownCode(one.node)} ${markdownText(describeUnreachable(one, true))}${one.hint === "" ? "" : `, next: ${markdownCode(one.hint)}`}`,
   );
   return ["", "## Nodes without a current answer (still counted as applied)", "", ...lines];
 }

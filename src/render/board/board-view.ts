@@ -75,12 +75,12 @@ export function boardSummary({ units, silent }: Board): string {
   const wanted = units.filter(isCounted);
   if (wanted.length === 0) return "Nothing to apply: no unit is enforced on any node.";
   const applied = wanted.filter((unit) => !unit.behind).length;
-  const away = silent.length === 0 ? "" : ` ${plural(awayNodes(silent), "node")} without a current answer.`;
+  const away = silent.length === 0 ? "" : ` ${plural(countUnreachable(silent), "node")} without a current answer.`;
   return `${applied} of ${plural(wanted.length, "unit")} applied.${away}`;
 }
 
 /** Of whom no row says it already: what was applied there stays applied. */
-export function silentBeside({ units, silent }: Board): Board["silent"] {
+export function unreachableNote({ units, silent }: Board): Board["silent"] {
   if (silent.length === 0) return [];
   const rows = units.flatMap(({ pending }) => pending.filter(({ reason }) => IS_SILENT.has(reason)));
   const named = new Set(rows.map(({ node }) => node));
@@ -94,19 +94,19 @@ export function silentBeside({ units, silent }: Board): Board["silent"] {
 const IS_SILENT: ReadonlySet<string> = new Set(["unreachable", "stale", "never-reported", "cut-off"]);
 
 /** Those behind a silent jump host among them. */
-export function awayNodes(silent: readonly { readonly behind: readonly string[] }[]): number {
-  return silent.reduce((count, { behind }) => count + 1 + behind.length, 0);
+export function countUnreachable(unreachable: readonly { readonly behind: readonly string[] }[]): number {
+  return unreachable.reduce((count, { behind }) => count + 1 + behind.length, 0);
 }
 
 /** Who is silent, and since when (DESIGN §3.3); without a failed attempt nobody has asked. `lasting`: without what was said at the last one. */
-export function silentWords({ since, detail, behind }: Readonly<SilentWords>, lasting: boolean): string {
+export function describeUnreachable({ since, detail, behind }: Readonly<UnreachableWords>, lasting: boolean): string {
   const what = detail === "" ? "not checked" : "no answer";
   const when = since === null ? "never answered" : `${what} since ${shortMoment(since)}`;
   const through = behind.length === 0 ? "" : `; cuts off ${behindWords(behind)}`;
   return `${when}${through}${lasting || detail === "" ? "" : `: ${detail}`}`;
 }
 
-interface SilentWords {
+interface UnreachableWords {
   readonly since: string | null;
   readonly detail: string;
   readonly behind: readonly string[];

@@ -8,9 +8,9 @@ import {
   type BoardRow,
   boardBlock,
   boardSummary,
+  describeUnreachable,
   shortMoment,
-  silentBeside,
-  silentWords,
+  unreachableNote,
 } from "./board-view.ts";
 
 /** `board` for people (DESIGN §5): the four states of each unit, and in the last line what the exit code will be. */
@@ -24,7 +24,7 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
     ...blocksText(enforced, paint),
     ...(observed.length === 0 ? [] : ["", paint.dim("Only observed, never changed, not counted:")]),
     ...blocksText(observed, paint),
-    ...silentLines(board, paint),
+    ...unreachableLines(board, paint),
     "",
     `${exit === 0 ? paint.green(summary) : paint.yellow(summary)}  ${paint.dim(`exit ${exit}`)}`,
     "",
@@ -32,16 +32,16 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
 }
 
 /** What was applied there counts as it was last read. */
-function silentLines(board: Board, paint: Paint): readonly string[] {
-  const silent = silentBeside(board);
-  if (silent.length === 0) return [];
-  const shown = silent.slice(0, MOST_SILENT);
+function unreachableLines(board: Board, paint: Paint): readonly string[] {
+  const unreachable = unreachableNote(board);
+  if (unreachable.length === 0) return [];
+  const shown = unreachable.slice(0, MOST_UNREACHABLE);
   const rows = shown.map((one) => [
     one.node,
-    visible(silentWords(one, false)),
+    visible(describeUnreachable(one, false)),
     one.hint === "" ? "" : paint.cyan(`next: ${one.hint}`),
   ]);
-  const more = silent.length - shown.length;
+  const more = unreachable.length - shown.length;
   return [
     "",
     paint.yellow("Nodes without a current answer (still counted as applied):"),
@@ -50,7 +50,7 @@ function silentLines(board: Board, paint: Paint): readonly string[] {
   ];
 }
 
-const MOST_SILENT = 20;
+const MOST_UNREACHABLE = 20;
 
 function top({ generation, desired, at: then, observed, damaged }: Board, paint: Paint): readonly string[] {
   const at = desired.commit === null ? "" : ` at ${desired.commit.slice(0, 7)}`;

@@ -116,8 +116,8 @@ function merged(causes: readonly Cause[]): Cause {
 }
 
 /** Said once, however many units wait for these nodes. */
-function silence(silent: PageView["silent"]): readonly Cause[] {
-  const words = silent.map(({ node, reason, since, detail, hint, behind }) => {
+function silence(unreachable: PageView["silent"]): readonly Cause[] {
+  const words = unreachable.map(({ node, reason, since, detail, hint, behind }) => {
     const through = behind.length === 0 ? [] : [`cuts off ${behindWords(behind)}`];
     return { node, kind: reason, since, what: [detail, ...through].join("; "), hint: nameless(hint, node) };
   });

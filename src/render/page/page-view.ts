@@ -4,7 +4,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../plan/rollout/rollout.ts";
-import { silenceHint } from "../../plan/status/authority.ts";
+import { unreachableHint } from "../../plan/status/authority.ts";
 import { ignoredDrift } from "../../plan/status/ignored-drift.ts";
 import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts";
 import { type AsideReason, type Finding, setAside } from "../../plan/status/set-aside.ts";
@@ -54,7 +54,7 @@ export interface WaveView {
 export function pageView(state: DesiredState, record: ObservedRecord, board: Board, now: Date): PageView {
   const patience = { now, staleMs: state.fleet.rollout.heartbeatStaleMs };
   const hints = new Map(
-    state.nodes.map((node) => [node.name, silenceHint(node, record.heartbeats.get(node.name), patience)]),
+    state.nodes.map((node) => [node.name, unreachableHint(node, record.heartbeats.get(node.name), patience)]),
   );
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const rules = { state, ignores: ignoredDrift(state.fleet.drift.ignore, now) };

@@ -11,6 +11,8 @@ interface Answers {
 /** `ask`: a line an answer, the commonest first, then who could not be asked. */
 export function renderAnswers({ answers, outcomes }: Answers, paint: Paint): string {
   const rows = answers.map(({ answer, nodes }) => [visible(answer), String(nodes.length), nodes.join(", ")]);
-  const silent = outcomes.map(({ node, outcome, message }) => paint.yellow(visible(`${node} ${outcome}: ${message}`)));
-  return [...columns(rows), ...silent, ""].join("\n");
+  const unreachable = outcomes.map(({ node, outcome, message }) =>
+    paint.yellow(visible(`${node} ${outcome}: ${message}`)),
+  );
+  return [...columns(rows), ...unreachable, ""].join("\n");
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Heartbeat } from "../../../src/model/observed/node-record.ts";
-import { silenceOf } from "../../../src/plan/status/reachability.ts";
+import { unreachabilityOf } from "../../../src/plan/status/reachability.ts";
 import { heartbeat } from "../recorded.ts";
 
 const NOW = new Date("2026-11-30T10:00:00Z");
@@ -23,11 +23,11 @@ describe("silence", () => {
     ["a clock a little ahead", { observed_at: "2026-11-30T11:00:00+00:00" }, null, null],
     ["a clock a year ahead", { observed_at: "2027-11-30T10:00:00Z" }, "stale", "2027-11-30T10:00:00Z"],
   ])("%s", (_what, over, reason, since) => {
-    const silence = silenceOf(over === undefined ? undefined : heartbeat(over), NOW, 24 * HOUR);
+    const silence = unreachabilityOf(over === undefined ? undefined : heartbeat(over), NOW, 24 * HOUR);
     expect(silence === null ? [null, null] : [silence.reason, silence.since]).toEqual([reason, since]);
   });
 
   it("says what the last attempt came to", () => {
-    expect(silenceOf(heartbeat(failing), NOW, HOUR)?.detail).toBe("unreachable: connection refused");
+    expect(unreachabilityOf(heartbeat(failing), NOW, HOUR)?.detail).toBe("unreachable: connection refused");
   });
 });

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import { silentNodes } from "../../../src/plan/fleet/silent-nodes.ts";
 import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
-import { causeOfSilence } from "../../../src/plan/status/reachability.ts";
-import { silentWords } from "../../../src/render/board/board-view.ts";
+import { unreachableNodes } from "../../../src/plan/fleet/unreachable-nodes.ts";
+import { unreachableCause } from "../../../src/plan/status/reachability.ts";
+import { describeUnreachable } from "../../../src/render/board/board-view.ts";
 import { textFiles } from "../../desired/text-files.ts";
 import { heartbeat, NO_RECORD } from "../recorded.ts";
 
@@ -34,21 +34,23 @@ function findings(failing: readonly string[], never: readonly string[] = []) {
     const observed_at = never.includes(name) ? null : "2026-12-01T10:59:00Z";
     return [name, heartbeat({ observed_at, ...(failing.includes(name) ? AWAY : fine) })] as const;
   });
-  return silentNodes(nodes, new Map(heartbeats), state, [], NOW);
+  return unreachableNodes(nodes, new Map(heartbeats), state, [], NOW);
 }
 
 it("one dead jump host is one finding, with all that is behind it", () => {
   const [one, ...others] = findings(["gate", "inner", "deep", "other"]);
   expect(others).toEqual([]);
   expect(one).toMatchObject({ node: "gate", reason: "unreachable", behind: ["deep", "inner", "other"] });
-  expect(silentWords(one as never, false)).toContain("; cuts off 3 nodes behind it (deep inner other): unreachable");
+  expect(describeUnreachable(one as never, false)).toContain(
+    "; cuts off 3 nodes behind it (deep inner other): unreachable",
+  );
 });
 
 it("what is due behind it sends to it, and to no other", () => {
   const away = new Set(["gate", "inner", "deep"]);
   const heartbeats = new Map(nodes.map(({ name }) => [name, heartbeat(away.has(name) ? AWAY : {})]));
   const named = new Map(nodes.map((node) => [node.name, node]));
-  expect(nodes.map(({ name }) => [name, causeOfSilence(name, named, (one) => away.has(one))])).toEqual([
+  expect(nodes.map(({ name }) => [name, unreachableCause(name, named, (one) => away.has(one))])).toEqual([
     ...[
       ["deep", "gate"],
       ["gate", "gate"],
