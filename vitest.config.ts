@@ -36,7 +36,7 @@ const LONG = [
   "fleet/parcels/containers",
   "fleet/resources/resources-cases",
   "fleet/parcels/parcels",
-  "fleet/rollout/way-back",
+  "fleet/rollout/rollback",
   "fleet/agents/agents",
   "fleet/rollout/rollout",
   "fleet/random/fleet-changes",

@@ -55,7 +55,7 @@ if [ -n "$rc_lost" ]; then rc_record "fenced $rc_fence"
 elif ! rc_settle_undo; then rc_own_after
 fi
 else :
-${noWayBack(request.steps)}
+${noRollback(request.steps)}
 fi
 rc_record ended
 printf '' >"$rc_log"
@@ -65,7 +65,7 @@ printf '' >"$rc_state/at-work"
 }
 
 /** No step begins unless manual edits and the rollback were saved, so the first step of each role fails. */
-function noWayBack(steps: readonly Step[]): string {
+function noRollback(steps: readonly Step[]): string {
   const first = new Map([...steps.entries()].reverse().map(([index, { role }]) => [role, index]));
   const failed = [...first.values()]
     .reverse()

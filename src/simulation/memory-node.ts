@@ -7,7 +7,7 @@ import type {
   RunRecord,
   StepResult,
 } from "../model/node/node-facts.ts";
-import type { NodeOperation, WayBack } from "../model/node/node-operation.ts";
+import type { NodeOperation, UnitRollback } from "../model/node/node-operation.ts";
 import type { OwnedResource } from "../model/node/owned-resource.ts";
 import type { TerminalSession } from "../model/node/terminals.ts";
 import type { UndoRecord } from "../model/node/undone.ts";
@@ -139,7 +139,7 @@ export class MemoryNode {
 /** What one visit left on the node to be taken back by, as `src/shell/undo`. */
 export interface UndoEntry {
   readonly runId: string;
-  readonly wayBack: WayBack;
+  readonly rollback: UnitRollback;
   readonly kept: ReadonlyMap<string, Entry>;
   readonly owned: readonly OwnedResource[];
   /** Filled while the visit is at work. */

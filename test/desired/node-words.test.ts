@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import type { DesiredState } from "../../src/desired/desired-state.ts";
 import { guardedEdit } from "../../src/desired/edit/guarded-edit.ts";
 import { parseNodeChanges } from "../../src/desired/edit/node-change.ts";
-import { claimUnit, markDown, markUp, sayOfUnit, takeBack } from "../../src/desired/edit/node-statements.ts";
+import { claimUnit, markDown, markUp, sayOfUnit, withdrawStatement } from "../../src/desired/edit/node-statements.ts";
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import { declarationOf } from "../../src/units/index.ts";
 import { parcelFiles } from "../units/parcel-files.ts";
@@ -90,19 +90,19 @@ describe("node decline and claim", () => {
     const first = '{ unit: "role:edge", reason: x, by: y, at: 2026-01-01 }';
     const second = '{ unit: "role:web", reason: x, by: y, at: 2026-01-01 }';
     const both = node("a", `declines: [${first}, ${second}] # two\n`);
-    const left = run(both, takeBack("a", "decline", "role:web")).text;
+    const left = run(both, withdrawStatement("a", "decline", "role:web")).text;
     expect(left).toBe(node("a", `declines: [${first}] # two\n`));
-    expect(run(left ?? "", takeBack("a", "decline", "role:edge")).text).toBe(node("a"));
-    expect(run(node("a"), takeBack("a", "decline", "role:edge"))).toMatchObject({ ok: true, text: null });
+    expect(run(left ?? "", withdrawStatement("a", "decline", "role:edge")).text).toBe(node("a"));
+    expect(run(node("a"), withdrawStatement("a", "decline", "role:edge"))).toMatchObject({ ok: true, text: null });
   });
 
   it("can be taken back of a unit that is gone, and not be said of one that never was", () => {
     const gone = node("a", "claims: [{ unit: role:gone, digest: 0123456789ab, note: x, by: y, at: 2026-01-01 }]\n");
-    expect(run(gone, takeBack("a", "claim", "role:gone")).text).toBe(node("a"));
+    expect(run(gone, withdrawStatement("a", "claim", "role:gone")).text).toBe(node("a"));
     const unknown = run(node("a"), decline("role:wbe", "x"));
     expect(unknown).toMatchObject({ ok: false, text: null, codes: ["unknown-unit"] });
     expect(unknown.diagnostics[0]?.hint).toBe("Did you mean role:web?");
-    expect(run(node("a"), takeBack("a", "claim", "role:wbe")).codes).toEqual(["unknown-unit"]);
+    expect(run(node("a"), withdrawStatement("a", "claim", "role:wbe")).codes).toEqual(["unknown-unit"]);
   });
 
   it("claim what is merged, not what a branch makes of it, and nothing that was never merged", () => {

@@ -5,7 +5,7 @@ import type { Undone } from "../../model/node/undone.ts";
 import { perform } from "../../shell/operations/index.ts";
 import type { MemoryNode, OperationResult, RunAtWork } from "../../simulation/memory-node.ts";
 import type { Boundary, Orphan } from "./faults.ts";
-import { prepareUndo, takeBack } from "./undo.ts";
+import { prepareUndo, rollBack } from "./undo.ts";
 
 export interface RunHooks {
   readonly onStep: (index: number) => void;
@@ -94,13 +94,13 @@ export class NodeRun {
   }
 
   *#settle(hasFailed: boolean): Generator<Boundary, void> {
-    const { waysBack = [], takeBack: told, runId } = this.#request;
-    const unit = told ?? (hasFailed ? waysBack.find(({ onFailure }) => onFailure)?.unit : undefined);
+    const { rollbacks = [], rollBack: told, runId } = this.#request;
+    const unit = told ?? (hasFailed ? rollbacks.find(({ onFailure }) => onFailure)?.unit : undefined);
     if (unit !== undefined) {
       this.#hooks.onStep(this.#request.steps.length);
-      this.undo = yield* takeBack(this.#node, unit, runId);
+      this.undo = yield* rollBack(this.#node, unit, runId);
     } else this.#own(this.#ownedAfter());
-    for (const { unit: ended, guard } of hasFailed ? [] : waysBack)
+    for (const { unit: ended, guard } of hasFailed ? [] : rollbacks)
       if (guard?.until === "finish") this.#node.undone.set(ended, { state: "confirmed", runId, why: "" });
   }
 

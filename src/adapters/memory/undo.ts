@@ -13,19 +13,19 @@ import { stopUnit } from "../../simulation/units/unit-operations.ts";
 /** Before the first step. */
 export function prepareUndo(
   node: MemoryNode,
-  { waysBack = [], runId }: ChangeRequest,
+  { rollbacks = [], runId }: ChangeRequest,
   steps: readonly StepResult[],
 ): void {
-  for (const wayBack of waysBack) {
-    const { unit, afresh, guard, alreadyKept } = wayBack;
+  for (const rollback of rollbacks) {
+    const { unit, afresh, guard, alreadyKept } = rollback;
     const stack = node.undo.get(unit) ?? [];
     const replaced = alreadyKept === undefined ? undefined : stack.at(-1);
-    const keep = wayBack.keep.filter((path) => !alreadyKept?.includes(path));
+    const keep = rollback.keep.filter((path) => !alreadyKept?.includes(path));
     const found = keep.map((path) => [path, node.files.get(path)] as const).filter(isThere);
     const kept = new Map([...(replaced?.kept ?? []), ...found]);
     const { owned, boots } = replaced ?? node;
     const below = afresh ? [] : stack.filter((entry) => entry !== replaced);
-    node.undo.set(unit, [...below, { runId, wayBack, kept, owned, steps, boots }]);
+    node.undo.set(unit, [...below, { runId, rollback, kept, owned, steps, boots }]);
     if (guard !== null || (!afresh && node.undone.get(unit)?.state === "armed"))
       node.undone.set(unit, { state: "armed", runId, why: "" });
     else node.undone.delete(unit);
@@ -33,13 +33,13 @@ export function prepareUndo(
 }
 
 /** Newest first; a part that worked is gone afterwards. Yields before each effect, so that a caller can stop there. */
-export function* takeBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", Undone> {
+export function* rollBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", Undone> {
   const left: UndoEntry[] = [];
   let why = "";
   for (const entry of (node.undo.get(unit) ?? []).toReversed()) {
     const begun = entry.steps.filter(({ state }) => state !== "skipped").map(({ index }) => index);
     let failed: OperationResult = null;
-    for (const { steps, operation } of entry.wayBack.operations) {
+    for (const { steps, operation } of entry.rollback.operations) {
       if (entry.boots === node.boots && !steps.some((step) => step === EARLIER_PASS || begun.includes(step))) continue;
       yield "undo";
       failed ??= node.undoFails ? { code: "write-failed", detail: "its disk is full" } : undo(node, operation, entry);
@@ -59,9 +59,9 @@ export function* takeBack(node: MemoryNode, unit: string, runId: string): Genera
 export function goBackAlone(node: MemoryNode): void {
   for (const [unit, { state, runId }] of node.undone) {
     const entry = node.undo.get(unit)?.at(-1);
-    const waitMs = entry?.wayBack.guard?.waitMs ?? 0;
+    const waitMs = entry?.rollback.guard?.waitMs ?? 0;
     if (state !== "armed" || node.atWork !== null || node.nowMs - node.lastEndMs < waitMs) continue;
-    const going = takeBack(node, unit, runId);
+    const going = rollBack(node, unit, runId);
     while (going.next().done !== true);
   }
 }

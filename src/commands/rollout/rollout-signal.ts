@@ -148,7 +148,7 @@ function verdictOn(
 function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], unit: string): Verdict {
   if (rollout === null)
     return { kind: "needless", id: unit, message: "it has no rollout yet: the next run starts one" };
-  const { id, state, hold, takenBack, failures, openVisits, skipped } = rollout;
+  const { id, state, hold, rolledBack, failures, openVisits, skipped } = rollout;
   if (hold === null && isCurrent(rollout, wanted) === false) {
     const message = `main has another version of ${unit} than ${id}`;
     return { kind: "refused", refusal: { code: "not-current", message, hint: `rollcall revert ${unit}` } };
@@ -157,7 +157,7 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
     const hint = `rollcall rollout resume ${unit}`;
     return { kind: "refused", refusal: { code: "wrong-state", message: `${id}: it is paused`, hint } };
   }
-  const isHeld = hold !== null || takenBack !== null;
+  const isHeld = hold !== null || rolledBack !== null;
   if (isHeld || failures.size + openVisits.size + skipped.size > 0) return { kind: "say", rollout };
   const message = TERMINAL.has(state)
     ? `it is ${state}: there is nothing to start`

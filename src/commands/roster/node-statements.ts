@@ -7,8 +7,8 @@ import {
   markUp,
   type Speaker,
   sayOfUnit,
-  takeBack,
   type UnitWord,
+  withdrawStatement,
 } from "../../desired/edit/node-statements.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";
@@ -38,7 +38,7 @@ export async function runUnitWord(
   { name, unit, reason = "", note = "", by, at, generation, remove }: UnitWordEdit,
 ): Promise<CommandResult> {
   const guard = { generation };
-  if (remove) return runEdit(editor, guard, takeBack(name, kind, unit));
+  if (remove) return runEdit(editor, guard, withdrawStatement(name, kind, unit));
   if ((kind === "decline" ? reason : note).trim() === "") return refused(WORDS_MISSING[kind], EXIT.usage);
   if (kind === "decline") return runEdit(editor, guard, sayOfUnit(name, { kind, unit, reason: reason.trim(), by, at }));
   // A claim is about what is merged, whatever a branch makes of it. Without a main branch the working tree is all there is.

@@ -61,7 +61,7 @@ export function claimUnit(
 }
 
 /** Takes it back. What was said of a unit that is gone since can still be taken back. */
-export function takeBack(name: string, kind: UnitWord["kind"], unit: string): Edit {
+export function withdrawStatement(name: string, kind: UnitWord["kind"], unit: string): Edit {
   return (files) => {
     const node = readDraft(files).nodes.find(({ stem }) => stem === name);
     const said = node?.value[LISTS[kind]].some((one) => one.unit === unit) ?? false;

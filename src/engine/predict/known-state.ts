@@ -122,15 +122,15 @@ export function validMarkers(node: string, record: ObservedRecord): ReadonlyMap<
 function wentBack(node: string, { unit, result, run_id }: Marker, { rollouts }: ObservedRecord): boolean {
   if (result !== "differs") return false;
   const known =
-    takenBack.get(rollouts) ?? new Set([...rollouts].flatMap(([id, events]) => visitsTakenBack(id, events)));
-  takenBack.set(rollouts, known);
+    rolledBack.get(rollouts) ?? new Set([...rollouts].flatMap(([id, events]) => visitsRolledBack(id, events)));
+  rolledBack.set(rollouts, known);
   return known.has(`${unit} ${node} ${run_id}`);
 }
 
 /** Of each record once, however many nodes are asked about. */
-const takenBack = new WeakMap<ObservedRecord["rollouts"], ReadonlySet<string>>();
+const rolledBack = new WeakMap<ObservedRecord["rollouts"], ReadonlySet<string>>();
 
-function visitsTakenBack(id: string, events: readonly RolloutEvent[]): readonly string[] {
+function visitsRolledBack(id: string, events: readonly RolloutEvent[]): readonly string[] {
   const unit = id.slice(0, id.lastIndexOf("@"));
   return events.flatMap((event) =>
     event.event === "node-failed" && event.outcome === "rolled-back" ? [`${unit} ${event.node} ${event.run_id}`] : [],

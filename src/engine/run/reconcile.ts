@@ -7,7 +7,7 @@ import { attemptsOf } from "../../plan/fleet/attempts.ts";
 import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { finishedParcels, planFleet, visitKey } from "../../plan/fleet/planner.ts";
 import { type ReconciledUnit, unfinishedNodes, unitAfter } from "../../plan/fleet/unit-after.ts";
-import { groupsTakenBack } from "../../plan/groups/groups.ts";
+import { groupsRolledBack } from "../../plan/groups/groups.ts";
 import { wordsHeard } from "../../plan/rollout/holder.ts";
 import { courseOf, type UnitCourse } from "../../plan/rollout/progress.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -153,7 +153,7 @@ class Reconciliation {
     const heard = this.#heard;
     await Promise.all([
       isOurs && this.#record(`chore(reconcile): generation ${state.fleet.generation} ends`),
-      this.#request.visits.forgetWaysBack(this.#run),
+      this.#request.visits.forgetRollbacks(this.#run),
     ]);
     return isThrough && this.#stopCheck.stop === null && this.#heard !== heard;
   }
@@ -210,7 +210,7 @@ class Reconciliation {
     for (;;) {
       const { units } = this.#plan();
       // A group that was never merged has no say over rollouts of main.
-      const back = commit === null ? [] : groupsTakenBack(units);
+      const back = commit === null ? [] : groupsRolledBack(units);
       for (const { unit, digest, event } of back) {
         ledger.append(unit, digest, event);
         // Going back is another visit.

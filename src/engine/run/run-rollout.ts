@@ -210,7 +210,7 @@ export class RunningWave {
     this.#settle(target.node, done);
     const isCanary = attempt.othersFollow && this.unit.pace.interrupts && target.action === "converge";
     if (isCanary && done.isUnhealthy !== true && this.#before.has(target.node) && done.marker?.result === "converged")
-      this.#canaries.push({ target, attempt, wayBack: done.wayBack ?? null });
+      this.#canaries.push({ target, attempt, rollback: done.rollback ?? null });
   }
 
   /** As long as no node was seen without it, what was there before would pass for proof (DESIGN §3.3). */

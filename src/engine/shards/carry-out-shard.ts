@@ -50,7 +50,7 @@ export async function carryOutShard(
   const context = { ...{ state, commit, visits, stopCheck, run, ledger, onNode }, ...alone };
   run.progress.event({ kind: "begin", task: "reconcile", nodes });
   await new RunningWave(plan, { number: 1, nodes }, context).run();
-  await visits.forgetWaysBack(run);
+  await visits.forgetRollbacks(run);
   const { id: unit, digest } = plan.unit;
   const claim: ShardClaim = {
     ...{ v: 1, run_id: run.runId, epoch: run.lock.epoch, unit: unit as UnitId, digest },

@@ -1,6 +1,6 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import type { NodeFacts, StepResult } from "../../model/node/node-facts.ts";
-import { type ChangeRequest, type Step, stepName, type WayBack } from "../../model/node/node-operation.ts";
+import { type ChangeRequest, type Step, stepName, type UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { OwnedChange, OwnedResource } from "../../model/node/owned-resource.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
@@ -38,7 +38,7 @@ export interface Convergence {
   /** Some step was sent. */
   readonly acted: boolean;
   /** As they were left on the node, one for each unit; none: this visit is not taken back. */
-  readonly waysBack: readonly WayBack[];
+  readonly rollbacks: readonly UnitRollback[];
   /** null: nothing was taken back. */
   readonly undo: Undone | null;
   /** What the node copied before it overwrote it. */
@@ -47,7 +47,7 @@ export interface Convergence {
   readonly done?: Pick<Done, "steps" | "results" | "recorded">;
 }
 
-const NOTHING_DONE = { acted: false, waysBack: [], undo: null } as const;
+const NOTHING_DONE = { acted: false, rollbacks: [], undo: null } as const;
 
 /**
  * Makes one node as declared: all steps and the second observation in one round trip (DESIGN §3.2). Steps that another
@@ -57,9 +57,9 @@ const NOTHING_DONE = { acted: false, waysBack: [], undo: null } as const;
 export async function convergeNode(
   before: ObservedNode,
   run: RunContext,
-  planWaysBack: RollbackPlanner = () => [],
+  planRollbacks: RollbackPlanner = () => [],
 ): Promise<Convergence> {
-  let round = await convergeOnce(before, run, () => true, planWaysBack);
+  let round = await convergeOnce(before, run, () => true, planRollbacks);
   for (let more = 0; more < RELEASE_ROUNDS && round.after !== null && canGoOn(round); more++) {
     const next = await convergeOnce(
       round.after,
@@ -67,7 +67,12 @@ export async function convergeNode(
       ({ release }) => release !== undefined,
       () => [],
     );
-    round = { ...next, acted: true, waysBack: round.waysBack, saved: [...(round.saved ?? []), ...(next.saved ?? [])] };
+    round = {
+      ...next,
+      acted: true,
+      rollbacks: round.rollbacks,
+      saved: [...(round.saved ?? []), ...(next.saved ?? [])],
+    };
     if (next.after === null) return round;
   }
   return round;
@@ -83,10 +88,10 @@ async function convergeOnce(
   before: ObservedNode,
   run: RunContext,
   isDue: (entry: DriftEntry) => boolean,
-  planWaysBack: RollbackPlanner,
+  planRollbacks: RollbackPlanner,
   earlier: EarlierPasses | null = null,
 ): Promise<Convergence> {
-  const untouched = earlier === null ? NOTHING_DONE : { acted: true, waysBack: earlier.waysBack, undo: null };
+  const untouched = earlier === null ? NOTHING_DONE : { acted: true, rollbacks: earlier.rollbacks, undo: null };
   let current = before;
 
   const token = new FencingToken(run);
@@ -103,14 +108,14 @@ async function convergeOnce(
     const epoch = await token.above(current.facts.fence);
     if (epoch === null) return { outcome: fenced(current), after: null, ...untouched };
     const watched = besideKeys(current.work, due);
-    const waysBack = rollbacksOf({ ...pass, steps }, current.facts, earlier, planWaysBack);
-    const passes = withPass(earlier, { facts: current.facts, steps, waysBack });
-    const sent = { acted: passes.steps.length > 0, waysBack, undo: null };
+    const rollbacks = rollbacksOf({ ...pass, steps }, current.facts, earlier, planRollbacks);
+    const passes = withPass(earlier, { facts: current.facts, steps, rollbacks });
+    const sent = { acted: passes.steps.length > 0, rollbacks, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
     const overwrites = overwritesOfPass(pass, earlier);
     const result = await change(
       current,
-      { steps, owned, epoch, waysBack, overwrites, ...wait },
+      { steps, owned, epoch, rollbacks, overwrites, ...wait },
       run,
       earlier?.steps.length,
     );
@@ -135,7 +140,7 @@ async function convergeOnce(
         after,
         run,
         (entry) => isDeferred(entry, pass.deferred, after.work),
-        planWaysBack,
+        planRollbacks,
         passes,
       );
       return { ...rest, saved: [...saved, ...(rest.saved ?? [])] };
@@ -169,19 +174,19 @@ export async function carryOutSteps(
   current: ObservedNode,
   steps: readonly Step[],
   run: RunContext,
-  more: Pick<ChangeRequest, "takeBack" | "healthWait"> = {},
+  more: Pick<ChangeRequest, "rollBack" | "healthWait"> = {},
   rounds = STALE_ROUNDS,
 ): Promise<StepsDone> {
   const epoch = await new FencingToken(run).above(current.facts.fence);
   if (epoch === null) return { kind: "failure", message: fenced(current).message };
   const startedAt = run.clock.now();
-  const wait = more.takeBack === undefined ? {} : waitForHealth(current.work, [...(current.work.health?.passed ?? [])]);
+  const wait = more.rollBack === undefined ? {} : waitForHealth(current.work, [...(current.work.health?.passed ?? [])]);
   const result = await change(current, { steps, owned: ownedOf(current, new Map()), epoch, ...wait, ...more }, run);
   if (result.kind === "failure") return result;
   const after = observedNode(current.work, result.facts, startedAt, run.clock.now());
   if (result.kind === "stale") {
     // The way back does not depend on what the node is like now.
-    if (more.takeBack !== undefined && rounds > 1) return carryOutSteps(after, steps, run, more, rounds - 1);
+    if (more.rollBack !== undefined && rounds > 1) return carryOutSteps(after, steps, run, more, rounds - 1);
     return { kind: "failure", message: "another run changed this node in the meantime" };
   }
   return { kind: "done", results: result.steps, undo: showableUndo(after.work, result.undo), after };
@@ -224,7 +229,7 @@ function isRecorded(owned: OwnedChange, results: readonly StepResult[], { facts 
   return expected.length === resources.length && expected.every(isSame);
 }
 
-interface Change extends Pick<ChangeRequest, "steps" | "waysBack" | "overwrites" | "takeBack" | "healthWait"> {
+interface Change extends Pick<ChangeRequest, "steps" | "rollbacks" | "overwrites" | "rollBack" | "healthWait"> {
   readonly owned: OwnedChange;
   readonly epoch: number;
 }

@@ -1,5 +1,5 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { NodeOperation, Step, WayBack } from "../../model/node/node-operation.ts";
+import type { NodeOperation, Step, UnitRollback } from "../../model/node/node-operation.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
@@ -18,7 +18,7 @@ import type { RunContext } from "../node/run-context.ts";
 import { type Convergence, convergeNode } from "./converge-node.ts";
 import { type Attempt, type CarriedOut, gradeOf, markerOf } from "./markers.ts";
 import { verdict } from "./node-verdict.ts";
-import { settledVisit } from "./way-back.ts";
+import { settledVisit } from "./rollback.ts";
 
 /** What one visit is to a unit. */
 export interface Part {
@@ -72,10 +72,10 @@ interface JointEnd {
 
 /** All steps in one round trip; whoever failed is taken back alone. */
 export async function jointVisit(before: ObservedNode, parts: readonly Part[], run: RunContext): Promise<JointEnd> {
-  const made = await convergeNode(before, run, (steps, facts) => parts.map((part) => wayBack(part, steps, facts)));
+  const made = await convergeNode(before, run, (steps, facts) => parts.map((part) => rollback(part, steps, facts)));
   const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print", recovery: null } as const;
   const othersFollow = parts.some(({ attempt }) => attempt.othersFollow);
-  const ended = await settledVisit(before, { ...made, waysBack: [] }, joint, othersFollow, run);
+  const ended = await settledVisit(before, { ...made, rollbacks: [] }, joint, othersFollow, run);
   const { after: met } = ended;
   if (met === null)
     return { after: null, ends: parts.map((part) => ({ ...ended, part, saved: copiesFor(part.unit, made) })) };
@@ -83,11 +83,11 @@ export async function jointVisit(before: ObservedNode, parts: readonly Part[], r
   let latest = met;
   for (const part of parts) {
     const { unit } = part;
-    const waysBack = made.waysBack.flatMap((one) =>
+    const rollbacks = made.rollbacks.flatMap((one) =>
       one.unit === unit.id ? { ...one, onFailure: unit.onFailure === "rollback" } : [],
     );
     const after = ofUnit(latest, unit);
-    const alone = { ...ended, outcome: outcomeFor(unit, before, { ...ended, after: met }, run), after, waysBack };
+    const alone = { ...ended, outcome: outcomeFor(unit, before, { ...ended, after: met }, run), after, rollbacks };
     const end = await settledVisit(ofUnit(before, unit), alone, unit, false, run);
     ends.push({ ...end, part, saved: copiesFor(unit, made) });
     if (end.after !== null && end.after !== after)
@@ -102,7 +102,7 @@ function copiesFor(unit: Unit, { saved = [], done }: Convergence): readonly Save
 }
 
 /** What was not there before needs no way back, unless it is to go where it fails. The run itself goes none: others are at work beside it. */
-function wayBack({ unit, target, attempt }: Part, steps: readonly Step[], facts: NodeFacts): WayBack | null {
+function rollback({ unit, target, attempt }: Part, steps: readonly Step[], facts: NodeFacts): UnitRollback | null {
   if (unit.independent === true) return null;
   const isReload = (operation: NodeOperation) => operation.do === "reload-daemon";
   const own = steps.map((step) =>
@@ -129,7 +129,7 @@ function outcomeFor(
 
 /** `look`: what was read last. */
 export function carriedOut(
-  { part: { unit, target, attempt }, outcome, after, waysBack, saved = [] }: UnitEnd,
+  { part: { unit, target, attempt }, outcome, after, rollbacks, saved = [] }: UnitEnd,
   { before: whole, newReport }: { readonly before: ObservedNode; readonly newReport: NewReport | null },
   run: RunContext,
 ): CarriedOut {
@@ -141,7 +141,7 @@ export function carriedOut(
     outcome,
     marker: OUTCOMES[outcome.outcome].open ? null : markerOf({ unit, target, attempt, grade, after, outcome, run }),
     newReport,
-    wayBack: waysBack[0] ?? null,
+    rollback: rollbacks[0] ?? null,
     saved,
     drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
   };

@@ -3,7 +3,7 @@ import { addressOf } from "../../desired/node-address.ts";
 import { plural } from "../../kit/text.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import { isConverged } from "../../model/node/drift-report.ts";
-import type { WayBack } from "../../model/node/node-operation.ts";
+import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Grade, Marker, Proof } from "../../model/observed/marker.ts";
@@ -37,7 +37,7 @@ export interface CarriedOut {
   /** What the node answered last; null: it did not. */
   readonly newReport: NewReport | null;
   /** As it still lies on the node; left out: there is none. */
-  readonly wayBack?: WayBack | null;
+  readonly rollback?: UnitRollback | null;
   /** A health check of the unit fails there, so the node proves nothing as a canary. */
   readonly isUnhealthy?: boolean;
   /** What the node copied before it overwrote it. */

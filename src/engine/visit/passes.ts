@@ -1,5 +1,5 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { Step, WayBack } from "../../model/node/node-operation.ts";
+import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import type { Overwrite } from "../../model/node/saved-copy.ts";
 import { afterCheckpoint } from "../../plan/drift/checkpoint.ts";
@@ -14,14 +14,14 @@ import { rolesAtWork } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 
 /** Plans the rollback of these steps for each unit of a change; null where there is none. */
-export type RollbackPlanner = (steps: readonly Step[], facts: NodeFacts) => readonly (WayBack | null)[];
+export type RollbackPlanner = (steps: readonly Step[], facts: NodeFacts) => readonly (UnitRollback | null)[];
 
 /** What the earlier passes of one change have done. A change has several passes where it has checkpoints. */
 export interface EarlierPasses {
   /** The node before the first pass: what a rollback restores. */
   readonly facts: NodeFacts;
   readonly steps: readonly Step[];
-  readonly waysBack: readonly WayBack[];
+  readonly rollbacks: readonly UnitRollback[];
 }
 
 export function withPass(earlier: EarlierPasses | null, pass: EarlierPasses): EarlierPasses {
@@ -71,7 +71,7 @@ export function rollbacksOf(
   facts: NodeFacts,
   earlier: EarlierPasses | null,
   plan: RollbackPlanner,
-): readonly WayBack[] {
+): readonly UnitRollback[] {
   const done = earlier?.steps ?? [];
   const original = earlier?.facts ?? facts;
   const planned = plan([...done, ...pass.steps], original);
@@ -80,10 +80,10 @@ export function rollbacksOf(
   const later = pass.deferred
     .flatMap((resource) => declaredPath(resource) ?? [])
     .filter((path) => original.paths.get(path)?.found?.type !== "directory");
-  return planned.flatMap((rollback, index): WayBack[] => {
+  return planned.flatMap((rollback, index): UnitRollback[] => {
     const whole = expected[index] ?? null;
     if (rollback === null || whole === null) return [];
-    const previous = earlier?.waysBack.find(({ unit }) => unit === rollback.unit);
+    const previous = earlier?.rollbacks.find(({ unit }) => unit === rollback.unit);
     return [
       {
         ...rollback,

@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
-import type { WayBack } from "../../model/node/node-operation.ts";
+import type { UnitRollback } from "../../model/node/node-operation.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
@@ -35,10 +35,10 @@ import { afterNeededReboot } from "./needed-reboot.ts";
 import { type NodeCheck, unobservedCheck } from "./node-check.ts";
 import { outputFilter, verdictAsRead } from "./node-verdict.ts";
 import { copiesOfRun, unreportedCopies } from "./reported-copies.ts";
+import { forgetRollbacks, rolledBackLate, settledVisit, undoneAlone } from "./rollback.ts";
 import { errorSummary } from "./service-failures.ts";
 import { withPayloads } from "./shipped-payloads.ts";
 import { withConflicts } from "./unit-conflicts.ts";
-import { forgetWaysBack, settledVisit, takenBackLate, undoneAlone } from "./way-back.ts";
 
 /** How long a look at a node is good enough to act on, milliseconds. */
 const FRESH_MS = 60_000;
@@ -56,7 +56,7 @@ export interface Applied {
   readonly target: RolloutTarget;
   readonly attempt: Attempt;
   /** As it still lies on the node. */
-  readonly wayBack: WayBack | null;
+  readonly rollback: UnitRollback | null;
 }
 
 /**
@@ -77,7 +77,7 @@ export class Visits {
   /** Nodes that this run visits for what happened once, by unit: they are asked about it however long ago it was proved. */
   readonly #visited = new Map<string, ReadonlySet<string>>();
   /** By node: units that were applied there, and whose way back still lies there. */
-  readonly #waysBack = new Map<string, ReadonlySet<string>>();
+  readonly #rollbacks = new Map<string, ReadonlySet<string>>();
 
   constructor({ state, secrets, record, now }: VisitsOptions) {
     this.#now = now;
@@ -176,8 +176,8 @@ export class Visits {
           (after) => this.#whole(after),
           (text) => run.secrets.redact(text),
         );
-    const { outcome, after, waysBack, isSilent } = await settledVisit(before, fought, unit, othersFollow, run);
-    const [wayBack = null] = waysBack;
+    const { outcome, after, rollbacks, isSilent } = await settledVisit(before, fought, unit, othersFollow, run);
+    const [rollback = null] = rollbacks;
     // A node whose answer was lost may have been read again since.
     const saved = [
       ...unreported,
@@ -196,7 +196,7 @@ export class Visits {
     if (!isSilent) this.#keep(target.node, last, run);
     const second = driftReport(after, run, { dryRun: false, stage: "after" });
     const grade = gradeOf(before, target, attempt);
-    this.#keepWayBack(unit, target.node, { outcome, wayBack });
+    this.#keepRollback(unit, target.node, { outcome, rollback });
     const marker = OUTCOMES[outcome.outcome].open
       ? null
       : markerOf({ unit, target, attempt, grade, after, outcome, run });
@@ -204,7 +204,7 @@ export class Visits {
       outcome,
       marker,
       newReport: newReport(last.observed, run.secrets),
-      wayBack,
+      rollback,
       saved,
       drift: [first, second],
       isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.record)),
@@ -238,7 +238,7 @@ export class Visits {
     if (last !== null && !ends.some(({ isSilent }) => isSilent)) this.#keep(name, last, run);
     const whole = { before, newReport: last === null ? check.newReport : newReport(last.observed, run.secrets) };
     const done = new Map(ends.map((end) => [end.part, carriedOut(end, whole, run)]));
-    for (const [{ unit }, end] of done) this.#keepWayBack(unit, name, end);
+    for (const [{ unit }, end] of done) this.#keepRollback(unit, name, end);
     return done;
   }
 
@@ -257,13 +257,13 @@ export class Visits {
       applied.map(({ target }) => target.node),
       run,
     );
-    const read = applied.map(async ({ target, attempt, wayBack }, index): Promise<readonly CarriedOut[]> => {
+    const read = applied.map(async ({ target, attempt, rollback }, index): Promise<readonly CarriedOut[]> => {
       const found = this.#observedFor(unit, target.node);
       if (checks[index]?.outcome !== null || found === null) return [];
       const now = verdictAsRead(found, run);
       if (now.outcome === "converged") return [];
       const died = { ...now, message: `it was applied, and failed soon after: ${now.message}` };
-      const { outcome, after } = await takenBackLate(died, found, { unit, wayBack }, run);
+      const { outcome, after } = await rolledBackLate(died, found, { unit, rollback }, run);
       const last = after ?? found;
       const marker = markerOf({ unit, target, attempt, grade: "transition", after: last, outcome, run });
       const whole = this.#whole(last);
@@ -328,16 +328,16 @@ export class Visits {
   }
 
   /** At the end of a run: nobody takes back what was applied. */
-  async forgetWaysBack(run: RunContext): Promise<void> {
-    await inParallel([...this.#waysBack], run.parallel, async ([node, units]) => {
-      this.#waysBack.delete(node);
-      await forgetWaysBack(this.#work(node, null).target, [...units], run);
+  async forgetRollbacks(run: RunContext): Promise<void> {
+    await inParallel([...this.#rollbacks], run.parallel, async ([node, units]) => {
+      this.#rollbacks.delete(node);
+      await forgetRollbacks(this.#work(node, null).target, [...units], run);
     });
   }
 
-  #keepWayBack({ id }: Unit, node: string, { outcome, wayBack }: Pick<CarriedOut, "outcome" | "wayBack">): void {
-    if (outcome.outcome === "converged" && (wayBack ?? null) !== null)
-      this.#waysBack.set(node, new Set([...(this.#waysBack.get(node) ?? []), id]));
+  #keepRollback({ id }: Unit, node: string, { outcome, rollback }: Pick<CarriedOut, "outcome" | "rollback">): void {
+    if (outcome.outcome === "converged" && (rollback ?? null) !== null)
+      this.#rollbacks.set(node, new Set([...(this.#rollbacks.get(node) ?? []), id]));
   }
 
   #isFresh(name: string, run: RunContext): boolean {

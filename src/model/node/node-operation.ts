@@ -174,9 +174,9 @@ export interface ChangeRequest {
   /** Left out: nobody waits. */
   readonly healthWait?: HealthWait;
   /** Left on the node before the first step, one for each unit that has steps; left out: there is none. */
-  readonly waysBack?: readonly WayBack[];
+  readonly rollbacks?: readonly UnitRollback[];
   /** Id of a unit: what its last visit did is taken back. Such a request has no steps. */
-  readonly takeBack?: string;
+  readonly rollBack?: string;
 }
 
 /**
@@ -211,7 +211,7 @@ export type UndoOperation =
  * How a visit is taken back (DESIGN §1), decided before its first step from what was found, and left on the node with the files that
  * it replaces: so that the node can go back when nobody comes to tell it.
  */
-export interface WayBack {
+export interface UnitRollback {
   /** Id of the unit: its folder under `undo/`. */
   readonly unit: string;
   /** The unit was applied since it was last visited: what lies there of earlier visits is of no use any more. */

@@ -1,6 +1,6 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
-import type { Step, WayBack } from "../../model/node/node-operation.ts";
+import type { Step, UnitRollback } from "../../model/node/node-operation.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { Action } from "../../resources/contract.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
@@ -9,7 +9,7 @@ import { inverse } from "../../shell/operations/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { LEAVING } from "./steps.ts";
 
-interface RollbackPlan extends Pick<WayBack, "operations" | "keep"> {
+interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
   /** Resources that nothing takes back, each with the reason: then the rest stays too, unless it is guarded. */
   readonly lasting: readonly { readonly resource: string; readonly why: string }[];
 }
@@ -65,7 +65,7 @@ export function planRollback(
   steps: readonly Step[],
   facts: NodeFacts,
   { unit, digest, earlier }: UndoPolicy,
-): WayBack | null {
+): UnitRollback | null {
   const { operations, keep, lasting } = undoOf(steps, facts);
   // Neither repaired drift nor a resource that is no longer declared should come back.
   const isHeal = earlier?.result === "converged" && earlier.digest === digest;

@@ -63,7 +63,7 @@ export function dueTarget(
   { rollout, open, heal, isExplicit, provenDigests, isNamed }: DueOptions,
 ): DueTarget | undefined {
   if (cell.state !== "pending" || isUnrepairable(cell.reason) || skipReasonOf(cell) !== null) return undefined;
-  if (target.action === "converge" && (rollout?.takenBack ?? null) !== null) return undefined;
+  if (target.action === "converge" && (rollout?.rolledBack ?? null) !== null) return undefined;
   const heals = heal && (isExplicit || proof.kind !== "lost" || !needsExplicitApply(proof.items));
   if (
     (proof.kind === "lost" || proof.kind === "elsewhere" || proof.kind === "merged-earlier") &&

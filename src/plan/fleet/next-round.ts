@@ -4,10 +4,10 @@ import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { HoldReason, Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
-import { backWords, failureWords } from "../rollout/fold-rollout.ts";
+import { describeRollback, failureWords } from "../rollout/fold-rollout.ts";
 import { wayOn, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
+import { recoveryCommands } from "../rollout/rolled-back.ts";
 import type { Failure, Rollout } from "../rollout/rollout.ts";
-import { waysOut } from "../rollout/taken-back.ts";
 import { unprovenCohorts, withCohortCanaries } from "./cohorts.ts";
 import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
 import type { UnitNext, UnitPlan } from "./fleet-plan.ts";
@@ -96,9 +96,9 @@ export function holdsAll(outcome: OutcomeCode, { policy }: Pick<Unit, "policy">)
 
 /** No run installs it again: main still asks for it, and somebody decides whether it should. */
 function afterRollback(rollout: Rollout | null): UnitNext | null {
-  if (rollout === null || rollout.takenBack === null) return null;
-  const detail = `${backWords(rollout.takenBack)}; main still declares it`;
-  return { kind: "stopped", state: "rolled_back", detail, hint: waysOut(rollout.unit).join(", or ") };
+  if (rollout === null || rollout.rolledBack === null) return null;
+  const detail = `${describeRollback(rollout.rolledBack)}; main still declares it`;
+  return { kind: "stopped", state: "rolled_back", detail, hint: recoveryCommands(rollout.unit).join(", or ") };
 }
 
 /** When a scheduled run may begin with further nodes of it; null: now. */
@@ -148,7 +148,7 @@ function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): U
 /** A state that the old version cannot read any more is worth a look by a person. */
 function unapproved({ unit, rollout, proved }: UnitSituation): UnitNext | null {
   const { batch } = unit.policy;
-  if (batch?.approval !== true || rollout === null || rollout.approved || rollout.takenBack !== null) return null;
+  if (batch?.approval !== true || rollout === null || rollout.approved || rollout.rolledBack !== null) return null;
   if (proved.length < batch.canaries) return null;
   const detail = `the canary ${proved.map(({ node }) => node).join(", ")} has it; the others wait for an approval`;
   const commands = [`rollcall rollout approve-canary ${unit.id}`, `rollcall rollout rollback ${unit.id}`];

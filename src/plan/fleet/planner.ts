@@ -8,8 +8,8 @@ import { unitsOf } from "../../units/index.ts";
 import { inItsTurn } from "../groups/groups.ts";
 import { contestedBy } from "../rollout/conflicts.ts";
 import { holderOf } from "../rollout/holder.ts";
+import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import type { Rollout } from "../rollout/rollout.ts";
-import { takenBackUnit } from "../rollout/taken-back.ts";
 import { Availability, drainedNodes } from "../stages/availability.ts";
 import type { StageContext } from "../stages/stage-gate.ts";
 import { stageContext } from "../stages/stage-gate.ts";
@@ -105,7 +105,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const { options, blocked } = context;
   const own = context.rollouts.get(declared.id) ?? [];
   const rollout = context.current.get(declared.id) ?? null;
-  const unit = takenBackUnit(declared, rollout, context.record);
+  const unit = rolledBackUnit(declared, rollout, context.record);
   const held = holderOf(own);
   const damage = context.damaged.get(declared.id) ?? null;
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));

@@ -26,7 +26,7 @@ export function remediesOf(
 ): readonly string[] {
   if (rollout?.reason?.code === "inconclusive") return [acceptCommand(id)];
   const retry = `rollcall rollout retry ${id}`;
-  if (rollout?.takenBack) return [retry, `rollcall rollout force ${id} --reason "…"`];
+  if (rollout?.rolledBack) return [retry, `rollcall rollout force ${id} --reason "…"`];
   // Its health is asked again, and the service goes on running.
   if (rollout?.reason?.code === "health-unknown") return [retry];
   if (!repeats) {

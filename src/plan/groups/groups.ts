@@ -19,7 +19,7 @@ interface Surroundings {
 export function inItsTurn(unit: Unit, next: UnitNext, context: Surroundings): UnitNext {
   const { id, group } = unit;
   if (group === undefined) return next;
-  const isBack = (one: string) => (context.current.get(one)?.takenBack ?? null) !== null;
+  const isBack = (one: string) => (context.current.get(one)?.rolledBack ?? null) !== null;
   const first = isBack(id)
     ? group.components.slice(group.index + 1).find((one) => isBack(one.unit) && isThere(one.unit, context.record))?.unit
     : context.unfinished.get(group.id);
@@ -41,19 +41,19 @@ function isThere(unit: string, { states, heartbeats }: Surroundings["record"]): 
   );
 }
 
-export interface TakenBack {
+export interface RolledBack {
   readonly unit: string;
   readonly digest: string;
   readonly event: Extract<RolloutEventBody, { event: "signal" }>;
 }
 
 /** `rollback_all`: a component has failed, and all that had begun go back, the last first. */
-export function groupsTakenBack(plans: readonly UnitPlan[]): readonly TakenBack[] {
+export function groupsRolledBack(plans: readonly UnitPlan[]): readonly RolledBack[] {
   return plans.flatMap(({ unit: { id, group }, next }) => {
     if (group?.policy !== "rollback_all" || next.kind !== "stopped" || next.state !== "failed") return [];
     const reason = `${group.id}: ${id} failed`;
     return plans
-      .filter(({ unit, rollout }) => unit.group?.id === group.id && rollout !== null && rollout.takenBack === null)
+      .filter(({ unit, rollout }) => unit.group?.id === group.id && rollout !== null && rollout.rolledBack === null)
       .reverse()
       .map(({ unit }) => ({
         ...{ unit: unit.id, digest: unit.digest },

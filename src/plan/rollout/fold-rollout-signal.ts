@@ -54,7 +54,7 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
   rollback: (rollout) => {
     if (isKept(rollout.unit))
       return refuse("revert-instead", "it is rolled back through git", `rollcall revert ${rollout.unit}`);
-    return rollout.takenBack === null ? null : wrongState(rollout, "rollback");
+    return rollout.rolledBack === null ? null : wrongState(rollout, "rollback");
   },
   "approve-canary": (rollout, wanted) => {
     if (hasUnapprovedClaim(rollout, wanted)) return null;
@@ -91,7 +91,7 @@ export function applySignal(draft: Draft, event: SignalEvent): void {
       draft.hold = null;
       if (!event.accept_already_true) return;
       for (const { node, outcome } of [...draft.failures.values()])
-        if (outcome === "inconclusive") takeBack(draft, node);
+        if (outcome === "inconclusive") rollBack(draft, node);
       draft.acceptsAlreadyTrue = true;
       bypassed("already-true");
       return;
@@ -104,25 +104,25 @@ export function applySignal(draft: Draft, event: SignalEvent): void {
       return;
     case "force":
       draft.forced = true;
-      bypassed(draft.takenBack === null ? "proof" : "edited-files");
-      if (draft.takenBack !== null) retry(draft, []);
+      bypassed(draft.rolledBack === null ? "proof" : "edited-files");
+      if (draft.rolledBack !== null) retry(draft, []);
       return;
     case "approve-canary":
       draft.approved = true;
       draft.approvedNodes = new Set(draft.succeeded.keys());
       return;
     case "rollback":
-      Object.assign(draft, { hold: null, forced: false, takenBack: { by: actor, at, reason: reason ?? "" } });
+      Object.assign(draft, { hold: null, forced: false, rolledBack: { by: actor, at, reason: reason ?? "" } });
       return;
   }
 }
 
 function retry(draft: Draft, nodes: readonly string[]): void {
-  for (const node of nodes.length === 0 ? namesToRetry(draft) : nodes) takeBack(draft, node);
+  for (const node of nodes.length === 0 ? namesToRetry(draft) : nodes) rollBack(draft, node);
 }
 
 /** It is due again. */
-function takeBack(draft: Draft, node: string): void {
+function rollBack(draft: Draft, node: string): void {
   draft.failures.delete(node);
   for (const [address, open] of draft.openVisits) if (open.node === node) draft.openVisits.delete(address);
   draft.skipped.delete(node);

@@ -76,7 +76,7 @@ type CarriedOver = Pick<
   | "approved"
   | "succeeded"
   | "approvedNodes"
-  | "takenBack"
+  | "rolledBack"
   | "skipped"
   | "failures"
   | "openVisits"
@@ -91,7 +91,7 @@ function carriedOver(before: Draft | null): CarriedOver {
     approved: before?.approved ?? false,
     succeeded: before?.succeeded ?? new Map(),
     approvedNodes: before?.approvedNodes ?? new Set(),
-    takenBack: before?.takenBack ?? null,
+    rolledBack: before?.rolledBack ?? null,
     skipped: before?.skipped ?? new Set(),
     failures: before?.failures ?? new Map(),
     openVisits: before?.openVisits ?? new Map(),
@@ -123,7 +123,7 @@ function advance(draft: Draft, event: Exclude<RolloutEvent, Created | { event: "
     }
     case "start-requested":
       for (const node of namesToRetry(draft)) draft.due.add(node);
-      Object.assign(draft, { hold: null, takenBack: null, forced: false, skipped: new Set() });
+      Object.assign(draft, { hold: null, rolledBack: null, forced: false, skipped: new Set() });
       Object.assign(draft, { failures: new Map(), openVisits: new Map(), supersededBy: null, restartRequested: true });
       return;
     case "escape":
@@ -212,8 +212,8 @@ export function rolloutState(draft: Draft, supersededBy: string | null): Pick<Ro
     const state = hold.signal === "pause" ? "paused" : "canceled";
     return { state, reason: { code: "signal", detail: hold.detail } };
   }
-  if (draft.takenBack !== null)
-    return { state: backState(draft), reason: { code: "signal", detail: backWords(draft.takenBack) } };
+  if (draft.rolledBack !== null)
+    return { state: backState(draft), reason: { code: "signal", detail: describeRollback(draft.rolledBack) } };
   if (supersededBy !== null) return { state: "superseded", reason: { code: "superseded", detail: supersededBy } };
   const failure = [...failures.values()].find(({ node }) => !skipped.has(node));
   if (failure?.outcome === "inconclusive" || failure?.outcome === "health-unknown")
@@ -234,7 +234,7 @@ function backState({ targets, nodes }: Draft): RolloutState {
   return isBack && [...nodes.values()].every(({ state }) => state === "succeeded") ? "rolled_back" : "running";
 }
 
-export function backWords({ by, reason }: NonNullable<Rollout["takenBack"]>): string {
+export function describeRollback({ by, reason }: NonNullable<Rollout["rolledBack"]>): string {
   return `rolled back by ${by}${reason === "" ? "" : `: ${reason}`}`;
 }
 

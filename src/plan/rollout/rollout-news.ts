@@ -35,7 +35,7 @@ export function newsOf(events: readonly RolloutEvent[], from = 0): readonly News
     if (draft === null) return;
     const before = state;
     // Forward, the state of a node that succeeded decides nothing alone, and asking after each would take too long.
-    if (event.event !== "node-succeeded" || draft.takenBack !== null)
+    if (event.event !== "node-succeeded" || draft.rolledBack !== null)
       state = rolloutState(draft, draft.supersededBy).state;
     if (index >= from) found.push(...toldBy(event, draft, { isFirst, before, state: state ?? "pending" }));
   });
@@ -83,7 +83,7 @@ function toldBy(
     case "node-failed": {
       const { node, outcome, message } = event;
       const data = { node, outcome, message };
-      const category = draft.takenBack === null ? INCIDENTS[outcome] : "upgrade_rollback_failed";
+      const category = draft.rolledBack === null ? INCIDENTS[outcome] : "upgrade_rollback_failed";
       const incident = category === undefined ? [] : [news("rollcall.incident", node, { category, ...data })];
       return [news("rollcall.node.upgrade_completed", node, data), ...incident, ...stopped];
     }

@@ -36,7 +36,7 @@ export interface Rollout extends RolloutHistory {
   /** The nodes that had finished when an operator last sent `approve-canary`. */
   readonly approvedNodes: ReadonlySet<string>;
   /** `rollback`: its nodes are to have what was there before, until `start`; null: nobody asked for that. */
-  readonly takenBack: { readonly by: string; readonly at: string; readonly reason: string } | null;
+  readonly rolledBack: { readonly by: string; readonly at: string; readonly reason: string } | null;
   /** `skip`: left out until `start`, or `retry` with their names. */
   readonly skipped: ReadonlySet<string>;
   /** By node: it answered and failed, and nobody signalled `retry` since. */

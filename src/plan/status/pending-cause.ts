@@ -1,8 +1,8 @@
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import { needsExplicitApply, secretChange } from "../../observed/recorded-items.ts";
-import { backWords } from "../rollout/fold-rollout.ts";
+import { describeRollback } from "../rollout/fold-rollout.ts";
 import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
-import { waysOut } from "../rollout/taken-back.ts";
+import { recoveryCommands } from "../rollout/rolled-back.ts";
 import { auditCommand, unreachableHint } from "./authority.ts";
 import type { Behind, PendingCause } from "./behind.ts";
 import type { PendingReason } from "./cell.ts";
@@ -22,7 +22,7 @@ export function pendingCause(behind: Behind): PendingCause {
     refused(behind) ??
     unqualified(behind) ??
     broken(behind) ??
-    takenBack(behind) ??
+    rolledBack(behind) ??
     failed(behind) ??
     known(behind) ??
     unreachable(behind) ??
@@ -88,10 +88,10 @@ const WHY_NOT: ReadonlyMap<string, string> = new Map([
   ["other-version", "the upgrade does not start from its version"],
 ]);
 
-function takenBack({ unit, target, rollout }: Behind): PendingCause | null {
-  if (target.action === "release" || rollout === null || rollout.takenBack === null) return null;
-  const hint = waysOut(unit.id).join(", or ");
-  return { reason: "rolled-back", since: rollout.takenBack.at, detail: backWords(rollout.takenBack), hint };
+function rolledBack({ unit, target, rollout }: Behind): PendingCause | null {
+  if (target.action === "release" || rollout === null || rollout.rolledBack === null) return null;
+  const hint = recoveryCommands(unit.id).join(", or ");
+  return { reason: "rolled-back", since: rollout.rolledBack.at, detail: describeRollback(rollout.rolledBack), hint };
 }
 
 /** Work for a person: no run can do it. */

@@ -8,7 +8,7 @@ import { quote } from "../text.ts";
 import guardLoop from "./guard.sh";
 import startGuard from "./start-guard.sh";
 import { guardName, undoStack } from "./undo-directory.ts";
-import { DROP_WAYS_BACK, TAKE_BACK } from "./undo-script.ts";
+import { DROP_ROLLBACKS, ROLL_BACK } from "./undo-script.ts";
 
 /** Sets `rc_word` and `rc_whose` to what `$rc_stack/state` says. */
 const READ_STATE = `rc_read_state() { rc_word='' rc_whose=''; { read -r rc_word rc_whose rc_rest <"$rc_stack/state"; } 2>/dev/null; }`;
@@ -27,7 +27,7 @@ ${portableTools}
 rc_guard=${name} rc_seconds=${seconds} rc_booting=${until === "confirm" ? BOOT_SECONDS : 0}
 cd /
 ${operationLibrary(10)}
-${TAKE_BACK}
+${ROLL_BACK}
 ${READ_STATE}
 rc_is_booting() { ${IS_BOOTING}; }
 ${guardLoop}
@@ -53,7 +53,7 @@ export function renderConfirm({ units, runId, forget }: ConfirmedVisit): string 
   return `${operationLibrary(10)}
 ${READ_FENCE}
 ${READ_STATE}
-${DROP_WAYS_BACK}
+${DROP_ROLLBACKS}
 rc_answer=confirmed rc_fence_run=''
 ${forget ? 'exec 9>>"$rc_state/lock"\n{ flock -n 9 || timeout 5 flock 9; } && rc_read_fence' : ""}
 for rc_stack in ${units.map(undoStack).join(" ")}; do

@@ -1,35 +1,35 @@
-import type { ChangeRequest, WayBack } from "../../model/node/node-operation.ts";
+import type { ChangeRequest, UnitRollback } from "../../model/node/node-operation.ts";
 import { EARLIER_PASS } from "../../model/node/node-operation.ts";
 import { quote } from "../text.ts";
 import { armGuard } from "./guard-script.ts";
 import { undoDirectory, undoStack } from "./undo-directory.ts";
-import { TAKE_BACK, undoScript } from "./undo-script.ts";
+import { ROLL_BACK, undoScript } from "./undo-script.ts";
 
 /**
  * `rc_prepare_undo`, before the first step: leaves the ways back on the node, or fails · `rc_settle_undo`, after the last one: goes that
  * way where a step failed. Both record what became of it as `undo RESULT WHY`. An ordinary visit costs five processes.
  */
 export function undoFunctions(request: ChangeRequest): string {
-  const { waysBack = [], takeBack } = request;
-  if (takeBack !== undefined)
-    return `${TAKE_BACK}\n${goBack(request)}\n${stackOf(takeBack)}\nrc_prepare_undo() { :; }\nrc_settle_undo() { rc_go_back; }`;
-  if (waysBack.length === 0) return "rc_prepare_undo() { :; }\nrc_settle_undo() { return 1; }";
-  return `${TAKE_BACK}
+  const { rollbacks = [], rollBack } = request;
+  if (rollBack !== undefined)
+    return `${ROLL_BACK}\n${goBack(request)}\n${stackOf(rollBack)}\nrc_prepare_undo() { :; }\nrc_settle_undo() { rc_go_back; }`;
+  if (rollbacks.length === 0) return "rc_prepare_undo() { :; }\nrc_settle_undo() { return 1; }";
+  return `${ROLL_BACK}
 ${goBack(request)}
 rc_prepare_undo() {
-${waysBack.map((wayBack) => prepare(wayBack, request)).join("\n")}
+${rollbacks.map((rollback) => prepare(rollback, request)).join("\n")}
 }
 rc_settle_undo() {
-${waysBack.map(settle).join("\n")}
+${rollbacks.map(settle).join("\n")}
 return 1
 }`;
 }
 
 /** Which steps were begun is one file under several names. */
-function prepare(wayBack: WayBack, request: ChangeRequest): string {
-  const { unit, afresh, guard, alreadyKept } = wayBack;
-  const keep = wayBack.keep.filter((path) => !alreadyKept?.includes(path));
-  if (alreadyKept !== undefined) return extend(wayBack, keep, request);
+function prepare(rollback: UnitRollback, request: ChangeRequest): string {
+  const { unit, afresh, guard, alreadyKept } = rollback;
+  const keep = rollback.keep.filter((path) => !alreadyKept?.includes(path));
+  if (alreadyKept !== undefined) return extend(rollback, keep, request);
   return `${stackOf(unit)}
 ${afresh ? DROP_EARLIER : COUNT_EARLIER}
 rc_attempt=$rc_stack/$((100 + rc_depth))-$rc_run
@@ -43,15 +43,15 @@ printf '%s\\n' "$rc_boot" >"$rc_begun" || return 1
 else ln -f -- "$rc_begun" "$rc_attempt/begun" || return 1
 fi
 cat >"$rc_attempt/do" <<'RC_UNDO' || { rm -f -- "$rc_attempt/do"; return 1; }
-${undoScript(wayBack, request)}
+${undoScript(rollback, request)}
 RC_UNDO
 sync "$rc_attempt/do"
 ${guard === null ? '[ ! -e "$rc_stack/state" ] || rm -f -- "$rc_stack/state"' : armGuard(unit, guard)}`;
 }
 
 /** The script of the earlier pass stays valid until the new one replaces it: without a boot id, all its steps count. */
-function extend(wayBack: WayBack, keep: readonly string[], request: ChangeRequest): string {
-  const { unit, guard } = wayBack;
+function extend(rollback: UnitRollback, keep: readonly string[], request: ChangeRequest): string {
+  const { unit, guard } = rollback;
   return `${stackOf(unit)}
 for rc_attempt in "$rc_stack"/[0-9]*-"$rc_run"; do :; done
 [ -d "$rc_attempt/before" ] || return 1
@@ -59,7 +59,7 @@ for rc_path in ${keep.map(quote).join(" ")}; do
 [ ! -e "$rc_path" ] && [ ! -L "$rc_path" ] || cp -a --parents -- "$rc_path" "$rc_attempt/before" || return 1
 done
 cat >"$rc_attempt/do.new" <<'RC_UNDO' || return 1
-${undoScript(wayBack, request)}
+${undoScript(rollback, request)}
 RC_UNDO
 rc_begun=$rc_attempt/begun
 printf '' >"$rc_begun" && sync "$rc_attempt/do.new" && mv -f -- "$rc_attempt/do.new" "$rc_attempt/do" || return 1
@@ -68,7 +68,7 @@ printf '%s\\n' "$rc_boot" ${EARLIER_PASS} >"$rc_begun" || return 1
 ${guard === null ? "" : armGuard(unit, guard)}`;
 }
 
-function settle({ unit, onFailure, guard }: WayBack): string {
+function settle({ unit, onFailure, guard }: UnitRollback): string {
   return `${onFailure ? `[ -z "$rc_failed" ] || { ${stackOf(unit)}; rc_go_back; return; }` : ""}
 ${guard?.until === "finish" ? `[ -n "$rc_failed" ] || rc_store ${quote(`${undoDirectory(unit)}/state`)} "confirmed $rc_run"` : ""}`;
 }

@@ -1,4 +1,4 @@
-import type { ChangeRequest, UndoOperation, WayBack } from "../../model/node/node-operation.ts";
+import type { ChangeRequest, UndoOperation, UnitRollback } from "../../model/node/node-operation.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { packageWords } from "../functions/packages.ts";
 import { operationLibrary } from "../library.ts";
@@ -16,7 +16,7 @@ import restoreScript from "./undo-script-restore.sh";
  * It prints why it failed; exit 0: done · 1: some of it failed · 3: nothing was begun, since a package cannot be had as it was.
  * `begun` says in which boot the run was, and which steps it began; after another boot, which may have started anything, all count.
  */
-export function undoScript({ unit, operations }: WayBack, request: ChangeRequest): string {
+export function undoScript({ unit, operations }: UnitRollback, request: ChangeRequest): string {
   const all = operations.map(({ operation }) => operation);
   const functions = operationFunctions(all.flatMap((operation) => (isOwn(operation) ? NEEDED : [operation])));
   const bodies = all.map((operation, index) => `rc_undo_${index}() {\n${renderUndo(operation)}\n}`);
@@ -85,7 +85,7 @@ const READ_BEGUN = readBegunScript;
  * `rc_drop_rollback FOLDER`, and `rc_drop_rollbacks` of the stack `$rc_stack`, where a guard needs its own files until it has seen that
  * nobody needs it. `do` goes first: without the files beside it, it would remove what it is to restore.
  */
-export const DROP_WAYS_BACK = `rc_drop_rollback() { rm -f -- "$1/do" && rm -rf -- "$1"; }
+export const DROP_ROLLBACKS = `rc_drop_rollback() { rm -f -- "$1/do" && rm -rf -- "$1"; }
 rc_drop_rollbacks() {
 rm -f -- "$rc_stack"/[0-9]*/do
 if [ -e "$rc_stack/state" ]; then rm -rf -- "$rc_stack"/[0-9]* "$rc_stack/before"; else rm -rf -- "$rc_stack"; fi
@@ -95,5 +95,5 @@ if [ -e "$rc_stack/state" ]; then rm -rf -- "$rc_stack"/[0-9]* "$rc_stack/before
  * `rc_roll_back`, of the stack `$rc_stack`: newest first, so that what a killed run left half done is taken back too. What worked is
  * gone afterwards. Sets `rc_undone` to an UndoResult and `rc_why` to the first reason.
  */
-export const TAKE_BACK = `${DROP_WAYS_BACK}
+export const ROLL_BACK = `${DROP_ROLLBACKS}
 ${rollBackScript}`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { answer } from "../../../src/adapters/memory/answers.ts";
-import type { Step, WayBack } from "../../../src/model/node/node-operation.ts";
+import type { Step, UnitRollback } from "../../../src/model/node/node-operation.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import { planRollback } from "../../../src/plan/drift/rollback.ts";
 import { putFile } from "../../../src/simulation/files/file-operations.ts";
@@ -20,15 +20,15 @@ function prepared(steps: readonly Step[], confirmWaitMs = 180_000) {
   const paths = ["/etc/a", "/etc/new"].map((path) => ({ path, hash: false, entries: false }));
   const facts = answer(web, { ...NO_QUERIES, paths });
   const unit = { id: UNIT, onFailure: "rollback", confirmWaitMs, reversible: false } as const;
-  const wayBack = planRollback(steps, facts, { unit, digest: "d", earlier: undefined });
-  return { web, way: reach(web), wayBack: wayBack as WayBack };
+  const rollback = planRollback(steps, facts, { unit, digest: "d", earlier: undefined });
+  return { web, way: reach(web), rollback: rollback as UnitRollback };
 }
 
 describe("a way back", () => {
   it("is gone as soon as a step fails, and leaves what was there before", async () => {
     const steps = [step([write("/etc/a")]), step([write("/etc/new"), write("/nowhere/b")])];
-    const { web, way, wayBack } = prepared(steps);
-    const result = await way.change(target(), request(steps, {}, { waysBack: [wayBack] }), () => {});
+    const { web, way, rollback } = prepared(steps);
+    const result = await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
     expect(result).toMatchObject({ kind: "changed", undo: { result: "undone" } });
     expect([textAt(web, "/etc/a"), textAt(web, "/etc/new")]).toEqual(["before", null]);
   });
@@ -38,23 +38,23 @@ describe("a way back", () => {
     ["too late", 30_000, "late", "before"],
   ])("of a guarded change that is confirmed %s", async (_when, waitMs, kind, text) => {
     const steps = [{ ...step([write("/etc/a")]), confirm: true }];
-    const { web, way, wayBack } = prepared(steps, waitMs);
-    await way.change(target(), request(steps, {}, { waysBack: [wayBack] }), () => {});
+    const { web, way, rollback } = prepared(steps, waitMs);
+    await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
     expect(await way.confirm(target(), visit)).toEqual({ kind });
     expect(textAt(web, "/etc/a")).toBe(text);
   });
 
   it("that fails says so, and is there for the next one", async () => {
     const steps = [step([write("/etc/a")]), step([write("/nowhere/b")])];
-    const { web, way, wayBack } = prepared(steps);
+    const { web, way, rollback } = prepared(steps);
     web.undoFails = true;
-    const result = await way.change(target(), request(steps, {}, { waysBack: [wayBack] }), () => {});
+    const result = await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
     expect(result).toMatchObject({ kind: "changed", undo: { result: "undo-failed" } });
     expect([textAt(web, "/etc/a"), web.undo.get(UNIT)]).toEqual(["/etc/a", [expect.anything()]]);
   });
 
   it("does not exist where a command runs", () => {
     const run = step([write("/etc/a"), { do: "run-command", run: "true", creates: null }]);
-    expect(prepared([run]).wayBack).toBeNull();
+    expect(prepared([run]).rollback).toBeNull();
   });
 });

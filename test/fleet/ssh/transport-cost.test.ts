@@ -1,6 +1,6 @@
 import ssh2 from "ssh2";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import type { ChangeRequest, WayBack } from "../../../src/model/node/node-operation.ts";
+import type { ChangeRequest, UnitRollback } from "../../../src/model/node/node-operation.ts";
 import { NO_QUERIES, type NodeQueries } from "../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../src/ports/transport.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
@@ -97,18 +97,18 @@ test("a change costs the same round trip and a fixed number of processes, and fo
 test("a way back costs no more than ten processes, and leaves nothing", async () => {
   const target = targetOf(node);
   const path = "/etc/hostname";
-  const wayBack: WayBack = {
+  const rollback: UnitRollback = {
     ...{ unit: "role:a", afresh: true, onFailure: true, guard: null },
     ...{ keep: [path], operations: [{ steps: [0], operation: { do: "restore-file", path } }] },
   };
-  const costOf = async (runId: string, more: Pick<ChangeRequest, "waysBack">): Promise<number> => {
+  const costOf = async (runId: string, more: Pick<ChangeRequest, "rollbacks">): Promise<number> => {
     const request = requestFor(runId, await factsOf(transport, target), [commandStep("true")]);
     return processesOf(async () =>
       expect((await transport.change(target, { ...request, ...more }, () => {})).kind).toBe("changed"),
     );
   };
   const plain = await costOf("plain", {});
-  const prepared = (await costOf("kept", { waysBack: [wayBack] })) - plain;
+  const prepared = (await costOf("kept", { rollbacks: [rollback] })) - plain;
   expect((await node.exec("cat /var/lib/rollcall/undo/role:a/*/before/etc/hostname")).stdout).toBe("n1\n");
   const visit = { units: ["role:a"], runId: "kept", anew: false, forget: true };
   const forgotten = await processesOf(async () =>

@@ -3,7 +3,7 @@ import * as real from "../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
 
 export {
-  backWords,
+  describeRollback,
   draftAfter,
   failureWords,
   rolloutState,

@@ -61,9 +61,9 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       const steps = ["a", "a", "b"].map((role) => commandStep(`echo ${role} >>${directory}/out`, role));
       const operations = [{ operation: { do: "remove-file", path: `${directory}/out` }, steps: [0] }] as const;
       const policy = { keep: [], operations, afresh: true, onFailure: false, guard: null };
-      const waysBack = ["a", "b"].map((role) => ({ ...policy, unit: `role:${role}` }));
+      const rollbacks = ["a", "b"].map((role) => ({ ...policy, unit: `role:${role}` }));
       const small = ["sh", "-c", 'ulimit -f 8; exec "$@"', "sh", ...shell];
-      const results = stepsOf(await tryChange(small, `${directory}/state`, { ...FIRST, steps, waysBack }));
+      const results = stepsOf(await tryChange(small, `${directory}/state`, { ...FIRST, steps, waysBack: rollbacks }));
       expect(results.map(({ index, code, detail }) => [index, code, detail])).toEqual(
         [0, 2].map((index) => [index, "write-failed", "the rollback could not be written to the node"]),
       );

@@ -1,5 +1,5 @@
 import type { NodeAuthority, NodeFence, RunRecord } from "../../../src/model/node/node-facts.ts";
-import type { Step, WayBack } from "../../../src/model/node/node-operation.ts";
+import type { Step, UnitRollback } from "../../../src/model/node/node-operation.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { OwnedChange } from "../../../src/model/node/owned-resource.ts";
 import { parseVerdict, renderChange, type Verdict } from "../../../src/shell/change-script.ts";
@@ -16,7 +16,7 @@ export interface Trial {
   readonly steps: readonly Step[];
   readonly stepTimeoutMs?: number;
   readonly owned?: OwnedChange;
-  readonly waysBack?: readonly WayBack[];
+  readonly waysBack?: readonly UnitRollback[];
 }
 
 export interface TrialResult {
@@ -41,7 +41,7 @@ export function changeBody(trial: Trial): string {
     },
     steps: trial.steps,
     ...(trial.owned === undefined ? {} : { owned: trial.owned }),
-    ...(trial.waysBack === undefined ? {} : { waysBack: trial.waysBack }),
+    ...(trial.waysBack === undefined ? {} : { rollbacks: trial.waysBack }),
     queries: NO_QUERIES,
     stepTimeoutMs: trial.stepTimeoutMs ?? 20_000,
   };

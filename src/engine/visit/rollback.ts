@@ -1,5 +1,5 @@
 import type { NodeTarget } from "../../model/node/node.ts";
-import type { WayBack } from "../../model/node/node-operation.ts";
+import type { UnitRollback } from "../../model/node/node-operation.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Undone, UndoRecord } from "../../model/node/undone.ts";
@@ -31,32 +31,33 @@ export async function settledVisit(
 ): Promise<Convergence> {
   const { outcome, after, undo } = ended;
   const { id, onFailure } = unit;
-  const [wayBack = null] = ended.waysBack;
+  const [rollback = null] = ended.rollbacks;
   if (undo !== null) return { ...ended, outcome: backOutcome(outcome, undo, unit, run) };
   if (after === null) {
     const isLinkLost = outcome.outcome === "unknown" || outcome.outcome === "timed-out";
-    return isLinkLost && wayBack?.guard?.until === "confirm"
+    return isLinkLost && rollback?.guard?.until === "confirm"
       ? whatItDid(ended, before, unit, run, GOING_BACK_MS)
       : ended;
   }
   const isArmed = after.facts.undone.get(id)?.state === "armed";
   if (outcome.outcome !== "converged") {
-    if (wayBack?.onFailure === true && outcome.outcome !== "health-unknown") return takenBack(ended, after, unit, run);
-    const isPrinted = wayBack !== null && onFailure === "print";
-    const stays = isPrinted ? { ...ended, outcome: saying(outcome, byHand(wayBack, run)) } : ended;
+    if (rollback?.onFailure === true && outcome.outcome !== "health-unknown")
+      return rolledBack(ended, after, unit, run);
+    const isPrinted = rollback !== null && onFailure === "print";
+    const stays = isPrinted ? { ...ended, outcome: saying(outcome, byHand(rollback, run)) } : ended;
     // It stays as it is, as long as somebody can get in to mend it.
     return isArmed ? confirmed(stays, after, unit, run) : stays;
   }
   // Others are only tried where the door is still open here.
   if (isArmed || (othersFollow && ended.acted)) return confirmed(ended, after, unit, run);
   // Secrets of earlier days leave the node at once, and its way back would not be whole without them.
-  if (wayBack === null || !after.work.confidential) return ended;
-  await forgetWaysBack(after.work.target, [id], run);
-  return { ...ended, waysBack: [] };
+  if (rollback === null || !after.work.confidential) return ended;
+  await forgetRollbacks(after.work.target, [id], run);
+  return { ...ended, rollbacks: [] };
 }
 
 /** What nobody goes back to any more leaves the node; where that fails, the next visit for the unit does it. */
-export async function forgetWaysBack(target: NodeTarget, units: readonly string[], run: RunContext): Promise<void> {
+export async function forgetRollbacks(target: NodeTarget, units: readonly string[], run: RunContext): Promise<void> {
   await run.transport.confirm(target, { units, runId: run.runId, anew: false, forget: true });
 }
 
@@ -74,7 +75,7 @@ async function confirmed(
   if (answer.kind === "confirmed") {
     const isCovered = !isArmed || after.facts.identity.has.has("systemd");
     const outcome = isCovered ? ended.outcome : saying(ended.outcome, WITHOUT_SYSTEMD);
-    return { ...ended, outcome, waysBack: forget ? [] : ended.waysBack };
+    return { ...ended, outcome, rollbacks: forget ? [] : ended.rollbacks };
   }
   if (answer.kind === "late") {
     const outcome = saying(ended.outcome, "the change was made and not confirmed in time");
@@ -82,32 +83,32 @@ async function confirmed(
   }
   const message = `since the change, new connections to the node fail: ${answer.message}`;
   const cutOff: Convergence = { ...ended, outcome: { ...ended.outcome, outcome: "locked-out", message } };
-  if (ended.waysBack.length === 0 && !isArmed) return { ...cutOff, after: null };
+  if (ended.rollbacks.length === 0 && !isArmed) return { ...cutOff, after: null };
   // A connection that is open survives a closed port.
-  const back = await takenBack(cutOff, after, unit, run);
+  const back = await rolledBack(cutOff, after, unit, run);
   if (back.isSilent) return whatItDid(cutOff, after, unit, run, GOING_BACK_MS);
   const again = await run.transport.confirm(after.work.target, visit);
   return again.kind === "failure" ? { ...cutOff, after: null } : back;
 }
 
 /** A change that went well and did not last. */
-export async function takenBackLate(
+export async function rolledBackLate(
   outcome: NodeOutcome,
   after: ObservedNode,
-  { unit, wayBack }: { readonly unit: Undoable; readonly wayBack: WayBack | null },
+  { unit, rollback }: { readonly unit: Undoable; readonly rollback: UnitRollback | null },
   run: RunContext,
 ): Promise<Pick<Convergence, "outcome" | "after">> {
-  const ended = { outcome, after, acted: true, waysBack: wayBack === null ? [] : [wayBack], undo: null };
-  return wayBack?.onFailure === true ? takenBack(ended, after, unit, run) : ended;
+  const ended = { outcome, after, acted: true, rollbacks: rollback === null ? [] : [rollback], undo: null };
+  return rollback?.onFailure === true ? rolledBack(ended, after, unit, run) : ended;
 }
 
-async function takenBack(
+async function rolledBack(
   ended: Convergence,
   after: ObservedNode,
   unit: Undoable,
   run: RunContext,
 ): Promise<Convergence> {
-  const goBack = () => carryOutSteps(after, [], run, { takeBack: unit.id });
+  const goBack = () => carryOutSteps(after, [], run, { rollBack: unit.id });
   const first = await goBack();
   // Only its answer may have been lost, and to go back twice is to go back once.
   const taken = first.kind === "failure" ? await goBack() : first;
@@ -128,7 +129,7 @@ async function whatItDid(
   moreMs: number,
 ): Promise<Convergence> {
   const startedAt = run.clock.now();
-  const withinMs = Math.min(moreMs + (ended.waysBack[0]?.guard?.waitMs ?? 0), work.target.visitTimeoutMs);
+  const withinMs = Math.min(moreMs + (ended.rollbacks[0]?.guard?.waitMs ?? 0), work.target.visitTimeoutMs);
   const answer = await run.transport.observe(work.target, queriesOf(work, facts), { until: "answered", withinMs });
   if (answer.kind === "failure") return { ...ended, after: null };
   const after = observedNode(work, answer.facts, startedAt, run.clock.now());
@@ -185,7 +186,7 @@ function backOutcome(
   return saying({ ...failed, outcome: "failed-rollback" }, words);
 }
 
-function byHand({ unit }: WayBack, { runId }: RunContext): string {
+function byHand({ unit }: UnitRollback, { runId }: RunContext): string {
   return `to roll back, as root on the node: sh ${STATE_DIRECTORY}/${undoDirectory(unit)}/*-${runId}/do`;
 }
 

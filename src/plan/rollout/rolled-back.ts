@@ -9,8 +9,8 @@ import type { Rollout } from "./rollout.ts";
  * After `rollout rollback` every node that began with a unit lets go of it: what was there before is put back (DESIGN §3.5). That needs no
  * canary, nothing keeps others back, and no hours either.
  */
-export function takenBackUnit(unit: Unit, rollout: Rollout | null, { states }: Pick<ObservedRecord, "states">): Unit {
-  if (rollout === null || rollout.takenBack === null) return unit;
+export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: Pick<ObservedRecord, "states">): Unit {
+  if (rollout === null || rollout.rolledBack === null) return unit;
   const targets = unit.targets.map((target) => {
     const marker = states.get(target.node)?.markers.find((one) => one.unit === unit.id);
     if (marker === undefined || marker.result === "released") return target;
@@ -29,6 +29,6 @@ export function takenBackUnit(unit: Unit, rollout: Rollout | null, { states }: P
 }
 
 /** Main still asks for it: it is taken out of there, or meant after all. */
-export function waysOut(unit: string): readonly string[] {
+export function recoveryCommands(unit: string): readonly string[] {
   return [withdrawCommand(unit), `rollcall rollout start ${unit}`];
 }
