@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { NodeWork } from "../../engine/node/node-work.ts";
 import { applyRecorded, type RecordedApply } from "../../engine/run/apply-recorded.ts";
 import type { RefusedApply } from "../../engine/run/apply-turns.ts";
-import { Ledger } from "../../engine/run/run-record.ts";
+import { RunRecorder } from "../../engine/run/run-recorder.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
 import { newerRecord } from "../../plan/fleet/merge-fence.ts";
 import { withoutSetAside } from "../../plan/status/set-aside.ts";
@@ -80,7 +80,7 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   const locked = { ...fleet.run, lock: held.lock };
   const { runId, clock } = locked;
   const notifier = new Notifier(fleet.state.fleet, locked);
-  const ledger = await Ledger.open(held.store, {
+  const recorder = await RunRecorder.open(held.store, {
     runId,
     actor,
     clock,
@@ -93,16 +93,16 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   // What reconcile refuses to carry out, an apply does not either: it would take the fleet back by another door.
   const stale =
     commit === null
-      ? newerRecord(ledger.record, fleet.state.fleet.observedBranch)
-      : (await fenced(repository, { state: fleet.state, commit, files }, ledger.record)).refusal;
+      ? newerRecord(recorder.record, fleet.state.fleet.observedBranch)
+      : (await fenced(repository, { state: fleet.state, commit, files }, recorder.record)).refusal;
   if (stale !== null) return refused(stale, EXIT.refused);
-  const trust = { files, trusted: files, verifier: apply.signatures, now: clock.now(), record: ledger.record };
+  const trust = { files, trusted: files, verifier: apply.signatures, now: clock.now(), record: recorder.record };
   const state = await withTrustedParcels(fleet.state, { ...trust, named: selection.unit });
   const barred = refusedParcel(selection.unit, state);
   if (barred !== null) return refused(barred, EXIT.refused);
   const named = namesOf(selection, fleet);
   const asked = { nodes: works.map(({ node }) => node.name), units: unitsOf(works), named };
-  const result = await applyRecorded({ state, secrets, ...asked, commit, actor, ledger }, locked);
+  const result = await applyRecorded({ state, secrets, ...asked, commit, actor, recorder }, locked);
   if (result.kind === "refused") return refused(tooEarly(result), EXIT.refused);
   const applied = withoutSetAside(result, state, clock.now());
   const told = { ...applied, escapes, tookOver: held.tookOver };

@@ -3,7 +3,7 @@ import type { RunContext } from "../../engine/node/run-context.ts";
 import { missingSecrets, secretValues } from "../../engine/node/secret-values.ts";
 import { type ReconcileResult, reconcile } from "../../engine/run/reconcile.ts";
 import type { RolloutRun } from "../../engine/run/rollout-run.ts";
-import { Ledger } from "../../engine/run/run-record.ts";
+import { RunRecorder } from "../../engine/run/run-recorder.ts";
 import { type Collected, collect, type HandedNodes } from "../../engine/shards/collect.ts";
 import { type HandedWave, sizeOf } from "../../engine/shards/hand-out.ts";
 import { Visits } from "../../engine/visit/visits.ts";
@@ -168,7 +168,7 @@ async function carryOut(
   const notifier = new Notifier(state.fleet, plain);
   const tell = (news: readonly News[]) => notifier.tell(news);
   const run = { ...plain, progress: withPhaseNews(plain.progress, { ...plain, tell }) };
-  const ledger = await Ledger.open(store, {
+  const recorder = await RunRecorder.open(store, {
     runId: run.runId,
     actor,
     clock: run.clock,
@@ -179,20 +179,20 @@ async function carryOut(
     pages: (record) => recordPages({ ...merged, state }, record, run.clock.now()),
     tell,
   });
-  const done = ending === undefined ? null : await collected(ending, ledger, lock);
+  const done = ending === undefined ? null : await collected(ending, recorder, lock);
   const { files } = merged;
   const trust = {
     files,
     trusted: files,
     verifier: signatures,
     now: run.clock.now(),
-    record: ledger.record,
+    record: recorder.record,
     named: null,
   };
   state = await withTrustedParcels(state, trust);
-  const recorded = ledger.record.reconciled;
+  const recorded = recorder.record.reconciled;
   const inPullRequests = async (since: string) => (await companion?.isIncremented(since, merged)) === true;
-  const { refusal, lineage } = await fenced(repository, { state, commit, files }, ledger.record, inPullRequests);
+  const { refusal, lineage } = await fenced(repository, { state, commit, files }, recorder.record, inPullRequests);
   const isMeant = mainRewritten && refusal?.code === "not-descending";
   if (refusal !== null && !isMeant) {
     const here = generationOf(await repository.workingTree())?.generation ?? 0;
@@ -200,11 +200,11 @@ async function carryOut(
   }
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
-  const stateMissing = stateLost ? null : await missingState(state, ledger.record, run);
+  const stateMissing = stateLost ? null : await missingState(state, recorder.record, run);
   if (stateMissing !== null) return refused(stateMissing, EXIT.refused);
-  const judged = await companion?.judge({ ...merged, record: ledger.record, recorded, lineage });
+  const judged = await companion?.judge({ ...merged, record: recorder.record, recorded, lineage });
   if (judged !== undefined && "code" in judged) return refused(judged, EXIT.refused);
-  const visits = new Visits({ state, secrets, record: ledger.record, now: run.clock.now() });
+  const visits = new Visits({ state, secrets, record: recorder.record, now: run.clock.now() });
   const waves: HandedWave[] = [];
   // Who brings a run to an end reaches no node, and has no secrets: what the run lacked is on the record.
   const known = done === null ? missingSecrets(state, secrets) : new Set(recorded?.missing_secrets);
@@ -214,7 +214,7 @@ async function carryOut(
     state,
     commit,
     actor,
-    ledger,
+    recorder,
     visits,
     budgetMs,
     options: { heal: state.fleet.drift.heal, keepsHours: isScheduled },
@@ -271,9 +271,9 @@ async function leftToJobs(
 }
 
 /** Recorded before anything can refuse the run: it has happened. */
-async function collected({ handed, claims, ended }: EndingOptions, ledger: Ledger, { epoch }: HeldLock) {
-  const all = collect(handed, claims, { ledger, epoch });
-  await ledger.flush(`chore(rollout): ${rolloutId(handed.unit, handed.digest)}: ${claims.length} shards end`);
+async function collected({ handed, claims, ended }: EndingOptions, recorder: RunRecorder, { epoch }: HeldLock) {
+  const all = collect(handed, claims, { recorder, epoch });
+  await recorder.flush(`chore(rollout): ${rolloutId(handed.unit, handed.digest)}: ${claims.length} shards end`);
   ended(all);
   return all.visits;
 }

@@ -7,7 +7,7 @@ import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { SimulatedMachine } from "../../ports/simulator.ts";
 import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
-import { Ledger } from "../run/run-record.ts";
+import { RunRecorder } from "../run/run-recorder.ts";
 import { Visits } from "../visit/visits.ts";
 import { imagination } from "./predict.ts";
 import { madeUp } from "./predict-node.ts";
@@ -81,7 +81,7 @@ async function oneRun(
   if (lock.kind === "refused") throw new Error(lock.message);
   const alone = imaginedRun(simulator.transport(machines, faults.faults), now);
   const run = { ...alone, runId, lock: lock.lock, parallel: state.fleet.rollout.parallel };
-  const ledger = await Ledger.open(store, {
+  const recorder = await RunRecorder.open(store, {
     runId,
     actor: "simulation",
     clock: run.clock,
@@ -90,13 +90,13 @@ async function oneRun(
     nodes: state.nodes,
     isMain: true,
   });
-  const visits = new Visits({ state, secrets: IMAGINED_SECRETS, record: ledger.record, now: run.clock.now() });
+  const visits = new Visits({ state, secrets: IMAGINED_SECRETS, record: recorder.record, now: run.clock.now() });
   const rest = { budgetMs: null, marksReconciled: true, missingSecrets: new Set<string>() };
-  const request = { state, commit, actor: "simulation", ledger, visits, ...rest };
+  const request = { state, commit, actor: "simulation", recorder, visits, ...rest };
   try {
     const result = await reconcile(request, run);
     await lock.lock.release();
-    return { run_id: runId, rollouts: eventsOf(runId, ledger.record), result };
+    return { run_id: runId, rollouts: eventsOf(runId, recorder.record), result };
   } catch (error) {
     if (!(error instanceof Killed)) throw error;
     const { observed, live } = await store.read();

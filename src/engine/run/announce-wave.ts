@@ -23,22 +23,22 @@ export interface AnnouncedWave {
 
 /** The log says that a wave begins, and how its waves were formed where they are new. null: somebody has to start it. */
 export async function announceWave(plan: StartingPlan, context: RolloutRun): Promise<AnnouncedWave | null> {
-  const { run, visited, ledger, stopCheck } = context;
+  const { run, visited, recorder, stopCheck } = context;
   const { unit, next, rollout } = plan;
   const id = rolloutId(unit.id, unit.digest);
   const nodes = nextNodes(plan);
   for (const node of nodes) visited.add(visitKey(unit.id, node));
   const number = knownWave(next, rollout) ?? formWaves(plan, context);
   const isStarted = (): boolean =>
-    ledger.record.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
+    recorder.record.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
   if (unit.startsByHand && rollout === null && !isStarted()) {
     const signal = { event: "signal", signal: "pause", reason: "start: manual" } as const;
-    ledger.append(unit.id, unit.digest, { ...signal, nodes: [], accept_already_true: false });
-    stopCheck.recorded(await ledger.flush(`chore(rollout): ${id}: waits for somebody to start it`));
+    recorder.append(unit.id, unit.digest, { ...signal, nodes: [], accept_already_true: false });
+    stopCheck.recorded(await recorder.flush(`chore(rollout): ${id}: waits for somebody to start it`));
     return null;
   }
-  ledger.append(unit.id, unit.digest, { event: "wave-started", wave: number });
-  const of = foldRollout(ledger.record.rollouts.get(id) ?? [])?.waves.length;
+  recorder.append(unit.id, unit.digest, { event: "wave-started", wave: number });
+  const of = foldRollout(recorder.record.rollouts.get(id) ?? [])?.waves.length;
   if (of === undefined) throw new Error(`${id} was never created`);
   run.progress.event({ kind: "wave", unit: id, wave: number, of, nodes });
   return { number, nodes };
@@ -52,9 +52,9 @@ export function nextNodes({ asked, next }: StartingPlan): readonly string[] {
 
 /** Gives the number of the first. */
 function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
-  const { commit, actor, state, escapes, reviews, ledger } = context;
+  const { commit, actor, state, escapes, reviews, recorder } = context;
   const { round, strategy, targets, waves, reasons, leftOut } = next;
-  ledger.append(unit.id, unit.digest, {
+  recorder.append(unit.id, unit.digest, {
     event: "created",
     ...{ unit: unit.id, digest: unit.digest, round, generation: state.fleet.generation },
     ...{ commit, created_by: actor, strategy },
@@ -63,9 +63,9 @@ function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
     reasons,
     left_out: [...leftOut],
   });
-  if (reviews.length > 0) ledger.append(unit.id, unit.digest, { event: "reviewed", pull_requests: reviews });
+  if (reviews.length > 0) recorder.append(unit.id, unit.digest, { event: "reviewed", pull_requests: reviews });
   const bypass = escapes.get(unit.id);
-  if (bypass !== undefined) ledger.append(unit.id, unit.digest, { event: "escape", ...bypass });
+  if (bypass !== undefined) recorder.append(unit.id, unit.digest, { event: "escape", ...bypass });
   return 1;
 }
 

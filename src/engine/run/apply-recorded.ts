@@ -16,7 +16,7 @@ import { Visits } from "../visit/visits.ts";
 import { type HeldUnit, heldUnits, type RefusedApply, refusedApply } from "./apply-turns.ts";
 import { type ReconcileResult, reconcile } from "./reconcile.ts";
 import { failedUnits, type RetriedUnit, retryFailed } from "./retry-failed.ts";
-import type { Ledger } from "./run-record.ts";
+import type { RunRecorder } from "./run-recorder.ts";
 import type { Stop } from "./stop-check.ts";
 
 export interface RecordedApplyRequest {
@@ -32,7 +32,7 @@ export interface RecordedApplyRequest {
   readonly commit: string | null;
   readonly actor: string;
   /** Opened under the lock of the same run. */
-  readonly ledger: Ledger;
+  readonly recorder: RunRecorder;
 }
 
 export interface RecordedApply {
@@ -64,34 +64,34 @@ export async function applyRecorded(
   request: RecordedApplyRequest,
   run: RunContext,
 ): Promise<RecordedApply | RefusedApply> {
-  const { ledger, secrets, commit, actor, units } = request;
+  const { recorder, secrets, commit, actor, units } = request;
   const state = withoutNamedVerdicts(request.state, request.named);
   const missing = missingSecrets(state, secrets);
   const asked = new Set(request.nodes);
   const planWith = (wanted: PlanOptions): FleetPlan =>
-    planFleet(state, ledger.record, run.clock.now(), { ...wanted, missingSecrets: missing });
+    planFleet(state, recorder.record, run.clock.now(), { ...wanted, missingSecrets: missing });
   const all: PlanOptions = { heal: true, isExplicit: true, atOnce: commit === null };
   const everywhere = units === null ? all : { ...all, units };
   const options = asked.size === state.nodes.length ? everywhere : { ...everywhere, nodes: asked };
-  const visits = new Visits({ state, secrets, record: ledger.record, now: run.clock.now() });
+  const visits = new Visits({ state, secrets, record: recorder.record, now: run.clock.now() });
   const failed = commit === null ? [] : failedUnits(planWith(all), { nodes: asked, units });
   // Who does not answer is not tried, so that its failure stands.
   const met = await visits.check([...new Set(failed.flatMap(({ nodes }) => nodes))], run);
   const retried = retryFailed(
     failed,
     new Set(met.flatMap(({ node, outcome }) => (outcome === null ? node : []))),
-    ledger,
+    recorder,
   );
   const refusal = refusedApply(request.nodes, planWith(options), planWith(everywhere));
   if (refusal !== null) {
-    if (commit !== null) await published(met, ledger);
+    if (commit !== null) await published(met, recorder);
     return refusal;
   }
-  const down = request.nodes.filter((name) => isDown(name, state, ledger, run));
+  const down = request.nodes.filter((name) => isDown(name, state, recorder, run));
   const lookFirst = request.nodes.filter((name) => !down.includes(name));
   const before = await visits.check(lookFirst, run);
   const turns = { visits, lookFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
-  const result = await reconcile({ state, commit, actor, ledger, options, ...turns }, run);
+  const result = await reconcile({ state, commit, actor, recorder, options, ...turns }, run);
   const held = heldUnits(asked, planWith(options));
   const after = lookFirst.map((name) => visits.lastLook(name, run));
   return {
@@ -111,9 +111,9 @@ export async function applyRecorded(
 }
 
 /** What was seen on the way to a refusal counts all the same. */
-async function published(checks: readonly NodeCheck[], ledger: Ledger): Promise<void> {
-  for (const check of checks) ledger.recordCheck(check);
-  await ledger.publish();
+async function published(checks: readonly NodeCheck[], recorder: RunRecorder): Promise<void> {
+  for (const check of checks) recorder.recordCheck(check);
+  await recorder.publish();
 }
 
 /** Who is named is tried, marked down or not. */
@@ -121,9 +121,9 @@ function withoutNamedVerdicts(state: DesiredState, named: ReadonlySet<string>): 
   return { ...state, nodes: state.nodes.map((node) => (named.has(node.name) ? { ...node, down: null } : node)) };
 }
 
-function isDown(name: string, state: DesiredState, ledger: Ledger, run: RunContext): boolean {
+function isDown(name: string, state: DesiredState, recorder: RunRecorder, run: RunContext): boolean {
   const node = state.nodes.find((one) => one.name === name);
-  const heartbeat = ledger.record.heartbeats.get(name);
+  const heartbeat = recorder.record.heartbeats.get(name);
   return downStatus(node?.down ?? null, heartbeat, run.clock.now()).standing === "down";
 }
 

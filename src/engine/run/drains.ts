@@ -29,13 +29,13 @@ export async function drain(
 
 /** Puts a drained node back for each role that is healthy there. The others stay recorded as drained. Returns what failed. */
 export async function restore(node: string, context: DrainContext): Promise<string | null> {
-  const { ledger, visits, run, state } = context;
-  const markers = ledger.record.states.get(node)?.markers ?? [];
+  const { recorder, visits, run, state } = context;
+  const markers = recorder.record.states.get(node)?.markers ?? [];
   const failures: string[] = [];
   const settled = new Set<string>();
-  for (const role of new Set(drainedRoles(ledger.record, node))) {
+  for (const role of new Set(drainedRoles(recorder.record, node))) {
     const isGone =
-      state.roles.get(role)?.drain === undefined || ledger.markerOn(node, unitOfOwner(role))?.result === "released";
+      state.roles.get(role)?.drain === undefined || recorder.markerOn(node, unitOfOwner(role))?.result === "released";
     if (!isGone && !(await visits.isServing(node, role, run))) continue;
     const results = await Promise.all(
       commandsFor(node, isGone ? [] : [role], context).map((command) => runCommand(command, "in", context)),
@@ -45,7 +45,7 @@ export async function restore(node: string, context: DrainContext): Promise<stri
   }
   for (const { drained = [], ...marker } of markers) {
     const left = drained.filter((role) => !settled.has(role));
-    if (left.length < drained.length) ledger.mark(node, left.length === 0 ? marker : { ...marker, drained: left });
+    if (left.length < drained.length) recorder.mark(node, left.length === 0 ? marker : { ...marker, drained: left });
   }
   return failures[0] ?? null;
 }
@@ -56,10 +56,10 @@ interface Command {
   readonly node: Node;
 }
 
-function commandsFor(name: string, roles: readonly string[], { state, ledger }: DrainContext): readonly Command[] {
+function commandsFor(name: string, roles: readonly string[], { state, recorder }: DrainContext): readonly Command[] {
   const node = state.nodes.find((one) => one.name === name);
   if (node === undefined || roles.length === 0) return [];
-  const availability = new Availability(state, ledger.record);
+  const availability = new Availability(state, recorder.record);
   return roles
     .flatMap((role) => state.roles.get(role) ?? [])
     .flatMap((role) => availability.hosts(role, name).map((host) => ({ role, host, node })));

@@ -5,29 +5,29 @@ import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { turnsOf } from "../../plan/fleet/turns.ts";
 import { announceWave, nextNodes } from "./announce-wave.ts";
 import type { RolloutRun } from "./rollout-run.ts";
-import type { Ledger } from "./run-record.ts";
+import type { RunRecorder } from "./run-recorder.ts";
 import { RunningWave } from "./run-rollout.ts";
 
 /** Whose waves are next: the first unit that is due, and all that may share its visits. */
-export function together(plans: readonly UnitPlan[], ledger: Pick<Ledger, "markerOn">): readonly StartingPlan[] {
+export function together(plans: readonly UnitPlan[], recorder: Pick<RunRecorder, "markerOn">): readonly StartingPlan[] {
   const due = startingPlans(plans);
   const [first] = due;
   if (first === undefined) return [];
   const ids = new Set(due.map(({ unit }) => unit.id));
-  const visitsOf = (plan: StartingPlan) => sharedVisits(plan, ids, (node, unit) => ledger.markerOn(node, unit));
+  const visitsOf = (plan: StartingPlan) => sharedVisits(plan, ids, (node, unit) => recorder.markerOn(node, unit));
   const shared = visitsOf(first);
   return shared === null ? [first] : due.filter((plan) => plan === first || visitsOf(plan) === shared);
 }
 
 /** What a unit requires may be gone with the machine that had it, and then comes first. True: nodes were read now, so that the run plans anew. */
 async function readFirst(plans: readonly StartingPlan[], context: RolloutRun): Promise<boolean> {
-  const { read, visits, ledger, stopCheck, run } = context;
+  const { read, visits, recorder, stopCheck, run } = context;
   const requiring = plans.filter(({ unit }) => unit.requires.length > 0);
   const nodes = new Set(requiring.flatMap(nextNodes).filter((node) => !read.has(node)));
   if (nodes.size === 0 || !(await stopCheck.mayGoOn())) return false;
   for (const node of nodes) read.add(node);
   for (const { node, newReport } of await visits.check([...nodes], run))
-    if (newReport !== null) ledger.report(node, newReport);
+    if (newReport !== null) recorder.report(node, newReport);
   return true;
 }
 

@@ -17,7 +17,7 @@ import type { Visits } from "../visit/visits.ts";
 import { restore } from "./drains.ts";
 import { runWaves, together } from "./joint-waves.ts";
 import type { RolloutRun, Visit } from "./rollout-run.ts";
-import type { Ledger } from "./run-record.ts";
+import type { RunRecorder } from "./run-recorder.ts";
 import { type Stop, StopCheck } from "./stop-check.ts";
 import { endOwnerless, endSuperseded } from "./superseded.ts";
 
@@ -27,7 +27,7 @@ export interface ReconcileRequest {
   readonly commit: string | null;
   readonly actor: string;
   /** Opened by the same run, under the lock. */
-  readonly ledger: Ledger;
+  readonly recorder: RunRecorder;
   readonly visits: Visits;
   /** Milliseconds; null: as long as it takes. */
   readonly budgetMs: number | null;
@@ -72,7 +72,7 @@ export interface ReconcileResult {
   readonly unrecorded: readonly string[];
   /** Why heartbeats and reports could not be published; null: they were. */
   readonly unpublished: { readonly code: string; readonly message: string } | null;
-  readonly damaged: Ledger["record"]["damaged"];
+  readonly damaged: RunRecorder["record"]["damaged"];
 }
 
 /**
@@ -102,7 +102,7 @@ class Reconciliation {
   constructor(request: ReconcileRequest, run: RunContext) {
     const { budgetMs, interrupted = () => false, done = [] } = request;
     this.#request = request;
-    this.#isFirstRun = request.ledger.record.reconciled?.generation !== request.state.fleet.generation;
+    this.#isFirstRun = request.recorder.record.reconciled?.generation !== request.state.fleet.generation;
     this.#visits = [...done];
     this.#atWork = new Set(done.map(({ unit }) => unit));
     this.#run = run;
@@ -112,39 +112,39 @@ class Reconciliation {
   }
 
   async run(): Promise<ReconcileResult> {
-    const { ledger, state, commit, marksReconciled, remark, reviews = [], checkFirst = [], done } = this.#request;
+    const { recorder, state, commit, marksReconciled, remark, reviews = [], checkFirst = [], done } = this.#request;
     const { generation } = state.fleet;
     // Nobody looks again at what a merge changed once it is marked: a run that ends before leaves both to the next one.
     const hasLooked = done === undefined ? await this.#checkNodes(checkFirst) : checkFirst.length === 0;
     this.#marks = marksReconciled && hasLooked;
     if (state.parcels.size > 0) this.#finished = finishedParcels(this.#plan());
-    const before = ledger.revision;
+    const before = recorder.revision;
     if (this.#marks) this.#markReconciled(reviews);
     if (commit !== null) {
       const { units, ownerless } = this.#plan();
-      for (const plan of units) endSuperseded(plan, ledger);
-      endOwnerless(ownerless, ledger);
+      for (const plan of units) endSuperseded(plan, recorder);
+      endOwnerless(ownerless, recorder);
     }
     const isRecorded =
-      ledger.revision === before ||
+      recorder.revision === before ||
       (await this.#record(`chore(reconcile): generation ${generation} starts${remark ? ` (${remark})` : ""}`));
     const mayBegin = isRecorded && done === undefined;
     if (mayBegin) await this.#checkNodes([...new Set(this.#plan().units.flatMap(({ unread }) => unread))]);
     // What operators said during the last wave comes with its record.
     while (await this.#rest(mayBegin));
     // Other processes of this run may have to get the lock.
-    return this.#result(await ledger.publish(this.#request.shards === undefined));
+    return this.#result(await recorder.publish(this.#request.shards === undefined));
   }
 
   /** All that is due, and the end of it; true: operators have said something meanwhile. */
   async #rest(mayBegin: boolean): Promise<boolean> {
-    const { ledger, state, reviews = [] } = this.#request;
+    const { recorder, state, reviews = [] } = this.#request;
     if (mayBegin) await this.#restoreDrained();
     const isThrough = mayBegin && (await this.#units());
     for (const { unit, next, rollout } of this.#plan(new Set()).units) {
-      const isSaid = ledger.record.rollouts.get(rolloutId(unit.id, unit.digest))?.at(-1)?.event === "completed";
+      const isSaid = recorder.record.rollouts.get(rolloutId(unit.id, unit.digest))?.at(-1)?.event === "completed";
       if (this.#atWork.has(unit.id) && next.kind === "nothing" && rollout?.state === "completed" && !isSaid)
-        ledger.append(unit.id, unit.digest, { event: "completed" });
+        recorder.append(unit.id, unit.digest, { event: "completed" });
     }
     if (this.#marks && reviews.length > 0 && !this.#status().units.some(({ next }) => YET_TO_BEGIN.has(next.kind)))
       this.#markReconciled([]);
@@ -159,23 +159,23 @@ class Reconciliation {
   }
 
   get #heard(): number {
-    return wordsHeard(this.#request.ledger.record, this.#run.runId);
+    return wordsHeard(this.#request.recorder.record, this.#run.runId);
   }
 
   /** `reviews`: of what it asks for, for whatever begins in a later run. */
   #markReconciled(reviews: RolloutRun["reviews"]): void {
-    const { ledger, state, commit, missingSecrets } = this.#request;
+    const { recorder, state, commit, missingSecrets } = this.#request;
     if (commit === null) return;
     const { generation } = state.fleet;
     const merged = reviews.length === 0 ? {} : { pull_requests: [...reviews] };
-    ledger.reconciled({ v: 1, generation, commit, missing_secrets: [...missingSecrets].sort(), ...merged });
+    recorder.reconciled({ v: 1, generation, commit, missing_secrets: [...missingSecrets].sort(), ...merged });
   }
 
   /** Puts back the healthy nodes that an earlier run left out of service, except those that this run changes again. */
   async #restoreDrained(): Promise<void> {
-    const { state, ledger } = this.#request;
+    const { state, recorder } = this.#request;
     for (const { name: node } of state.nodes) {
-      const marker = ledger.record.states.get(node)?.markers.find(({ drained }) => drained !== undefined);
+      const marker = recorder.record.states.get(node)?.markers.find(({ drained }) => drained !== undefined);
       if (marker === undefined || !(await this.#stopCheck.mayGoOn())) continue;
       if (this.#plan().units.some((plan) => plan.unit.id === marker.unit && attemptsOf(plan).flat().includes(node)))
         continue;
@@ -190,11 +190,11 @@ class Reconciliation {
     if (names.length === 0) return true;
     if (!(await this.#stopCheck.mayGoOn())) return false;
     this.#run.progress.event({ kind: "begin", task: "check", nodes: names });
-    const { ledger, visits } = this.#request;
+    const { recorder, visits } = this.#request;
     const checks = await visits.check(names, this.#run);
     for (const check of checks) {
       const { node, outcome } = check;
-      ledger.recordCheck(check);
+      recorder.recordCheck(check);
       if (outcome !== null && !OUTCOMES[outcome.outcome].observed) this.#unreachable.add(node);
     }
     return true;
@@ -202,17 +202,17 @@ class Reconciliation {
 
   /** False: the run ends here, whatever is due. */
   async #units(): Promise<boolean> {
-    const { state, commit, actor, visits, ledger, escapes = new Map(), reviews = [] } = this.#request;
+    const { state, commit, actor, visits, recorder, escapes = new Map(), reviews = [] } = this.#request;
     const onNode = (visit: Visit): void => void this.#visits.push(visit);
     const shared = { visited: this.#visited, canaries: new Map(), stopCheck: this.#stopCheck, run: this.#run, onNode };
-    const context = { state, commit, actor, visits, ledger, escapes, reviews, read: new Set<string>(), ...shared };
+    const context = { state, commit, actor, visits, recorder, escapes, reviews, read: new Set<string>(), ...shared };
     this.#begin();
     for (;;) {
       const { units } = this.#plan();
       // A group that was never merged has no say over rollouts of main.
       const back = commit === null ? [] : groupsRolledBack(units);
       for (const { unit, digest, event } of back) {
-        ledger.append(unit, digest, event);
+        recorder.append(unit, digest, event);
         // Going back is another visit.
         for (const { name } of state.nodes) this.#visited.delete(visitKey(unit, name));
       }
@@ -238,11 +238,11 @@ class Reconciliation {
 
   /** Whose waves are next; earlier versions of them end. */
   #starting(units: readonly UnitPlan[]): readonly StartingPlan[] {
-    const { ledger, commit } = this.#request;
-    const plans = together(units, ledger);
+    const { recorder, commit } = this.#request;
+    const plans = together(units, recorder);
     for (const plan of plans) {
       this.#atWork.add(plan.unit.id);
-      if (commit !== null) endSuperseded(plan, ledger);
+      if (commit !== null) endSuperseded(plan, recorder);
     }
     return plans;
   }
@@ -253,10 +253,10 @@ class Reconciliation {
     const names = next?.kind === "start" ? next.waves.flat().slice(0, this.#run.parallel) : [];
     const checks = await this.#request.visits.check(names, this.#run);
     // What was read counts, also for units that this is not about.
-    for (const { node, newReport } of checks) if (newReport !== null) this.#request.ledger.report(node, newReport);
+    for (const { node, newReport } of checks) if (newReport !== null) this.#request.recorder.report(node, newReport);
     for (const check of checks.filter(isUnreachable)) {
       this.#visited.add(visitKey(unit.id, check.node));
-      this.#request.ledger.heartbeat(check.outcome);
+      this.#request.recorder.heartbeat(check.outcome);
       this.#visits.push({ unit: unit.id, outcome: check.outcome, reports: [] });
     }
   }
@@ -270,14 +270,14 @@ class Reconciliation {
 
   /** `visited`: none, for what the next run would do. */
   #plan(visited: ReadonlySet<string> = this.#visited): FleetPlan {
-    const { state, ledger, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
+    const { state, recorder, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
     const now = this.#run.clock.now();
     // Of a large fleet it takes a second, and a run asks several times while nothing happens.
-    const of = [ledger.revision, visited.size, Math.floor(now.getTime() / 1000)].join(" ");
+    const of = [recorder.revision, visited.size, Math.floor(now.getTime() / 1000)].join(" ");
     if (this.#planned?.of !== of)
       this.#planned = {
         of,
-        plan: planFleet(state, ledger.record, now, {
+        plan: planFleet(state, recorder.record, now, {
           startedAt: this.#startedAt,
           ...options,
           missingSecrets,
@@ -291,20 +291,20 @@ class Reconciliation {
 
   /** How units stand now, on all of their nodes, whichever were asked for. */
   #status(): FleetPlan {
-    const { state, ledger, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
+    const { state, recorder, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
     const { nodes, isExplicit: _isExplicit, ...asked } = options;
     // Drift that `apply NODE` leaves behind is not due: the next `reconcile` would not repair it.
     const everywhere = nodes === undefined ? options : { ...asked, heal: state.fleet.drift.heal };
     const wanted = { ...everywhere, missingSecrets, silentStay: true, keepsHours: true, startedAt: this.#startedAt };
-    return planFleet(state, ledger.record, this.#run.clock.now(), wanted);
+    return planFleet(state, recorder.record, this.#run.clock.now(), wanted);
   }
 
   async #record(message: string): Promise<boolean> {
-    return this.#stopCheck.recorded(await this.#request.ledger.flush(message));
+    return this.#stopCheck.recorded(await this.#request.recorder.flush(message));
   }
 
-  #result(published: Awaited<ReturnType<Ledger["publish"]>>): ReconcileResult {
-    const { state, commit, ledger } = this.#request;
+  #result(published: Awaited<ReturnType<RunRecorder["publish"]>>): ReconcileResult {
+    const { state, commit, recorder } = this.#request;
     const plan = this.#plan(new Set());
     const unreachable = this.#visits.filter(({ outcome }) => !OUTCOMES[outcome.outcome].observed);
     return {
@@ -320,9 +320,9 @@ class Reconciliation {
       stopped: this.#stopCheck.stop,
       unfinished: plan.units.flatMap(unfinishedNodes),
       silent: [...new Set([...this.#unreachable, ...unreachable.map(({ outcome }) => outcome.node)])].sort(),
-      unrecorded: ledger.unrecorded(),
+      unrecorded: recorder.unrecorded(),
       unpublished: published.kind === "failed" ? { code: published.code, message: published.message } : null,
-      damaged: ledger.record.damaged,
+      damaged: recorder.record.damaged,
     };
   }
 }

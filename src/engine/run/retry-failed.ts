@@ -1,5 +1,5 @@
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
-import type { Ledger } from "./run-record.ts";
+import type { RunRecorder } from "./run-recorder.ts";
 
 /** A unit whose rollout stood still, and the nodes that are tried again because somebody asked for them. */
 export interface RetriedUnit {
@@ -42,14 +42,14 @@ export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): read
 export function retryFailed(
   failed: readonly FailedUnit[],
   answering: ReadonlySet<string>,
-  ledger: Ledger,
+  recorder: RunRecorder,
 ): readonly RetriedUnit[] {
   return failed.flatMap(({ unit, digest, nodes, logged }) => {
     const again = nodes.filter((node) => answering.has(node));
     if (again.length === 0) return [];
     const names = [...new Set(again.flatMap((node) => logged.get(node) ?? []))];
     const signal = { signal: "retry" as const, nodes: names, reason: "apply", accept_already_true: false };
-    ledger.append(unit, digest, { event: "signal", ...signal });
+    recorder.append(unit, digest, { event: "signal", ...signal });
     return [{ unit, nodes: again }];
   });
 }

@@ -5,7 +5,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import type { ObservedRecord } from "../../observed/observed-record.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { Applied, Visits } from "../visit/visits.ts";
-import type { Ledger } from "./run-record.ts";
+import type { RunRecorder } from "./run-recorder.ts";
 import type { StopCheck } from "./stop-check.ts";
 
 /** All that carrying out units takes, beside the unit itself. */
@@ -15,7 +15,7 @@ export interface RolloutRun {
   readonly commit: string | null;
   readonly actor: string;
   readonly visits: Visits;
-  readonly ledger: Ledger;
+  readonly recorder: RunRecorder;
   /** Absent in the jobs of a sharded wave, which never drains. */
   readonly drains?: DrainContext;
   readonly stopCheck: StopCheck;
@@ -37,14 +37,14 @@ export interface RolloutRun {
 }
 
 /** As much of it as one wave takes, also where another process has the record. */
-export type WaveRun = Omit<RolloutRun, "actor" | "escapes" | "reviews" | "read" | "ledger"> & {
-  readonly ledger: WaveLedger;
+export type WaveRun = Omit<RolloutRun, "actor" | "escapes" | "reviews" | "read" | "recorder"> & {
+  readonly recorder: WaveRecorder;
 };
 
-export type DrainContext = Pick<RolloutRun, "state" | "ledger" | "visits" | "run">;
+export type DrainContext = Pick<RolloutRun, "state" | "recorder" | "visits" | "run">;
 
-export type WaveLedger = Pick<
-  Ledger,
+export type WaveRecorder = Pick<
+  RunRecorder,
   "append" | "mark" | "markerOn" | "report" | "heartbeat" | "mayAnswer" | "flush" | "flushedAt"
 > & { readonly record: Pick<ObservedRecord, "rollouts"> };
 

@@ -135,15 +135,15 @@ export class RunningWave {
 
   /** Recorded before the first step, of each node on which there is one (DESIGN §3.4). */
   #begin(targets: readonly RolloutTarget[], machineOn: (target: RolloutTarget) => string | null): void {
-    const { ledger, run, state, drains } = this.#context;
+    const { recorder, run, state, drains } = this.#context;
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
-    const availability = drains && new Availability(state, drains.ledger.record);
+    const availability = drains && new Availability(state, drains.recorder.record);
     for (const target of targets) {
       const node = nodes.get(target.node);
       if (node === undefined) continue;
       const visited = { unit, target, node, machineId: machineOn(target), at: run.clock.now(), run };
-      const before = ledger.markerOn(target.node, unit.id);
+      const before = recorder.markerOn(target.node, unit.id);
       this.#before.set(target.node, before);
       const marker = begunMarker(before, visited);
       const drained = [
@@ -152,7 +152,7 @@ export class RunningWave {
           ...(availability?.drained(unit, node.name) ?? []).map(({ name }) => name),
         ]),
       ];
-      ledger.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
+      recorder.mark(target.node, drained.length === 0 ? marker : { ...marker, drained });
       this.#append(startedEvent(target.node, marker));
     }
   }
@@ -185,19 +185,19 @@ export class RunningWave {
 
   /** `waves`: all that share its visits. */
   async recordMeanwhile(waves: readonly RunningWave[], others = ""): Promise<void> {
-    const { run, ledger } = this.#context;
-    if (run.clock.now().getTime() - ledger.flushedAt.getTime() < RECORD_EVERY_MS) return;
+    const { run, recorder } = this.#context;
+    if (run.clock.now().getTime() - recorder.flushedAt.getTime() < RECORD_EVERY_MS) return;
     if (!(await this.record("continues", others))) return;
-    for (const wave of waves) wave.isHeld ||= isOnHold(wave.unit.id, ledger.record);
+    for (const wave of waves) wave.isHeld ||= isOnHold(wave.unit.id, recorder.record);
   }
 
   attemptOn({ node }: RolloutTarget): Attempt {
-    const { commit, ledger } = this.#context;
+    const { commit, recorder } = this.#context;
     const { unit, proved } = this.#plan;
-    const marker = ledger.markerOn(node, unit.id);
+    const marker = recorder.markerOn(node, unit.id);
     return {
       ...{ commit, marker, earlier: this.#before.has(node) ? this.#before.get(node) : marker },
-      othersFollow: ledger.mayAnswer(this.#plan.next.waves.slice(1).flat()),
+      othersFollow: recorder.mayAnswer(this.#plan.next.waves.slice(1).flat()),
       isCanary: this.#plan.next.strategy === "canary" && proved.length < (unit.policy.batch?.canaries ?? 0),
     };
   }
@@ -246,12 +246,12 @@ export class RunningWave {
   }
 
   #settle(node: string, { outcome, marker, newReport, drift, saved = [] }: CarriedOut): void {
-    const { ledger, onNode, run } = this.#context;
+    const { recorder, onNode, run } = this.#context;
     const { unit } = this.#plan;
-    if (marker !== null) ledger.mark(node, marker, marker.machine_id);
+    if (marker !== null) recorder.mark(node, marker, marker.machine_id);
     else if (!OUTCOMES[outcome.outcome].open) this.#unbegin(node);
-    if (newReport !== null) ledger.report(node, newReport);
-    ledger.heartbeat(outcome);
+    if (newReport !== null) recorder.report(node, newReport);
+    recorder.heartbeat(outcome);
     const isApplied = marker?.result === "converged" || marker?.result === "released";
     const rotated = isApplied ? rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5) : [];
     // An event of its own would raise the stored format on fleets that use no new feature.
@@ -273,10 +273,10 @@ export class RunningWave {
 
   /** No step can have reached it: it was read and differs (DESIGN §3.4). */
   #unbegin(node: string): void {
-    const { ledger, run } = this.#context;
-    const marker = ledger.markerOn(node, this.unit.id);
+    const { recorder, run } = this.#context;
+    const marker = recorder.markerOn(node, this.unit.id);
     if (marker?.result !== "begun" || marker.run_id !== run.runId) return;
-    ledger.mark(node, this.#before.get(node) ?? { ...marker, result: "released" });
+    recorder.mark(node, this.#before.get(node) ?? { ...marker, result: "released" });
   }
 
   /** A change that harms every machine must not reach the rest of its wave. */
@@ -297,14 +297,14 @@ export class RunningWave {
 
   /** `postponed`: begun on the record, and not visited. */
   close(postponed: readonly RolloutTarget[]): void {
-    const { visits, ledger, run, visited } = this.#context;
+    const { visits, recorder, run, visited } = this.#context;
     const { stop } = this.#context.stopCheck;
     if (stop?.reason === "lock-lost") return;
     for (const { node } of postponed) {
       this.#unbegin(node);
       if (this.#isOutdated) visited.delete(visitKey(this.unit.id, node));
       const { newReport } = visits.lastLook(node, run);
-      if (newReport !== null) ledger.report(node, newReport);
+      if (newReport !== null) recorder.report(node, newReport);
       this.#append({ event: "node-postponed", node });
     }
     if (stop?.reason === "unrecorded") return;
@@ -314,24 +314,24 @@ export class RunningWave {
 
   /** All that should have it do: said in the same push as the last of them. */
   #isThrough(): boolean {
-    const { ledger } = this.#context;
+    const { recorder } = this.#context;
     const isApplied = ({ node, digest, action }: RolloutTarget) => {
-      const marker = ledger.markerOn(node, this.unit.id);
+      const marker = recorder.markerOn(node, this.unit.id);
       return marker?.digest === digest && marker.result === (action === "release" ? "released" : "converged");
     };
     return this.#plan.next.waves.length === 1 && this.unit.targets.every(isApplied);
   }
 
   #append(event: RolloutEventBody): void {
-    this.#context.ledger.append(this.unit.id, this.unit.digest, event);
+    this.#context.recorder.append(this.unit.id, this.unit.digest, event);
   }
 
   /** What this wave does, with `others`; false: it could not be recorded, and the run stops. */
   async record(what: string, others = ""): Promise<boolean> {
-    const { ledger, stopCheck } = this.#context;
+    const { recorder, stopCheck } = this.#context;
     if (stopCheck.stop?.reason === "lock-lost" || stopCheck.stop?.reason === "unrecorded") return false;
     while (this.#recording !== null) await this.#recording;
-    const flushed = ledger.flush(`chore(rollout): ${this.#id}: wave ${this.#announced.number}${others} ${what}`);
+    const flushed = recorder.flush(`chore(rollout): ${this.#id}: wave ${this.#announced.number}${others} ${what}`);
     this.#recording = flushed.then((answer) => stopCheck.recorded(answer));
     try {
       return await this.#recording;
@@ -342,8 +342,8 @@ export class RunningWave {
 
   /** Before its first node: any word may change what is due, so that nothing begins, and the run plans anew. */
   heed(): void {
-    const { ledger, run, heard } = this.#context;
-    this.#isOutdated = wordsHeard(ledger.record, run.runId) !== heard;
+    const { recorder, run, heard } = this.#context;
+    this.#isOutdated = wordsHeard(recorder.record, run.runId) !== heard;
     this.isHeld ||= this.#isOutdated;
   }
 }

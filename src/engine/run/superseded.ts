@@ -1,19 +1,19 @@
 import { rolloutId } from "../../model/unit.ts";
 import type { OwnerlessRollout, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
-import type { Ledger } from "./run-record.ts";
+import type { RunRecorder } from "./run-recorder.ts";
 
 /** Ends the rollouts that this one takes the place of (DESIGN §3.4); one that must wait ends nothing yet. */
-export function endSuperseded({ unit, supersedes }: UnitPlan, ledger: Ledger): void {
+export function endSuperseded({ unit, supersedes }: UnitPlan, recorder: RunRecorder): void {
   const own = rolloutId(unit.id, unit.digest);
   for (const { id } of supersedes) {
-    const created = ledger.record.rollouts.get(id)?.find((event) => event.event === "created");
+    const created = recorder.record.rollouts.get(id)?.find((event) => event.event === "created");
     if (created?.event !== "created") continue;
-    ledger.append(created.unit, created.digest, { event: "superseded", by: own });
+    recorder.append(created.unit, created.digest, { event: "superseded", by: own });
   }
 }
 
 /** Ends what nobody asks for any more, so that its log does not stay open for ever. */
-export function endOwnerless(rollouts: readonly OwnerlessRollout[], ledger: Ledger): void {
+export function endOwnerless(rollouts: readonly OwnerlessRollout[], recorder: RunRecorder): void {
   for (const { unit, digest } of rollouts)
-    ledger.append(unit, digest, { event: "superseded", by: `${unit} is no longer declared` });
+    recorder.append(unit, digest, { event: "superseded", by: `${unit} is no longer declared` });
 }

@@ -10,7 +10,7 @@ import type { Secrets } from "../../ports/secrets.ts";
 import type { SecretValues } from "../../resources/contract.ts";
 import { recordedWords } from "../node/masked.ts";
 import type { RunContext } from "../node/run-context.ts";
-import type { Visit, WaveLedger } from "../run/rollout-run.ts";
+import type { Visit, WaveRecorder } from "../run/rollout-run.ts";
 import { RunningWave } from "../run/run-rollout.ts";
 import { StopCheck } from "../run/stop-check.ts";
 import { Visits } from "../visit/visits.ts";
@@ -34,7 +34,7 @@ export async function carryOutShard(
   const visits = new Visits({ state, secrets, record: { ...record, heartbeats: new Map() }, now: run.clock.now() });
   const stopCheck = new StopCheck({ clock: run.clock, deadline, lock: run.lock, interrupted });
   const claims = new Claims(shard, run.secrets);
-  const ledger: WaveLedger = {
+  const recorder: WaveRecorder = {
     append: (_unit, _digest, body) => claims.append(body),
     mark: (node, marker) => claims.mark(node, marker),
     markerOn: (node) => claims.of(node).marker ?? undefined,
@@ -47,7 +47,7 @@ export async function carryOutShard(
   };
   const onNode = (visit: Visit): void => void done.push(visit);
   const alone = { visited: new Set<string>(), heard: 0, canaries: new Map() };
-  const context = { ...{ state, commit, visits, stopCheck, run, ledger, onNode }, ...alone };
+  const context = { ...{ state, commit, visits, stopCheck, run, recorder, onNode }, ...alone };
   run.progress.event({ kind: "begin", task: "reconcile", nodes });
   await new RunningWave(plan, { number: 1, nodes }, context).run();
   await visits.forgetRollbacks(run);

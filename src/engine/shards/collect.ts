@@ -3,7 +3,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
 import type { NodeClaim, ShardClaim } from "../../model/observed/shard-claim.ts";
 import type { Visit } from "../run/rollout-run.ts";
-import type { Ledger } from "../run/run-record.ts";
+import type { RunRecorder } from "../run/run-recorder.ts";
 
 /** What was handed to which process. */
 export interface HandedNodes {
@@ -30,7 +30,7 @@ export interface Collected {
 export function collect(
   handed: HandedNodes,
   claims: readonly (ShardClaim | null)[],
-  { ledger, epoch }: { readonly ledger: Ledger; readonly epoch: number },
+  { recorder, epoch }: { readonly recorder: RunRecorder; readonly epoch: number },
 ): Collected {
   const isNext = epoch === handed.epoch + 1;
   const visits: Visit[] = [];
@@ -41,7 +41,7 @@ export function collect(
     const why = isNext ? objection(claim, nodes, handed) : "another run had the fleet's lock meanwhile";
     const told = claim === null || why !== null ? [] : claim.nodes;
     for (const one of told) {
-      replay(one, handed, ledger);
+      replay(one, handed, recorder);
       if (one.outcome !== null)
         visits.push({ unit: handed.unit, outcome: withReportedCopies(one.outcome, one), reports: [] });
     }
@@ -74,16 +74,20 @@ function isAboutItself({ node, marker, look, outcome, ends }: NodeClaim, { unit 
   return names.every((name) => name === undefined || name === node) && (marker === null || marker.unit === unit);
 }
 
-function replay({ node, marker, look, outcome, ends }: NodeClaim, { unit, digest }: HandedNodes, ledger: Ledger): void {
-  const begun = ledger.markerOn(node, unit);
-  if (marker !== null) ledger.mark(node, marker, marker.machine_id);
-  else if (begun !== undefined) ledger.mark(node, { ...begun, result: "released" });
+function replay(
+  { node, marker, look, outcome, ends }: NodeClaim,
+  { unit, digest }: HandedNodes,
+  recorder: RunRecorder,
+): void {
+  const begun = recorder.markerOn(node, unit);
+  if (marker !== null) recorder.mark(node, marker, marker.machine_id);
+  else if (begun !== undefined) recorder.mark(node, { ...begun, result: "released" });
   if (look !== null) {
     const unreachable = new Set<string>(look.not_compared);
-    ledger.report(node, { report: look.report, isCompared: (one) => !unreachable.has(one) });
+    recorder.report(node, { report: look.report, isCompared: (one) => !unreachable.has(one) });
   }
-  if (outcome !== null) ledger.heartbeat(outcome);
-  for (const end of ends) ledger.append(unit, digest, end);
+  if (outcome !== null) recorder.heartbeat(outcome);
+  for (const end of ends) recorder.append(unit, digest, end);
   // It was interrupted before it even looked.
-  if (ends.length === 0) ledger.append(unit, digest, { event: "node-postponed", node });
+  if (ends.length === 0) recorder.append(unit, digest, { event: "node-postponed", node });
 }

@@ -52,11 +52,11 @@ const SHARD_CONTENT_LIMIT = 64 * 1024 * 1024;
 
 /** Records that the wave begins, and gives its parts of about `size` nodes each; null: nothing begins. */
 export async function handOut(plan: StartingPlan, size: number, context: RolloutRun): Promise<HandedWave | null> {
-  const { state, ledger, commit, run } = context;
+  const { state, recorder, commit, run } = context;
   const announced = await announceWave(plan, context);
   if (announced === null) return null;
   // As they stand before the wave is recorded as begun: what a visit finds is held against these.
-  const record = { states: new Map(ledger.record.states), reports: new Map(ledger.record.reports) };
+  const record = { states: new Map(recorder.record.states), reports: new Map(recorder.record.reports) };
   if (!(await new RunningWave(plan, announced, context).openForOthers())) return null;
   const { unit, next, proved, rollout } = plan;
   const names = new Set(announced.nodes);
@@ -65,7 +65,7 @@ export async function handOut(plan: StartingPlan, size: number, context: Rollout
   const parts = placed(targets, { size, parallel, interrupts: unit.pace.interrupts });
   const each = Math.floor(parallel / parts.length);
   const isSameMachine = groupBy(state.nodes, ({ name }) => machineOf(name, record));
-  const othersFollow = ledger.mayAnswer(next.waves.slice(1).flat());
+  const othersFollow = recorder.mayAnswer(next.waves.slice(1).flat());
   const all = new Map(state.nodes.map((node) => [node.name, node]));
   const shards = parts.map((part): Shard => {
     const nodes = part.map(({ node }) => node);

@@ -9,7 +9,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { RunContext } from "../../../src/engine/node/run-context.ts";
 import { missingSecrets } from "../../../src/engine/node/secret-values.ts";
 import { type ReconcileRequest, type ReconcileResult, reconcile } from "../../../src/engine/run/reconcile.ts";
-import { Ledger } from "../../../src/engine/run/run-record.ts";
+import { RunRecorder } from "../../../src/engine/run/run-recorder.ts";
 import { Visits } from "../../../src/engine/visit/visits.ts";
 import type { ChangeRequest } from "../../../src/model/node/node-operation.ts";
 import { liveReportPath } from "../../../src/model/observed/observed-layout.ts";
@@ -59,7 +59,7 @@ export function desiredFleet({ fleet = {}, nodes, roles }: FleetText): DesiredSt
 export const file = (path: string, content: string, more: object = {}) => ({ type: "file", path, content, ...more });
 
 /** What one run is given beside the world. */
-export interface RunSettings extends Partial<Omit<ReconcileRequest, "state" | "ledger" | "visits">> {
+export interface RunSettings extends Partial<Omit<ReconcileRequest, "state" | "recorder" | "visits">> {
   readonly faults?: readonly Fault[];
   readonly storeFaults?: readonly StoreFault[];
   /** Why the lock is taken from who has it. */
@@ -156,9 +156,9 @@ export class World {
       nodes: desiredFleet({ nodes: Object.fromEntries([...this.nodes.keys()].map((name) => [name, {}])), roles: {} })
         .nodes,
     };
-    const ledger = await Ledger.open(store, context);
-    ledger.append(unit, digest, body);
-    await ledger.flush("chore: a signal");
+    const recorder = await RunRecorder.open(store, context);
+    recorder.append(unit, digest, body);
+    await recorder.flush("chore: a signal");
   }
 
   /** One controller from taking the lock to letting it go; a killed one throws, and its lock stays until it is known to be dead. */
@@ -181,15 +181,15 @@ export class World {
       if (answer.kind === "refused") throw new Error(`${answer.code}: ${answer.message}`);
       const run = this.#context(runId, transport, answer.lock, progress);
       const actor = settings.actor ?? "octocat";
-      const ledger = await Ledger.open(store, {
+      const recorder = await RunRecorder.open(store, {
         ...{ runId, actor, clock: this.clock, secrets: this.secrets, lock: answer.lock },
         ...{ nodes: state.nodes, isMain: true },
       });
-      const visits = new Visits({ state, secrets: this.secrets, record: ledger.record, now: run.clock.now() });
+      const visits = new Visits({ state, secrets: this.secrets, record: recorder.record, now: run.clock.now() });
       const commit = "c".repeat(40);
       const missing = missingSecrets(state, this.secrets);
       const defaults = { commit, actor, budgetMs: null, marksReconciled: true, missingSecrets: missing };
-      const result = await reconcile({ ...defaults, ...request, state, ledger, visits }, run);
+      const result = await reconcile({ ...defaults, ...request, state, recorder, visits }, run);
       if (settings.leaves === true) await answer.lock.leave(3_600_000);
       await answer.lock.release();
       return { result, store, progress, calls: (node) => memory.calls(node) };

@@ -5,7 +5,7 @@ import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { reconcile } from "../../../src/engine/run/reconcile.ts";
-import { Ledger } from "../../../src/engine/run/run-record.ts";
+import { RunRecorder } from "../../../src/engine/run/run-recorder.ts";
 import { carryOutShard } from "../../../src/engine/shards/carry-out-shard.ts";
 import { type Collected, collect, type HandedNodes } from "../../../src/engine/shards/collect.ts";
 import type { HandedWave, Shard } from "../../../src/engine/shards/hand-out.ts";
@@ -82,10 +82,10 @@ async function end(world: World, state: DesiredState, handed: HandedNodes, claim
   const answer = await store.lock({ holder: "the last", runId: handed.run_id, leaseMs: 600_000, takeOver: null });
   if (answer.kind === "refused") throw new Error(answer.message);
   const shared = { runId: handed.run_id, clock: world.clock, secrets: world.secrets, lock: answer.lock };
-  const ledger = await Ledger.open(store, { ...shared, actor: "octocat", nodes: state.nodes, isMain: true });
-  const collected: Collected = collect(handed, claims, { ledger, epoch: answer.lock.epoch });
-  const visits = new Visits({ state, secrets: world.secrets, record: ledger.record, now: world.clock.now() });
-  const request = { ...{ state, commit: "c".repeat(40), actor: "octocat", ledger, visits, budgetMs: null } };
+  const recorder = await RunRecorder.open(store, { ...shared, actor: "octocat", nodes: state.nodes, isMain: true });
+  const collected: Collected = collect(handed, claims, { recorder, epoch: answer.lock.epoch });
+  const visits = new Visits({ state, secrets: world.secrets, record: recorder.record, now: world.clock.now() });
+  const request = { ...{ state, commit: "c".repeat(40), actor: "octocat", recorder, visits, budgetMs: null } };
   const transport = new MemoryTransport(world.nodes, []);
   const run = { ...shared, transport, parallel: 3, progress: { event: () => {}, end: () => {} } };
   const all = { ...request, marksReconciled: true, missingSecrets: new Set<string>(), done: collected.visits };

@@ -40,7 +40,7 @@ import { heldAgainst } from "../node/node-report.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 
 /** Whose ledger it is, and what it may say. */
-export interface LedgerContext {
+export interface RecorderContext {
   readonly runId: string;
   /** Who stands behind the run, on every event. */
   readonly actor: string;
@@ -73,9 +73,9 @@ interface OwnLog {
  * What a run knows and has to write (DESIGN §4). It begins with what the refs say; what the run finds out is part of
  * {@link record} at once, and of the refs with the next {@link flush}, which also brings what others wrote: signals.
  */
-export class Ledger {
+export class RunRecorder {
   readonly #store: ObservedStore;
-  readonly #context: LedgerContext;
+  readonly #context: RecorderContext;
   readonly #live: LiveNotes;
   #liveFiles: ObservedFiles;
   readonly #addresses: ReadonlyMap<string, string>;
@@ -88,7 +88,7 @@ export class Ledger {
   #flushedAt: Date;
   #revision = 0;
 
-  private constructor(store: ObservedStore, context: LedgerContext, observed: ObservedFiles, live: ObservedFiles) {
+  private constructor(store: ObservedStore, context: RecorderContext, observed: ObservedFiles, live: ObservedFiles) {
     this.#store = store;
     this.#context = context;
     this.#addresses = addressesOf(context.nodes);
@@ -108,9 +108,9 @@ export class Ledger {
     this.#live.keep(node, heartbeat);
   }
 
-  static async open(store: ObservedStore, context: LedgerContext): Promise<Ledger> {
+  static async open(store: ObservedStore, context: RecorderContext): Promise<RunRecorder> {
     const { observed, live } = await store.read();
-    return new Ledger(store, context, observed, live);
+    return new RunRecorder(store, context, observed, live);
   }
 
   /** As the refs said when they were last read, and all that this run has found out since. */
