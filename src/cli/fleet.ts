@@ -7,7 +7,7 @@ import { fileOfMain, gitRepository } from "../adapters/git/git-repository.ts";
 import { gitObservedStore } from "../adapters/observed/git-store.ts";
 import { remoteCommits } from "../adapters/observed/remote-commits.ts";
 import { lockStands } from "../adapters/observed/remote-refs.ts";
-import type { RecordRules, RecordSigning } from "../adapters/observed/signed-record.ts";
+import type { SigningRules, StateSigning } from "../adapters/observed/signed-branches.ts";
 import { sign } from "../adapters/signatures/sign.ts";
 import { parcelVerifier, verifySignature } from "../adapters/signatures/verify-signature.ts";
 import type { ConnectionOptions } from "../adapters/ssh/connections.ts";
@@ -20,7 +20,7 @@ import type { OpenRun } from "../commands/ports.ts";
 import type { CommandResult } from "../commands/result.ts";
 import { fleetIdIn } from "../desired/fleet-id.ts";
 import { ALLOWED_SIGNERS, FLEET_FILE } from "../desired/layout.ts";
-import { recordSigners } from "../desired/record-signers.ts";
+import { stateSigners } from "../desired/state-signers.ts";
 import { withMaskedFailures, withoutSecrets } from "../engine/node/masked.ts";
 import { Refused, Trouble } from "../kit/expected-error.ts";
 import { withConvertedCommits, withMigrationGuard } from "../migration/guards.ts";
@@ -42,7 +42,7 @@ type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
  */
 export function fleetAt(directory: string, heard: (secret: string) => void = () => {}) {
   const runId = newRunId(systemClock.now());
-  const signing = recordSigning(
+  const signing = stateSigning(
     (path) => fileOfMain(directory, path),
     givenEnvironment,
     async () => (await repository.workingTree()).read(FLEET_FILE),
@@ -156,12 +156,12 @@ function answerWithoutSecrets(result: CommandResult, secrets: Secrets): CommandR
 }
 
 /** The record's signatures as main wants them. `ofMain`: a file there, as far as it is known here. */
-export function recordSigning(
+export function stateSigning(
   ofMain: (path: string) => Promise<FileContent | undefined>,
   environment: () => NodeJS.ProcessEnv,
   localFleetFile: () => Promise<FileContent | undefined> = async () => undefined,
-): RecordSigning {
-  let known: Promise<RecordRules> | undefined;
+): StateSigning {
+  let known: Promise<SigningRules> | undefined;
   return {
     rules: () => {
       known ??= rulesOf(ofMain, localFleetFile, environment());
@@ -177,10 +177,10 @@ async function rulesOf(
   ofMain: (path: string) => Promise<FileContent | undefined>,
   localFleetFile: () => Promise<FileContent | undefined>,
   { ROLLCALL_SIGNING_KEY: text, ROLLCALL_SIGNING_KEY_FILE: file }: NodeJS.ProcessEnv,
-): Promise<RecordRules> {
+): Promise<SigningRules> {
   const signsAnyway = Boolean(text || file);
   const listed = await ofMain(ALLOWED_SIGNERS);
-  const signers = recordSigners({ read: () => listed });
+  const signers = stateSigners({ read: () => listed });
   if (signers === null && !signsAnyway) return { signers, fleet: "none", signsAnyway };
   const fleet = fleetIdIn(await ofMain(FLEET_FILE));
   if (fleet !== null) return { signers, fleet, signsAnyway };

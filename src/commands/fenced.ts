@@ -3,7 +3,7 @@ import { STALE_GENERATION } from "../desired/generation-fence.ts";
 import { parcelFence } from "../desired/parcels/parcel-fence.ts";
 import { roleVersions } from "../desired/roles/role-versions.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
-import type { ObservedRecord } from "../observed/observed-record.ts";
+import type { ObservedState } from "../observed/observed-state.ts";
 import { fenceDamage, type MergeRefusal, mergeFence, sharesGeneration } from "../plan/fleet/merge-fence.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Lineage, Repository } from "../ports/repository.ts";
@@ -28,12 +28,12 @@ export interface Fenced<Reason = Refusal> {
 export async function fenced(
   repository: Pick<Repository, "lineage" | "at" | "fleetFileEdits">,
   merged: Merged & { readonly files: DesiredFiles },
-  record: ObservedRecord,
+  observedState: ObservedState,
   inPullRequests: IncrementLookup = async () => false,
 ): Promise<Fenced> {
-  const { refusal, lineage } = await numberFenced(repository, merged, record, inPullRequests);
+  const { refusal, lineage } = await numberFenced(repository, merged, observedState, inPullRequests);
   if (refusal !== null || lineage.same) return { refusal, lineage };
-  const [first] = await contentFence(repository, merged.files, record);
+  const [first] = await contentFence(repository, merged.files, observedState);
   return { refusal: first === undefined ? null : refusalOf(first), lineage };
 }
 
@@ -45,13 +45,14 @@ function refusalOf({ code, message, hint }: Diagnostic): Refusal {
 export async function numberFenced(
   repository: Pick<Repository, "lineage" | "fleetFileEdits">,
   { state, commit }: Merged,
-  record: ObservedRecord,
+  observedState: ObservedState,
   inPullRequests: IncrementLookup = async () => false,
 ): Promise<Fenced<MergeRefusal>> {
   const { generation, observedBranch } = state.fleet;
-  const lineage = await repository.lineage(commit, record.reconciled?.commit ?? null);
-  const refusal = fenceDamage(record, observedBranch) ?? mergeFence(lineage, { generation, commit }, record.reconciled);
-  const since = record.reconciled?.commit;
+  const lineage = await repository.lineage(commit, observedState.reconciled?.commit ?? null);
+  const refusal =
+    fenceDamage(observedState, observedBranch) ?? mergeFence(lineage, { generation, commit }, observedState.reconciled);
+  const since = observedState.reconciled?.commit;
   if (refusal?.code !== STALE_GENERATION || since === undefined || !sharesGeneration(lineage, generation))
     return { refusal, lineage };
   const isValid = (await isIncremented(repository, since, commit, generation)) || (await inPullRequests(since));
@@ -66,7 +67,7 @@ export async function numberFenced(
 export async function contentFence(
   repository: Pick<Repository, "at">,
   files: DesiredFiles,
-  { reconciled }: Pick<ObservedRecord, "reconciled">,
+  { reconciled }: Pick<ObservedState, "reconciled">,
   found: readonly Diagnostic[] = [],
 ): Promise<readonly Diagnostic[]> {
   const last = reconciled === null ? undefined : await repository.at(reconciled.commit);

@@ -2,7 +2,7 @@ import type { DesiredState } from "../desired/desired-state.ts";
 import type { Parcel } from "../desired/parcels/parcel.ts";
 import { signatureProblems } from "../engine/parcels/signature-problems.ts";
 import { unitId } from "../model/unit.ts";
-import type { ObservedRecord } from "../observed/observed-record.ts";
+import type { ObservedState } from "../observed/observed-state.ts";
 import { proofStatus } from "../plan/status/proof-status.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { SignatureVerifier } from "../ports/parcel-signatures.ts";
@@ -17,7 +17,7 @@ interface Trust {
   readonly verifier: SignatureVerifier;
   readonly now: Date;
   /** null: nodes are only read. */
-  readonly record: ObservedRecord | null;
+  readonly observedState: ObservedState | null;
   /** A unit that is asked for by name, however long ago it was applied; null: none is. */
   readonly named: string | null;
 }
@@ -27,7 +27,7 @@ interface Trust {
  * (DESIGN §3.3). One whose signature does not hold is refused, and nothing else is.
  */
 export async function withTrustedParcels(state: DesiredState, trust: Trust): Promise<DesiredState> {
-  const { record, named, now, ...signed } = trust;
+  const { observedState, named, now, ...signed } = trust;
   // Where it will go, and not where its registration says, which nobody signs.
   const targetsOf = new Map(
     PARCELS.units(state).map(({ id, targets }) => [id, new Set(targets.map(({ node }) => node))]),
@@ -40,10 +40,10 @@ export async function withTrustedParcels(state: DesiredState, trust: Trust): Pro
       return components.some((one) => one !== undefined && isAsked(one));
     }
     const once = { registeredAt: registration?.at ?? null };
-    if (record === null) return isStillRead(once, null, now);
+    if (observedState === null) return isStillRead(once, null, now);
     const targets = state.nodes.filter(({ name }) => targetsOf.get(unitId("parcel", id))?.has(name));
     return targets.some((node) => {
-      const context = { record, ignores: () => undefined };
+      const context = { observedState, ignores: () => undefined };
       const proof = proofStatus({ id: unitId("parcel", id), repeats: false }, digest, node, context);
       return proof.kind !== "valid" || isStillRead(once, proof.proof.at, now);
     });

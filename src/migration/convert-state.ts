@@ -10,9 +10,9 @@ import { type Heartbeat, type NodeState, nodeStateSchema } from "../model/observ
 import { HEARTBEATS, rolloutDirectory } from "../model/observed/observed-layout.ts";
 import { rolloutId, unitId } from "../model/unit.ts";
 import { overlaid } from "../observed/overlaid-files.ts";
-import { readRecord } from "../observed/read-record.ts";
+import { readObservedState } from "../observed/read-observed-state.ts";
 import { rolloutOfSegment } from "../observed/read-segments.ts";
-import { eventLines, heartbeatsText, nodeReportText, nodeStateText } from "../observed/record-files.ts";
+import { eventLines, heartbeatsText, nodeReportText, nodeStateText } from "../observed/stored-files.ts";
 import { planFleet } from "../plan/fleet/planner.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import type { Repository } from "../ports/repository.ts";
@@ -99,8 +99,8 @@ export async function convertState(
   const logs = convertLogs(oldLogs, context);
   const observed = (): ObservedWrites => new Map([...nodeWrites, ...logWrites(logs)]);
 
-  const record = readRecord(overlaid(old.observed, observed()), overlaid(old.live, live));
-  const paused = planFleet(current, record, now).units.flatMap(({ unit, next }) => {
+  const observedState = readObservedState(overlaid(old.observed, observed()), overlaid(old.live, live));
+  const paused = planFleet(current, observedState, now).units.flatMap(({ unit, next }) => {
     const log = logs.get(rolloutDirectory(unit.id, unit.digest))?.log;
     if (log === undefined || log.stoppedBy === null || (next.kind !== "start" && next.kind !== "waiting")) return [];
     log.pause(`stopped before the upgrade: ${log.stoppedBy}`, now);

@@ -4,7 +4,7 @@ import { sha256Hex } from "../kit/digest.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { parseUnit } from "../model/unit.ts";
-import { NO_RECORD } from "../observed/observed-record.ts";
+import { EMPTY_OBSERVED_STATE } from "../observed/observed-state.ts";
 import type { Declared } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
 import { nodeScope } from "../templates/node-scope.ts";
@@ -59,7 +59,7 @@ export class DigestMap {
 
   #learn(state: DesiredState, sightings: readonly Sighting[]): void {
     const byUnit = groupBy(sightings, ({ unit }) => unit);
-    for (const { id, digest, spec, targets } of unitsOf(state, NO_RECORD)) {
+    for (const { id, digest, spec, targets } of unitsOf(state, EMPTY_OBSERVED_STATE)) {
       const digests = new Map(targets.map((target) => [target.node, target.digest]));
       for (const sighting of byUnit.get(id) ?? []) {
         this.#units.set(sighting.unitDigest, { digest, spec });

@@ -5,7 +5,7 @@ import { valueAt } from "../desired/schema/deprecated.ts";
 import { readYaml } from "../desired/yaml/read-yaml.ts";
 import { parseJson } from "../kit/parse-json.ts";
 import { reconciledSchema } from "../model/observed/node-record.ts";
-import { FLEET_RECORD } from "../model/observed/observed-layout.ts";
+import { FLEET_STATE_FILE } from "../model/observed/observed-layout.ts";
 import { textContent } from "../model/text-content.ts";
 import { overlaid } from "../observed/overlaid-files.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
@@ -32,7 +32,7 @@ export async function convertedPast(
   repository: Repository,
   then: Date,
 ): Promise<ObservedFiles> {
-  const reconciled = reconciledSchema.safeParse(parseJson(observed.read(FLEET_RECORD))).data;
+  const reconciled = reconciledSchema.safeParse(parseJson(observed.read(FLEET_STATE_FILE))).data;
   const files = (reconciled && (await repository.at(reconciled.commit))) ?? (await repository.workingTree());
   const current = assemble(readDraft(files));
   if (current === null) return observed;

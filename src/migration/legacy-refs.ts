@@ -4,9 +4,15 @@ import { buildCommits, type NewCommit } from "../adapters/observed/build-commits
 import { CommitFiles } from "../adapters/observed/commit-files.ts";
 import { isKnownDead } from "../adapters/observed/holder-process.ts";
 import { epochOf, holderOf, lockCommit, readLock, type SeenLock } from "../adapters/observed/lock-commit.ts";
-import { RECORD_REFS, type RecordRefs, type RefNames, refNames, type Tips } from "../adapters/observed/record-refs.ts";
-import { recordRefs } from "../adapters/observed/remote-refs.ts";
-import type { SignedRecord } from "../adapters/observed/signed-record.ts";
+import {
+  OBSERVED_REFS,
+  type ObservedRefs,
+  type RefNames,
+  refNames,
+  type Tips,
+} from "../adapters/observed/observed-refs.ts";
+import { observedRefs } from "../adapters/observed/remote-refs.ts";
+import type { SignedBranches } from "../adapters/observed/signed-branches.ts";
 import { Refused, Trouble } from "../kit/expected-error.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { withBranchFormat } from "../model/observed/format-guard.ts";
@@ -27,7 +33,7 @@ const LEGACY_LOCK = "refs/rollcall/lock";
 
 /** Three refs, and where they pointed when they were fetched. */
 interface RefSet {
-  readonly refs: RecordRefs;
+  readonly refs: ObservedRefs;
   readonly tips: Tips;
   readonly lock: SeenLock;
 }
@@ -64,7 +70,7 @@ export function requireIdle({ current, legacy }: StoredState, now: Date): void {
 export async function storeConverted(
   stored: StoredState,
   writes: Branches<ObservedWrites>,
-  signed: SignedRecord,
+  signed: SignedBranches,
   now: Date,
 ): Promise<void> {
   const { directory, current, legacy } = stored;
@@ -109,7 +115,7 @@ function freeLock(epoch: number, now: Date): NewCommit {
 }
 
 async function fetchSet(directory: string, names: RefNames): Promise<RefSet> {
-  const refs = recordRefs(directory, names);
+  const refs = observedRefs(directory, names);
   const answer = await refs.fetch();
   if (answer.kind === "failed") throw trouble(answer);
   return { refs, tips: answer.tips, lock: await readLock(directory, answer.tips.lock) };
@@ -118,7 +124,7 @@ async function fetchSet(directory: string, names: RefNames): Promise<RefSet> {
 /** Moves the refs for which `to` has a commit, unless one of them has moved since it was fetched. */
 async function move({ refs, tips }: RefSet, to: Tips): Promise<void> {
   const answer = await refs.swap(
-    RECORD_REFS.flatMap((ref) => (to[ref] === null ? [] : { ref, from: tips[ref], to: to[ref] })),
+    OBSERVED_REFS.flatMap((ref) => (to[ref] === null ? [] : { ref, from: tips[ref], to: to[ref] })),
   );
   if (answer.kind === "failed") throw trouble(answer);
   if (answer.kind === "raced")

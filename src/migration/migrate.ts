@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { askGit } from "../adapters/git/git-process.ts";
-import type { RecordSigning } from "../adapters/observed/signed-record.ts";
+import type { StateSigning } from "../adapters/observed/signed-branches.ts";
 import { loadState } from "../commands/load-state.ts";
 import type { Ports } from "../commands/ports.ts";
 import { validity } from "../commands/repository/validate.ts";
@@ -26,7 +26,7 @@ import { mayBeLegacy } from "./unconverted-files.ts";
 export interface MigratePorts extends Pick<Ports, "repository" | "clock"> {
   readonly directory: string;
   readonly editor: DesiredEditor;
-  readonly signing: RecordSigning;
+  readonly signing: StateSigning;
 }
 
 /** Converts a fleet of release 6bb5089. The working tree and observed state are converted separately, each only if it still needs it. */

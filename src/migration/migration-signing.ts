@@ -1,8 +1,8 @@
 import { commitText } from "../adapters/git/git-objects.ts";
-import { type RecordRules, type RecordSigning, SignedRecord } from "../adapters/observed/signed-record.ts";
+import { SignedBranches, type SigningRules, type StateSigning } from "../adapters/observed/signed-branches.ts";
 import { fleetIdIn } from "../desired/fleet-id.ts";
 import { FLEET_FILE } from "../desired/layout.ts";
-import { recordSigners } from "../desired/record-signers.ts";
+import { stateSigners } from "../desired/state-signers.ts";
 import { Refused } from "../kit/expected-error.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 
@@ -12,13 +12,13 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
  */
 export async function migrationSigner(
   directory: string,
-  signing: RecordSigning,
+  signing: StateSigning,
   files: DesiredFiles,
-): Promise<SignedRecord> {
+): Promise<SignedBranches> {
   const current = await signing.rules();
   const merged = {
     ...current,
-    signers: recordSigners(files) ?? current.signers,
+    signers: stateSigners(files) ?? current.signers,
     nextFleet: fleetIdIn(files.read(FLEET_FILE)),
   };
   for (const rules of [current, merged]) {
@@ -31,17 +31,17 @@ export async function migrationSigner(
 /** The fleet id for which an earlier migration signed `tip`. If its file changes were lost, the same id must be written again. */
 export async function signedFleetId(
   directory: string,
-  signing: RecordSigning,
+  signing: StateSigning,
   files: DesiredFiles,
   tip: string | null,
 ): Promise<string | null> {
   const fleet = tip && /^Fleet: ([0-9a-f]{32})$/m.exec(String(await commitText(directory, tip)))?.[1];
   if (!tip || !fleet) return null;
   const current = await signing.rules();
-  const rules = { ...current, fleet, signers: recordSigners(files) ?? current.signers };
+  const rules = { ...current, fleet, signers: stateSigners(files) ?? current.signers };
   return (await signerWith(directory, signing, rules).counts(tip)) ? fleet : null;
 }
 
-function signerWith(directory: string, signing: RecordSigning, rules: RecordRules): SignedRecord {
-  return new SignedRecord(directory, { ...signing, rules: async () => rules });
+function signerWith(directory: string, signing: StateSigning, rules: SigningRules): SignedBranches {
+  return new SignedBranches(directory, { ...signing, rules: async () => rules });
 }

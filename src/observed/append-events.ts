@@ -1,7 +1,7 @@
 import { rolloutDirectory, segmentPath } from "../model/observed/observed-layout.ts";
 import type { NewRolloutEvent, RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
-import { eventLines } from "./record-files.ts";
+import { eventLines } from "./stored-files.ts";
 
 /**
  * What puts `events` after all that the rollout's log holds in `files`, in the segment of this run (DESIGN §4). To be called

@@ -5,8 +5,8 @@ import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
 import { isOvertaken, nextHeartbeat } from "./next-heartbeat.ts";
-import { readRecord } from "./read-record.ts";
-import { forgotten, heartbeatsText, nodeReportText } from "./record-files.ts";
+import { readObservedState } from "./read-observed-state.ts";
+import { forgotten, heartbeatsText, nodeReportText } from "./stored-files.ts";
 
 interface LiveReport {
   readonly node: string;
@@ -72,7 +72,9 @@ function newerOf(there: Heartbeat | undefined, own: Heartbeat, now: Date): Heart
 /** One that is damaged does not silence the others. */
 function heartbeatsIn(live: ObservedFiles): Map<string, Heartbeat> {
   const paths = live.paths.filter((path) => path === HEARTBEATS);
-  return new Map(readRecord(NO_FILES, { commit: live.commit, paths, read: (path) => live.read(path) }).heartbeats);
+  return new Map(
+    readObservedState(NO_FILES, { commit: live.commit, paths, read: (path) => live.read(path) }).heartbeats,
+  );
 }
 
 function parsed(files: ObservedFiles, path: string): unknown {

@@ -4,7 +4,7 @@ import { newerBecause } from "../model/observed/stored-format.ts";
 import { unitId } from "../model/scalar.ts";
 import { rolloutId } from "../model/unit.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
-import type { ObservedRecord } from "./observed-record.ts";
+import type { ObservedState } from "./observed-state.ts";
 import { madeOf, type ReadBefore } from "./read-cache.ts";
 import { faultOf } from "./schema-fault.ts";
 
@@ -16,7 +16,7 @@ const SEGMENT = /^rollouts\/([a-z]+)\/([^/]+)\/([0-9a-f]{12})\/[^/]+\.jsonl$/;
  */
 export function readSegments(
   observed: ObservedFiles,
-  damaged: ObservedRecord["damaged"][number][],
+  damaged: ObservedState["damaged"][number][],
   before: ReadBefore | null = null,
 ): Map<string, readonly RolloutEvent[]> {
   const logs = new Map<string, RolloutEvent[]>();
@@ -41,7 +41,7 @@ export function rolloutOfSegment(path: string): string | null {
   return digest12 === undefined || !unitId.safeParse(unit).success ? null : rolloutId(unit, digest12);
 }
 
-type Fault = Omit<ObservedRecord["damaged"][number], "path">;
+type Fault = Omit<ObservedState["damaged"][number], "path">;
 
 interface Segment {
   readonly events: readonly RolloutEvent[];

@@ -7,12 +7,12 @@ import {
   nodeStateSchema,
   type Reconciled,
 } from "../model/observed/node-record.ts";
-import { FLEET_RECORD, nodeReportPath, nodeStatePath } from "../model/observed/observed-layout.ts";
+import { FLEET_STATE_FILE, nodeReportPath, nodeStatePath } from "../model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import { mergedReport, type NewReport } from "./merge-report.ts";
-import { type ObservedRecord, type Renamed, rename } from "./observed-record.ts";
-import { nodeReportText, nodeStateText, reconciledText } from "./record-files.ts";
+import { type ObservedState, type Renamed, rename } from "./observed-state.ts";
+import { nodeReportText, nodeStateText, reconciledText } from "./stored-files.ts";
 
 /** What a run found out and has to write, beside the events of rollouts. Replayed on whatever others wrote meanwhile. */
 export type RecordedChange =
@@ -24,7 +24,7 @@ export type RecordedChange =
   | { readonly kind: "reconciled"; readonly reconciled: Reconciled };
 
 /** The parts of a record that such changes are about. */
-export interface ChangingRecord {
+export interface ChangingState {
   readonly states: Map<string, NodeState>;
   readonly reports: Map<string, NodeReport>;
   reconciled: Reconciled | null;
@@ -33,7 +33,7 @@ export interface ChangingRecord {
 }
 
 /** The record while the run writes in it. */
-export interface WorkingRecord extends ObservedRecord {
+export interface WorkingState extends ObservedState {
   readonly states: Map<string, NodeState>;
   readonly reports: Map<string, NodeReport>;
   readonly heartbeats: Map<string, Heartbeat>;
@@ -42,16 +42,17 @@ export interface WorkingRecord extends ObservedRecord {
   readonly visitedAt: Map<string, Set<string>>;
 }
 
-export function workingCopy(record: ObservedRecord): WorkingRecord {
+export function workingCopy(observedState: ObservedState): WorkingState {
   const visitedAt = new Map<string, Set<string>>();
-  for (const [node, { markers }] of record.states) for (const marker of markers) addVisit(visitedAt, node, marker);
+  for (const [node, { markers }] of observedState.states)
+    for (const marker of markers) addVisit(visitedAt, node, marker);
   return {
     visitedAt,
-    ...record,
-    states: new Map(record.states),
-    reports: new Map(record.reports),
-    heartbeats: new Map(record.heartbeats),
-    rollouts: new Map([...record.rollouts].map(([id, events]) => [id, [...events]])),
+    ...observedState,
+    states: new Map(observedState.states),
+    reports: new Map(observedState.reports),
+    heartbeats: new Map(observedState.heartbeats),
+    rollouts: new Map([...observedState.rollouts].map(([id, events]) => [id, [...events]])),
   };
 }
 
@@ -60,46 +61,51 @@ function addVisit(visitedAt: Map<string, Set<string>>, node: string, { address }
 }
 
 /** Folds one change into what is known. */
-export function applyChange(record: ChangingRecord, change: RecordedChange): void {
+export function applyChange(observedState: ChangingState, change: RecordedChange): void {
   switch (change.kind) {
     case "marker": {
-      record.states.set(change.node, stateAfter(record.states.get(change.node), change));
-      if (record.visitedAt !== undefined) addVisit(record.visitedAt, change.node, change.marker);
+      observedState.states.set(change.node, stateAfter(observedState.states.get(change.node), change));
+      if (observedState.visitedAt !== undefined) addVisit(observedState.visitedAt, change.node, change.marker);
       return;
     }
     case "looked": {
-      const previous = record.reports.get(change.node);
-      record.reports.set(change.node, mergedReport(previous, change.newReport));
+      const previous = observedState.reports.get(change.node);
+      observedState.reports.set(change.node, mergedReport(previous, change.newReport));
       return;
     }
     case "renamed":
-      rename(record, change);
-      if (record.visitedAt === undefined) return;
-      for (const marker of record.states.get(change.node)?.markers ?? [])
-        addVisit(record.visitedAt, change.node, marker);
+      rename(observedState, change);
+      if (observedState.visitedAt === undefined) return;
+      for (const marker of observedState.states.get(change.node)?.markers ?? [])
+        addVisit(observedState.visitedAt, change.node, marker);
       return;
     case "reconciled":
-      record.reconciled = change.reconciled;
+      observedState.reconciled = change.reconciled;
   }
 }
 
 /** The files that these changes touch, as they stand in `files`; what cannot be read there counts as absent. */
-export function affectedIn(files: ObservedFiles, changes: readonly RecordedChange[]): ChangingRecord {
-  const record: ChangingRecord = { states: new Map(), reports: new Map(), reconciled: null };
+export function affectedIn(files: ObservedFiles, changes: readonly RecordedChange[]): ChangingState {
+  const observedState: ChangingState = { states: new Map(), reports: new Map(), reconciled: null };
   for (const change of changes) {
     if (change.kind === "reconciled") continue;
     const { node, kind } = change;
     const former = kind === "renamed" ? [change.state, change.report].filter((name) => name !== null) : [];
-    for (const name of [node, ...former]) readInto(record, files, name, kind);
+    for (const name of [node, ...former]) readInto(observedState, files, name, kind);
   }
-  return record;
+  return observedState;
 }
 
-function readInto(record: ChangingRecord, files: ObservedFiles, node: string, kind: RecordedChange["kind"]): void {
+function readInto(
+  observedState: ChangingState,
+  files: ObservedFiles,
+  node: string,
+  kind: RecordedChange["kind"],
+): void {
   const report = kind === "marker" ? undefined : reportIn(files, node);
-  if (report !== undefined) record.reports.set(node, report);
+  if (report !== undefined) observedState.reports.set(node, report);
   const state = kind === "looked" ? undefined : stateIn(files, node);
-  if (state !== undefined) record.states.set(node, state);
+  if (state !== undefined) observedState.states.set(node, state);
 }
 
 export function reportIn(files: ObservedFiles, node: string): NodeReport | undefined {
@@ -111,11 +117,11 @@ export function stateIn(files: ObservedFiles, node: string): NodeState | undefin
 }
 
 /** Path and text of every file that the changes make anew. */
-export function filesOf({ states, reports, reconciled }: ChangingRecord): Map<string, string> {
+export function filesOf({ states, reports, reconciled }: ChangingState): Map<string, string> {
   return new Map([
     ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
     ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
-    ...(reconciled === null ? [] : [[FLEET_RECORD, reconciledText(reconciled)] as const]),
+    ...(reconciled === null ? [] : [[FLEET_STATE_FILE, reconciledText(reconciled)] as const]),
   ]);
 }
 
@@ -139,7 +145,7 @@ export type Doubt = Extract<RecordedChange, { kind: "marker" }>;
  * machine's own id does not count: it may be copied, or new. `addresses`: of each node, where it is reached now.
  */
 export function doubtfulMarkers(
-  { states, visitedAt }: Pick<WorkingRecord, "states" | "visitedAt">,
+  { states, visitedAt }: Pick<WorkingState, "states" | "visitedAt">,
   { visited, unit, address }: Pick<Marker, "unit" | "address"> & { readonly visited: string },
   addresses: ReadonlyMap<string, string>,
 ): readonly Doubt[] {

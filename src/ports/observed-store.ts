@@ -38,21 +38,21 @@ export interface ObservedStore {
    * One commit on `observed`; none when `edit` changes nothing. With `lock`, only while that is still held: it is renewed
    * in the same atomic push.
    */
-  record(edit: (files: ObservedFiles) => ObservedWrites, options: RecordOptions): Promise<RecordAnswer>;
+  record(edit: (files: ObservedFiles) => ObservedWrites, options: WriteOptions): Promise<WriteResult>;
   /** Replaces `observed-live` by one commit without history. `ending`: it is the last that this run writes, so that its lock may go free with it. */
-  publish(edit: (files: ObservedFiles) => ObservedWrites, ending?: HeldLock | null): Promise<RecordAnswer>;
+  publish(edit: (files: ObservedFiles) => ObservedWrites, ending?: HeldLock | null): Promise<WriteResult>;
   lock(request: LockRequest): Promise<LockAnswer>;
   /** Why this process cannot write the record, asked before it does what would have to be recorded; null: it can. */
   objection(): Promise<{ readonly code: string; readonly message: string; readonly hint: string } | null>;
 }
 
-export interface RecordOptions {
+export interface WriteOptions {
   /** The commit's subject, conventional. */
   readonly message: string;
   readonly lock: HeldLock | null;
 }
 
-export type RecordAnswer =
+export type WriteResult =
   /** `files` are as they stand now, what others wrote included. */
   | { readonly kind: "recorded"; readonly files: ObservedFiles }
   | { readonly kind: "unchanged"; readonly files: ObservedFiles }

@@ -5,9 +5,9 @@ import { KINDS } from "./kinds.ts";
 import { type KnownNodes, withLeaving } from "./leaving.ts";
 
 /** Every unit of a fleet, whatever its kind, in the order of a run; last those that some node has to let go of. */
-export function unitsOf(state: DesiredState, record: KnownNodes): readonly Unit[] {
+export function unitsOf(state: DesiredState, observedState: KnownNodes): readonly Unit[] {
   const declared = KINDS.flatMap((kind) => kind.units(state));
-  const units = withLeaving(declared, state, record);
+  const units = withLeaving(declared, state, observedState);
   const retired = new Set(state.nodes.flatMap(({ name, inactive }) => (inactive === "retired" ? name : [])));
   if (retired.size === 0) return units;
   return units.map((unit) => ({ ...unit, targets: unit.targets.filter(({ node }) => !retired.has(node)) }));

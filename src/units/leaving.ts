@@ -6,7 +6,7 @@ import { sha256Hex } from "../kit/digest.ts";
 import type { Marker } from "../model/observed/marker.ts";
 import type { NodeReport } from "../model/observed/node-record.ts";
 import { parseUnit, unitId } from "../model/unit.ts";
-import type { ObservedRecord } from "../observed/observed-record.ts";
+import type { ObservedState } from "../observed/observed-state.ts";
 import { unitOfItem } from "../observed/recorded-items.ts";
 import type { Unit, UnitTarget } from "./contract.ts";
 import { KEPT_STATE } from "./kept-state.ts";
@@ -14,11 +14,11 @@ import { KINDS, kindOf } from "./kinds.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /** What nodes proved, and how they were seen last. */
-export type KnownNodes = Pick<ObservedRecord, "states" | "reports">;
+export type KnownNodes = Pick<ObservedState, "states" | "reports">;
 
 /** With the nodes that must let go of a unit; last those units that nothing declares and some node still has. */
-export function withLeaving(units: readonly Unit[], state: DesiredState, record: KnownNodes): readonly Unit[] {
-  const leaving = leavingByUnit(units, state, record);
+export function withLeaving(units: readonly Unit[], state: DesiredState, observedState: KnownNodes): readonly Unit[] {
+  const leaving = leavingByUnit(units, state, observedState);
   const present = units.map((unit) => ({
     ...unit,
     targets: inOrder([...unit.targets, ...(leaving.get(unit.id) ?? [])]),
@@ -35,18 +35,22 @@ function placeOf(unit: string): string {
 }
 
 /** Nodes that have something of a unit and are not asked for it any more. */
-function leavingByUnit(units: readonly Unit[], state: DesiredState, record: KnownNodes): Map<string, UnitTarget[]> {
+function leavingByUnit(
+  units: readonly Unit[],
+  state: DesiredState,
+  observedState: KnownNodes,
+): Map<string, UnitTarget[]> {
   const leaving = new Map<string, UnitTarget[]>();
-  const hasOnlyItsRoles = rolesAlone(state, record);
+  const hasOnlyItsRoles = rolesAlone(state, observedState);
   const known = state.nodes.filter((node) => !hasOnlyItsRoles(node));
   if (known.length === 0) return leaving;
   const own = new Map<string, string[]>(known.map(({ name }) => [name, []]));
   for (const { id, targets } of units) for (const { node } of targets) own.get(node)?.push(id);
   for (const node of known) {
     const asked = own.get(node.name) ?? [];
-    const markers = record.states.get(node.name)?.markers ?? [];
+    const markers = observedState.states.get(node.name)?.markers ?? [];
     const others = markers.filter((one) => !asked.includes(one.unit) && !isReleased(one, node));
-    const found = leftovers(record.reports.get(node.name)).filter((unit) => !asked.includes(unit));
+    const found = leftovers(observedState.reports.get(node.name)).filter((unit) => !asked.includes(unit));
     for (const unit of new Set([...others.map((one) => one.unit), ...found])) {
       if (kindOf(unit)?.releases !== true) continue;
       const proved = markers.find((one) => one.unit === unit)?.proved;

@@ -2,13 +2,13 @@ import { gitRepository } from "../../src/adapters/git/git-repository.ts";
 import { gitObservedStore } from "../../src/adapters/observed/git-store.ts";
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import {
-  FLEET_RECORD,
+  FLEET_STATE_FILE,
   HEARTBEATS,
   liveReportPath,
   nodeReportPath,
   nodeStatePath,
 } from "../../src/model/observed/observed-layout.ts";
-import { heartbeatsText, nodeReportText, nodeStateText, reconciledText } from "../../src/observed/record-files.ts";
+import { heartbeatsText, nodeReportText, nodeStateText, reconciledText } from "../../src/observed/stored-files.ts";
 import { provedRecord } from "../engine/predict/proved-record.ts";
 
 /** Records of a fleet repository that all nodes have all of their roles, as the runs of an hour ago would have. */
@@ -18,17 +18,17 @@ export async function recordAsApplied(directory: string): Promise<void> {
   const { state } = loadDesired(await repository.workingTree());
   if (main === null || state === null) throw new Error("there is no valid fleet on main");
   const now = new Date(Date.now() - 3_600_000);
-  const record = provedRecord(state, undefined, { at: now.toISOString(), commit: main.commit });
+  const observedState = provedRecord(state, undefined, { at: now.toISOString(), commit: main.commit });
   const store = gitObservedStore(directory, { branch: state.fleet.observedBranch, clock: { now: () => now } });
-  const states = [...record.states].map(([node, one]) => [nodeStatePath(node), nodeStateText(one)] as const);
-  const reports = [...record.reports].map(([node, one]) => [node, nodeReportText(one)] as const);
+  const states = [...observedState.states].map(([node, one]) => [nodeStatePath(node), nodeStateText(one)] as const);
+  const reports = [...observedState.reports].map(([node, one]) => [node, nodeReportText(one)] as const);
   const observed = new Map([
-    [FLEET_RECORD, reconciledText(record.reconciled)],
+    [FLEET_STATE_FILE, reconciledText(observedState.reconciled)],
     ...states,
     ...reports.map(([node, text]) => [nodeReportPath(node), text] as const),
   ]);
   const live = new Map([
-    [HEARTBEATS, heartbeatsText(record.heartbeats)],
+    [HEARTBEATS, heartbeatsText(observedState.heartbeats)],
     ...reports.map(([node, text]) => [liveReportPath(node), text] as const),
   ]);
   const answers = [

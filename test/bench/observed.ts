@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gitObservedStore } from "../../src/adapters/observed/git-store.ts";
 import { nodeReportPath, nodeStatePath } from "../../src/model/observed/observed-layout.ts";
-import type { ObservedWrites, RecordAnswer } from "../../src/ports/observed-store.ts";
+import type { ObservedWrites, WriteResult } from "../../src/ports/observed-store.ts";
 import {
   liveFiles,
   liveHeartbeats,
@@ -64,7 +64,7 @@ function packed(remote: string): number {
   return Number(size) * 1024;
 }
 
-async function recorded(answer: Promise<RecordAnswer>): Promise<void> {
+async function recorded(answer: Promise<WriteResult>): Promise<void> {
   const { kind } = await answer;
   if (kind !== "recorded") throw new Error(`the record answered ${kind}`);
 }

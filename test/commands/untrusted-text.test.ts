@@ -8,7 +8,7 @@ import { importInventory } from "../../src/importers/ansible/inventory/import-in
 import { parseEnvironmentFile } from "../../src/kit/environment-file/environment-file.ts";
 import { readWorkflowEvent } from "../../src/model/github/workflow-event.ts";
 import { nodeStatePath, segmentPath } from "../../src/model/observed/observed-layout.ts";
-import { readRecord } from "../../src/observed/read-record.ts";
+import { readObservedState } from "../../src/observed/read-observed-state.ts";
 import { promisedDelivery } from "../../src/registration/promised-delivery.ts";
 import { matchesGlob, readUnitSettings } from "../../src/resources/systemd-unit/unit-settings.ts";
 import { versionIn } from "../../src/resources/upgrade/version-text.ts";
@@ -45,8 +45,8 @@ const READERS: Readonly<Record<string, (text: string) => unknown>> = {
   "an event": (text) => readWorkflowEvent("issue_comment", { comment: { body: text }, action: text }),
   known_hosts: (text) => parseKnownHosts(text),
   "a log of the record": (text) =>
-    readRecord(observedFiles({ [segmentPath("role:a", "a".repeat(64), "run")]: text }), NOTHING),
-  "a state of the record": (text) => readRecord(observedFiles({ [nodeStatePath("a")]: text }), NOTHING),
+    readObservedState(observedFiles({ [segmentPath("role:a", "a".repeat(64), "run")]: text }), NOTHING),
+  "a state of the record": (text) => readObservedState(observedFiles({ [nodeStatePath("a")]: text }), NOTHING),
 };
 
 function step(text: string, shell: Step["shell"]): void {

@@ -74,7 +74,7 @@ function isSignal(word: string): word is "retry" | "resume" | "start" {
 /** Merges what `rollcall revert role:x` prepares: what completed before this version. */
 function mergeRevert(world: World, role: string): void {
   const [now, digest] = [world.declared.roles[role], world.digestOf(role)];
-  const source = lastCompletedBefore(world.record.rollouts, unitOf(world.declared, role), digest);
+  const source = lastCompletedBefore(world.observedState.rollouts, unitOf(world.declared, role), digest);
   if (source === null) return void deleteOrRestore(world, role);
   const then = world.history.find((_, index) => commitOf(index) === source.commit)?.roles[role];
   if (!now || !then) throw new Error(`${role} has nothing to go back to`);

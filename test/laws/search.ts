@@ -115,8 +115,8 @@ export class Judge {
 }
 
 /** What the record shows people can be made of any world. */
-function expectPages({ board, record, state }: World): void {
-  const texts = [boardMarkdown(board), metricsText(board, record.rollouts, profileOf(state))];
+function expectPages({ board, observedState, state }: World): void {
+  const texts = [boardMarkdown(board), metricsText(board, observedState.rollouts, profileOf(state))];
   if (texts.some((text) => text === "")) throw new Error("a page of the record is empty");
 }
 

@@ -1,7 +1,7 @@
 import { snapshot } from "../../src/adapters/memory/observed/memory-refs.ts";
 import { markerId } from "../../src/model/observed/marker.ts";
-import type { ObservedRecord } from "../../src/observed/observed-record.ts";
-import { readRecord } from "../../src/observed/read-record.ts";
+import type { ObservedState } from "../../src/observed/observed-state.ts";
+import { readObservedState } from "../../src/observed/read-observed-state.ts";
 import { foldRollout } from "../../src/plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../src/plan/rollout/rollout.ts";
 import { downStatus } from "../../src/plan/status/down-verdict.ts";
@@ -13,7 +13,7 @@ import type { World } from "./world/world.ts";
 
 /** All that tells two worlds apart for whatever comes later; moments and names that only ever grow count for nothing. */
 export function keyOf(world: World): string {
-  const { declared, record, nodes, off, changed, secret, harm } = world;
+  const { declared, observedState, nodes, off, changed, secret, harm } = world;
   const roles = Object.keys(declared.roles);
   const parts = [
     // With its digest, since a claim may be of this version or of an earlier one.
@@ -33,34 +33,34 @@ export function keyOf(world: World): string {
       ...[node.undoFails, node.delayMs],
       [...node.undone].map(([unit, { state }]) => [unit, state]),
     ]),
-    ...recordParts(record, world),
+    ...recordParts(observedState, world),
     world.refs.lock?.holder === undefined,
   ];
   return named(JSON.stringify(parts, (_, value) => (value instanceof Set ? [...value].sort() : value)));
 }
 
-function recordParts(record: ObservedRecord, { refs, state, declared, nowMs }: World): unknown[] {
+function recordParts(observedState: ObservedState, { refs, state, declared, nowMs }: World): unknown[] {
   const now = new Date(nowMs);
   const wanted = new Set([...declarationsOf(state).values()].map(({ digest }) => digest));
-  const rollouts = [...record.rollouts.values()].flatMap((events) => foldRollout(events) ?? []);
-  const withoutLive = readRecord(
+  const rollouts = [...observedState.rollouts.values()].flatMap((events) => foldRollout(events) ?? []);
+  const withoutLive = readObservedState(
     snapshot(refs.observed),
     { commit: null, paths: [], read: () => undefined },
     new Map(),
   );
   return [
-    [...record.states].map(([node, { machine_id, markers }]) => [
+    [...observedState.states].map(([node, { machine_id, markers }]) => [
       ...[node, machine_id],
       markers.map((marker) => {
         const { run_id: _, at: __, failures, proved, ...rest } = marker;
         const known = proved && [proved.digest, proved.spec, proved.unit_digest, proved.resources];
-        const isRead = record.reports.get(node)?.against[marker.unit] === markerId(marker);
+        const isRead = observedState.reports.get(node)?.against[marker.unit] === markerId(marker);
         return [rest, failures > 1, known, isRead];
       }),
     ]),
-    ...[reportsOf(record), reportsOf(withoutLive)],
+    ...[reportsOf(observedState), reportsOf(withoutLive)],
     state.nodes.map(({ name, down }) => {
-      const heartbeat = record.heartbeats.get(name);
+      const heartbeat = observedState.heartbeats.get(name);
       const silence = unreachabilityOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
       return [name, silence?.reason, downStatus(down, heartbeat, now).standing];
     }),
@@ -77,11 +77,11 @@ function recordParts(record: ObservedRecord, { refs, state, declared, nowMs }: W
         ],
         [...failures.values()].map((failure) => [failure.node, failure.digest]),
       ]),
-    [record.reconciled?.generation === declared.generation, record.reconciled?.missing_secrets],
+    [observedState.reconciled?.generation === declared.generation, observedState.reconciled?.missing_secrets],
   ];
 }
 
-function reportsOf({ reports }: ObservedRecord): unknown[] {
+function reportsOf({ reports }: ObservedState): unknown[] {
   const byName = [...reports].sort(([one], [other]) => (one < other ? -1 : 1));
   return byName.map(([node, { digests, items, machine_id }]) => {
     const found = items.map(({ resource, severity, action_to_apply }) => [resource, severity, action_to_apply.verb]);

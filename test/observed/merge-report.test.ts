@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { NodeReport } from "../../src/model/observed/node-record.ts";
 import { mergedReport } from "../../src/observed/merge-report.ts";
-import { nodeReportText } from "../../src/observed/record-files.ts";
 import type { RecordedItem } from "../../src/observed/recorded-items.ts";
 import { recordedItems } from "../../src/observed/recorded-items.ts";
+import { nodeReportText } from "../../src/observed/stored-files.ts";
 import { digestOf, item, MACHINE, report } from "../plan/recorded.ts";
 
 const EARLIER = "2026-11-02T10:00:00Z";

@@ -51,7 +51,7 @@ export async function reviewed(
     arguments: ["--base"],
     base: textFiles(settled),
     head: textFiles(Object.fromEntries(head.filter(([, text]) => text !== GONE))),
-    record: provedRecord(state),
+    observedState: provedRecord(state),
   };
   const answer = await planDocumentOf(doorsOf(scenario), { base: "base", scheduleMs: null });
   if ("refusal" in answer) throw new Error(answer.refusal.message);

@@ -40,7 +40,7 @@ export async function expectAnswers(world: World, { exits, says, next = "" }: An
 
 /** The summary of a merge run and the issue of the rollout; null: it has none. */
 function onGitHub(world: World): { readonly summary: string; readonly issue: string | null } {
-  const [plan] = currentPlan(world.state, world.record, new Date(world.nowMs)).units;
+  const [plan] = currentPlan(world.state, world.observedState, new Date(world.nowMs)).units;
   if (plan === undefined) throw new Error("there is no unit");
   const issue = rolloutView(plan, null);
   const view = { generation: 1, commit: null, standing: "", accepted: null };

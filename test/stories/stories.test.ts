@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { snapshot } from "../../src/adapters/memory/observed/memory-refs.ts";
 import type { Board } from "../../src/model/document/board.ts";
-import { readRecord } from "../../src/observed/read-record.ts";
+import { readObservedState } from "../../src/observed/read-observed-state.ts";
 import { boardOf } from "../../src/plan/fleet/board.ts";
 import { NO_FILES } from "../../src/ports/no-files.ts";
 import { findingText, Judge, settled } from "../laws/search.ts";
@@ -55,9 +55,9 @@ describe.each([...KINDS.keys()])("with %s", (name) => {
 
 /** By what is kept for later: signs of life and reports on `observed-live` have no history. */
 function appliedThen({ state, refs, nowMs }: World) {
-  const record = readRecord(snapshot(refs.observed), NO_FILES);
+  const observedState = readObservedState(snapshot(refs.observed), NO_FILES);
   const desired = { source: "main" as const, branch: "main", commit: null, unmerged: false };
-  return appliedIn(boardOf(state, record, new Date(nowMs), desired));
+  return appliedIn(boardOf(state, observedState, new Date(nowMs), desired));
 }
 
 function appliedIn({ units }: Board) {

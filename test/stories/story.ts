@@ -82,7 +82,7 @@ export function seen(world: World) {
     /** Nodes whose own record says that they have a unit. */
     owned: [...world.nodes].flatMap(([name, { owned }]) => (owned.length > 0 ? [name] : [])).join(" "),
     /** Nodes of which the record knows anything. */
-    recorded: [...world.record.states.keys()].join(" "),
+    recorded: [...world.observedState.states.keys()].join(" "),
     next: nextIn(textOf(world)),
     /** By unit, why it is not applied: `n1 failed`. */
     board: Object.fromEntries(
@@ -93,7 +93,7 @@ export function seen(world: World) {
     ),
     /** By unit, the waves of the next run; or why there are none. */
     due: Object.fromEntries(
-      currentPlan(world.state, world.record, new Date(world.nowMs)).units.map(({ unit, next }) => [
+      currentPlan(world.state, world.observedState, new Date(world.nowMs)).units.map(({ unit, next }) => [
         nameOf(unit.id),
         next.kind === "start" ? next.waves.map((wave) => wave.join(" ")).join(" | ") : next.kind,
       ]),

@@ -68,8 +68,8 @@ describe("roles as units", () => {
 
   it("release the nodes that proved a role and lost it, and leave others alone", () => {
     const state = stateOf({ a: {}, b: { roles: ["edge"] } }, { edge: {} });
-    const record = recordOf({ a: ["role:edge"], b: ["role:edge"], gone: ["role:edge"] });
-    const [edge] = unitsOf(state, record);
+    const observedState = recordOf({ a: ["role:edge"], b: ["role:edge"], gone: ["role:edge"] });
+    const [edge] = unitsOf(state, observedState);
     expect(edge?.targets.map(({ node, action }) => [node, action])).toEqual([
       ["a", "release"],
       ["b", "converge"],
@@ -97,8 +97,8 @@ describe("roles as units", () => {
 
   it("come last when their manifest is gone, in waves and enforced", () => {
     const state = stateOf({ a: {}, b: {} }, { edge: {} });
-    const record = recordOf({ b: ["role:zeta", "role:beta", "parcel:2026-x"], a: ["role:beta"] });
-    const units = unitsOf(state, record);
+    const observedState = recordOf({ b: ["role:zeta", "role:beta", "parcel:2026-x"], a: ["role:beta"] });
+    const units = unitsOf(state, observedState);
     expect(units.map(({ id }) => id)).toEqual(["role:edge", "role:beta", "role:zeta"]);
     expect(units[1]).toMatchObject({
       digest: sha256Hex("role:beta released"),

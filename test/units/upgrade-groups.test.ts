@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import { sha256Hex } from "../../src/kit/digest.ts";
 import { unitKey } from "../../src/model/node/node-query.ts";
-import { NO_RECORD } from "../../src/observed/observed-record.ts";
+import { EMPTY_OBSERVED_STATE } from "../../src/observed/observed-state.ts";
 import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { unitsOf } from "../../src/units/index.ts";
 import { FleetDesk } from "../commands/rollout/fleet-desk.ts";
@@ -212,7 +212,10 @@ it("what nobody signed decides nothing: neither where an upgrade is looked for n
   const refusal = { detail: "the parcel is not signed", hint: "rollcall register autumn" };
   const parcels = new Map([...state.parcels, ["autumn", { ...group, refusal }]]);
   const detail = "its group autumn: the parcel is not signed";
-  expect(unitsOf({ ...state, parcels }, NO_RECORD)).toMatchObject([{ refusal: { detail } }, { refusal: { detail } }]);
+  expect(unitsOf({ ...state, parcels }, EMPTY_OBSERVED_STATE)).toMatchObject([
+    { refusal: { detail } },
+    { refusal: { detail } },
+  ]);
 });
 
 it("an upgrade can be part of another group once the first is withdrawn", () => {

@@ -12,7 +12,7 @@ import type {
   ObservedFiles,
   ObservedStore,
   ObservedWrites,
-  RecordAnswer,
+  WriteResult,
 } from "../../ports/observed-store.ts";
 import { beginningOf, newestBefore } from "../git/git-history.ts";
 import { parentsOf } from "../git/git-objects.ts";
@@ -25,17 +25,17 @@ import { isKnownDead } from "./holder-process.ts";
 import { epochOf, lockCommit, lockHolder, newLock, readLock, type SeenLock } from "./lock-commit.ts";
 import { freedomOf } from "./lock-state.ts";
 import { oneAtATime } from "./mutex.ts";
+import { type RefChange, type RefNames, refNames, type Tips } from "./observed-refs.ts";
 import { type Raced, untilWon } from "./push-retry.ts";
-import { type RefChange, type RefNames, refNames, type Tips } from "./record-refs.ts";
-import { recordRefs } from "./remote-refs.ts";
-import { type RecordSigning, SignedRecord, UNSIGNED } from "./signed-record.ts";
+import { observedRefs } from "./remote-refs.ts";
+import { SignedBranches, type StateSigning, UNSIGNED } from "./signed-branches.ts";
 
 export interface GitStoreOptions {
   /** `fleet.observed_branch`. */
   readonly branch: string;
   readonly clock: Clock;
   /** Left out: commits are neither signed nor judged. */
-  readonly signing?: RecordSigning;
+  readonly signing?: StateSigning;
 }
 
 interface Wish {
@@ -57,9 +57,9 @@ export function gitObservedStore(
   { branch, clock, signing = UNSIGNED }: GitStoreOptions,
 ): ObservedStore & ObservedCompaction {
   const names = refNames(branch);
-  const refs = recordRefs(directory, names);
+  const refs = observedRefs(directory, names);
   const parts = { observed: new CommitFiles(directory), live: new CommitFiles(directory) };
-  const signed = new SignedRecord(directory, signing);
+  const signed = new SignedBranches(directory, signing);
   const ports: StorePorts = { directory, refs, clock, parts, names, signed, alone: oneAtATime() };
   const write = (wish: Wish) => ports.alone(() => written(ports, wish));
   return {
@@ -76,7 +76,7 @@ export function gitObservedStore(
 interface StorePorts extends LockPorts {
   readonly parts: Readonly<Record<Branch, CommitFiles>>;
   readonly names: RefNames;
-  readonly signed: SignedRecord;
+  readonly signed: SignedBranches;
 }
 
 type Branch = "observed" | "live";
@@ -125,14 +125,14 @@ async function believed({ parts, names, signed }: StorePorts, branch: Branch, ti
   return foreign.length === 0 ? files : { ...files, foreign };
 }
 
-async function written(ports: StorePorts, wish: Wish): Promise<RecordAnswer> {
+async function written(ports: StorePorts, wish: Wish): Promise<WriteResult> {
   const objection = await ports.signed.objection();
   if (objection !== null) return objection;
-  return untilWon<RecordAnswer>((attempt) => tryToWrite(ports, wish, attempt === 1 ? ports.refs.known() : null));
+  return untilWon<WriteResult>((attempt) => tryToWrite(ports, wish, attempt === 1 ? ports.refs.known() : null));
 }
 
 /** `known`: tips to begin from without a conversation. Where they are outdated, the lease of the push finds it. */
-async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Promise<RecordAnswer | Raced> {
+async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Promise<WriteResult | Raced> {
   const { directory, refs, clock, parts, signed } = ports;
   const fetched = known === null ? await refs.fetch() : { kind: "fetched" as const, tips: known };
   if (fetched.kind === "failed") return fetched;

@@ -5,13 +5,13 @@ import type { GitRefusal } from "../git/git-remote.ts";
 import { onForcedStop } from "../system/interruption.ts";
 import { buildCommits } from "./build-commits.ts";
 import { expiry, holderOf, lockCommit, readLock } from "./lock-commit.ts";
+import type { ObservedRefs } from "./observed-refs.ts";
 import { untilWon } from "./push-retry.ts";
-import type { RecordRefs } from "./record-refs.ts";
 
 /** What a lock shares with the store that gave it. */
 export interface LockPorts {
   readonly directory: string;
-  readonly refs: RecordRefs;
+  readonly refs: ObservedRefs;
   readonly clock: Clock;
   /** One at a time: a renewal must not cross a record's. */
   readonly alone: <T>(work: () => Promise<T>) => Promise<T>;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gitDirectoryOf } from "../git/git-directory.ts";
 import { demandGit, runGit } from "../git/git-process.ts";
 import { readerOf } from "../git/open-reader.ts";
-import { meaningOf, NO_TIPS, type RefChange, type RefHome, type RefNames, type Tips } from "./record-refs.ts";
+import { meaningOf, NO_TIPS, type RefChange, type RefHome, type RefNames, type Tips } from "./observed-refs.ts";
 
 /** Without a remote the refs live in the local repository (DESIGN §4). */
 export function localRefs(directory: string, names: RefNames): RefHome {

@@ -4,13 +4,13 @@ import { isHere } from "../git/git-objects.ts";
 import { demandGit } from "../git/git-process.ts";
 import { fetchRefs, fetchTip, hasRemote, REMOTE, refusalOf } from "../git/git-remote.ts";
 import { CommitFiles } from "./commit-files.ts";
-import { type RecordSigning, SignedRecord } from "./signed-record.ts";
+import { SignedBranches, type StateSigning } from "./signed-branches.ts";
 
 const FULL_ID = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 
 /** Leaves no branch, tag or FETCH_HEAD behind. */
-export function remoteCommits(directory: string, signing: RecordSigning): RemoteCommits {
-  const record = new SignedRecord(directory, signing);
+export function remoteCommits(directory: string, signing: StateSigning): RemoteCommits {
+  const record = new SignedBranches(directory, signing);
   const files = new CommitFiles(directory);
 
   async function fetched(commit: string, fetch: () => Promise<unknown>): Promise<boolean> {

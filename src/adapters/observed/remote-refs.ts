@@ -4,24 +4,24 @@ import { runGit } from "../git/git-process.ts";
 import { converse, fetchRefs, fetchTip, type GitRefusal, hasRemote, REMOTE, refusalOf } from "../git/git-remote.ts";
 import { localRefs, tipsOf } from "./local-refs.ts";
 import { epochOf, holderOf, lockHolder, readLock } from "./lock-commit.ts";
-import { type Raced, untilWon } from "./push-retry.ts";
 import {
   type FetchAnswer,
   isCollision,
   meaningOf,
   NO_TIPS,
-  RECORD_REFS,
-  type RecordRefs,
+  OBSERVED_REFS,
+  type ObservedRefs,
   type RefChange,
   type RefHome,
   type RefNames,
   refNames,
   type SwapAnswer,
   type Tips,
-} from "./record-refs.ts";
+} from "./observed-refs.ts";
+import { type Raced, untilWon } from "./push-retry.ts";
 
 /** A remote may be added while a process runs: the next fetch finds it, and then it is what counts. */
-export function recordRefs(directory: string, names: RefNames): RecordRefs {
+export function observedRefs(directory: string, names: RefNames): ObservedRefs {
   let home: RefHome | null = null;
   let known: Tips | null = null;
   /** All refs were found where they are known to be by the last thing that was done. */
@@ -44,7 +44,7 @@ export function recordRefs(directory: string, names: RefNames): RecordRefs {
       const answer = await home.swap(changes);
       const moved = Object.fromEntries(changes.map(({ ref, to }) => [ref, to]));
       known = answer.kind === "swapped" && known !== null ? { ...known, ...moved } : null;
-      isCertain = known !== null && RECORD_REFS.every((ref) => moved[ref] !== undefined);
+      isCertain = known !== null && OBSERVED_REFS.every((ref) => moved[ref] !== undefined);
       return answer;
     },
   };
@@ -92,7 +92,7 @@ async function fetchTips(directory: string, names: RefNames, known: RefNames): P
       if (moved !== null) return moved;
     }
     const here = await tipsOf(directory, known);
-    const news = RECORD_REFS.filter((ref) => asked.tips[ref] !== null && asked.tips[ref] !== here[ref]);
+    const news = OBSERVED_REFS.filter((ref) => asked.tips[ref] !== null && asked.tips[ref] !== here[ref]);
     if (news.length === 0) return asked;
     const refspecs = news.map((ref) => `+${names[ref]}:${known[ref]}`);
     const first = here.observed === null ? asked.tips.observed : null;
@@ -118,7 +118,9 @@ async function takeAlong(
   const here = await tipsOf(directory, names);
   if (here.observed === null) return null;
   // A run that was refused for lack of this state has left a lock ref on the remote.
-  const changes = RECORD_REFS.flatMap((ref) => (here[ref] === null ? [] : [{ ref, from: remote[ref], to: here[ref] }]));
+  const changes = OBSERVED_REFS.flatMap((ref) =>
+    here[ref] === null ? [] : [{ ref, from: remote[ref], to: here[ref] }],
+  );
   const refs = changes.map(({ ref }) => names[ref].replace(/^refs\/heads\//, ""));
   const pushed = await push(directory, names, known, changes);
   if (pushed.kind === "swapped") {
@@ -138,7 +140,7 @@ async function takeAlong(
 /** The fetch may have brought newer tips than were listed before it. */
 async function after(directory: string, known: RefNames, listed: Tips): Promise<Tips> {
   const here = await tipsOf(directory, known);
-  const tip = (ref: (typeof RECORD_REFS)[number]) => (listed[ref] === null ? null : here[ref]);
+  const tip = (ref: (typeof OBSERVED_REFS)[number]) => (listed[ref] === null ? null : here[ref]);
   return { observed: tip("observed"), live: tip("live"), lock: tip("lock") };
 }
 

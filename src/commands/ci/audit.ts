@@ -76,7 +76,7 @@ async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited)
 async function keepPage(ports: CiAuditPorts, { secrets }: RunContext): Promise<void> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return;
-  const view = pageView(read.state, read.record, read.board, ports.clock.now());
+  const view = pageView(read.state, read.observedState, read.board, ports.clock.now());
   await ports.run.document("board.html", page(withoutSecrets(view, secrets.redactAnswer)));
 }
 

@@ -4,7 +4,7 @@ import { applyRecorded, type RecordedApply } from "../../engine/run/apply-record
 import type { RefusedApply } from "../../engine/run/apply-turns.ts";
 import { RunRecorder } from "../../engine/run/run-recorder.ts";
 import { parseUnit, unitOfOwner } from "../../model/unit.ts";
-import { newerRecord } from "../../plan/fleet/merge-fence.ts";
+import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { withoutSetAside } from "../../plan/status/set-aside.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
@@ -93,10 +93,16 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   // What reconcile refuses to carry out, an apply does not either: it would take the fleet back by another door.
   const stale =
     commit === null
-      ? newerRecord(recorder.record, fleet.state.fleet.observedBranch)
-      : (await fenced(repository, { state: fleet.state, commit, files }, recorder.record)).refusal;
+      ? newerStateRefusal(recorder.observedState, fleet.state.fleet.observedBranch)
+      : (await fenced(repository, { state: fleet.state, commit, files }, recorder.observedState)).refusal;
   if (stale !== null) return refused(stale, EXIT.refused);
-  const trust = { files, trusted: files, verifier: apply.signatures, now: clock.now(), record: recorder.record };
+  const trust = {
+    files,
+    trusted: files,
+    verifier: apply.signatures,
+    now: clock.now(),
+    observedState: recorder.observedState,
+  };
   const state = await withTrustedParcels(fleet.state, { ...trust, named: selection.unit });
   const barred = refusedParcel(selection.unit, state);
   if (barred !== null) return refused(barred, EXIT.refused);

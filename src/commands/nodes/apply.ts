@@ -30,7 +30,7 @@ export interface ApplyOptions extends Selection {
 }
 
 /** How an apply meets the record (DESIGN §4). */
-export interface ApplyRecord {
+export interface ApplyRecording {
   /** Of the observed branch of that name. */
   readonly store: (branch: string) => ObservedStore;
   readonly signatures: SignatureVerifier;
@@ -45,7 +45,7 @@ export async function runApply(
   repository: Repository,
   open: OpenRun,
   options: ApplyOptions,
-  record: ApplyRecord,
+  record: ApplyRecording,
 ): Promise<CommandResult> {
   const { allowUnmerged, allowUnrecorded = false, reason } = options;
   if ((allowUnmerged || allowUnrecorded) && (reason ?? "").trim() === "")

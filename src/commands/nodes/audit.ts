@@ -3,7 +3,7 @@ import type { AuditScope } from "../../engine/audit/audit-scope.ts";
 import type { NodeWork } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { News } from "../../plan/rollout/rollout-news.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
 import type { Paint } from "../../render/text/colour.ts";
@@ -11,7 +11,7 @@ import { auditJson } from "../json/checks.ts";
 import { Notifier } from "../notifier.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { recordPages } from "../rollout/record-pages.ts";
+import { observedPages } from "../rollout/observed-pages.ts";
 import { wayToMain } from "../way-to-main.ts";
 import { objectionTo } from "./apply.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
@@ -36,8 +36,8 @@ export async function runAudit(
     const locked = objection === null ? ((await store?.objection()) ?? null) : null;
     if (locked !== null) return refused(locked, EXIT.notObserved);
     const { mainBranch: branch, head: commit } = repositoryStatus;
-    const pages = (record: ObservedRecord) =>
-      recordPages({ state, branch: branch ?? "main", commit: commit ?? "" }, record, run.clock.now());
+    const pages = (observedState: ObservedState) =>
+      observedPages({ state, branch: branch ?? "main", commit: commit ?? "" }, observedState, run.clock.now());
     const main: AuditScope["main"] =
       objection === null ? { is: true, recheck, pages } : { is: false, why: objection.message };
     const result = await audit(works, run, { state, store, main });
@@ -100,9 +100,9 @@ function auditStatus(works: readonly NodeWork[], result: AuditResult): AuditStat
 }
 
 function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): number {
-  const { corrective, intentional, hadRecord, recorded, damaged } = result;
+  const { corrective, intentional, hadObservedState, recorded, damaged } = result;
   // Without a record nobody can tell whose doing it is.
-  const drift = corrective.length > 0 || (!hadRecord && intentional.length > 0);
+  const drift = corrective.length > 0 || (!hadObservedState && intentional.length > 0);
   if (drift && recorded.ok === false) return EXIT.untold;
   // What is damaged on observed-live was written anew by this audit.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));

@@ -41,7 +41,14 @@ export async function chosenFleet(
   if (copied !== null) return refused(copied, EXIT.refused);
   const run = open(loaded.fleet.rollout.parallel);
   const trusted = merged ?? (loaded.parcels.size === 0 ? files : await fetchedMain(repository, files));
-  const trust = { files, trusted, verifier: signatures, now: run.clock.now(), record: null, named: selection.unit };
+  const trust = {
+    files,
+    trusted,
+    verifier: signatures,
+    now: run.clock.now(),
+    observedState: null,
+    named: selection.unit,
+  };
   const state = await withTrustedParcels(loaded, trust);
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, unusable);

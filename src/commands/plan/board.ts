@@ -32,7 +32,7 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
   }
   const exitCode = boardExit(board);
   const { page: place } = options;
-  const html = place === null ? "" : page(pageView(read.state, read.record, board, ports.clock.now()));
+  const html = place === null ? "" : page(pageView(read.state, read.observedState, board, ports.clock.now()));
   if (typeof place === "function") await place(html);
   return {
     exitCode,

@@ -12,9 +12,9 @@ import { together } from "../../engine/run/joint-waves.ts";
 import { type Diagnostic, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import { NO_RECORD, type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
-import { readRecord } from "../../observed/read-record.ts";
-import { damageHint } from "../../observed/record-damage.ts";
+import { damageHint } from "../../observed/damage.ts";
+import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
 import { assemblePlan, blockedPlan } from "../../plan/document/assemble-plan.ts";
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { planFleet } from "../../plan/fleet/planner.ts";
@@ -98,23 +98,23 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanWish): Promise<
   if (copied !== null) return { refusal: copied, exitCode: EXIT.refused };
   const store = repositoryStatus.head === null ? null : ports.store(state.fleet.observedBranch);
   const { observed, live } = store === null ? { observed: NO_FILES, live: NO_FILES } : await store.read();
-  const record = store === null ? NO_RECORD : readRecord(observed, live);
-  const damaged = record.damaged.map(({ path, message }) => ({
+  const observedState = store === null ? EMPTY_OBSERVED_STATE : readObservedState(observed, live);
+  const damaged = observedState.damaged.map(({ path, message }) => ({
     code: "damaged-record",
     message: `${path}: ${message}`,
     hint: damageHint(path, state.fleet.observedBranch),
     file: null,
     line: null,
   }));
-  const base = await baseOf(ports, wish.base, wish.base === null ? undefined : baseFiles, record);
+  const base = await baseOf(ports, wish.base, wish.base === null ? undefined : baseFiles, observedState);
   // An older checkout of main is no merge.
   const isOlder = repositoryStatus.merged && repositoryStatus.behind;
   const { blocks, warnings } = findingsOf(
-    isOlder ? diagnostics : await contentFence(repository, headFiles, record, diagnostics),
+    isOlder ? diagnostics : await contentFence(repository, headFiles, observedState, diagnostics),
   );
   const source = { blocks, warnings: [...warnings, ...damaged], head, scheduleMs: wish.scheduleMs };
   const trust = trustChanges(base.side, { state, files: headFiles });
-  const answer = await planned(ports, { state, record, base, source: { ...source, trust } });
+  const answer = await planned(ports, { state, observedState, base, source: { ...source, trust } });
   return "refusal" in answer
     ? answer
     : { document: answer.document, made: { state, input: answer.input, observed, live, repositoryStatus } };
@@ -130,7 +130,7 @@ async function baseOf(
   { repository, history }: PlanPorts,
   asked: string | null,
   askedFiles: DesiredFiles | undefined,
-  { reconciled }: ObservedRecord,
+  { reconciled }: ObservedState,
 ): Promise<Base> {
   const files = askedFiles ?? (reconciled === null ? undefined : await repository.at(reconciled.commit));
   const loaded = files === undefined ? null : loadDesired(files);
@@ -146,7 +146,7 @@ async function baseOf(
 
 interface Making {
   readonly state: DesiredState;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   readonly base: Base;
   readonly source: {
     readonly blocks: readonly PlanFinding[];
@@ -159,18 +159,18 @@ interface Making {
 
 async function planned(
   { repository, simulator, clock, open }: PlanPorts,
-  { state, record: before, base, source }: Making,
+  { state, observedState: before, base, source }: Making,
 ): Promise<
   | { readonly document: PlanDocument; readonly input: PredictionInput }
   | { readonly refusal: Refusal; readonly exitCode: number }
 > {
   const now = clock.now();
   const replaced = replacedMachines(source.trust);
-  const record = withoutMachines(withAllSecrets(before), replaced);
-  const plan = planAsRun(state, record, now);
+  const observedState = withoutMachines(withAllSecrets(before), replaced);
+  const plan = planAsRun(state, observedState, now);
   const visits = visitsOf(plan);
-  const former = formerNames(state.nodes, (name) => record.states.has(name));
-  const known = withoutMachines(recordOfNow(record, state.nodes), replaced);
+  const former = formerNames(state.nodes, (name) => observedState.states.has(name));
+  const known = withoutMachines(withCurrentNodeNames(observedState, state.nodes), replaced);
   const head = sourceOf(state);
   const sources = [...(base.side === null ? [] : [sourceOfThen(base.side.state, former)]), head];
   for (const commit of olderCommits(visits, sources, known).slice(0, MOST_COMMITS)) {
@@ -182,7 +182,7 @@ async function planned(
   const secrets = run === null ? null : await secretValues(state, run.secrets);
   if (secrets !== null && "kind" in secrets) return { refusal: secrets, exitCode: EXIT.refused };
   const live = run === null || secrets === null ? null : { run, secrets };
-  const input = { head, sources, record: known, simulator, now };
+  const input = { head, sources, observedState: known, simulator, now };
   const { items: expected, asked } = await planItems(visits, input, live);
   const items = await withPossibleItems(expected, new Map([...visits].filter(([node]) => !asked.has(node))), input);
   const document = assemblePlan({
@@ -190,7 +190,7 @@ async function planned(
     warnings: [...source.warnings, ...missingSecretWarnings(plan, before)],
     plan,
     state,
-    record: known,
+    observedState: known,
     now,
     base: base.told,
     baseState: base.side?.state ?? null,
@@ -201,11 +201,13 @@ async function planned(
 }
 
 /** The next run may have the secrets that the last one lacked, so the plan shows what it would do then. */
-function withAllSecrets(record: ObservedRecord): ObservedRecord {
-  return record.reconciled === null ? record : { ...record, reconciled: { ...record.reconciled, missing_secrets: [] } };
+function withAllSecrets(observedState: ObservedState): ObservedState {
+  return observedState.reconciled === null
+    ? observedState
+    : { ...observedState, reconciled: { ...observedState.reconciled, missing_secrets: [] } };
 }
 
-function missingSecretWarnings({ units }: FleetPlan, { reconciled }: ObservedRecord): readonly PlanFinding[] {
+function missingSecretWarnings({ units }: FleetPlan, { reconciled }: ObservedState): readonly PlanFinding[] {
   return units.flatMap(({ unit, next }) => {
     const missing = unit.secrets.filter((secret) => reconciled?.missing_secrets?.includes(secret));
     if (missing.length === 0 || next.kind !== "start") return [];
@@ -225,16 +227,16 @@ function replacedMachines(trust: PlanDocument["trust"]): ReadonlySet<string> {
  * A run reads some nodes before it plans, and has read the others when the next unit has its turn: who has answered is the likelier canary,
  * which shows where nodes never answered before.
  */
-function planAsRun(state: DesiredState, record: ObservedRecord, now: Date): FleetPlan {
-  const plan = planFleet(state, record, now);
+function planAsRun(state: DesiredState, observedState: ObservedState, now: Date): FleetPlan {
+  const plan = planFleet(state, observedState, now);
   const unread = new Set(plan.units.flatMap((unit) => unit.unread));
-  if ([...unread].every((name) => record.heartbeats.has(name))) return plan;
+  if ([...unread].every((name) => observedState.heartbeats.has(name))) return plan;
   const after = (readFirst: ReadonlySet<string>) =>
-    planFleet(state, record, now, { heal: state.fleet.drift.heal, readFirst }).units;
+    planFleet(state, observedState, now, { heal: state.fleet.drift.heal, readFirst }).units;
   const [units, later] = [after(unread), after(new Set(state.nodes.map(({ name }) => name)))];
   const first = units.findIndex(({ next }) => next.kind === "start");
   const markerOn = (node: string, id: string): Marker | undefined =>
-    record.states.get(node)?.markers.find(({ unit }) => unit === id);
+    observedState.states.get(node)?.markers.find(({ unit }) => unit === id);
   const withFirst = new Set<UnitPlan>(together(units, { markerOn }));
   return {
     ...plan,

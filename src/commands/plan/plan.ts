@@ -1,6 +1,6 @@
 import { simulate } from "../../engine/predict/simulate.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
-import { FLEET_RECORD } from "../../model/observed/observed-layout.ts";
+import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { FAULT_HINT, parseFaults } from "../../plan/document/simulated-faults.ts";
 import { boardExit, boardOf } from "../../plan/fleet/board.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
@@ -58,9 +58,9 @@ export async function runSimulation(
   }
   const commit = document.head.commit ?? "0".repeat(40);
   const { state, input, observed, live } = made;
-  const { runs, record } = await simulate({ ...input, state, commit, observed, live, faults });
+  const { runs, observedState } = await simulate({ ...input, state, commit, observed, live, faults });
   const desired = { source: "main" as const, branch: "simulated", commit: document.head.commit, unmerged: false };
-  const board = boardOf(state, record, input.now, desired);
+  const board = boardOf(state, observedState, input.now, desired);
   return {
     exitCode: EXIT.ok,
     document: {
@@ -85,13 +85,13 @@ async function fencedPlan(planned: Planned, repository: Pick<Repository, "lineag
   const { document, made } = planned;
   const { commit } = document.head;
   if (made === null || commit === null || !made.repositoryStatus.merged) return planned;
-  const { refusal } = await numberFenced(repository, { state: made.state, commit }, made.input.record);
+  const { refusal } = await numberFenced(repository, { state: made.state, commit }, made.input.observedState);
   if (refusal === null) return planned;
   // An older checkout of main is no merge; main's own tip that does not descend has been rewritten.
   if (refusal.code === "not-descending" && made.repositoryStatus.behind) return planned;
   const isOfRecord = refusal.code === "record-damaged" || refusal.code === "record-newer";
   if (refusal.code !== "shallow-clone")
-    return blocked(planned, refusal, isOfRecord ? FLEET_RECORD : "roster/fleet.yaml");
+    return blocked(planned, refusal, isOfRecord ? FLEET_STATE_FILE : "roster/fleet.yaml");
   // A clone without its history cannot tell; the one that reconciles may well have it.
   const finding: PlanFinding = { ...refusal, file: null, line: null };
   return { document: { ...document, warnings: [...document.warnings, finding] }, made };

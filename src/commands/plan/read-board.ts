@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Board } from "../../model/document/board.ts";
-import { NO_RECORD, type ObservedRecord } from "../../observed/observed-record.ts";
-import { readRecord } from "../../observed/read-record.ts";
+import { EMPTY_OBSERVED_STATE, type ObservedState } from "../../observed/observed-state.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
@@ -21,7 +21,7 @@ export type BoardPorts = Pick<PlanPorts, "repository" | "store" | "clock"> &
 export interface FleetAsRecorded {
   readonly board: Board;
   readonly state: DesiredState;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
 }
 
 /** How the fleet stands by repository and record; no node is asked. */
@@ -31,28 +31,30 @@ export async function readBoard(ports: BoardPorts): Promise<FleetAsRecorded | Co
   if ("exitCode" in loaded) return loaded;
   const store = history ? ports.store(loaded.fleet.observedBranch) : null;
   const stored = await store?.read();
-  const recorded = stored === undefined ? NO_RECORD : readRecord(stored.observed, stored.live);
+  const recorded = stored === undefined ? EMPTY_OBSERVED_STATE : readObservedState(stored.observed, stored.live);
   const { isOpen, begins } = stored ?? {};
   const now = ports.clock.now();
   if (begins !== undefined) return notKept(now, begins);
-  const record = ports.isPast ? { ...recorded, heartbeats: lastVisits(loaded, recorded, now) } : recorded;
-  const trust = { files, trusted: files, verifier: ports.signatures, now, record, named: null };
+  const observedState = ports.isPast ? { ...recorded, heartbeats: lastVisits(loaded, recorded, now) } : recorded;
+  const trust = { files, trusted: files, verifier: ports.signatures, now, observedState, named: null };
   const state = await withTrustedParcels(ports.isPast ? neverStale(loaded) : loaded, trust);
-  const refusal = ports.isPast ? null : await refusalOf(ports.repository, { desired, files, state: loaded }, record);
+  const refusal = ports.isPast
+    ? null
+    : await refusalOf(ports.repository, { desired, files, state: loaded }, observedState);
   const wanted = refusal === null ? desired : { ...desired, refused: refusal };
-  const { observed: seen, ...rest } = boardOf(state, record, now, wanted);
+  const { observed: seen, ...rest } = boardOf(state, observedState, now, wanted);
   const board = { ...rest, observed: { ...seen, unsigned: isOpen === true } };
-  return { board: ports.isPast ? ofThen(board, now) : board, state, record };
+  return { board: ports.isPast ? ofThen(board, now) : board, state, observedState };
 }
 
 /** What the next run would say to main. A clone without its history cannot tell. */
 async function refusalOf(
   repository: Repository,
   { desired, files, state }: { desired: Board["desired"]; files: DesiredFiles; state: DesiredState },
-  record: ObservedRecord,
+  observedState: ObservedState,
 ): Promise<Refusal | null> {
   if (desired.source !== "main" || desired.commit === null) return null;
-  const { refusal, lineage } = await fenced(repository, { state, commit: desired.commit, files }, record);
+  const { refusal, lineage } = await fenced(repository, { state, commit: desired.commit, files }, observedState);
   return lineage.shallow ? null : refusal;
 }
 
@@ -73,7 +75,7 @@ function ofThen(board: Board, then: Date): Board {
 }
 
 /** Visits are all that is kept of when a node was read; looks that found nothing new are not. */
-function lastVisits({ nodes }: DesiredState, { states }: ObservedRecord, now: Date): ObservedRecord["heartbeats"] {
+function lastVisits({ nodes }: DesiredState, { states }: ObservedState, now: Date): ObservedState["heartbeats"] {
   return new Map(
     nodes.map(({ name }) => {
       const visits = (states.get(name)?.markers ?? []).map((marker) => marker.at);

@@ -1,5 +1,5 @@
 import { loadDesired } from "../../desired/load-desired.ts";
-import { recordSigners } from "../../desired/record-signers.ts";
+import { stateSigners } from "../../desired/state-signers.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
 import type { Repository } from "../../ports/repository.ts";
@@ -7,7 +7,7 @@ import { renderDoctorRepo } from "../../render/repository/doctor-repo.ts";
 import { fields } from "../json/fields.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { environmentFindings } from "./environment-findings.ts";
-import { ENVIRONMENT, mainFindings, recordFinding, settingsFindings, signedFinding } from "./repo-findings.ts";
+import { ENVIRONMENT, mainFindings, observedBranchFinding, settingsFindings, signedFinding } from "./repo-findings.ts";
 import { reviewFindings } from "./review-findings.ts";
 import { type WorkflowFile, workflowFindings } from "./workflow-findings.ts";
 
@@ -39,10 +39,10 @@ export async function runDoctorRepo({ repository, forge, workflows }: DoctorPort
     ...reviewFindings(main),
     ...settingsFindings(settings, await forge.environmentSecrets(ENVIRONMENT), Boolean(fleet?.sshSigner)),
     ...(await environmentFindings(forge, settings, defaultBranch)),
-    recordFinding(await forge.guard(observed)),
-    recordFinding(await forge.guard(`${observed}-live`)),
-    recordFinding(await forge.guard(`${observed}-lock`)),
-    signedFinding(recordSigners(files) !== null),
+    observedBranchFinding(await forge.guard(observed)),
+    observedBranchFinding(await forge.guard(`${observed}-live`)),
+    observedBranchFinding(await forge.guard(`${observed}-lock`)),
+    signedFinding(stateSigners(files) !== null),
     ...workflowFindings(await workflows(), queue),
   ];
   const bad = findings.some(({ level }) => level === "problem" || level === "unknown");

@@ -15,7 +15,7 @@ import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT, refused } from "../result.ts";
 import { ENVIRONMENTS, PUSH_SECRET } from "./environment-findings.ts";
-import { ENVIRONMENT, KEY_SECRET, mainFindings, REQUIRED_CHECK, recordFinding } from "./repo-findings.ts";
+import { ENVIRONMENT, KEY_SECRET, mainFindings, observedBranchFinding, REQUIRED_CHECK } from "./repo-findings.ts";
 import { requiredApprovals, reviewFindings } from "./review-findings.ts";
 
 export interface SetupPorts {
@@ -186,7 +186,7 @@ async function observedSteps(
 ): Promise<readonly Step[]> {
   const open: string[] = [];
   for (const branch of [observed, `${observed}-live`, `${observed}-lock`])
-    if (recordFinding(await forge.guard(branch)).level !== "fine") open.push(branch);
+    if (observedBranchFinding(await forge.guard(branch)).level !== "fine") open.push(branch);
   if (open.length === 0) return [];
   for (const file of ["reconcile.yml", "audit.yml", "comment.yml"])
     if (!(await mergedWorkflow(file)).includes(PUSH_SECRET))

@@ -139,7 +139,7 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
 }
 
 /** A branch of the record, which runs write and people read (DESIGN §4). */
-export function recordFinding({ branch, protection, rules }: BranchGuard): RepoFinding {
+export function observedBranchFinding({ branch, protection, rules }: BranchGuard): RepoFinding {
   const pushers = protection.kind === "ok" ? (protection.value?.pushers ?? null) : null;
   const people = (pushers ?? []).filter((one) => !one.startsWith("app "));
   const holds = either(

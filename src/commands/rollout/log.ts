@@ -18,10 +18,10 @@ export interface LogOptions {
 export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
-  const { state, record } = read;
+  const { state, observedState } = read;
   const unit = about === null || parseUnit(about) === undefined ? null : about;
   const node = unit === null ? about : null;
-  const found = logEntries(record.rollouts, { unit, names: node === null ? null : namesOf(node, state.nodes) });
+  const found = logEntries(observedState.rollouts, { unit, names: node === null ? null : namesOf(node, state.nodes) });
   if (found.length === 0 && about !== null && unit === null && !state.nodes.some(({ name }) => name === about)) {
     const hint = "name a node (rollcall node list) or a unit such as role:edge (rollcall board)";
     return refused(
@@ -44,7 +44,7 @@ export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Pr
 export async function runEvents(ports: BoardPorts, about: string | null): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
-  const events = [...read.record.rollouts.values()]
+  const events = [...read.observedState.rollouts.values()]
     .flatMap((log) => newsOf(log))
     .filter(({ subject, data }) => about === null || about === subject || about === data.unit)
     .sort((a, b) => Date.parse(a.time) - Date.parse(b.time))

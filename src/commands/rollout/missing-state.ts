@@ -4,7 +4,7 @@ import type { RunContext } from "../../engine/node/run-context.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
 import { some } from "../../kit/text.ts";
 import { mergeQueries } from "../../model/node/node-query.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Refusal } from "../result.ts";
 
 /**
@@ -13,14 +13,14 @@ import type { Refusal } from "../result.ts";
  */
 export async function missingState(
   state: DesiredState,
-  record: ObservedRecord,
+  observedState: ObservedState,
   run: RunContext,
 ): Promise<Refusal | null> {
   const { identity, observedBranch: branch } = state.fleet;
-  if (record.reconciled !== null || identity === null) return null;
+  if (observedState.reconciled !== null || identity === null) return null;
   const unknown = state.nodes.filter(
     ({ name, inactive, down, os }) =>
-      !record.states.has(name) && inactive === undefined && down === null && os !== "windows",
+      !observedState.states.has(name) && inactive === undefined && down === null && os !== "windows",
   );
   const answers = await inParallel(unknown, run.parallel, async (node) => {
     const answer = await run.transport.observe(nodeTarget(state, node), mergeQueries([]));

@@ -1,6 +1,6 @@
 import { parseUnit } from "../../model/unit.ts";
 import { readSegments } from "../../observed/read-segments.ts";
-import { forgotten } from "../../observed/record-files.ts";
+import { forgotten } from "../../observed/stored-files.ts";
 import { outlivedRollouts } from "../../plan/rollout/retention.ts";
 import type { ObservedCompaction } from "../../ports/observed-compaction.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";

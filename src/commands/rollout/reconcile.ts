@@ -9,7 +9,7 @@ import { type HandedWave, sizeOf } from "../../engine/shards/hand-out.ts";
 import { Visits } from "../../engine/visit/visits.ts";
 import type { ShardClaim } from "../../model/observed/shard-claim.ts";
 import { rolloutId } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
 import type { News } from "../../plan/rollout/rollout-news.ts";
@@ -30,7 +30,7 @@ import { underLock } from "../under-lock.ts";
 import { wayToMain } from "../way-to-main.ts";
 import { idleRun } from "./idle-run.ts";
 import { missingState } from "./missing-state.ts";
-import { recordPages } from "./record-pages.ts";
+import { observedPages } from "./observed-pages.ts";
 import { replacedNodes } from "./replaced-nodes.ts";
 
 /** `companion`: left out, nobody goes along. */
@@ -56,9 +56,9 @@ export interface Companion {
 
 /** A merge that the generation's fence lets through. */
 export interface FencedMerge extends MergedState {
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   /** What was last begun; null: nothing was. */
-  readonly recorded: ObservedRecord["reconciled"];
+  readonly recorded: ObservedState["reconciled"];
   readonly lineage: Lineage;
 }
 
@@ -176,7 +176,7 @@ async function carryOut(
     lock,
     nodes: merged.state.nodes,
     isMain: true,
-    pages: (record) => recordPages({ ...merged, state }, record, run.clock.now()),
+    pages: (observedState) => observedPages({ ...merged, state }, observedState, run.clock.now()),
     tell,
   });
   const done = ending === undefined ? null : await collected(ending, recorder, lock);
@@ -186,13 +186,18 @@ async function carryOut(
     trusted: files,
     verifier: signatures,
     now: run.clock.now(),
-    record: recorder.record,
+    observedState: recorder.observedState,
     named: null,
   };
   state = await withTrustedParcels(state, trust);
-  const recorded = recorder.record.reconciled;
+  const recorded = recorder.observedState.reconciled;
   const inPullRequests = async (since: string) => (await companion?.isIncremented(since, merged)) === true;
-  const { refusal, lineage } = await fenced(repository, { state, commit, files }, recorder.record, inPullRequests);
+  const { refusal, lineage } = await fenced(
+    repository,
+    { state, commit, files },
+    recorder.observedState,
+    inPullRequests,
+  );
   const isMeant = mainRewritten && refusal?.code === "not-descending";
   if (refusal !== null && !isMeant) {
     const here = generationOf(await repository.workingTree())?.generation ?? 0;
@@ -200,11 +205,11 @@ async function carryOut(
   }
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
-  const stateMissing = stateLost ? null : await missingState(state, recorder.record, run);
+  const stateMissing = stateLost ? null : await missingState(state, recorder.observedState, run);
   if (stateMissing !== null) return refused(stateMissing, EXIT.refused);
-  const judged = await companion?.judge({ ...merged, record: recorder.record, recorded, lineage });
+  const judged = await companion?.judge({ ...merged, observedState: recorder.observedState, recorded, lineage });
   if (judged !== undefined && "code" in judged) return refused(judged, EXIT.refused);
-  const visits = new Visits({ state, secrets, record: recorder.record, now: run.clock.now() });
+  const visits = new Visits({ state, secrets, observedState: recorder.observedState, now: run.clock.now() });
   const waves: HandedWave[] = [];
   // Who brings a run to an end reaches no node, and has no secrets: what the run lacked is on the record.
   const known = done === null ? missingSecrets(state, secrets) : new Set(recorded?.missing_secrets);

@@ -5,7 +5,7 @@ import { signalAnswer } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
 import { holderOf } from "../../plan/rollout/holder.ts";
 import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
-import type { ObservedFiles, ObservedWrites, RecordAnswer } from "../../ports/observed-store.ts";
+import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
 import { renderSignalled } from "../../render/run/rollout.ts";
 import { isKept } from "../../units/kinds.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
@@ -181,7 +181,7 @@ function eventOf({ say, nodes, reason, acceptAlreadyTrue, by, runId }: Word, now
   return { event: "signal", ...heard, ...shared };
 }
 
-function answerOf(word: Word, verdict: Verdict, record: RecordAnswer, wanted: RolloutView["wanted"]): CommandResult {
+function answerOf(word: Word, verdict: Verdict, record: WriteResult, wanted: RolloutView["wanted"]): CommandResult {
   if (record.kind === "failed") {
     const { code, message, hint } = record;
     return refused({ code, message, hint }, EXIT.failed);

@@ -2,8 +2,8 @@ import { loadDesired } from "../../desired/load-desired.ts";
 import { nearest } from "../../desired/schema/nearest.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { unitId } from "../../model/scalar.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
-import { readRecord } from "../../observed/read-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
 import { readSegments } from "../../observed/read-segments.ts";
 import type { UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
@@ -22,7 +22,7 @@ export interface RolloutView {
   /** null: main is not there or not valid. */
   readonly plans: readonly UnitPlan[] | null;
   /** What was last carried out; null: nothing was. */
-  readonly reconciled: ObservedRecord["reconciled"];
+  readonly reconciled: ObservedState["reconciled"];
   /** All rollouts of the record, by id. */
   readonly rollouts: readonly Rollout[];
   /** The digest that main asks for, by unit; null: main is not there or not valid, which must not keep anybody from pausing. */
@@ -46,20 +46,20 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   const { state, merged } = await desired(ports.repository);
   const store = ports.store(state?.fleet.observedBranch ?? DEFAULT_BRANCH);
   const { observed, live } = await store.read();
-  const record = readRecord(observed, live);
-  const plans = state === null || !merged ? null : currentPlan(state, record, ports.clock.now()).units;
+  const observedState = readObservedState(observed, live);
+  const plans = state === null || !merged ? null : currentPlan(state, observedState, ports.clock.now()).units;
   return {
     store,
     plans,
-    reconciled: record.reconciled,
-    rollouts: foldAll(record.rollouts),
+    reconciled: observedState.reconciled,
+    rollouts: foldAll(observedState.rollouts),
     wanted: plans === null ? null : new Map(plans.map(({ unit }) => [unit.id, unit.digest])),
     reversible: plans === null ? null : new Set(plans.flatMap(({ unit }) => (unit.reversible ? unit.id : []))),
     units: new Map(plans?.map(({ unit }) => [unit.id, unit])),
     statuses: new Map(plans?.map((plan) => [plan.unit.id, unitStatus(plan)])),
     aliases: new Map(state?.nodes.map(({ name, aliases }) => [name, aliases])),
     groups: groupStatuses(plans ?? []),
-    damaged: record.damaged
+    damaged: observedState.damaged
       .filter(({ path }) => path.startsWith("rollouts/"))
       .map(({ path, message }) => `${path}: ${message}`),
   };
@@ -83,7 +83,7 @@ export function rolloutsOf(files: ObservedFiles, unit: string): readonly Rollout
   return foldAll(readSegments({ commit: files.commit, paths, read: (path) => files.read(path) }, []));
 }
 
-function foldAll(logs: ObservedRecord["rollouts"]): readonly Rollout[] {
+function foldAll(logs: ObservedState["rollouts"]): readonly Rollout[] {
   const folded = [...logs.values()].flatMap((events) => foldRollout(events) ?? []);
   return folded.sort((a, b) => (a.id < b.id ? -1 : 1));
 }

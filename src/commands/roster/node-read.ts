@@ -30,5 +30,5 @@ export async function runNodeShow(ports: BoardPorts, name: string): Promise<Comm
 async function statuses(ports: BoardPorts): Promise<readonly NodeStatus[] | CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
-  return nodeStatuses(read.state, read.record, read.board, ports.clock.now());
+  return nodeStatuses(read.state, read.observedState, read.board, ports.clock.now());
 }

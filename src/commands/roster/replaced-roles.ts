@@ -4,7 +4,7 @@ import { type Replaced, withRoles } from "../../desired/edit/revert-role.ts";
 import { namesOfNow } from "../../desired/former-names.ts";
 import { BASE_ROLE } from "../../desired/roles/roles-of.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
+import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Ports } from "../ports.ts";
@@ -18,7 +18,7 @@ interface Taking {
   readonly writes: readonly FileWrite[];
   /** Names of nodes that declare the unit. */
   readonly having: (files: DesiredFiles) => readonly string[];
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   /** A commit without the unit, and its files. */
   readonly since: string;
   readonly before: DesiredFiles;
@@ -29,15 +29,15 @@ interface Taking {
  * change that brought it, and those that are still there, since they wait for it (docs/decisions/038).
  */
 export async function withReplaced(taking: Taking, ports: Pick<Ports, "repository" | "history">) {
-  const { now, writes, having, record, before } = taking;
+  const { now, writes, having, observedState, before } = taking;
   const after = overlay(now, writes);
   const staying = new Set(having(after));
   const losing = new Set(having(now).filter((node) => !staying.has(node)));
   if (losing.size === 0) return writes;
   const replaced = await leftWith(losing, taking, ports);
   const { nodes, names } = readDraft(after);
-  const { states } = recordOfNow(
-    record,
+  const { states } = withCurrentNodeNames(
+    observedState,
     nodes.map(({ value }) => value),
   );
   const earlier = readDraft(before).names.roles;

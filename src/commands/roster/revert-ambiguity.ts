@@ -2,7 +2,7 @@ import { readDraft } from "../../desired/draft.ts";
 import { nodeFile } from "../../desired/layout.ts";
 import { loadDesired } from "../../desired/load-desired.ts";
 import { ownerOf, rolloutId, unitId } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { EarlierState } from "../../units/contract.ts";
@@ -47,7 +47,7 @@ export interface RevertedUnit {
   readonly unit: string;
   readonly name: string;
   readonly earlier: EarlierState;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
 }
 
 /** A variable or a group can change what a role does while its own files stay the same. Restoring those would not help. */
@@ -80,7 +80,7 @@ export async function changedOutside(
 
 /** Refuses to restore a version that was itself reverted, or one that has only ever failed. */
 export async function doubtfulVersion(
-  { unit, name, earlier, record }: RevertedUnit,
+  { unit, name, earlier, observedState }: RevertedUnit,
   { now, then, commit }: { readonly now: DesiredFiles; readonly then: DesiredFiles; readonly commit: string },
   ports: HistoryPorts,
 ): Promise<Ambiguity | null> {
@@ -89,7 +89,7 @@ export async function doubtfulVersion(
   if (digest === null || current === null || current === restored) return null;
   const paths = earlier.files(name, now);
   const newest = (await ports.history.newestChange(paths)) ?? commit;
-  const rollout = foldRollout(record.rollouts.get(rolloutId(unit, digest)) ?? []);
+  const rollout = foldRollout(observedState.rollouts.get(rolloutId(unit, digest)) ?? []);
   for await (const change of changesOf(paths, commit, ports)) {
     const previous = earlier.content(name, change.before);
     if (previous === restored) continue;

@@ -6,7 +6,7 @@ import { type RevertConflict, undoing } from "../../desired/edit/revert-commit.t
 import { generationOf } from "../../desired/generation-fence.ts";
 import { problemOf } from "../../desired/problem-at.ts";
 import { parseUnit, rolloutId, unitId } from "../../model/unit.ts";
-import { readRecord } from "../../observed/read-record.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
 import { lastCompletedBefore } from "../../plan/rollout/last-completed.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -118,8 +118,8 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   if (earlier === null) return { ...notAState(name), exitCode: EXIT.failed };
   if ((await ports.repository.status()).head === null) return { ...NO_HISTORY, exitCode: EXIT.failed };
   const { observed, live } = await ports.store(readDraft(now).fleet?.value.observedBranch ?? "observed").read();
-  const record = readRecord(observed, live);
-  const reverted = { unit, name, earlier, record };
+  const observedState = readObservedState(observed, live);
+  const reverted = { unit, name, earlier, observedState };
   const elsewhere = await changedOutside(reverted, now, ports);
   if (elsewhere !== null) return ambiguous(elsewhere);
   const source = await sourceOf(ports, now, reverted);
@@ -130,7 +130,7 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   if (restored.kind === "by-hand") return conflicted([restored]);
   if (source.isFirst) return { ...restored, from: source };
   const having = (files: DesiredFiles) => earlier.nodes(name, files);
-  const taking = { now, writes: restored.writes, having, record, since: source.commit, before: then };
+  const taking = { now, writes: restored.writes, having, observedState, since: source.commit, before: then };
   const writes = await withReplaced(taking, ports);
   const after = overlay(now, writes);
   const staying = new Set(having(after));
@@ -158,9 +158,9 @@ function ambiguous({ why, commits }: Ambiguity): Refused {
 async function sourceOf(
   ports: RevertPorts,
   now: DesiredFiles,
-  { unit, name, earlier, record }: RevertedUnit,
+  { unit, name, earlier, observedState }: RevertedUnit,
 ): Promise<Source | Refused> {
-  const completed = lastCompletedBefore(record.rollouts, unit, earlier.digest(name, now));
+  const completed = lastCompletedBefore(observedState.rollouts, unit, earlier.digest(name, now));
   if (completed !== null) {
     const why = `${unit} returns to ${rolloutId(unit, completed.digest)}, completed ${completed.at}`;
     return { commit: completed.commit, why, subject: backTo(unit, completed.commit) };

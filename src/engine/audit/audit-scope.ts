@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { Recheck } from "../../ports/recheck.ts";
 
@@ -13,7 +13,7 @@ export interface AuditScope {
    * the record and kept beside it, by path.
    */
   readonly main:
-    | { readonly is: true; readonly recheck: Recheck; pages(record: ObservedRecord): ReadonlyMap<string, string> }
+    | { readonly is: true; readonly recheck: Recheck; pages(observedState: ObservedState): ReadonlyMap<string, string> }
     | { readonly is: false; readonly why: string };
 }
 

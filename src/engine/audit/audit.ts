@@ -6,11 +6,11 @@ import type { LockHolder } from "../../model/observed/lock-record.ts";
 import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
 import { mergedReport } from "../../observed/merge-report.ts";
 import { nextHeartbeat } from "../../observed/next-heartbeat.ts";
-import { NO_RECORD, type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
-import { readRecord } from "../../observed/read-record.ts";
+import { EMPTY_OBSERVED_STATE, type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
 import { applyChange, type Doubt, doubtfulMarkers, workingCopy } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
-import { newerRecord } from "../../plan/fleet/merge-fence.ts";
+import { newerStateRefusal } from "../../plan/fleet/merge-fence.ts";
 import { currentPlan, type UnitStatus, unitStatus } from "../../plan/fleet/unit-status.ts";
 import { type UnreachableNode, unreachableNodes } from "../../plan/fleet/unreachable-nodes.ts";
 import { type NodeAtWork, nodesAtWork } from "../../plan/rollout/nodes-at-work.ts";
@@ -40,9 +40,9 @@ export interface AuditResult extends AuditFindings {
   readonly verdicts: readonly AuditedVerdict[];
   /** How each unit stands after it, in the order of a run: what the board says from now on. */
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
-  readonly damaged: ObservedRecord["damaged"];
+  readonly damaged: ObservedState["damaged"];
   /** The record was there to be compared with: without one nobody can tell who changed what. */
-  readonly hadRecord: boolean;
+  readonly hadObservedState: boolean;
   readonly recorded: Recorded;
 }
 
@@ -51,14 +51,14 @@ export interface AuditResult extends AuditFindings {
  * takes no lock.
  */
 export async function audit(all: readonly NodeWork[], run: RunContext, scope: AuditScope): Promise<AuditResult> {
-  const { record, observed, trouble, holder } = await recordOf(scope);
-  const newer = newerRecord(record, scope.state.fleet.observedBranch);
+  const { observedState, observed, trouble, holder } = await recordOf(scope);
+  const newer = newerStateRefusal(observedState, scope.state.fleet.observedBranch);
   if (newer !== null) throw new Refused(newer);
-  const busy = new Map(nodesAtWork(record, holder, run.clock.now()).map((one) => [one.node, one]));
+  const busy = new Map(nodesAtWork(observedState, holder, run.clock.now()).map((one) => [one.node, one]));
   // What is half changed is neither drift nor silence.
   const works = all
     .filter(({ node }) => !busy.has(node.name))
-    .map((work) => ({ ...work, markers: record.states.get(work.node.name)?.markers ?? [] }));
+    .map((work) => ({ ...work, markers: observedState.states.get(work.node.name)?.markers ?? [] }));
   run.progress.event({ kind: "begin", task: "check", nodes: works.map((work) => work.node.name) });
   const startedAt = run.clock.now().toISOString();
   const observations = await observeFleet(works, run);
@@ -75,22 +75,26 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     run.progress.event({ kind: "finished", node: outcome.node, outcome: outcome.outcome });
     outcomes.push(outcome);
     reports.push(driftReport(observed, run, { dryRun: true }));
-    const look = heldAgainst(newReport(observed, run.secrets), record);
-    nodeReports.set(outcome.node, mergedReport(record.reports.get(outcome.node), look));
+    const look = heldAgainst(newReport(observed, run.secrets), observedState);
+    nodeReports.set(outcome.node, mergedReport(observedState.reports.get(outcome.node), look));
   }
   keyMustOpenSome(outcomes);
-  const found = auditFindings(scope.state, record, nodeReports, run.clock.now());
+  const found = auditFindings(scope.state, observedState, nodeReports, run.clock.now());
   const { findings, counts } = delayAlerts(
     found,
-    record,
+    observedState,
     [...nodeReports.keys()],
     scope.state.fleet.drift.alertAfter ?? 1,
   );
-  const verdicts = await recheckVerdicts(works, { record, outcomes, main: scope.main, run });
-  const heartbeats = heartbeatsOf(outcomes, { record, verdicts, startedAt, run, counts });
+  const verdicts = await recheckVerdicts(works, { observedState, outcomes, main: scope.main, run });
+  const heartbeats = heartbeatsOf(outcomes, { observedState, verdicts, startedAt, run, counts });
   const asked = works.map(({ node }) => node);
-  const doubts = doubtsOf(nodeReports, record, addressesOf(scope.state.nodes));
-  const seen = { ...record, ...overlaid(record, nodeReports, heartbeats), states: statesAfter(record, doubts) };
+  const doubts = doubtsOf(nodeReports, observedState, addressesOf(scope.state.nodes));
+  const seen = {
+    ...observedState,
+    ...overlaid(observedState, nodeReports, heartbeats),
+    states: statesAfter(observedState, doubts),
+  };
   const { units } = currentPlan(scope.state, seen, run.clock.now());
   return {
     ...withoutSetAside({ reports, outcomes }, scope.state, run.clock.now()),
@@ -99,15 +103,15 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
     verdicts,
     unreachable: unreachableNodes(asked, heartbeats, scope.state, units, run.clock.now()),
     units: units.map((plan) => ({ unit: plan.unit.id, ...unitStatus(plan) })),
-    damaged: record.damaged,
-    hadRecord: record.commit !== null,
+    damaged: observedState.damaged,
+    hadObservedState: observedState.commit !== null,
     recorded:
       trouble ??
       (await publishAudit(scope, {
         heartbeats,
         reports: nodeReports,
         doubts,
-        states: record.states,
+        states: observedState.states,
         observed,
         startedAt,
         run,
@@ -116,20 +120,20 @@ export async function audit(all: readonly NodeWork[], run: RunContext, scope: Au
 }
 
 function overlaid(
-  { reports, heartbeats }: ObservedRecord,
+  { reports, heartbeats }: ObservedState,
   nodeReports: ReadonlyMap<string, NodeReport>,
   beats: ReadonlyMap<string, Heartbeat>,
-): Pick<ObservedRecord, "reports" | "heartbeats"> {
+): Pick<ObservedState, "reports" | "heartbeats"> {
   return { reports: new Map([...reports, ...nodeReports]), heartbeats: new Map([...heartbeats, ...beats]) };
 }
 
 /** Of nodes that stood at these addresses before: what was found there says that theirs may have changed. */
 function doubtsOf(
   reports: ReadonlyMap<string, NodeReport>,
-  record: ObservedRecord,
+  observedState: ObservedState,
   addresses: ReadonlyMap<string, string>,
 ): readonly Doubt[] {
-  const known = workingCopy(record);
+  const known = workingCopy(observedState);
   return [...reports.values()].flatMap(({ node: visited, address, items }) =>
     [...new Set(items.map(unitOfItem))].flatMap((unit) =>
       doubtfulMarkers(known, { visited, unit, address }, addresses),
@@ -137,25 +141,30 @@ function doubtsOf(
   );
 }
 
-function statesAfter(record: ObservedRecord, doubts: readonly Doubt[]): ObservedRecord["states"] {
-  if (doubts.length === 0) return record.states;
-  const known = workingCopy(record);
+function statesAfter(observedState: ObservedState, doubts: readonly Doubt[]): ObservedState["states"] {
+  if (doubts.length === 0) return observedState.states;
+  const known = workingCopy(observedState);
   for (const doubt of doubts) applyChange(known, doubt);
   return known.states;
 }
 
 /** A record that cannot be reached does not hide what the nodes say; nobody else will learn of it then. */
 async function recordOf({ store, state }: Pick<AuditScope, "store" | "state">): Promise<{
-  record: ObservedRecord;
+  observedState: ObservedState;
   observed: ObservedFiles;
   trouble: Extract<Recorded, { ok: false }> | null;
   holder: LockHolder | null;
 }> {
-  const none = { record: NO_RECORD, observed: NO_FILES, holder: null };
+  const none = { observedState: EMPTY_OBSERVED_STATE, observed: NO_FILES, holder: null };
   if (store === null) return { ...none, trouble: null };
   try {
     const { observed, live, holder = null } = await store.read();
-    return { record: recordOfNow(readRecord(observed, live), state.nodes), observed, trouble: null, holder };
+    return {
+      observedState: withCurrentNodeNames(readObservedState(observed, live), state.nodes),
+      observed,
+      trouble: null,
+      holder,
+    };
   } catch (error) {
     if (!(error instanceof Trouble)) throw error;
     const { code, message, hint } = error;
@@ -165,7 +174,7 @@ async function recordOf({ store, state }: Pick<AuditScope, "store" | "state">): 
 
 interface Seen {
   readonly counts: DriftCounts;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   readonly verdicts: readonly AuditedVerdict[];
   readonly startedAt: string;
   readonly run: RunContext;
@@ -174,12 +183,12 @@ interface Seen {
 /** Of those that were attempted; whom nothing is asked has no sign of life either. */
 function heartbeatsOf(
   outcomes: readonly NodeOutcome[],
-  { record, verdicts, startedAt, run, counts }: Seen,
+  { observedState, verdicts, startedAt, run, counts }: Seen,
 ): ReadonlyMap<string, Heartbeat> {
   const attempted = outcomes.filter(({ outcome }) => outcome !== "skipped" && outcome !== "unsupported-os");
   return new Map(
     attempted.map((outcome) => {
-      const before = record.heartbeats.get(outcome.node);
+      const before = observedState.heartbeats.get(outcome.node);
       const verdict = verdicts.find(({ node }) => node === outcome.node);
       const asked = verdict?.asked ?? null;
       const heartbeat = nextHeartbeat(before, {

@@ -1,13 +1,13 @@
 import type { Heartbeat, NodeReport } from "../../model/observed/node-record.ts";
 import { HEARTBEATS, liveReportPath } from "../../model/observed/observed-layout.ts";
 import { isOvertaken } from "../../observed/next-heartbeat.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { overlaid } from "../../observed/overlaid-files.ts";
-import { readRecord } from "../../observed/read-record.ts";
-import { forgotten, heartbeatsText, nodeReportText } from "../../observed/record-files.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
 import { type Doubt, doubtWrites } from "../../observed/recorded-change.ts";
+import { forgotten, heartbeatsText, nodeReportText } from "../../observed/stored-files.ts";
 import { NO_FILES } from "../../ports/no-files.ts";
-import type { ObservedFiles, ObservedWrites, RecordAnswer } from "../../ports/observed-store.ts";
+import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { AuditScope, Recorded } from "./audit-scope.ts";
 import { driftWrites } from "./record-drift.ts";
@@ -17,7 +17,7 @@ interface Audited {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly doubts: readonly Doubt[];
-  readonly states: ObservedRecord["states"];
+  readonly states: ObservedState["states"];
   /** As it was when the audit began. */
   readonly observed: ObservedFiles;
   /** RFC 3339. */
@@ -43,13 +43,13 @@ export async function publishAudit(
   if (live.kind === "failed" || live.kind === "lock-lost" || drift(observed).size === 0) return recordedBy(live);
   const edit = (files: ObservedFiles) => {
     const writes = drift(files);
-    const pages = writes.size === 0 ? [] : main.pages(readRecord(overlaid(files, writes), live.files));
+    const pages = writes.size === 0 ? [] : main.pages(readObservedState(overlaid(files, writes), live.files));
     return new Map([...writes, ...pages]);
   };
   return recordedBy(await store.record(edit, { message: "observe: drift on nodes changed", lock: null }));
 }
 
-function recordedBy(answer: RecordAnswer): Recorded {
+function recordedBy(answer: WriteResult): Recorded {
   if (answer.kind === "recorded" || answer.kind === "unchanged") return { ok: true };
   if (answer.kind === "lock-lost") throw new Error("an audit takes no lock and cannot lose one");
   const { code, message, hint } = answer;
@@ -63,7 +63,7 @@ interface Published extends Pick<Audited, "heartbeats" | "reports"> {
 
 /** On top of whatever stands there by now: of two attempts at one node the later one stays. */
 function liveWrites(live: ObservedFiles, { known, heartbeats, reports, now }: Published): ObservedWrites {
-  const before = readRecord(NO_FILES, live);
+  const before = readObservedState(NO_FILES, live);
   const merged = new Map([...before.heartbeats].filter(([node]) => known.has(node)));
   const writes = new Map<string, string | null>();
   for (const [node, heartbeat] of heartbeats) {

@@ -1,7 +1,7 @@
 import { inParallel } from "../../kit/in-parallel.ts";
 import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { type DownStatus, downStatus } from "../../plan/status/down-verdict.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
@@ -24,7 +24,7 @@ export interface AuditedVerdict {
 }
 
 interface Context {
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   readonly outcomes: readonly NodeOutcome[];
   readonly main: AuditScope["main"];
   readonly run: RunContext;
@@ -42,9 +42,9 @@ export async function recheckVerdicts(
 async function recheckOne({ node }: NodeWork, context: Context): Promise<AuditedVerdict> {
   const { down, name } = node;
   if (down === null) throw new Error(`${name} has no verdict`);
-  const { record, run } = context;
+  const { observedState, run } = context;
   const said = await ask(node, down.recheck, context);
-  const before = record.heartbeats.get(name);
+  const before = observedState.heartbeats.get(name);
   const after = said.asked === null ? before : withRecheck(before, said.asked);
   const { standing } = downStatus(down, after, run.clock.now());
   if (standing === "none") throw new Error(`${name} has a verdict`);

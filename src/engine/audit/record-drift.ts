@@ -12,9 +12,9 @@ import {
   knownIn,
 } from "../../observed/found-drift.ts";
 import { mergedReport } from "../../observed/merge-report.ts";
-import { nodeReportText } from "../../observed/record-files.ts";
 import { reportIn, stateIn } from "../../observed/recorded-change.ts";
 import { isDrift, unitOfItem } from "../../observed/recorded-items.ts";
+import { nodeReportText } from "../../observed/stored-files.ts";
 import { modeOf } from "../../plan/status/set-aside.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 

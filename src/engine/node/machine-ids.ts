@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Transport } from "../../ports/transport.ts";
 
 /**
@@ -13,7 +13,7 @@ export class Machines {
   readonly #ofNode = new Map<string, string>();
   readonly #names = new Map<string, Set<string>>();
 
-  constructor(state: DesiredState, { states, reports }: Pick<ObservedRecord, "states" | "reports">) {
+  constructor(state: DesiredState, { states, reports }: Pick<ObservedState, "states" | "reports">) {
     this.#nodes = new Map(state.nodes.map((node) => [node.name, node]));
     for (const node of state.nodes) {
       const { name } = node;

@@ -3,7 +3,7 @@ import { markerId } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import { ownerOf, type UnitId } from "../../model/unit.ts";
 import type { NewReport } from "../../observed/merge-report.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { recordedItems, unitOfItem } from "../../observed/recorded-items.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
@@ -17,7 +17,7 @@ import type { ObservedNode } from "./observe-node.ts";
  * With the markers that it is held against: those that stood when the node was read. Of a unit that is to leave the node it says
  * nothing, and what was seen of it before still holds: the unit may come back.
  */
-export function heldAgainst(newReport: NewReport, { states }: Pick<ObservedRecord, "states">): NewReport {
+export function heldAgainst(newReport: NewReport, { states }: Pick<ObservedState, "states">): NewReport {
   const { report } = newReport;
   const markers = states.get(report.node)?.markers ?? [];
   const compared = markers.filter(({ unit }) => report.digests[unit] !== undefined);

@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { Trouble } from "../../kit/expected-error.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 
 /** No key was shown to the node. */
 const BEFORE_LOGIN: ReadonlySet<OutcomeCode> = new Set([
@@ -40,7 +40,7 @@ export class KeyTrial {
   /** Whom to read as well, before a refusal counts as a node's. */
   others(
     nodes: ReadonlyMap<string, Node>,
-    { heartbeats }: Pick<ObservedRecord, "heartbeats">,
+    { heartbeats }: Pick<ObservedState, "heartbeats">,
     most: number,
   ): readonly string[] {
     const outcomes = [...this.#outcomes.values()];

@@ -3,7 +3,7 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { isDrift, type RecordedItem, unitOfItem } from "../../observed/recorded-items.ts";
 import { DUE_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
@@ -34,11 +34,15 @@ export interface RoleGround {
  * The roles that a node is known to have as some source declares them: by its marker, or, where it has none that counts, because an audit
  * compared it with just that. Earlier sources count first. A marker of another machine proves nothing.
  */
-export function roleGrounds(node: string, sources: readonly Source[], record: ObservedRecord): readonly RoleGround[] {
-  const report = record.reports.get(node);
-  const markers = validMarkers(node, record);
+export function roleGrounds(
+  node: string,
+  sources: readonly Source[],
+  observedState: ObservedState,
+): readonly RoleGround[] {
+  const report = observedState.reports.get(node);
+  const markers = validMarkers(node, observedState);
   if (report === undefined && markers.size === 0) return [];
-  const left = leftHalfway(node, record);
+  const left = leftHalfway(node, observedState);
   const grounds = new Map<string, RoleGround>();
   for (const [source, { state, nodes }] of sources.entries()) {
     const declared = nodes.get(node);
@@ -77,7 +81,7 @@ export function groundAssignments(
 }
 
 /** Units whose last change did not end as it should. */
-function leftHalfway(node: string, { states }: ObservedRecord): ReadonlySet<string> {
+function leftHalfway(node: string, { states }: ObservedState): ReadonlySet<string> {
   const markers = states.get(node)?.markers ?? [];
   return new Set(markers.flatMap(({ unit, result }) => (result === "begun" || result === "differs" ? [unit] : [])));
 }
@@ -98,28 +102,32 @@ function isDeclaredIn({ resources }: Assignment, { resource, declared, action_to
 }
 
 /** What was read of a machine says nothing of the one that takes its place: as if these nodes had answered as others, and not said more. */
-export function withoutMachines(record: ObservedRecord, nodes: ReadonlySet<string>): ObservedRecord {
-  if (nodes.size === 0) return record;
+export function withoutMachines(observedState: ObservedState, nodes: ReadonlySet<string>): ObservedState {
+  if (nodes.size === 0) return observedState;
   const changed = <Value extends object>(known: ReadonlyMap<string, Value>, change: Partial<Value>) =>
     new Map([...known].map(([name, value]) => [name, nodes.has(name) ? { ...value, ...change } : value]));
-  const states = changed(record.states, { machine_id: null });
-  return { ...record, states, reports: changed(record.reports, { machine_id: null, digests: {}, items: [] }) };
+  const states = changed(observedState.states, { machine_id: null });
+  return {
+    ...observedState,
+    states,
+    reports: changed(observedState.reports, { machine_id: null, digests: {}, items: [] }),
+  };
 }
 
 /** By unit: what the machine that stands there was last made as. A change that was taken back whole left what was there before. */
-export function validMarkers(node: string, record: ObservedRecord): ReadonlyMap<string, Marker> {
-  const state = record.states.get(node);
-  const machine = record.reports.get(node)?.machine_id ?? state?.machine_id ?? null;
+export function validMarkers(node: string, observedState: ObservedState): ReadonlyMap<string, Marker> {
+  const state = observedState.states.get(node);
+  const machine = observedState.reports.get(node)?.machine_id ?? state?.machine_id ?? null;
   const valid = (state?.markers ?? []).flatMap((marker): readonly Marker[] => {
     if (marker.machine_id !== machine) return [];
     if (marker.result === "converged") return [marker];
     const { proved } = marker;
-    return proved !== null && wentBack(node, marker, record) ? [{ ...marker, digest: proved.digest }] : [];
+    return proved !== null && wentBack(node, marker, observedState) ? [{ ...marker, digest: proved.digest }] : [];
   });
   return new Map(valid.map((marker) => [marker.unit, marker]));
 }
 
-function wentBack(node: string, { unit, result, run_id }: Marker, { rollouts }: ObservedRecord): boolean {
+function wentBack(node: string, { unit, result, run_id }: Marker, { rollouts }: ObservedState): boolean {
   if (result !== "differs") return false;
   const known =
     rolledBack.get(rollouts) ?? new Set([...rollouts].flatMap(([id, events]) => visitsRolledBack(id, events)));
@@ -128,7 +136,7 @@ function wentBack(node: string, { unit, result, run_id }: Marker, { rollouts }: 
 }
 
 /** Of each record once, however many nodes are asked about. */
-const rolledBack = new WeakMap<ObservedRecord["rollouts"], ReadonlySet<string>>();
+const rolledBack = new WeakMap<ObservedState["rollouts"], ReadonlySet<string>>();
 
 function visitsRolledBack(id: string, events: readonly RolloutEvent[]): readonly string[] {
   const unit = id.slice(0, id.lastIndexOf("@"));

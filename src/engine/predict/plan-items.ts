@@ -50,13 +50,13 @@ export function visitsOf(plan: FleetPlan): ReadonlyMap<string, readonly Expected
 export function olderCommits(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   sources: readonly Source[],
-  record: PredictionInput["record"],
+  observedState: PredictionInput["observedState"],
 ): readonly string[] {
   const counts = new Map<string, number>();
   for (const [node, expected] of visits) {
-    const known = new Set<string>(roleGrounds(node, sources, record).map(({ role }) => unitOfOwner(role)));
+    const known = new Set<string>(roleGrounds(node, sources, observedState).map(({ role }) => unitOfOwner(role)));
     const wanted = new Set(expected.map(({ unit }) => unit));
-    for (const { unit, proved } of record.states.get(node)?.markers ?? []) {
+    for (const { unit, proved } of observedState.states.get(node)?.markers ?? []) {
       const commit = proved?.commit ?? null;
       if (commit !== null && wanted.has(unit) && !known.has(unit)) counts.set(commit, (counts.get(commit) ?? 0) + 1);
     }
@@ -95,7 +95,7 @@ interface Reading {
 
 async function readAll(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
-  { head, sources, record }: PredictionInput,
+  { head, sources, observedState }: PredictionInput,
   { run, secrets }: LiveReading,
 ): Promise<Map<string, Reading>> {
   run.progress.event({ kind: "begin", task: "check", nodes: [...visits.keys()] });
@@ -111,7 +111,7 @@ async function readAll(
     const { observed } = observation;
     const { facts, startedAt, finishedAt } = observed;
     const alone = (role: string) => observedNode(workFor(new Set([role])), facts, startedAt, finishedAt).entries;
-    const applied = groundAssignments(name, roleGrounds(name, sources, record), sources).flatMap(
+    const applied = groundAssignments(name, roleGrounds(name, sources, observedState), sources).flatMap(
       (role) => role.resources,
     );
     const found = byUnit(observed, alone, expected, applied, await readContents(observation, run));

@@ -2,7 +2,7 @@ import { addressOf } from "../../desired/node-address.ts";
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import { itemName, resourceName } from "../../model/node/resource-name.ts";
 import { ownerOf } from "../../model/unit.ts";
-import { NO_RECORD } from "../../observed/observed-record.ts";
+import { EMPTY_OBSERVED_STATE } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import type { PlanItems } from "./plan-items.ts";
 import { predict } from "./predict.ts";
@@ -24,7 +24,7 @@ export async function withPossibleItems(
     const others = possible.filter((one) => !certain.some(({ resource }) => resource === one.resource));
     if (others.length > 0) items.get(unit)?.set(node, [...certain, ...others]);
   };
-  for (const [node, prediction] of await predict(doubtful, { ...input, record: NO_RECORD }))
+  for (const [node, prediction] of await predict(doubtful, { ...input, observedState: EMPTY_OBSERVED_STATE }))
     for (const [unit, possible] of prediction) if (isInDoubt(node, unit, input)) add(unit, node, possible);
   for (const [node, own] of visits) {
     for (const { unit } of own.filter(({ action }) => action === "release")) {
@@ -46,10 +46,14 @@ const REMOVAL = {
 } satisfies Partial<PlannedItem>;
 
 /** The machine at a new address may have what was applied there under another name, or what this node had before. */
-function recordedRemovals(name: string, unit: string, { head, record }: PredictionInput): readonly PlannedItem[] {
+function recordedRemovals(
+  name: string,
+  unit: string,
+  { head, observedState }: PredictionInput,
+): readonly PlannedItem[] {
   const node = head.nodes.get(name);
   const address = node === undefined ? null : addressOf(node);
-  const items = [...record.states]
+  const items = [...observedState.states]
     .flatMap(([other, { markers }]) => markers.filter((one) => other === name || one.address === address))
     .flatMap((marker) => (marker.unit === unit ? (marker.proved?.resources ?? []) : []))
     .filter(({ on_release }) => on_release === "remove")
@@ -69,8 +73,8 @@ function recordedRemovals(name: string, unit: string, { head, record }: Predicti
 }
 
 /** A machine may report leftovers that it got under another name, of which this node's own results say nothing. */
-function reportedRemovals(node: string, unit: string, { record }: PredictionInput): readonly PlannedItem[] {
-  return (record.reports.get(node)?.items ?? []).flatMap((item): PlannedItem[] => {
+function reportedRemovals(node: string, unit: string, { observedState }: PredictionInput): readonly PlannedItem[] {
+  return (observedState.reports.get(node)?.items ?? []).flatMap((item): PlannedItem[] => {
     const { verb, params } = item.action_to_apply;
     if (unitOfItem(item) !== unit || verb === "noop" || params?.on_release !== "remove") return [];
     return [
@@ -88,10 +92,10 @@ function reportedRemovals(node: string, unit: string, { record }: PredictionInpu
   });
 }
 
-function isInDoubt(name: string, unit: string, { head, record }: PredictionInput): boolean {
+function isInDoubt(name: string, unit: string, { head, observedState }: PredictionInput): boolean {
   const node = head.nodes.get(name);
-  const report = record.reports.get(name);
-  const marker = record.states.get(name)?.markers.find((one) => one.unit === unit);
+  const report = observedState.reports.get(name);
+  const marker = observedState.states.get(name)?.markers.find((one) => one.unit === unit);
   if (marker?.result === "begun") return true;
   const last = report ?? marker;
   if (node === undefined || last === undefined || last.address === addressOf(node)) return false;

@@ -31,11 +31,11 @@ export async function predict(
 export function imagination(
   node: string,
   visits: readonly ExpectedVisit[],
-  { head, sources, record }: PredictionInput,
+  { head, sources, observedState }: PredictionInput,
 ): { readonly key: string; readonly imagination: Imagination } {
-  const grounds = roleGrounds(node, sources, record);
+  const grounds = roleGrounds(node, sources, observedState);
   const known = new Set(grounds.map(({ role }) => role));
-  const markers = [...validMarkers(node, record).values()];
+  const markers = [...validMarkers(node, observedState).values()];
   const left = markers.filter(({ unit }) => !known.has(ownerOf(unit)));
   const adopted = markers.flatMap(({ unit, proved }) =>
     (proved?.resources ?? []).flatMap(({ type, id, on_release }) =>

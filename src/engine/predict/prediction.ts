@@ -1,5 +1,5 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Simulator } from "../../ports/simulator.ts";
 import type { Source } from "./known-state.ts";
 
@@ -13,7 +13,7 @@ export interface PredictionInput {
   readonly head: Source;
   /** States that nodes may be at, the likeliest first; `head` may be among them. */
   readonly sources: readonly Source[];
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   readonly simulator: Simulator;
   readonly now: Date;
 }

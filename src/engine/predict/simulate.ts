@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
-import { readRecord } from "../../observed/read-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
 import type { SimulatedFaults } from "../../plan/document/simulated-faults.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
@@ -26,7 +26,7 @@ export interface SimulationInput extends PredictionInput {
 export interface Simulation {
   readonly runs: readonly SimulatedRun[];
   /** As it would be in the end. */
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
 }
 
 interface SimulatedRun {
@@ -52,13 +52,14 @@ export async function simulate(input: SimulationInput): Promise<Simulation> {
   if (runs.every(({ result }) => result === null))
     runs.push(await oneRun(`run-${runs.length + 1}`, store, machines, input));
   const { observed, live } = await store.read();
-  return { runs, record: readRecord(observed, live) };
+  return { runs, observedState: readObservedState(observed, live) };
 }
 
 async function imaginedFleet(input: SimulationInput): Promise<ReadonlyMap<string, SimulatedMachine>> {
   const machines = new Map<string, SimulatedMachine>();
   for (const { name, machineId } of input.state.nodes) {
-    const known = input.record.reports.get(name)?.machine_id ?? input.record.states.get(name)?.machine_id ?? null;
+    const known =
+      input.observedState.reports.get(name)?.machine_id ?? input.observedState.states.get(name)?.machine_id ?? null;
     const made = await madeUp(imagination(name, [], input).imagination, input, machineId ?? known);
     if (made !== undefined) machines.set(name, made.machine);
   }
@@ -90,21 +91,26 @@ async function oneRun(
     nodes: state.nodes,
     isMain: true,
   });
-  const visits = new Visits({ state, secrets: IMAGINED_SECRETS, record: recorder.record, now: run.clock.now() });
+  const visits = new Visits({
+    state,
+    secrets: IMAGINED_SECRETS,
+    observedState: recorder.observedState,
+    now: run.clock.now(),
+  });
   const rest = { budgetMs: null, marksReconciled: true, missingSecrets: new Set<string>() };
   const request = { state, commit, actor: "simulation", recorder, visits, ...rest };
   try {
     const result = await reconcile(request, run);
     await lock.lock.release();
-    return { run_id: runId, rollouts: eventsOf(runId, recorder.record), result };
+    return { run_id: runId, rollouts: eventsOf(runId, recorder.observedState), result };
   } catch (error) {
     if (!(error instanceof Killed)) throw error;
     const { observed, live } = await store.read();
-    return { run_id: runId, rollouts: eventsOf(runId, readRecord(observed, live)), result: null };
+    return { run_id: runId, rollouts: eventsOf(runId, readObservedState(observed, live)), result: null };
   }
 }
 
-function eventsOf(runId: string, { rollouts }: ObservedRecord): SimulatedRun["rollouts"] {
+function eventsOf(runId: string, { rollouts }: ObservedState): SimulatedRun["rollouts"] {
   return [...rollouts].flatMap(([id, events]) => {
     const own = events.filter((event) => event.run_id === runId);
     return own.length === 0 ? [] : [{ id, events: own }];
@@ -121,7 +127,7 @@ function killedAfter(store: ObservedStore, wave: number, runId: string): Observe
     record: async (edit, options) => {
       const answer = await store.record(edit, options);
       const { observed, live } = await store.read();
-      const passed = [...readRecord(observed, live).rollouts.values()].some((events) => {
+      const passed = [...readObservedState(observed, live).rollouts.values()].some((events) => {
         const rollout = events.some((event) => event.run_id === runId) ? foldRollout(events) : null;
         const names = rollout?.waves[wave] ?? [];
         return names.length > 0 && names.every((node) => rollout?.nodes.get(node)?.state === "succeeded");

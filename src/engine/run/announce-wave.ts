@@ -30,7 +30,7 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
   for (const node of nodes) visited.add(visitKey(unit.id, node));
   const number = knownWave(next, rollout) ?? formWaves(plan, context);
   const isStarted = (): boolean =>
-    recorder.record.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
+    recorder.observedState.rollouts.get(id)?.some(({ event }) => event === "start-requested") === true;
   if (unit.startsByHand && rollout === null && !isStarted()) {
     const signal = { event: "signal", signal: "pause", reason: "start: manual" } as const;
     recorder.append(unit.id, unit.digest, { ...signal, nodes: [], accept_already_true: false });
@@ -38,7 +38,7 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
     return null;
   }
   recorder.append(unit.id, unit.digest, { event: "wave-started", wave: number });
-  const of = foldRollout(recorder.record.rollouts.get(id) ?? [])?.waves.length;
+  const of = foldRollout(recorder.observedState.rollouts.get(id) ?? [])?.waves.length;
   if (of === undefined) throw new Error(`${id} was never created`);
   run.progress.event({ kind: "wave", unit: id, wave: number, of, nodes });
   return { number, nodes };

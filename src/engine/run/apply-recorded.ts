@@ -69,11 +69,11 @@ export async function applyRecorded(
   const missing = missingSecrets(state, secrets);
   const asked = new Set(request.nodes);
   const planWith = (wanted: PlanOptions): FleetPlan =>
-    planFleet(state, recorder.record, run.clock.now(), { ...wanted, missingSecrets: missing });
+    planFleet(state, recorder.observedState, run.clock.now(), { ...wanted, missingSecrets: missing });
   const all: PlanOptions = { heal: true, isExplicit: true, atOnce: commit === null };
   const everywhere = units === null ? all : { ...all, units };
   const options = asked.size === state.nodes.length ? everywhere : { ...everywhere, nodes: asked };
-  const visits = new Visits({ state, secrets, record: recorder.record, now: run.clock.now() });
+  const visits = new Visits({ state, secrets, observedState: recorder.observedState, now: run.clock.now() });
   const failed = commit === null ? [] : failedUnits(planWith(all), { nodes: asked, units });
   // Who does not answer is not tried, so that its failure stands.
   const met = await visits.check([...new Set(failed.flatMap(({ nodes }) => nodes))], run);
@@ -123,7 +123,7 @@ function withoutNamedVerdicts(state: DesiredState, named: ReadonlySet<string>): 
 
 function isDown(name: string, state: DesiredState, recorder: RunRecorder, run: RunContext): boolean {
   const node = state.nodes.find((one) => one.name === name);
-  const heartbeat = recorder.record.heartbeats.get(name);
+  const heartbeat = recorder.observedState.heartbeats.get(name);
   return downStatus(node?.down ?? null, heartbeat, run.clock.now()).standing === "down";
 }
 

@@ -30,10 +30,10 @@ export async function drain(
 /** Puts a drained node back for each role that is healthy there. The others stay recorded as drained. Returns what failed. */
 export async function restore(node: string, context: DrainContext): Promise<string | null> {
   const { recorder, visits, run, state } = context;
-  const markers = recorder.record.states.get(node)?.markers ?? [];
+  const markers = recorder.observedState.states.get(node)?.markers ?? [];
   const failures: string[] = [];
   const settled = new Set<string>();
-  for (const role of new Set(drainedRoles(recorder.record, node))) {
+  for (const role of new Set(drainedRoles(recorder.observedState, node))) {
     const isGone =
       state.roles.get(role)?.drain === undefined || recorder.markerOn(node, unitOfOwner(role))?.result === "released";
     if (!isGone && !(await visits.isServing(node, role, run))) continue;
@@ -59,7 +59,7 @@ interface Command {
 function commandsFor(name: string, roles: readonly string[], { state, recorder }: DrainContext): readonly Command[] {
   const node = state.nodes.find((one) => one.name === name);
   if (node === undefined || roles.length === 0) return [];
-  const availability = new Availability(state, recorder.record);
+  const availability = new Availability(state, recorder.observedState);
   return roles
     .flatMap((role) => state.roles.get(role) ?? [])
     .flatMap((role) => availability.hosts(role, name).map((host) => ({ role, host, node })));

@@ -72,7 +72,7 @@ export interface ReconcileResult {
   readonly unrecorded: readonly string[];
   /** Why heartbeats and reports could not be published; null: they were. */
   readonly unpublished: { readonly code: string; readonly message: string } | null;
-  readonly damaged: RunRecorder["record"]["damaged"];
+  readonly damaged: RunRecorder["observedState"]["damaged"];
 }
 
 /**
@@ -102,7 +102,7 @@ class Reconciliation {
   constructor(request: ReconcileRequest, run: RunContext) {
     const { budgetMs, interrupted = () => false, done = [] } = request;
     this.#request = request;
-    this.#isFirstRun = request.recorder.record.reconciled?.generation !== request.state.fleet.generation;
+    this.#isFirstRun = request.recorder.observedState.reconciled?.generation !== request.state.fleet.generation;
     this.#visits = [...done];
     this.#atWork = new Set(done.map(({ unit }) => unit));
     this.#run = run;
@@ -127,22 +127,25 @@ class Reconciliation {
     }
     const isRecorded =
       recorder.revision === before ||
-      (await this.#record(`chore(reconcile): generation ${generation} starts${remark ? ` (${remark})` : ""}`));
+      (await this.#pushObservedState(
+        `chore(reconcile): generation ${generation} starts${remark ? ` (${remark})` : ""}`,
+      ));
     const mayBegin = isRecorded && done === undefined;
     if (mayBegin) await this.#checkNodes([...new Set(this.#plan().units.flatMap(({ unread }) => unread))]);
     // What operators said during the last wave comes with its record.
-    while (await this.#rest(mayBegin));
+    while (await this.#finishDueRollouts(mayBegin));
     // Other processes of this run may have to get the lock.
     return this.#result(await recorder.publish(this.#request.shards === undefined));
   }
 
   /** All that is due, and the end of it; true: operators have said something meanwhile. */
-  async #rest(mayBegin: boolean): Promise<boolean> {
+  async #finishDueRollouts(mayBegin: boolean): Promise<boolean> {
     const { recorder, state, reviews = [] } = this.#request;
     if (mayBegin) await this.#restoreDrained();
-    const isThrough = mayBegin && (await this.#units());
+    const isThrough = mayBegin && (await this.#runRollouts());
     for (const { unit, next, rollout } of this.#plan(new Set()).units) {
-      const isSaid = recorder.record.rollouts.get(rolloutId(unit.id, unit.digest))?.at(-1)?.event === "completed";
+      const isSaid =
+        recorder.observedState.rollouts.get(rolloutId(unit.id, unit.digest))?.at(-1)?.event === "completed";
       if (this.#atWork.has(unit.id) && next.kind === "nothing" && rollout?.state === "completed" && !isSaid)
         recorder.append(unit.id, unit.digest, { event: "completed" });
     }
@@ -152,14 +155,14 @@ class Reconciliation {
     const isOurs = this.#stopCheck.stop?.reason !== "lock-lost";
     const heard = this.#heard;
     await Promise.all([
-      isOurs && this.#record(`chore(reconcile): generation ${state.fleet.generation} ends`),
+      isOurs && this.#pushObservedState(`chore(reconcile): generation ${state.fleet.generation} ends`),
       this.#request.visits.forgetRollbacks(this.#run),
     ]);
     return isThrough && this.#stopCheck.stop === null && this.#heard !== heard;
   }
 
   get #heard(): number {
-    return wordsHeard(this.#request.recorder.record, this.#run.runId);
+    return wordsHeard(this.#request.recorder.observedState, this.#run.runId);
   }
 
   /** `reviews`: of what it asks for, for whatever begins in a later run. */
@@ -175,7 +178,7 @@ class Reconciliation {
   async #restoreDrained(): Promise<void> {
     const { state, recorder } = this.#request;
     for (const { name: node } of state.nodes) {
-      const marker = recorder.record.states.get(node)?.markers.find(({ drained }) => drained !== undefined);
+      const marker = recorder.observedState.states.get(node)?.markers.find(({ drained }) => drained !== undefined);
       if (marker === undefined || !(await this.#stopCheck.mayGoOn())) continue;
       if (this.#plan().units.some((plan) => plan.unit.id === marker.unit && attemptsOf(plan).flat().includes(node)))
         continue;
@@ -201,7 +204,7 @@ class Reconciliation {
   }
 
   /** False: the run ends here, whatever is due. */
-  async #units(): Promise<boolean> {
+  async #runRollouts(): Promise<boolean> {
     const { state, commit, actor, visits, recorder, escapes = new Map(), reviews = [] } = this.#request;
     const onNode = (visit: Visit): void => void this.#visits.push(visit);
     const shared = { visited: this.#visited, canaries: new Map(), stopCheck: this.#stopCheck, run: this.#run, onNode };
@@ -277,7 +280,7 @@ class Reconciliation {
     if (this.#planned?.of !== of)
       this.#planned = {
         of,
-        plan: planFleet(state, recorder.record, now, {
+        plan: planFleet(state, recorder.observedState, now, {
           startedAt: this.#startedAt,
           ...options,
           missingSecrets,
@@ -296,10 +299,10 @@ class Reconciliation {
     // Drift that `apply NODE` leaves behind is not due: the next `reconcile` would not repair it.
     const everywhere = nodes === undefined ? options : { ...asked, heal: state.fleet.drift.heal };
     const wanted = { ...everywhere, missingSecrets, silentStay: true, keepsHours: true, startedAt: this.#startedAt };
-    return planFleet(state, recorder.record, this.#run.clock.now(), wanted);
+    return planFleet(state, recorder.observedState, this.#run.clock.now(), wanted);
   }
 
-  async #record(message: string): Promise<boolean> {
+  async #pushObservedState(message: string): Promise<boolean> {
     return this.#stopCheck.recorded(await this.#request.recorder.flush(message));
   }
 
@@ -322,7 +325,7 @@ class Reconciliation {
       silent: [...new Set([...this.#unreachable, ...unreachable.map(({ outcome }) => outcome.node)])].sort(),
       unrecorded: recorder.unrecorded(),
       unpublished: published.kind === "failed" ? { code: published.code, message: published.message } : null,
-      damaged: recorder.record.damaged,
+      damaged: recorder.observedState.damaged,
     };
   }
 }

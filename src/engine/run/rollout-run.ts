@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import type { DriftReport } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { Applied, Visits } from "../visit/visits.ts";
 import type { RunRecorder } from "./run-recorder.ts";
@@ -46,7 +46,7 @@ export type DrainContext = Pick<RolloutRun, "state" | "recorder" | "visits" | "r
 export type WaveRecorder = Pick<
   RunRecorder,
   "append" | "mark" | "markerOn" | "report" | "heartbeat" | "mayAnswer" | "flush" | "flushedAt"
-> & { readonly record: Pick<ObservedRecord, "rollouts"> };
+> & { readonly observedState: Pick<ObservedState, "rollouts"> };
 
 /** A gate that was bypassed before the rollout began (DESIGN §2). */
 export interface RoundEscape {

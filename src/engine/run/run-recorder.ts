@@ -10,21 +10,21 @@ import { appendEvents } from "../../observed/append-events.ts";
 import { driftEvents, type FoundDrift, foundDrift } from "../../observed/found-drift.ts";
 import { LiveNotes } from "../../observed/live-branch.ts";
 import { mergedReport, type NewReport } from "../../observed/merge-report.ts";
-import { type ObservedRecord, type Renamed, renamedNodes } from "../../observed/observed-record.ts";
+import { type ObservedState, type Renamed, renamedNodes } from "../../observed/observed-state.ts";
 import { overlaid } from "../../observed/overlaid-files.ts";
 import type { ReadBefore } from "../../observed/read-cache.ts";
-import { readRecord } from "../../observed/read-record.ts";
-import { forgotten } from "../../observed/record-files.ts";
+import { readObservedState } from "../../observed/read-observed-state.ts";
 import {
   affectedIn,
   applyChange,
   doubtfulMarkers,
   filesOf,
   type RecordedChange,
-  type WorkingRecord,
+  type WorkingState,
   workingCopy,
 } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
+import { forgotten } from "../../observed/stored-files.ts";
 import { type News, newsOfRun } from "../../plan/rollout/rollout-news.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type {
@@ -32,7 +32,7 @@ import type {
   ObservedFiles,
   ObservedStore,
   ObservedWrites,
-  RecordAnswer,
+  WriteResult,
 } from "../../ports/observed-store.ts";
 import type { Secrets } from "../../ports/secrets.ts";
 import { recordedWords } from "../node/masked.ts";
@@ -52,7 +52,7 @@ export interface RecorderContext {
   /** They are main's roster: files of others leave the observed refs. */
   readonly isMain: boolean;
   /** Pages that are made from the record, by their path; left out: none is written. */
-  readonly pages?: (record: ObservedRecord) => ReadonlyMap<string, string>;
+  readonly pages?: (observedState: ObservedState) => ReadonlyMap<string, string>;
   /** Is told what this run did, as soon as it is recorded. */
   readonly tell?: (news: readonly News[]) => void;
 }
@@ -84,7 +84,7 @@ export class RunRecorder {
   readonly #logs = new Map<string, OwnLog>();
   #changes: RecordedChange[] = [];
   #found: FoundDrift[] = [];
-  #known: WorkingRecord;
+  #known: WorkingState;
   #flushedAt: Date;
   #revision = 0;
 
@@ -94,7 +94,7 @@ export class RunRecorder {
     this.#addresses = addressesOf(context.nodes);
     this.#live = new LiveNotes(context.isMain ? this.#addresses : EVERYBODY);
     this.#liveFiles = live;
-    this.#known = workingCopy(readRecord(observed, live, this.#before));
+    this.#known = workingCopy(readObservedState(observed, live, this.#before));
     this.#flushedAt = context.clock.now();
     if (context.isMain) for (const one of renamedNodes(this.#known, context.nodes)) this.#rename(one);
   }
@@ -114,7 +114,7 @@ export class RunRecorder {
   }
 
   /** As the refs said when they were last read, and all that this run has found out since. */
-  get record(): ObservedRecord {
+  get observedState(): ObservedState {
     return this.#known;
   }
 
@@ -210,7 +210,7 @@ export class RunRecorder {
   }
 
   /** One commit with all that is new, or none; then what others wrote is known too. `message`: the commit's subject. */
-  async flush(message: string): Promise<RecordAnswer> {
+  async flush(message: string): Promise<WriteResult> {
     let taken = { changes: 0, found: 0 };
     const answer = await this.#store.record(
       (files) => {
@@ -237,7 +237,7 @@ export class RunRecorder {
   }
 
   /** Heartbeats and full reports to `observed-live`: at the end of a run, and wherever it is worth a push. `isLast`: nothing is recorded after it. */
-  async publish(isLast = false): Promise<RecordAnswer> {
+  async publish(isLast = false): Promise<WriteResult> {
     const writes = (files: ObservedFiles) => this.#live.writes(files, this.#context.clock.now());
     const answer = await this.#store.publish(writes, isLast ? this.#context.lock : null);
     if (answer.kind === "recorded" || answer.kind === "unchanged") this.#liveFiles = answer.files;
@@ -269,7 +269,7 @@ export class RunRecorder {
     const hasNews = [...writes].some(([path, text]) => (files.read(path) ?? null) !== text);
     // Only beside other news: a board that says the same a day later is none.
     if (pages === undefined || !hasNews) return writes;
-    return new Map([...writes, ...pages(readRecord(overlaid(files, writes), this.#liveFiles, this.#before))]);
+    return new Map([...writes, ...pages(readObservedState(overlaid(files, writes), this.#liveFiles, this.#before))]);
   }
 
   #refresh(files: ObservedFiles, taken: { readonly changes: number; readonly found: number }): void {
@@ -280,7 +280,7 @@ export class RunRecorder {
     // Nobody wrote, and what this run has to say was nothing new: reading it all again would give the same.
     if (files.commit !== null && files.commit === own.commit) return;
     this.#revision += 1;
-    this.#known = workingCopy(readRecord(files, this.#liveFiles, this.#before));
+    this.#known = workingCopy(readObservedState(files, this.#liveFiles, this.#before));
     for (const [node, heartbeat] of own.heartbeats) this.#known.heartbeats.set(node, heartbeat);
     this.#overlayLive();
     for (const change of this.#changes) applyChange(this.#known, change);
@@ -297,7 +297,7 @@ export class RunRecorder {
 }
 
 /** Its place is only supposed: it is given anew when it is recorded. */
-function placeEvent({ rollouts }: WorkingRecord, id: string, event: NewRolloutEvent): void {
+function placeEvent({ rollouts }: WorkingState, id: string, event: NewRolloutEvent): void {
   const log = rollouts.get(id) ?? [];
   rollouts.set(id, log);
   log.push({ ...event, seq: (log.at(-1)?.seq ?? 0) + 1 });

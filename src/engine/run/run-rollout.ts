@@ -138,7 +138,7 @@ export class RunningWave {
     const { recorder, run, state, drains } = this.#context;
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
-    const availability = drains && new Availability(state, drains.recorder.record);
+    const availability = drains && new Availability(state, drains.recorder.observedState);
     for (const target of targets) {
       const node = nodes.get(target.node);
       if (node === undefined) continue;
@@ -188,7 +188,7 @@ export class RunningWave {
     const { run, recorder } = this.#context;
     if (run.clock.now().getTime() - recorder.flushedAt.getTime() < RECORD_EVERY_MS) return;
     if (!(await this.record("continues", others))) return;
-    for (const wave of waves) wave.isHeld ||= isOnHold(wave.unit.id, recorder.record);
+    for (const wave of waves) wave.isHeld ||= isOnHold(wave.unit.id, recorder.observedState);
   }
 
   attemptOn({ node }: RolloutTarget): Attempt {
@@ -343,7 +343,7 @@ export class RunningWave {
   /** Before its first node: any word may change what is due, so that nothing begins, and the run plans anew. */
   heed(): void {
     const { recorder, run, heard } = this.#context;
-    this.#isOutdated = wordsHeard(recorder.record, run.runId) !== heard;
+    this.#isOutdated = wordsHeard(recorder.observedState, run.runId) !== heard;
     this.isHeld ||= this.#isOutdated;
   }
 }

@@ -1,5 +1,5 @@
 import type { Clock } from "../../ports/clock.ts";
-import type { HeldLock, RecordAnswer } from "../../ports/observed-store.ts";
+import type { HeldLock, WriteResult } from "../../ports/observed-store.ts";
 
 /** Why a run ends before it is through. */
 export type Stop =
@@ -36,7 +36,7 @@ export class StopCheck {
   }
 
   /** Whether it is on record now; where it is not, the run stops. */
-  recorded(answer: RecordAnswer): boolean {
+  recorded(answer: WriteResult): boolean {
     if (answer.kind === "lock-lost") this.pull({ reason: "lock-lost", by: answer.by });
     if (answer.kind === "failed") {
       const { code, message, hint } = answer;

@@ -6,7 +6,7 @@ import type { RunRecorder } from "./run-recorder.ts";
 export function endSuperseded({ unit, supersedes }: UnitPlan, recorder: RunRecorder): void {
   const own = rolloutId(unit.id, unit.digest);
   for (const { id } of supersedes) {
-    const created = recorder.record.rollouts.get(id)?.find((event) => event.event === "created");
+    const created = recorder.observedState.rollouts.get(id)?.find((event) => event.event === "created");
     if (created?.event !== "created") continue;
     recorder.append(created.unit, created.digest, { event: "superseded", by: own });
   }

@@ -29,9 +29,14 @@ export async function carryOutShard(
   shard: Shard,
   { run, secrets, deadline, interrupted }: ShardRun,
 ): Promise<{ readonly claim: ShardClaim; readonly visits: readonly Visit[] }> {
-  const { state, record, plan, nodes, commit } = shard;
+  const { state, observedState, plan, nodes, commit } = shard;
   const done: Visit[] = [];
-  const visits = new Visits({ state, secrets, record: { ...record, heartbeats: new Map() }, now: run.clock.now() });
+  const visits = new Visits({
+    state,
+    secrets,
+    observedState: { ...observedState, heartbeats: new Map() },
+    now: run.clock.now(),
+  });
   const stopCheck = new StopCheck({ clock: run.clock, deadline, lock: run.lock, interrupted });
   const claims = new Claims(shard, run.secrets);
   const recorder: WaveRecorder = {
@@ -43,7 +48,7 @@ export async function carryOutShard(
     mayAnswer: () => shard.othersFollow,
     flush: async () => ({ kind: "unchanged", files: NO_FILES }),
     flushedAt: run.clock.now(),
-    record: { rollouts: new Map() },
+    observedState: { rollouts: new Map() },
   };
   const onNode = (visit: Visit): void => void done.push(visit);
   const alone = { visited: new Set<string>(), heard: 0, canaries: new Map() };
@@ -71,8 +76,8 @@ class Claims {
   }
 
   of(node: string): NodeClaim {
-    const { record, plan } = this.#shard;
-    const marker = record.states.get(node)?.markers.find(({ unit }) => unit === plan.unit.id) ?? null;
+    const { observedState, plan } = this.#shard;
+    const marker = observedState.states.get(node)?.markers.find(({ unit }) => unit === plan.unit.id) ?? null;
     return this.#nodes.get(node) ?? { node, marker, look: null, outcome: null, ends: [] };
   }
 
@@ -95,7 +100,7 @@ class Claims {
 
   /** Others have asked the node about units that this look may say nothing of: as far as the record knows of them. */
   report(node: string, { report, isCompared }: NewReport): void {
-    const { states, reports } = this.#shard.record;
+    const { states, reports } = this.#shard.observedState;
     const units = [
       ...(states.get(node)?.markers ?? []).map(({ unit }) => unit),
       ...(Object.keys(reports.get(node)?.digests ?? {}) as UnitId[]),

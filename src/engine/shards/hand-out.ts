@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { contentsIn } from "../../model/file-content.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { StartingPlan } from "../../plan/fleet/attempts.ts";
 import { mayInterrupt } from "../../plan/stages/availability.ts";
 import type { UnitTarget } from "../../units/contract.ts";
@@ -14,7 +14,7 @@ import { placed } from "./placement.ts";
 export interface Shard {
   /** Beside its own nodes those through which they are reached, and those that were the same machine. */
   readonly state: DesiredState;
-  readonly record: Pick<ObservedRecord, "states" | "reports">;
+  readonly observedState: Pick<ObservedState, "states" | "reports">;
   readonly plan: WavePlan;
   readonly nodes: readonly string[];
   readonly commit: string | null;
@@ -56,7 +56,10 @@ export async function handOut(plan: StartingPlan, size: number, context: Rollout
   const announced = await announceWave(plan, context);
   if (announced === null) return null;
   // As they stand before the wave is recorded as begun: what a visit finds is held against these.
-  const record = { states: new Map(recorder.record.states), reports: new Map(recorder.record.reports) };
+  const observedState = {
+    states: new Map(recorder.observedState.states),
+    reports: new Map(recorder.observedState.reports),
+  };
   if (!(await new RunningWave(plan, announced, context).openForOthers())) return null;
   const { unit, next, proved, rollout } = plan;
   const names = new Set(announced.nodes);
@@ -64,7 +67,7 @@ export async function handOut(plan: StartingPlan, size: number, context: Rollout
   const targets = unit.targets.filter(({ node }) => names.has(node));
   const parts = placed(targets, { size, parallel, interrupts: unit.pace.interrupts });
   const each = Math.floor(parallel / parts.length);
-  const isSameMachine = groupBy(state.nodes, ({ name }) => machineOf(name, record));
+  const isSameMachine = groupBy(state.nodes, ({ name }) => machineOf(name, observedState));
   const othersFollow = recorder.mayAnswer(next.waves.slice(1).flat());
   const all = new Map(state.nodes.map((node) => [node.name, node]));
   const shards = parts.map((part): Shard => {
@@ -72,7 +75,7 @@ export async function handOut(plan: StartingPlan, size: number, context: Rollout
     const known = new Set(nodes.flatMap((name) => [...wayTo(name, all), ...twinsOf(name)]));
     return {
       state: { ...state, nodes: state.nodes.filter(({ name }) => known.has(name)) },
-      record: { states: of(record.states, known), reports: of(record.reports, known) },
+      observedState: { states: of(observedState.states, known), reports: of(observedState.reports, known) },
       plan: {
         unit: { ...unit, targets: part, pace: { ...unit.pace, parallel: each } },
         proved,
@@ -86,12 +89,12 @@ export async function handOut(plan: StartingPlan, size: number, context: Rollout
   return { unit: unit.id, digest: unit.digest, shards };
 
   function twinsOf(name: string): readonly string[] {
-    const machine = machineOf(name, record);
+    const machine = machineOf(name, observedState);
     return machine === null ? [] : (isSameMachine.get(machine) ?? []).map((node) => node.name);
   }
 }
 
-function machineOf(name: string, { states, reports }: Shard["record"]): string | null {
+function machineOf(name: string, { states, reports }: Shard["observedState"]): string | null {
   return reports.get(name)?.machine_id ?? states.get(name)?.machine_id ?? null;
 }
 

@@ -5,7 +5,7 @@ import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import { unitKey } from "../../model/node/node-query.ts";
 import type { RolloutTarget } from "../../model/observed/rollout-event.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { planRollback } from "../../plan/drift/rollback.ts";
 import type { SecretValues, VisitKind } from "../../resources/contract.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -47,7 +47,7 @@ interface VisitsOptions {
   readonly state: DesiredState;
   readonly secrets: SecretValues;
   /** As it was when the run began: which machine each node was last. */
-  readonly record: Pick<ObservedRecord, "states" | "reports" | "heartbeats">;
+  readonly observedState: Pick<ObservedState, "states" | "reports" | "heartbeats">;
   readonly now: Date;
 }
 
@@ -70,8 +70,8 @@ export class Visits {
   readonly #machines: Machines;
   readonly #key = new KeyTrial();
   readonly #commands = new Map<string, Promise<unknown>>();
-  readonly #record: VisitsOptions["record"];
-  readonly #statesBefore: ObservedRecord["states"];
+  readonly #observedState: VisitsOptions["observedState"];
+  readonly #statesBefore: ObservedState["states"];
   readonly #now: Date;
   readonly #checks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();
   /** Nodes that this run visits for what happened once, by unit: they are asked about it however long ago it was proved. */
@@ -79,14 +79,14 @@ export class Visits {
   /** By node: units that were applied there, and whose way back still lies there. */
   readonly #rollbacks = new Map<string, ReadonlySet<string>>();
 
-  constructor({ state, secrets, record, now }: VisitsOptions) {
+  constructor({ state, secrets, observedState, now }: VisitsOptions) {
     this.#now = now;
-    this.#record = record;
-    this.#statesBefore = new Map(record.states);
+    this.#observedState = observedState;
+    this.#statesBefore = new Map(observedState.states);
     this.#state = state;
     this.#nodes = new Map(state.nodes.map((node) => [node.name, node]));
     this.#secrets = secrets;
-    this.#machines = new Machines(state, record);
+    this.#machines = new Machines(state, observedState);
   }
 
   /** Reads nodes side by side, each in one round trip; those that were read a moment ago are not asked again. */
@@ -95,7 +95,7 @@ export class Visits {
     await inParallel(stale, run.parallel, async (name) => {
       this.#keep(name, await observeNode(this.#work(name, null), run), run);
     });
-    const others = this.#key.others(this.#nodes, this.#record, run.parallel);
+    const others = this.#key.others(this.#nodes, this.#observedState, run.parallel);
     if (others.length > 0) await this.check(others, run);
     return names.map((name) => this.#checkNode(name, run));
   }
@@ -297,7 +297,8 @@ export class Visits {
     if (observed === null || observed.facts.busy) return false;
     // After a rollback the node lacks what only the new version has, checks included.
     const applied =
-      this.#record.states.get(name)?.markers.find(({ unit }) => unit === unitOfOwner(role))?.proved?.resources ?? [];
+      this.#observedState.states.get(name)?.markers.find(({ unit }) => unit === unitOfOwner(role))?.proved?.resources ??
+      [];
     return !observed.entries.some(
       ({ resource: { record }, item }) =>
         applied.some(({ id }) => id === record.id) && (isHealthCheck(record) || item.observed?.active === false),
@@ -390,7 +391,7 @@ export class Visits {
   #work(name: string, only: ReadonlySet<string> | null): NodeWork {
     const node = this.#nodes.get(name);
     if (node === undefined) throw new Error(`${name} is not a node of this fleet`);
-    const markers = this.#record.states.get(name)?.markers;
+    const markers = this.#observedState.states.get(name)?.markers;
     const isAsked = (one: Assignment) => {
       if (this.#visited.get(one.unit)?.has(name)) return true;
       const proved = markers?.find(({ unit }) => unit === one.unit)?.proved ?? null;

@@ -2,7 +2,7 @@ import type * as z from "zod";
 import { parseJson } from "../../kit/parse-json.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { heartbeatsSchema, nodeReportSchema, nodeStateSchema, reconciledSchema } from "./node-record.ts";
-import { FLEET_RECORD, HEARTBEATS, nodeOfFile } from "./observed-layout.ts";
+import { FLEET_STATE_FILE, HEARTBEATS, nodeOfFile } from "./observed-layout.ts";
 import { declaredFormat, newerBecause } from "./stored-format.ts";
 
 interface Files {
@@ -14,7 +14,7 @@ type Writes = ReadonlyMap<string, string | null>;
 
 /** Describes the first file of a newer build that forbids writing to `paths`, or returns null. */
 export function newerFileAmong(files: Files, paths: Iterable<string>): string | null {
-  for (const path of new Set([FLEET_RECORD, ...paths])) {
+  for (const path of new Set([FLEET_STATE_FILE, ...paths])) {
     const schema = schemaOf(path);
     const document = schema === null ? undefined : parseJson(files.read(path));
     if (document === undefined) continue;
@@ -25,7 +25,7 @@ export function newerFileAmong(files: Files, paths: Iterable<string>): string | 
 }
 
 function schemaOf(path: string): z.ZodType | null {
-  if (path === FLEET_RECORD) return reconciledSchema;
+  if (path === FLEET_STATE_FILE) return reconciledSchema;
   if (path === HEARTBEATS) return heartbeatsSchema;
   if (nodeOfFile(path) === undefined) return null;
   return path.startsWith("nodes/") && path.endsWith("/state.json") ? nodeStateSchema : nodeReportSchema;
@@ -33,7 +33,7 @@ function schemaOf(path: string): z.ZodType | null {
 
 /** The format of the observed branch after `writes`: the highest that was ever written to it. */
 export function branchFormat(files: Files, writes: Writes): number {
-  let format = declaredFormat(parseJson(files.read(FLEET_RECORD)));
+  let format = declaredFormat(parseJson(files.read(FLEET_STATE_FILE)));
   for (const [path, text] of writes) {
     if (text === null || !/"v": ?(?!1\b)/.test(text)) continue;
     for (const document of path.endsWith(".jsonl") ? text.split("\n") : [text])
@@ -45,8 +45,8 @@ export function branchFormat(files: Files, writes: Writes): number {
 /** Declares the branch's format in fleet.json. Older builds check that file before a run, but skip events that they cannot read. */
 export function withBranchFormat(files: Files, writes: Writes): Writes {
   const format = branchFormat(files, writes);
-  const fleet = parseJson(writes.get(FLEET_RECORD) ?? files.read(FLEET_RECORD) ?? "{}");
+  const fleet = parseJson(writes.get(FLEET_STATE_FILE) ?? files.read(FLEET_STATE_FILE) ?? "{}");
   // A corrupt fleet.json already stops every build, and has to stay until somebody restores it.
   if (typeof fleet !== "object" || declaredFormat(fleet) === format) return writes;
-  return new Map([...writes, [FLEET_RECORD, `${stableJson({ ...fleet, v: format }, 1)}\n`]]);
+  return new Map([...writes, [FLEET_STATE_FILE, `${stableJson({ ...fleet, v: format }, 1)}\n`]]);
 }

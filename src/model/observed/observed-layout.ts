@@ -2,9 +2,9 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { parseUnit } from "../unit.ts";
 
 /** Where things stand on the observed refs (DESIGN §4). Paths are `/` separated. */
-export const FLEET_RECORD = "fleet.json";
-export const BOARD_RECORD = "board.md";
-export const METRICS_RECORD = "metrics.prom";
+export const FLEET_STATE_FILE = "fleet.json";
+export const BOARD_FILE = "board.md";
+export const METRICS_FILE = "metrics.prom";
 export const HEARTBEATS = "heartbeats.json";
 
 /** Two hex digits of the name's SHA-256, so that no folder of 10,000 nodes becomes one huge tree. */

@@ -11,7 +11,7 @@ import type {
   PlannedUnit,
 } from "../../model/document/plan-document.ts";
 import type { TrustChange } from "../../model/document/trust-change.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptsOf, sharedVisits, startingPlans } from "../fleet/attempts.ts";
 import type { FleetPlan, UnitPlan } from "../fleet/fleet-plan.ts";
@@ -27,7 +27,7 @@ import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
 export interface PlanSource {
   readonly plan: FleetPlan;
   readonly state: DesiredState;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   readonly now: Date;
   readonly base: PlanDocument["base"];
   /** The state that the base declares; null: there is none, or it cannot be read. */
@@ -45,7 +45,7 @@ export interface PlanSource {
 
 /** `plan.v1` of all that is known (DESIGN §6). Pure, linear, and the same bytes for the same source. */
 export function assemblePlan(source: PlanSource): PlanDocument {
-  const { plan, state, record } = source;
+  const { plan, state, observedState } = source;
   const shown = plan.units.filter((unit) => isShown(unit, source.baseState));
   const nodes = nodesOf(shown, source);
   const units = unitsOf(shown, source, nodes);
@@ -53,7 +53,7 @@ export function assemblePlan(source: PlanSource): PlanDocument {
     plan_version: 1,
     base: source.base,
     head: source.head,
-    observed: { commit: record.commit, at: newestAnswer(record) },
+    observed: { commit: observedState.commit, at: newestAnswer(observedState) },
     live: source.asked !== null,
     blocks: [...source.blocks],
     warnings: [...source.warnings, ...loginWarnings(source)],
@@ -67,8 +67,8 @@ export function assemblePlan(source: PlanSource): PlanDocument {
 }
 
 /** Every plan repeats the logins that outlived their declaration, until they are gone or declared again. */
-function loginWarnings({ record, state }: PlanSource): readonly PlanFinding[] {
-  const reports = state.nodes.flatMap(({ name }) => record.reports.get(name) ?? []);
+function loginWarnings({ observedState, state }: PlanSource): readonly PlanFinding[] {
+  const reports = state.nodes.flatMap(({ name }) => observedState.reports.get(name) ?? []);
   const removed = reports.map(({ items }) => ({
     items: items.filter(({ declared }) => (declared as { readonly state?: unknown } | null)?.state === "absent"),
   }));
@@ -82,17 +82,20 @@ function loginWarnings({ record, state }: PlanSource): readonly PlanFinding[] {
 }
 
 /** What the record or the base knows of and the roster does not have any more. */
-function leavingNodes({ state, baseState, record }: PlanSource): readonly LeavingNode[] {
+function leavingNodes({ state, baseState, observedState }: PlanSource): readonly LeavingNode[] {
   // A node that is renamed keeps its former name as an alias, which git may take back.
   const staying = new Set(state.nodes.flatMap(({ name, aliases }) => [name, ...aliases]));
   const base = baseState?.nodes ?? [];
   const renamedBack = formerNames(base, (name) => staying.has(name));
-  const known = [...record.states.keys(), ...base.map(({ name }) => name).filter((name) => !renamedBack.has(name))];
+  const known = [
+    ...observedState.states.keys(),
+    ...base.map(({ name }) => name).filter((name) => !renamedBack.has(name)),
+  ];
   return [...new Set(known)]
     .filter((name) => !staying.has(name))
     .sort()
     .map((node) => {
-      const markers = record.states.get(node)?.markers ?? [];
+      const markers = observedState.states.get(node)?.markers ?? [];
       return { node, units: markers.filter(({ result }) => result !== "released").map(({ unit }) => unit) };
     });
 }
@@ -132,7 +135,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
   const starting = startingPlans(plans);
   const due = new Set(starting.map(({ unit }) => unit.id));
   const markerOn = (node: string, id: string) =>
-    source.record.states.get(node)?.markers.find(({ unit }) => unit === id);
+    source.observedState.states.get(node)?.markers.find(({ unit }) => unit === id);
   const context: UnitContext = {
     order: plans.map(({ unit }) => unit.id),
     before,
@@ -142,8 +145,8 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     healthy: plans.length === 0 ? new Map() : healthyByClass(source, nodes),
     versionBefore: (plan) => versionBefore(plan, source),
     items: source.items,
-    availability: new Availability(source.state, source.record),
-    nodeDurations: nodeDurations(source.record),
+    availability: new Availability(source.state, source.observedState),
+    nodeDurations: nodeDurations(source.observedState),
     scheduleMs: source.scheduleMs,
   };
   const planned = new Map<string, PlannedUnit>();
@@ -156,12 +159,12 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
 }
 
 /** What the base declares; without one, what most of the targets proved, the greater where as many did. */
-function versionBefore({ unit, cells }: UnitPlan, { baseState, record }: PlanSource): number | null {
+function versionBefore({ unit, cells }: UnitPlan, { baseState, observedState }: PlanSource): number | null {
   const declared = baseState === null ? undefined : declarationOf(unit.id, baseState)?.version;
   if (declared !== undefined || baseState !== null) return declared ?? null;
   const votes = new Map<number, number>();
   for (const { node } of cells) {
-    const version = record.states.get(node)?.markers.find((marker) => marker.unit === unit.id)?.proved?.version;
+    const version = observedState.states.get(node)?.markers.find((marker) => marker.unit === unit.id)?.proved?.version;
     if (typeof version === "number") votes.set(version, (votes.get(version) ?? 0) + 1);
   }
   const [most] = [...votes].sort(([a, countA], [b, countB]) => countB - countA || b - a);
@@ -173,8 +176,8 @@ function nodesOf(plans: readonly UnitPlan[], source: PlanSource): PlannedNode[] 
   return source.state.nodes.filter(({ name }) => concerned.has(name)).map((node) => nodeFacts(node, source));
 }
 
-function nodeFacts(node: Node, { record, now, state, asked }: PlanSource): PlannedNode {
-  const heartbeat = record.heartbeats.get(node.name);
+function nodeFacts(node: Node, { observedState, now, state, asked }: PlanSource): PlannedNode {
+  const heartbeat = observedState.heartbeats.get(node.name);
   const live = downStatus(node.down, heartbeat, now).standing === "down";
   const answeredAt = asked?.get(node.name) ?? null;
   const unreachability = unreachabilityOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
@@ -221,7 +224,7 @@ function worstRisk(units: readonly PlannedUnit[]): PlanDocument["worst_risk"] {
 }
 
 /** RFC 3339, the newest over the fleet; null: nobody ever answered. */
-function newestAnswer({ heartbeats }: ObservedRecord): string | null {
+function newestAnswer({ heartbeats }: ObservedState): string | null {
   let newest: string | null = null;
   for (const { observed_at } of heartbeats.values()) {
     if (observed_at !== null && (newest === null || Date.parse(observed_at) > Date.parse(newest))) newest = observed_at;

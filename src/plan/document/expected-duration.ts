@@ -3,7 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { PlannedGroup } from "../../model/document/plan-document.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { attemptsOf } from "../fleet/attempts.ts";
@@ -11,7 +11,7 @@ import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { turnsOf } from "../fleet/turns.ts";
 
 /** By unit: milliseconds that a node took, the median of all that are on record. */
-export function nodeDurations({ rollouts }: ObservedRecord): ReadonlyMap<string, number> {
+export function nodeDurations({ rollouts }: ObservedState): ReadonlyMap<string, number> {
   const taken = new Map<string, number[]>();
   for (const [id, events] of rollouts) {
     const unit = id.slice(0, id.lastIndexOf("@"));

@@ -1,6 +1,6 @@
 import { addTo } from "../../kit/group-by.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
@@ -33,7 +33,7 @@ export type Earlier = ReadonlyMap<string, readonly string[]>;
  */
 export function leavingLast(
   plans: readonly UnitPlan[],
-  record: Pick<ObservedRecord, "states">,
+  observedState: Pick<ObservedState, "states">,
   again: (unit: Unit, earlier: Earlier) => UnitPlan,
 ): readonly UnitPlan[] {
   if (!plans.some(isLeaving)) return plans;
@@ -46,7 +46,7 @@ export function leavingLast(
   for (let hasChanged = true; hasChanged; ) {
     hasChanged = false;
     for (const [index, plan] of now.entries()) {
-      const earlier: Earlier = isLeaving(plan) ? earlierOn(plan, pending, isComing, record) : new Map();
+      const earlier: Earlier = isLeaving(plan) ? earlierOn(plan, pending, isComing, observedState) : new Map();
       if (earlier.size <= (waiting.get(plan) ?? 0)) continue;
       const next = again(plan.unit, earlier);
       now[index] = next;
@@ -82,14 +82,16 @@ function earlierOn(
   plan: UnitPlan,
   pending: ReadonlyMap<string, readonly PendingUnit[]>,
   isComing: (unit: string, node: string) => boolean,
-  record: Pick<ObservedRecord, "states">,
+  observedState: Pick<ObservedState, "states">,
 ): Earlier {
   const { unit } = plan;
   const earlier = new Map<string, readonly string[]>();
-  const moving = movingTo(plan, record).flatMap((node) => (isComing(unit.id, node) ? [] : `${unit.id} on ${node}`));
+  const moving = movingTo(plan, observedState).flatMap((node) =>
+    isComing(unit.id, node) ? [] : `${unit.id} on ${node}`,
+  );
   for (const { node, action } of unit.targets) {
     if (action !== "release") continue;
-    const markers = new Map(record.states.get(node)?.markers.map((marker) => [marker.unit as string, marker]));
+    const markers = new Map(observedState.states.get(node)?.markers.map((marker) => [marker.unit as string, marker]));
     const own = markers.get(unit.id)?.proved;
     const isServing = own?.resources.some((one) => one.on_release === "remove") === true;
     const others = (pending.get(node) ?? []).filter((other) => {
@@ -104,7 +106,7 @@ function earlierOn(
 }
 
 /** Where it is to be and is not yet, while no node has it that keeps it. Who declines or claims it is waited for in vain. */
-function movingTo({ unit, cells }: UnitPlan, { states }: Pick<ObservedRecord, "states">): readonly string[] {
+function movingTo({ unit, cells }: UnitPlan, { states }: Pick<ObservedState, "states">): readonly string[] {
   const staying = unit.targets.flatMap(({ node, action }, index) =>
     action === "converge" ? [{ node, state: cells[index]?.state }] : [],
   );
@@ -135,7 +137,7 @@ function nodesOf({ next, asked }: UnitPlan): ReadonlySet<string> {
 }
 
 /** Units that rest on it there, as they were applied. */
-export function unitsRequiring(unit: string, node: string, states: ObservedRecord["states"]): readonly string[] {
+export function unitsRequiring(unit: string, node: string, states: ObservedState["states"]): readonly string[] {
   const markers = states.get(node)?.markers ?? [];
   return markers.flatMap((one) => (one.requires?.includes(unit) === true ? [one.unit] : []));
 }

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import { isLater } from "../../kit/compare-text.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { type Rollout, TERMINAL } from "../rollout/rollout.ts";
 import type { Cell } from "../status/cell.ts";
 import { stopWords } from "../status/rollout-cause.ts";
@@ -10,19 +10,24 @@ import { currentPlan, unitStatus } from "./unit-status.ts";
 import { unreachableNodes } from "./unreachable-nodes.ts";
 
 /** The four states of every unit that some node is asked for (DESIGN §5), as they stand at this moment. */
-export function boardOf(state: DesiredState, record: ObservedRecord, now: Date, desired: Board["desired"]): Board {
-  const plan = currentPlan(state, record, now);
+export function boardOf(
+  state: DesiredState,
+  observedState: ObservedState,
+  now: Date,
+  desired: Board["desired"],
+): Board {
+  const plan = currentPlan(state, observedState, now);
   return {
     generation: plan.generation,
     desired,
     at: null,
-    observed: { commit: record.commit, read_at: lastAnswer(record), unsigned: false },
+    observed: { commit: observedState.commit, read_at: lastAnswer(observedState), unsigned: false },
     units: plan.units.filter(({ unit }) => unit.targets.length > 0).map(unitOf),
-    silent: unreachableNodes(state.nodes, record.heartbeats, state, plan.units, now).map((one) => ({
+    silent: unreachableNodes(state.nodes, observedState.heartbeats, state, plan.units, now).map((one) => ({
       ...one,
       behind: [...one.behind],
     })),
-    damaged: record.damaged.map(({ path, message }) => ({ path, message })),
+    damaged: observedState.damaged.map(({ path, message }) => ({ path, message })),
   };
 }
 
@@ -132,7 +137,7 @@ function warningsOf(next: UnitNext, rollout: Rollout | null): string[] {
   return [...(missing ? [`no second canary: ${why}`] : []), ...reasons.warnings];
 }
 
-function lastAnswer({ heartbeats }: ObservedRecord): string | null {
+function lastAnswer({ heartbeats }: ObservedState): string | null {
   return [...heartbeats.values()].map(({ observed_at }) => observed_at).reduce(later, null);
 }
 

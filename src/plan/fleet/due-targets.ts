@@ -1,5 +1,5 @@
 import type { SkipReason } from "../../model/observed/rollout-event.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { needsExplicitApply } from "../../observed/recorded-items.ts";
 import type { Candidate } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
@@ -110,7 +110,7 @@ function becauseOf({ action, digest }: UnitTarget, proof: ProofStatus): DueBecau
   return proof.marker.proved === null ? "joined" : "changed";
 }
 
-export function digestsProved({ id, targets }: Unit, { states }: Pick<ObservedRecord, "states">): ReadonlySet<string> {
+export function digestsProved({ id, targets }: Unit, { states }: Pick<ObservedState, "states">): ReadonlySet<string> {
   if (states.size === 0) return new Set();
   const markers = targets.flatMap(({ node }) => states.get(node)?.markers.find(({ unit }) => unit === id) ?? []);
   return new Set(markers.flatMap(({ proved }) => proved?.digest ?? []));

@@ -1,9 +1,9 @@
 import { bumpCommand, generationIn, STALE_GENERATION } from "../../desired/generation-fence.ts";
 import type { Reconciled } from "../../model/observed/node-record.ts";
-import { FLEET_RECORD } from "../../model/observed/observed-layout.ts";
+import { FLEET_STATE_FILE } from "../../model/observed/observed-layout.ts";
 import { UPDATE_HINT } from "../../model/observed/stored-format.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
-import { damageHint } from "../../observed/record-damage.ts";
+import { damageHint } from "../../observed/damage.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Lineage } from "../../ports/repository.ts";
 
 /** Why a merge is not carried out: before any node is touched, exit 2 (DESIGN §3.1). */
@@ -19,7 +19,7 @@ export interface MergeRefusal {
 }
 
 /** Refuses observed state of which a newer rollcall wrote any part. */
-export function newerRecord({ damaged }: Pick<ObservedRecord, "damaged">, branch: string): MergeRefusal | null {
+export function newerStateRefusal({ damaged }: Pick<ObservedState, "damaged">, branch: string): MergeRefusal | null {
   const newer = damaged.find((file) => file.newer === true);
   if (newer === undefined) return null;
   return { code: "record-newer", message: `${newer.path} on ${branch}: ${newer.message}`, hint: UPDATE_HINT };
@@ -29,15 +29,15 @@ export function newerRecord({ damaged }: Pick<ObservedRecord, "damaged">, branch
  * Whether what was last reconciled cannot be read, so that nobody can tell whether a merge is stale (DESIGN §3.1); or a newer
  * rollcall keeps this record, whose proofs an older one would write over.
  */
-export function fenceDamage({ damaged }: Pick<ObservedRecord, "damaged">, branch: string): MergeRefusal | null {
-  const newer = newerRecord({ damaged }, branch);
+export function fenceDamage({ damaged }: Pick<ObservedState, "damaged">, branch: string): MergeRefusal | null {
+  const newer = newerStateRefusal({ damaged }, branch);
   if (newer !== null) return newer;
-  const damage = damaged.find(({ path }) => path === FLEET_RECORD);
+  const damage = damaged.find(({ path }) => path === FLEET_STATE_FILE);
   if (damage === undefined) return null;
   return {
     code: "record-damaged",
-    message: `${FLEET_RECORD} on ${branch}, the record of the last run, cannot be read: ${damage.message}`,
-    hint: damageHint(FLEET_RECORD, branch),
+    message: `${FLEET_STATE_FILE} on ${branch}, the record of the last run, cannot be read: ${damage.message}`,
+    hint: damageHint(FLEET_STATE_FILE, branch),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { parseUnit, rolloutId } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { withoutSettledConflicts } from "../rollout/conflicts.ts";
 import { foldRollout } from "../rollout/fold-rollout.ts";
@@ -10,8 +10,8 @@ import { withFailuresWhereTheyAre } from "../status/open-visits.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
 
 /** All rollouts of each unit, by id. A log that lies in the place of another one says nothing. */
-export function rolloutsOf(record: Pick<ObservedRecord, "rollouts">): ReadonlyMap<string, readonly Rollout[]> {
-  const folded = [...record.rollouts].flatMap(([id, events]) => {
+export function rolloutsOf(observedState: Pick<ObservedState, "rollouts">): ReadonlyMap<string, readonly Rollout[]> {
+  const folded = [...observedState.rollouts].flatMap(([id, events]) => {
     const rollout = foldRollout(events);
     return rollout?.id === id ? [rollout] : [];
   });

@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Marker } from "../../model/observed/marker.ts";
-import { type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
-import { damagedLogs, type LogDamage } from "../../observed/record-damage.ts";
+import { damagedLogs, type LogDamage } from "../../observed/damage.ts";
+import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import type { Kin } from "../../strategies/contract.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";
@@ -41,35 +41,35 @@ export function visitKey(unit: string, node: string): string {
  */
 export function planFleet(
   state: DesiredState,
-  known: ObservedRecord,
+  known: ObservedState,
   now: Date,
   options: PlanOptions = { heal: state.fleet.drift.heal },
 ): FleetPlan {
-  const record = recordOfNow(known, state.nodes);
-  const units = unitsOf(state, record);
-  const rollouts = rolloutsOf(record);
+  const observedState = withCurrentNodeNames(known, state.nodes);
+  const units = unitsOf(state, observedState);
+  const rollouts = rolloutsOf(observedState);
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const current = currentRollouts(units, rollouts, nodes);
-  const staging = stageContext(state, record, options.startedAt ?? now);
+  const staging = stageContext(state, observedState, options.startedAt ?? now);
   const context: Context = {
-    ...{ state, record, now, options, nodes },
-    facts: nodeFacts(state, record, now, options.readFirst),
-    seen: seenNodes({ nodes, record }),
+    ...{ state, observedState, now, options, nodes },
+    facts: nodeFacts(state, observedState, now, options.readFirst),
+    seen: seenNodes({ nodes, observedState }),
     ...{ rollouts, current, contested: new Set([...current.values()].flatMap(contestedBy)) },
     brokenBy: nodesBrokenBy(units, current),
-    drainedNodes: drainedNodes(record),
+    drainedNodes: drainedNodes(observedState),
     units: new Map(units.map((unit) => [unit.id, unit])),
     ignores: ignoredDrift(state.fleet.drift.ignore, now),
-    damaged: damagedLogs(record, state.fleet.observedBranch),
+    damaged: damagedLogs(observedState, state.fleet.observedBranch),
     ...{ blocked: new BlockedUnits(), required: new Set(units.flatMap(({ requires }) => requires)) },
     unfinished: new Map(),
     order: new RoleOrder(staging.stageOf),
     staging,
-    availability: new Availability(state, record),
-    missingSecrets: options.missingSecrets ?? new Set(record.reconciled?.missing_secrets),
+    availability: new Availability(state, observedState),
+    missingSecrets: options.missingSecrets ?? new Set(observedState.reconciled?.missing_secrets),
   };
   const planned = units.map((unit) => planUnit(unit, context));
-  const plans = leavingLast(planned, record, (unit, on) => planUnit(unit, context, on)).map(narrowed);
+  const plans = leavingLast(planned, observedState, (unit, on) => planUnit(unit, context, on)).map(narrowed);
   const wanted = options.units;
   return {
     generation: state.fleet.generation,
@@ -79,7 +79,10 @@ export function planFleet(
 }
 
 interface Context
-  extends Pick<StatusContext, "nodes" | "record" | "now" | "ignores" | "contested" | "brokenBy" | "drainedNodes"> {
+  extends Pick<
+    StatusContext,
+    "nodes" | "observedState" | "now" | "ignores" | "contested" | "brokenBy" | "drainedNodes"
+  > {
   readonly state: DesiredState;
   readonly options: PlanOptions;
   readonly facts: ReadonlyMap<string, NodeFacts>;
@@ -105,7 +108,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const { options, blocked } = context;
   const own = context.rollouts.get(declared.id) ?? [];
   const rollout = context.current.get(declared.id) ?? null;
-  const unit = rolledBackUnit(declared, rollout, context.record);
+  const unit = rolledBackUnit(declared, rollout, context.observedState);
   const held = holderOf(own);
   const damage = context.damaged.get(declared.id) ?? null;
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
@@ -194,11 +197,15 @@ function withSkippedMacs(
   unit: Unit,
   proofs: readonly ProofStatus[],
   rollout: Rollout | null,
-  { options, record, state }: Context,
+  { options, observedState, state }: Context,
 ): readonly ProofStatus[] {
-  if (unit.portable !== true || options.isFirstRun === true || record.reconciled?.generation !== state.fleet.generation)
+  if (
+    unit.portable !== true ||
+    options.isFirstRun === true ||
+    observedState.reconciled?.generation !== state.fleet.generation
+  )
     return proofs;
-  const [first] = (record.rollouts.get(rollout?.id ?? "") ?? []).filter((one) => one.event === "created");
+  const [first] = (observedState.rollouts.get(rollout?.id ?? "") ?? []).filter((one) => one.event === "created");
   const skipped = new Set(first?.left_out.flatMap(({ node, reason }) => (reason === "unsupported-os" ? node : [])));
   return unit.targets.map(({ node, os }, index) => {
     const proof = proofs[index] ?? { kind: "none" };
@@ -235,9 +242,13 @@ function leftBehind(
     );
 }
 
-function requiringOf({ id, repeats }: Unit, due: readonly DueTarget[], { record }: Context): ReadonlySet<string> {
+function requiringOf(
+  { id, repeats }: Unit,
+  due: readonly DueTarget[],
+  { observedState }: Context,
+): ReadonlySet<string> {
   const leaving = repeats ? due.filter(({ because }) => because === "leaving") : [];
-  return new Set(leaving.flatMap(({ candidate }) => unitsRequiring(id, candidate.node, record.states)));
+  return new Set(leaving.flatMap(({ candidate }) => unitsRequiring(id, candidate.node, observedState.states)));
 }
 
 /** Not on the machine that stands there now, and this run does not bring it there either. */
@@ -280,13 +291,13 @@ function isUnjudged(unit: Unit, { node, digest }: UnitTarget, cell: Cell | undef
 }
 
 function lookAt({ id }: Unit, name: string, digest: string, context: Context) {
-  const { nodes, record, ignores } = context;
+  const { nodes, observedState, ignores } = context;
   const node = nodes.get(name);
-  return node === undefined ? null : comparedItems(id, digest, node, { record, ignores });
+  return node === undefined ? null : comparedItems(id, digest, node, { observedState, ignores });
 }
 
-function markerOf(unit: string, node: string, { record }: Pick<Context, "record">): Marker | undefined {
-  return record.states.get(node)?.markers.find((one) => one.unit === unit);
+function markerOf(unit: string, node: string, { observedState }: Pick<Context, "observedState">): Marker | undefined {
+  return observedState.states.get(node)?.markers.find((one) => one.unit === unit);
 }
 
 function isVisited({ id }: Unit, node: string, { options, facts }: Context): boolean {
@@ -331,12 +342,12 @@ function afterWaiting({ enforced }: Unit, waiting: ReadonlyMap<string, readonly 
 }
 
 function statusContext(context: Context) {
-  const { state, nodes, record, now, options, ignores, contested, brokenBy } = context;
+  const { state, nodes, observedState, now, options, ignores, contested, brokenBy } = context;
   const { generation, rollout: policy } = state.fleet;
   const staleMs = policy.heartbeatStaleMs;
   return {
     nodes,
-    record,
+    observedState,
     ignores,
     contested,
     brokenBy,
@@ -358,7 +369,7 @@ function dueOf(
   if (cells.every(({ state }) => state !== "pending")) return [];
   // What changed on a node that was not asked for is not repaired because another one was.
   const isAsked = unit.repeats || options.units?.has(unit.id) === true;
-  const provenDigests = digestsProved(unit, context.record);
+  const provenDigests = digestsProved(unit, context.observedState);
   const known: DueOptions = {
     ...begun,
     heal: options.heal && isAsked,

@@ -1,4 +1,4 @@
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import { contestedBy } from "../rollout/conflicts.ts";
 import { acceptCommand, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
@@ -7,7 +7,7 @@ import type { Rollout } from "../rollout/rollout.ts";
 import type { DueTarget } from "./due-targets.ts";
 
 interface Surroundings {
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   /** All that are declared. */
   readonly units: ReadonlyMap<string, Unit>;
   /** Some node has it as it is declared. */
@@ -22,7 +22,7 @@ export function remediesOf(
   { id, digest, repeats, reversible, rollback }: Unit,
   failed: readonly DueTarget[],
   rollout: Rollout | null,
-  { record, units, isSomewhere }: Surroundings,
+  { observedState, units, isSomewhere }: Surroundings,
 ): readonly string[] {
   if (rollout?.reason?.code === "inconclusive") return [acceptCommand(id)];
   const retry = `rollcall rollout retry ${id}`;
@@ -37,8 +37,8 @@ export function remediesOf(
     // The same again would undo them on the next node too: one of them is not meant any more.
     return [id, ...undone.filter((unit) => units.get(unit)?.repeats === false)].map(withdrawCommand);
   }
-  const before = lastCompletedBefore(record.rollouts, id, digest);
-  const hasWorked = wasCompleted(record.rollouts, id, digest);
+  const before = lastCompletedBefore(observedState.rollouts, id, digest);
+  const hasWorked = wasCompleted(observedState.rollouts, id, digest);
   const isRequired = () => [...units.values()].some(({ requires }) => requires.includes(id));
   // It is in no file, as it last worked, or new and not to be missed.
   if (rollback !== null || before?.isSame === true || (before === null && (hasWorked || isRequired()))) return [retry];

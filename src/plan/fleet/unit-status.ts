@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { some } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { parseUnit } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Cell, PendingReason } from "../status/cell.ts";
 import { missingSecretsText } from "../status/missing-secrets.ts";
@@ -21,8 +21,8 @@ export interface UnitStatus {
 type Pending = Extract<Cell, { state: "pending" }>;
 
 /** How all units stand now. Who did not answer is taken to stay silent: a run that would only meet silence is no progress. */
-export function currentPlan(state: DesiredState, record: ObservedRecord, now: Date): FleetPlan {
-  return planFleet(state, record, now, { heal: state.fleet.drift.heal, silentStay: true, keepsHours: true });
+export function currentPlan(state: DesiredState, observedState: ObservedState, now: Date): FleetPlan {
+  return planFleet(state, observedState, now, { heal: state.fleet.drift.heal, silentStay: true, keepsHours: true });
 }
 
 /** `plan`: of a {@link currentPlan}. */

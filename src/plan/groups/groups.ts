@@ -1,5 +1,5 @@
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitNext, UnitPlan } from "../fleet/fleet-plan.ts";
 import type { Rollout } from "../rollout/rollout.ts";
@@ -7,7 +7,7 @@ import type { Rollout } from "../rollout/rollout.ts";
 interface Surroundings {
   /** The rollout of what is declared, by unit. */
   readonly current: ReadonlyMap<string, Rollout>;
-  readonly record: Pick<ObservedRecord, "states" | "heartbeats">;
+  readonly observedState: Pick<ObservedState, "states" | "heartbeats">;
   /** By group, the first component that is not done, of those that were planned already. */
   readonly unfinished: Map<string, string>;
 }
@@ -21,7 +21,9 @@ export function inItsTurn(unit: Unit, next: UnitNext, context: Surroundings): Un
   if (group === undefined) return next;
   const isBack = (one: string) => (context.current.get(one)?.rolledBack ?? null) !== null;
   const first = isBack(id)
-    ? group.components.slice(group.index + 1).find((one) => isBack(one.unit) && isThere(one.unit, context.record))?.unit
+    ? group.components
+        .slice(group.index + 1)
+        .find((one) => isBack(one.unit) && isThere(one.unit, context.observedState))?.unit
     : context.unfinished.get(group.id);
   if (first === undefined && next.kind !== "nothing") context.unfinished.set(group.id, id);
   if (next.kind !== "start") return next;
@@ -33,7 +35,7 @@ export function inItsTurn(unit: Unit, next: UnitNext, context: Surroundings): Un
 }
 
 /** Who does not answer keeps nobody else new. */
-function isThere(unit: string, { states, heartbeats }: Surroundings["record"]): boolean {
+function isThere(unit: string, { states, heartbeats }: Surroundings["observedState"]): boolean {
   return [...states].some(
     ([node, { markers }]) =>
       (heartbeats.get(node)?.failing_since ?? null) === null &&

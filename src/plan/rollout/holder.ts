@@ -1,4 +1,4 @@
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { foldRollout } from "./fold-rollout.ts";
 import type { Rollout } from "./rollout.ts";
 
@@ -16,7 +16,7 @@ function isHolder(rollout: Rollout): rollout is Holder {
   return rollout.hold !== null;
 }
 
-type Logs = Pick<ObservedRecord, "rollouts">;
+type Logs = Pick<ObservedState, "rollouts">;
 
 /** How many words of operators the record has, to whichever unit; this run's own do not count. */
 export function wordsHeard({ rollouts }: Logs, runId: string): number {

@@ -1,5 +1,5 @@
 import type { LockHolder } from "../../model/observed/lock-record.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 
 /** A node that a run is changing at this moment. */
 export interface NodeAtWork {
@@ -12,7 +12,7 @@ export interface NodeAtWork {
  * Who is at work follows from the record and the fleet's lock (DESIGN §3.5), and is stored nowhere: a visit that began, of the run that
  * holds the lock. So a run that died keeps no node in it.
  */
-export function nodesAtWork({ states }: ObservedRecord, holder: LockHolder | null, now: Date): readonly NodeAtWork[] {
+export function nodesAtWork({ states }: ObservedState, holder: LockHolder | null, now: Date): readonly NodeAtWork[] {
   if (holder === null || !(Date.parse(holder.until) > now.getTime())) return [];
   return [...states].flatMap(([node, { markers }]) => {
     const begun = markers.find(({ result, run_id }) => result === "begun" && run_id === holder.runId);

@@ -1,5 +1,5 @@
 import { sha256Hex } from "../../kit/digest.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { ONE_BY_ONE } from "../../strategies/batches.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withdrawCommand } from "./fold-rollout-signal.ts";
@@ -9,7 +9,7 @@ import type { Rollout } from "./rollout.ts";
  * After `rollout rollback` every node that began with a unit lets go of it: what was there before is put back (DESIGN §3.5). That needs no
  * canary, nothing keeps others back, and no hours either.
  */
-export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: Pick<ObservedRecord, "states">): Unit {
+export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: Pick<ObservedState, "states">): Unit {
   if (rollout === null || rollout.rolledBack === null) return unit;
   const targets = unit.targets.map((target) => {
     const marker = states.get(target.node)?.markers.find((one) => one.unit === unit.id);

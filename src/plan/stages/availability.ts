@@ -4,7 +4,7 @@ import { stageOf } from "../../desired/stage-of.ts";
 import { cached } from "../../kit/cached.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import { declaredPath } from "../../resources/paths/declared-path.ts";
@@ -14,15 +14,15 @@ import { declarationsOf } from "../../units/index.ts";
 /** Which roles a change disturbs on a node, and how many nodes of those roles may be out of service. */
 export class Availability {
   readonly #state: DesiredState;
-  readonly #record: ObservedRecord;
+  readonly #observedState: ObservedState;
   readonly #roles: readonly Role[];
   readonly #nodes: ReadonlyMap<string, Node>;
   readonly #disturbed = new Map<string, readonly Role[]>();
   readonly #hosts = new Map<string, readonly string[]>();
 
-  constructor(state: DesiredState, record: ObservedRecord) {
+  constructor(state: DesiredState, observedState: ObservedState) {
     this.#state = state;
-    this.#record = record;
+    this.#observedState = observedState;
     this.#roles = [...state.roles.values()].filter(
       ({ mode, drain, rollout }) => mode === "enforce" && (drain !== undefined || rollout.maxUnavailable !== undefined),
     );
@@ -70,8 +70,8 @@ export class Availability {
   /** The nodes of a role, in the stage of `node`, that are drained, unhealthy or unreachable. */
   unavailable({ name }: Role, node: string): readonly string[] {
     const isOut = (other: string): boolean =>
-      drainedRoles(this.#record, other).includes(name) ||
-      unhealthyRoles(this.#record, other).includes(name) ||
+      drainedRoles(this.#observedState, other).includes(name) ||
+      unhealthyRoles(this.#observedState, other).includes(name) ||
       this.#isUnreachable(other);
     return [...this.#nodes.keys()].filter(
       (other) => this.#serves(name, other) && this.#stageOf(other) === this.#stageOf(node) && isOut(other),
@@ -81,7 +81,11 @@ export class Availability {
   /** By marking a node down or disabling it, an operator accepts the lower capacity. */
   #isUnreachable(name: string): boolean {
     const node = this.#nodes.get(name);
-    return node?.down === null && !node.inactive && (this.#record.heartbeats.get(name)?.failing_since ?? null) !== null;
+    return (
+      node?.down === null &&
+      !node.inactive &&
+      (this.#observedState.heartbeats.get(name)?.failing_since ?? null) !== null
+    );
   }
 
   #awaitsInstall(selector: string, host: Node): boolean {
@@ -100,7 +104,7 @@ export class Availability {
   }
 
   #markerOf(role: string, node: string): Marker | undefined {
-    return this.#record.states.get(node)?.markers.find(({ unit }) => unit === unitOfOwner(role));
+    return this.#observedState.states.get(node)?.markers.find(({ unit }) => unit === unitOfOwner(role));
   }
 
   #stageOf(name: string): number {
@@ -110,12 +114,12 @@ export class Availability {
 }
 
 /** The roles for which a node is out of service, as far as observed state knows. */
-export function drainedRoles({ states }: Pick<ObservedRecord, "states">, node: string): readonly string[] {
+export function drainedRoles({ states }: Pick<ObservedState, "states">, node: string): readonly string[] {
   return states.get(node)?.markers.flatMap(({ drained = [] }) => drained) ?? [];
 }
 
 /** A failing check counts only if the node has passed it before: a new one may need the change. */
-export function unhealthyRoles({ reports, states }: ObservedRecord, node: string): readonly string[] {
+export function unhealthyRoles({ reports, states }: ObservedState, node: string): readonly string[] {
   const failing = reports.get(node)?.items.filter(({ resource }) => isHealthCheck(resource)) ?? [];
   return failing.flatMap(({ role, resource }) => {
     const marker = states.get(node)?.markers.find(({ unit }) => unit === unitOfOwner(role));
@@ -123,7 +127,7 @@ export function unhealthyRoles({ reports, states }: ObservedRecord, node: string
   });
 }
 
-export function drainedNodes({ states }: Pick<ObservedRecord, "states">): ReadonlySet<string> {
+export function drainedNodes({ states }: Pick<ObservedState, "states">): ReadonlySet<string> {
   return new Set(
     [...states].flatMap(([node, { markers }]) => (markers.some(({ drained }) => drained !== undefined) ? node : [])),
   );

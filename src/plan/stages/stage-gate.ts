@@ -5,7 +5,7 @@ import { some } from "../../kit/text.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
 import type { UnitSituation } from "../fleet/next-round.ts";
@@ -16,20 +16,20 @@ export interface StageContext {
   readonly stages: readonly Stage[];
   /** The index of each node's stage. Empty for a fleet without stages. */
   readonly stageOf: ReadonlyMap<string, number>;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   /** A soak must have ended by then. A run passes its own start, because that is when it checks the earlier stages again. */
   readonly soakedBy: Date;
 }
 
 export function stageContext(
   { fleet: { stages }, nodes, roles }: DesiredState,
-  record: ObservedRecord,
+  observedState: ObservedState,
   soakedBy: Date,
 ): StageContext {
   return {
     stages,
     stageOf: new Map(stages.length === 0 ? [] : nodes.map((node) => [node.name, stageOf(node, stages, roles)])),
-    record,
+    observedState,
     soakedBy,
   };
 }
@@ -91,18 +91,18 @@ interface EarlierNode {
 /** The targets of this change in earlier stages: those that lack their result, or got it after the waiting nodes got their last. */
 function changedEarlier(
   { unit, cells, index, waiting }: GateInput,
-  { stages, stageOf: indexes, record }: StageContext,
+  { stages, stageOf: indexes, observedState }: StageContext,
 ): readonly EarlierNode[] {
   const targets = new Map(unit.targets.map((target, position) => [target.node, { ...target, cell: cells[position] }]));
   // Only a check of the node shows whether a secret from outside the repository has changed there.
   const lastApplied = (node: string): number =>
-    isRotation(targets.get(node)?.cell) ? 0 : Date.parse(markerOf(unit, node, record)?.proved?.at ?? "") || 0;
+    isRotation(targets.get(node)?.cell) ? 0 : Date.parse(markerOf(unit, node, observedState)?.proved?.at ?? "") || 0;
   const since = waiting.reduce((oldest, node) => Math.min(oldest, lastApplied(node)), Infinity);
   const isLeaving = waiting.some((node) => targets.get(node)?.action === "release");
   return [...indexes].flatMap(([node, own]) => {
     const stage = stages[own];
     if (own >= index || stage === undefined) return [];
-    const marker = markerOf(unit, node, record);
+    const marker = markerOf(unit, node, observedState);
     const { cell, digest } = targets.get(node) ?? {};
     const changedAt = Date.parse(marker?.at ?? "");
     const isTarget =
@@ -111,14 +111,14 @@ function changedEarlier(
         : cell.state !== "not-for-me" && (marker?.proved?.digest !== digest || changedAt >= since);
     if (!isTarget) return [];
     const isDone = cell === undefined || cell.state === "applied";
-    return { node, stage, changedAt, isDone, problem: isDone ? nodeProblem(node, record) : problemOf(cell) };
+    return { node, stage, changedAt, isDone, problem: isDone ? nodeProblem(node, observedState) : problemOf(cell) };
   });
 }
 
 /** Every role counts, because a change can break a service of another role, and a parcel has no health checks of its own. */
-function nodeProblem(node: string, record: ObservedRecord): string | null {
-  if ((record.heartbeats.get(node)?.failing_since ?? null) !== null) return "unreachable";
-  const [role] = unhealthyRoles(record, node);
+function nodeProblem(node: string, observedState: ObservedState): string | null {
+  if ((observedState.heartbeats.get(node)?.failing_since ?? null) !== null) return "unreachable";
+  const [role] = unhealthyRoles(observedState, node);
   return role === undefined ? null : `${unitOfOwner(role)} is unhealthy`;
 }
 
@@ -147,14 +147,14 @@ type Promotion = Extract<RolloutEvent, { event: "promoted" }>;
 function promotionOf(
   { unit, index, waiting }: GateInput,
   version: string,
-  { stages, record }: StageContext,
+  { stages, observedState }: StageContext,
 ): Promotion | undefined {
-  const events = record.rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];
+  const events = observedState.rollouts.get(rolloutId(unit.id, unit.digest)) ?? [];
   const last = events.findLast(
     (event): event is Promotion => event.event === "promoted" && event.stage === stages[index]?.name,
   );
   if (last === undefined) return undefined;
-  const markers = waiting.map((node) => markerOf(unit, node, record));
+  const markers = waiting.map((node) => markerOf(unit, node, observedState));
   if (markers.some((marker) => marker?.result === "converged" && Date.parse(marker.at) > Date.parse(last.at)))
     return undefined;
   if (last.version === version) return last;
@@ -170,6 +170,6 @@ function isRotation(cell: Cell | undefined): boolean {
   return cell?.state === "pending" && cell.reason === "secret-changed";
 }
 
-function markerOf({ id }: Unit, node: string, { states }: ObservedRecord): Marker | undefined {
+function markerOf({ id }: Unit, node: string, { states }: ObservedState): Marker | undefined {
   return states.get(node)?.markers.find(({ unit }) => unit === id);
 }

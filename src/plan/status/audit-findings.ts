@@ -1,7 +1,7 @@
 import type { DesiredState, IgnoredDrift, Node } from "../../desired/desired-state.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
 import type { UnitId } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { isKept } from "../../units/kinds.ts";
@@ -23,7 +23,7 @@ export interface AuditFindings {
 /** What the nodes' answers mean beside what they proved. Pure; `reports` are those of the nodes that were read just now. */
 export function auditFindings(
   state: DesiredState,
-  record: ObservedRecord,
+  observedState: ObservedState,
   reports: ReadonlyMap<string, NodeReport>,
   now: Date,
 ): AuditFindings {
@@ -42,7 +42,7 @@ export function auditFindings(
       const finding = { node: node.name, unit: unitOfItem(item), item };
       const set = setAside(finding, node, rules);
       if (set !== null) aside.push({ ...finding, ...set });
-      else if (isProvedLost(finding, record, report)) corrective.push(finding);
+      else if (isProvedLost(finding, observedState, report)) corrective.push(finding);
       else intentional.push(finding);
     }
   }
@@ -58,8 +58,8 @@ function isAsked(unit: string, node: Node, state: DesiredState): boolean {
   return modeOf(unit, state) === "enforce" && statementOn(unit, node, state) === null;
 }
 
-function isProvedLost({ node, unit }: Finding, record: ObservedRecord, report: NodeReport): boolean {
-  const marker = record.states.get(node)?.markers.find((one) => one.unit === unit);
+function isProvedLost({ node, unit }: Finding, observedState: ObservedState, report: NodeReport): boolean {
+  const marker = observedState.states.get(node)?.markers.find((one) => one.unit === unit);
   const isHere = marker?.digest === report.digests[unit] && marker?.machine_id === report.machine_id;
   return marker?.result === "converged" && isHere;
 }

@@ -1,6 +1,6 @@
 import type { Node } from "../../desired/desired-state.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
-import type { LogDamage } from "../../observed/record-damage.ts";
+import type { LogDamage } from "../../observed/damage.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Holder } from "../rollout/holder.ts";

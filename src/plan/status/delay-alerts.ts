@@ -1,4 +1,4 @@
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { AuditFindings } from "./audit-findings.ts";
 import type { AsideFinding, Finding } from "./set-aside.ts";
 
@@ -8,7 +8,7 @@ export type DriftCounts = ReadonlyMap<string, Record<string, number>>;
 /** Applies `drift.alert_after`: drift is set aside until that many consecutive audits have found it. */
 export function delayAlerts(
   findings: AuditFindings,
-  { heartbeats }: ObservedRecord,
+  { heartbeats }: ObservedState,
   read: readonly string[],
   alertAfter: number,
 ): { readonly findings: AuditFindings; readonly counts: DriftCounts } {

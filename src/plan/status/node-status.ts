@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Board, BoardUnit } from "../../model/document/board.ts";
 import type { NodeReport } from "../../model/observed/node-record.ts";
-import { type ObservedRecord, recordOfNow } from "../../observed/observed-record.ts";
+import { type ObservedState, withCurrentNodeNames } from "../../observed/observed-state.ts";
 import { downStatus } from "./down-verdict.ts";
 import { unreachabilityOf } from "./reachability.ts";
 
@@ -48,21 +48,23 @@ export interface UnitThere {
 
 export function nodeStatuses(
   state: DesiredState,
-  known: ObservedRecord,
+  known: ObservedState,
   board: Board,
   now: Date,
 ): readonly NodeStatus[] {
-  const record = recordOfNow(known, state.nodes);
-  const actors = actorsOf(record);
+  const observedState = withCurrentNodeNames(known, state.nodes);
+  const actors = actorsOf(observedState);
   const there = new Map<string, UnitThere[]>(state.nodes.map(({ name }) => [name, []]));
   for (const unit of board.units)
     for (const { node, ...rest } of cellsOf(unit))
-      there.get(node)?.push({ unit: unit.unit, ...rest, last_applied: lastApplied(record, node, unit.unit, actors) });
+      there
+        .get(node)
+        ?.push({ unit: unit.unit, ...rest, last_applied: lastApplied(observedState, node, unit.unit, actors) });
   return state.nodes.map((node) => {
     const { name, class: kind, os, address, port, user, jump, aliases, labels } = node;
     const listed = { node: name, class: kind, os, address, port, user, jump, aliases, labels };
-    const items = record.reports.get(name)?.items ?? [];
-    const contact = board.at === null ? contactOf(node, record, state, now) : NOT_KEPT;
+    const items = observedState.reports.get(name)?.items ?? [];
+    const contact = board.at === null ? contactOf(node, observedState, state, now) : NOT_KEPT;
     return { ...listed, ...contact, units: there.get(name) ?? [], items };
   });
 }
@@ -70,7 +72,7 @@ export function nodeStatuses(
 /** Of a moment that is over. */
 const NOT_KEPT = { contact: "not-kept", detail: "", last_answer: null } as const;
 
-function contactOf(node: Node, { heartbeats }: ObservedRecord, { fleet }: DesiredState, now: Date) {
+function contactOf(node: Node, { heartbeats }: ObservedState, { fleet }: DesiredState, now: Date) {
   const heartbeat = heartbeats.get(node.name);
   const last_answer = heartbeat?.observed_at ?? null;
   if (downStatus(node.down, heartbeat, now).standing === "down")
@@ -99,7 +101,7 @@ function cellsOf({ enforced, applied, claims, pending, not_for_me }: BoardUnit):
 }
 
 function lastApplied(
-  { states }: ObservedRecord,
+  { states }: ObservedState,
   node: string,
   unit: string,
   actors: ReadonlyMap<string, string>,
@@ -111,6 +113,6 @@ function lastApplied(
 }
 
 /** By run. */
-function actorsOf({ rollouts }: ObservedRecord): ReadonlyMap<string, string> {
+function actorsOf({ rollouts }: ObservedState): ReadonlyMap<string, string> {
   return new Map([...rollouts.values()].flat().map(({ run_id, actor }) => [run_id, actor]));
 }

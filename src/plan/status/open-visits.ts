@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { namesOfNow } from "../../desired/former-names.ts";
 import { addressOf } from "../../desired/node-address.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { OpenVisit, Rollout } from "../rollout/rollout.ts";
 
 /** By node: its name in the log of the rollout. */
@@ -12,7 +12,7 @@ const NONE: OpenVisits = new Map();
 /** What is known of nodes, beside what is asked of them. */
 interface Known {
   readonly nodes: ReadonlyMap<string, Node>;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
 }
 
 /**
@@ -34,28 +34,28 @@ export function openVisitsOf(rollout: Rollout | null, known: Known): OpenVisits 
 }
 
 /** Silent where they are now: any of them may be the machine that has left its address and its name. */
-function neverMet({ nodes, record }: Known): readonly Node[] {
-  const isUnreachable = ({ name }: Node) => (record.heartbeats.get(name)?.failing_since ?? null) !== null;
-  return [...nodes.values()].filter((node) => isUnreachable(node) && !isMetAt(node, record));
+function neverMet({ nodes, observedState }: Known): readonly Node[] {
+  const isUnreachable = ({ name }: Node) => (observedState.heartbeats.get(name)?.failing_since ?? null) !== null;
+  return [...nodes.values()].filter((node) => isUnreachable(node) && !isMetAt(node, observedState));
 }
 
-function isMetAt(node: Node, { reports }: ObservedRecord): boolean {
+function isMetAt(node: Node, { reports }: ObservedState): boolean {
   return reports.get(node.name)?.address === addressOf(node);
 }
 
 /** Another machine has answered since, where the node is now. */
-function isReplaced(node: Node, { machine, at }: OpenVisit, { record }: Known): boolean {
-  const readAt = record.heartbeats.get(node.name)?.observed_at ?? null;
-  if (machine === null || readAt === null || !isMetAt(node, record)) return false;
-  const isSame = record.reports.get(node.name)?.machine_id?.startsWith(machine) === true;
+function isReplaced(node: Node, { machine, at }: OpenVisit, { observedState }: Known): boolean {
+  const readAt = observedState.heartbeats.get(node.name)?.observed_at ?? null;
+  if (machine === null || readAt === null || !isMetAt(node, observedState)) return false;
+  const isSame = observedState.reports.get(node.name)?.machine_id?.startsWith(machine) === true;
   return !isSame && Date.parse(readAt) > Date.parse(at);
 }
 
 /** Those that nobody has asked where they are now: whether it is the machine that may have been cut off is told by a look. */
-export function movedSince(open: OpenVisits, { nodes, record }: Known): readonly string[] {
+export function movedSince(open: OpenVisits, { nodes, observedState }: Known): readonly string[] {
   return [...open.keys()].filter((name) => {
     const node = nodes.get(name);
-    return node !== undefined && !isMetAt(node, record);
+    return node !== undefined && !isMetAt(node, observedState);
   });
 }
 

@@ -3,7 +3,7 @@ import { addressOf } from "../../desired/node-address.ts";
 import { laterOf } from "../../kit/compare-text.ts";
 import { type Marker, markerId, type Proof } from "../../model/observed/marker.ts";
 import type { NodeReport, NodeState } from "../../model/observed/node-record.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import {
   isDrift,
   isSecretChange,
@@ -43,7 +43,7 @@ export type ProofStatus =
 
 /** What a node's markers are held against. */
 export interface ProofContext {
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   /** What `drift.ignore` names takes no proof away. */
   readonly ignores: Ignores;
 }
@@ -55,7 +55,7 @@ export function proofStatus(
   node: Node,
   context: ProofContext,
 ): ProofStatus {
-  return proofOn({ id, repeats, kin }, digest, seenNode(node, context.record), context);
+  return proofOn({ id, repeats, kin }, digest, seenNode(node, context.observedState), context);
 }
 
 /** All that the record has of one node, for who asks it for each of its units. */
@@ -70,7 +70,7 @@ export interface SeenNode {
   readonly isClean: boolean;
 }
 
-export function seenNode(node: Node, { states, reports, heartbeats }: ObservedRecord): SeenNode {
+export function seenNode(node: Node, { states, reports, heartbeats }: ObservedState): SeenNode {
   const [state, report] = [states.get(node.name), reports.get(node.name)];
   const observedAt = heartbeats.get(node.name)?.observed_at ?? null;
   const markers = state?.markers ?? [];
@@ -141,9 +141,9 @@ export function comparedItems(
   unit: string,
   digest: string,
   node: Node,
-  { record, ignores }: ProofContext,
+  { observedState, ignores }: ProofContext,
 ): readonly RecordedItem[] | null {
-  const report = record.reports.get(node.name);
+  const report = observedState.reports.get(node.name);
   if (report?.digests[unit] !== digest) return null;
   return report.items.filter(
     (item) => isDrift(item) && unitOfItem(item) === unit && ignores(node.name, item) === undefined,

@@ -1,13 +1,13 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { addressOf } from "../../desired/node-address.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import type { ProofStatus } from "./proof-status.ts";
 
 interface Known {
   readonly nodes: ReadonlyMap<string, Node>;
-  readonly record: Pick<ObservedRecord, "states">;
+  readonly observedState: Pick<ObservedState, "states">;
 }
 
 /**
@@ -18,12 +18,12 @@ export function withRunsElsewhere(
   unit: Unit,
   proofs: readonly ProofStatus[],
   rollout: Rollout | null,
-  { nodes, record }: Known,
+  { nodes, observedState }: Known,
 ): readonly ProofStatus[] {
   if (unit.repeats || unit.reversible || proofs.every(({ kind }) => kind === "valid")) return proofs;
   const addressByName = new Map(rollout?.succeeded);
   const nameByAddress = new Map<string, string>();
-  for (const { node, markers, formerly = [] } of record.states.values()) {
+  for (const { node, markers, formerly = [] } of observedState.states.values()) {
     const marker = markers.find((one) => one.unit === unit.id && one.result === "converged");
     if (marker === undefined) continue;
     nameByAddress.set(marker.address, node);

@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { READ_FIRST } from "../../strategies/reachability.ts";
 import { downStatus } from "./down-verdict.ts";
 
@@ -47,12 +47,12 @@ export interface NodeFacts {
 /** `readFirst`: nodes that a run reads before it plans. */
 export function nodeFacts(
   { nodes, fleet }: DesiredState,
-  record: ObservedRecord,
+  observedState: ObservedState,
   now: Date,
   readFirst?: ReadonlySet<string>,
 ): ReadonlyMap<string, NodeFacts> {
   const factsOf = (node: Node): NodeFacts => {
-    const heartbeat = record.heartbeats.get(node.name);
+    const heartbeat = observedState.heartbeats.get(node.name);
     const unreachability = unreachabilityOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
     return {
       down: downStatus(node.down, heartbeat, now).standing === "down",

@@ -1,7 +1,7 @@
 import type { Node } from "../../desired/desired-state.ts";
 import { ownerOf } from "../../model/unit.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
-import { isStateDamaged } from "../../observed/record-damage.ts";
+import { isStateDamaged } from "../../observed/damage.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { Behind } from "./behind.ts";
 import type { Cell } from "./cell.ts";
@@ -20,7 +20,7 @@ export interface StatusContext
     "rollout" | "open" | "held" | "damage" | "missing" | "brokenBy" | "now" | "staleMs" | "heal" | "generation"
   > {
   readonly nodes: ReadonlyMap<string, Node>;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
   readonly ignores: Ignores;
   /** Units that a later change has undone somewhere. */
   readonly contested: ReadonlySet<string>;
@@ -39,9 +39,9 @@ export function cellsOf(unit: Unit, context: StatusContext, proofs = proofsOf(un
 }
 
 /** A role that serves no requests is not applied, whichever unit's change left it so. */
-function orDrained(cell: Cell, { record }: StatusContext): Cell {
+function orDrained(cell: Cell, { observedState }: StatusContext): Cell {
   const { node, unit } = cell;
-  const marker = record.states.get(node)?.markers.find(({ drained }) => drained?.includes(ownerOf(unit)));
+  const marker = observedState.states.get(node)?.markers.find(({ drained }) => drained?.includes(ownerOf(unit)));
   if (marker === undefined) return cell;
   const detail = `out of service since a change of ${marker.unit}; a run puts it back once it is healthy`;
   if (cell.state === "pending") return { ...cell, detail: `${cell.detail}; drained: ${detail}` };
@@ -53,7 +53,7 @@ const NO_PROOF = { kind: "none" } as const;
 /** What the targets of a unit have proved, in their order. */
 export function proofsOf(
   unit: Unit,
-  context: Pick<StatusContext, "nodes" | "record" | "ignores" | "rollout">,
+  context: Pick<StatusContext, "nodes" | "observedState" | "ignores" | "rollout">,
   seen: ReadonlyMap<string, SeenNode> = seenNodes(context),
 ): readonly ProofStatus[] {
   const proofs = unit.targets.map(({ node: name, digest }) => {
@@ -63,8 +63,11 @@ export function proofsOf(
   return withRunsElsewhere(unit, proofs, context.rollout, context);
 }
 
-export function seenNodes({ nodes, record }: Pick<StatusContext, "nodes" | "record">): ReadonlyMap<string, SeenNode> {
-  return new Map([...nodes].map(([name, node]) => [name, seenNode(node, record)]));
+export function seenNodes({
+  nodes,
+  observedState,
+}: Pick<StatusContext, "nodes" | "observedState">): ReadonlyMap<string, SeenNode> {
+  return new Map([...nodes].map(([name, node]) => [name, seenNode(node, observedState)]));
 }
 
 function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: StatusContext): Cell {
@@ -89,7 +92,7 @@ function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: Sta
   return pendingCell(unit, target, node, proof, context);
 }
 
-function isFailingIn({ heartbeats }: ObservedRecord): (node: string) => boolean {
+function isFailingIn({ heartbeats }: ObservedState): (node: string) => boolean {
   return (node) => (heartbeats.get(node)?.failing_since ?? null) !== null;
 }
 
@@ -100,17 +103,18 @@ function pendingCell(
   proof: Exclude<ProofStatus, { kind: "valid" }>,
   context: StatusContext,
 ): Cell {
-  const { record, rollout, open, held, damage, missing, contested, brokenBy, now, staleMs, heal, generation } = context;
-  const heartbeat = record.heartbeats.get(node.name);
+  const { observedState, rollout, open, held, damage, missing, contested, brokenBy, now, staleMs, heal, generation } =
+    context;
+  const heartbeat = observedState.heartbeats.get(node.name);
   const down = downStatus(node.down, heartbeat, now);
-  const illegible = isStateDamaged(node.name, record);
+  const illegible = isStateDamaged(node.name, observedState);
   const known = {
     unit,
     target,
     node,
     proof,
     heartbeat,
-    silentBy: node.jump === null ? node.name : unreachableCause(node.name, context.nodes, isFailingIn(record)),
+    silentBy: node.jump === null ? node.name : unreachableCause(node.name, context.nodes, isFailingIn(observedState)),
     down,
     rollout,
     open,

@@ -41,10 +41,10 @@ const STAGES: readonly Detail[] = [
 
 /** Whether people have to be told: something changed on a node, is silent, stale or broken, or nothing was proved. */
 export function isAlert(view: AuditView): boolean {
-  const { corrective, intentional, hadRecord, unreachable, verdicts, damaged, unread, nothing } = view;
+  const { corrective, intentional, hadObservedState, unreachable, verdicts, damaged, unread, nothing } = view;
   return (
     corrective.length > 0 ||
-    (!hadRecord && intentional.length > 0) ||
+    (!hadObservedState && intentional.length > 0) ||
     unreachable.length > 0 ||
     unread.length > 0 ||
     nothing !== null ||
@@ -57,7 +57,7 @@ export function auditTitle(view: AuditView): string {
   const drifted = new Set(view.corrective.map(({ node }) => node)).size;
   const parts = [
     ...(drifted === 0 ? [] : [`${plural(drifted, "node")} changed`]),
-    ...(view.hadRecord || view.intentional.length === 0 ? [] : ["nodes differ, no earlier run to compare with"]),
+    ...(view.hadObservedState || view.intentional.length === 0 ? [] : ["nodes differ, no earlier run to compare with"]),
     ...(view.unreachable.length === 0 ? [] : [`${countUnreachable(view.unreachable)} not responding`]),
     ...(view.unread.length > countUnreachable(view.unreachable) ? [`${view.unread.length} not read`] : []),
     ...(view.damaged.length === 0 ? [] : ["the observed state is unreadable"]),
@@ -86,8 +86,17 @@ export function auditOver(view: AuditView, { run, at }: AuditFrame): string {
 }
 
 function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): string {
-  const { corrective, intentional, unreachable, verdicts, damaged, expiredIgnores, nothing, recorded, hadRecord } =
-    view;
+  const {
+    corrective,
+    intentional,
+    unreachable,
+    verdicts,
+    damaged,
+    expiredIgnores,
+    nothing,
+    recorded,
+    hadObservedState,
+  } = view;
   const facts = [
     `Audit of ${shownMoment(at.toISOString())}`,
     `generation ${view.generation}`,
@@ -110,7 +119,7 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
       finding,
     ),
     ...section(
-      hadRecord
+      hadObservedState
         ? "Waiting for rollout (no action needed)"
         : "Differs from the repository (no earlier run to compare with)",
       intentional,

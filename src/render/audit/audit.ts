@@ -28,7 +28,7 @@ export interface AuditView extends AuditFindings {
   readonly verdicts: readonly VerdictView[];
   readonly units: readonly { readonly unit: string; readonly hint: string }[];
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
-  readonly hadRecord: boolean;
+  readonly hadObservedState: boolean;
   readonly recorded:
     | { readonly ok: true }
     | { readonly ok: null; readonly why: string }
@@ -56,7 +56,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     section(paint.red("changed on the node"), corrective, findingCells, paint),
     section(
       paint.yellow(
-        view.hadRecord ? "not rolled out yet" : "differs from the repository (no earlier run to compare with)",
+        view.hadObservedState ? "not rolled out yet" : "differs from the repository (no earlier run to compare with)",
       ),
       intentional,
       findingCells,

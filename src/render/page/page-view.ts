@@ -1,7 +1,7 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import { TERMINAL } from "../../plan/rollout/rollout.ts";
 import { unreachableHint } from "../../plan/status/authority.ts";
@@ -51,10 +51,10 @@ export interface WaveView {
   readonly ended: string | null;
 }
 
-export function pageView(state: DesiredState, record: ObservedRecord, board: Board, now: Date): PageView {
+export function pageView(state: DesiredState, observedState: ObservedState, board: Board, now: Date): PageView {
   const patience = { now, staleMs: state.fleet.rollout.heartbeatStaleMs };
   const hints = new Map(
-    state.nodes.map((node) => [node.name, unreachableHint(node, record.heartbeats.get(node.name), patience)]),
+    state.nodes.map((node) => [node.name, unreachableHint(node, observedState.heartbeats.get(node.name), patience)]),
   );
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const rules = { state, ignores: ignoredDrift(state.fleet.drift.ignore, now) };
@@ -66,8 +66,8 @@ export function pageView(state: DesiredState, record: ObservedRecord, board: Boa
     at: now.toISOString(),
     board,
     silent: board.silent.map((one) => ({ ...one, hint: hints.get(one.node) ?? one.hint })),
-    nodes: nodeStatuses(state, record, board, now),
-    rollouts: [...record.rollouts.values()]
+    nodes: nodeStatuses(state, observedState, board, now),
+    rollouts: [...observedState.rollouts.values()]
       .flatMap(rolloutView)
       .sort((a, b) => Date.parse(b.begun) - Date.parse(a.begun)),
   };

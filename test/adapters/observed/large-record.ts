@@ -7,7 +7,7 @@ import {
   nodeReportPath,
   nodeStatePath,
 } from "../../../src/model/observed/observed-layout.ts";
-import { heartbeatsText, nodeReportText, nodeStateText } from "../../../src/observed/record-files.ts";
+import { heartbeatsText, nodeReportText, nodeStateText } from "../../../src/observed/stored-files.ts";
 
 export function nodeNames(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `node-${String(index).padStart(5, "0")}`);

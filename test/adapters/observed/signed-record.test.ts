@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { fileOfMain } from "../../../src/adapters/git/git-repository.ts";
 import { gitObservedStore } from "../../../src/adapters/observed/git-store.ts";
-import { recordSigning } from "../../../src/cli/fleet.ts";
+import { stateSigning } from "../../../src/cli/fleet.ts";
 import { bareRemote, clone } from "../../git-remote/bare-remote.ts";
 import { gitIn } from "../../git-remote/git-in.ts";
 import { pushedCommits } from "../../git-remote/pushed-commits.ts";
@@ -43,7 +43,7 @@ function fleet(signers: string, id = "0123456789abcdef") {
     gitObservedStore(directory, {
       branch: "observed",
       clock: movedClock(),
-      signing: recordSigning(
+      signing: stateSigning(
         (path) => fileOfMain(directory, path),
         () => environment,
       ),

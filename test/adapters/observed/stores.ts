@@ -5,7 +5,7 @@ import type {
   LockRequest,
   ObservedFiles,
   ObservedWrites,
-  RecordAnswer,
+  WriteResult,
 } from "../../../src/ports/observed-store.ts";
 
 /** A clock that a test moves. */
@@ -57,6 +57,6 @@ export function record(
   store: Store,
   edit: (files: ObservedFiles) => ObservedWrites,
   lock: HeldLock | null = null,
-): Promise<RecordAnswer> {
+): Promise<WriteResult> {
   return store.record(edit, { message: "observe: a test", lock });
 }

@@ -164,7 +164,7 @@ describe("the audit's issue", () => {
         reports: [],
       },
       ...{
-        hadRecord: true,
+        hadObservedState: true,
         recorded: { ok: true },
         unread: [],
         nothing: null,

@@ -13,7 +13,7 @@ interface Simulated {
 it("the first plan of a fleet names the canaries that the run takes, though it reads nodes before", async () => {
   const head = await workingTreeFiles("test/sample-fleet");
   const now = new Date("2026-11-30T10:00:00Z");
-  const doors = doorsOf({ now, arguments: [], base: null, head, record: NOTHING_OBSERVED });
+  const doors = doorsOf({ now, arguments: [], base: null, head, observedState: NOTHING_OBSERVED });
   const wish = { base: null, scheduleMs: null };
   const { units } = (await runPlan(doors, wish, { diff: false })).document as PlanDocument;
   const { runs } = (await runSimulation(doors, wish, "")).document as Simulated;

@@ -5,7 +5,7 @@ import { runApply } from "../../../src/commands/nodes/apply.ts";
 import { WHOLE_FLEET } from "../../../src/commands/nodes/selectors.ts";
 import type { CommandResult } from "../../../src/commands/result.ts";
 import { type ReconcileOptions, runReconcile } from "../../../src/commands/rollout/reconcile.ts";
-import { FLEET_RECORD, nodeStatePath } from "../../../src/model/observed/observed-layout.ts";
+import { FLEET_STATE_FILE, nodeStatePath } from "../../../src/model/observed/observed-layout.ts";
 import type { Repository } from "../../../src/ports/repository.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { textFiles } from "../../desired/text-files.ts";
@@ -94,7 +94,7 @@ const REFUSED: readonly (readonly [code: string, hint: string, (world: World) =>
   ],
   ["not-descending", "", () => lineage({ descends: false })],
   ["shallow-clone", "", () => lineage({ shallow: true, descends: false })],
-  ["record-damaged", "git log -p observed -- fleet.json", recorded(FLEET_RECORD, "{")],
+  ["record-damaged", "git log -p observed -- fleet.json", recorded(FLEET_STATE_FILE, "{")],
   ["record-newer", "update rollcall", recorded(nodeStatePath("n1"), '{"v":3,"node":"n1"}')],
 ];
 
@@ -173,7 +173,7 @@ describe("reconcile", () => {
     const main = () => (asked++ === 0 ? before : after).main();
     const standing = async () => ({ ...(await after.status()), unpushed: true });
     const result = await reconcile(world, { main, status: standing });
-    expect([result?.exitCode, world.record.reconciled?.generation]).toEqual([0, 3]);
+    expect([result?.exitCode, world.observedState.reconciled?.generation]).toEqual([0, 3]);
     expect(result?.text(PLAIN)).toMatch(/\nnext: git push\n$/);
     expect(world.refs.observed.files.get("board.md")).toContain("`role:a v3`");
   });

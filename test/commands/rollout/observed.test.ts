@@ -6,7 +6,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { nodeReportPath, nodeStatePath, rolloutDirectory } from "../../../src/model/observed/observed-layout.ts";
 import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { appendEvents } from "../../../src/observed/append-events.ts";
-import { nodeStateText } from "../../../src/observed/record-files.ts";
+import { nodeStateText } from "../../../src/observed/stored-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../src/ports/observed-store.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { held, movedClock, put, record, storeIn } from "../../adapters/observed/stores.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { nodeStatePath, segmentPath } from "../../../src/model/observed/observed-layout.ts";
 import type { NewRolloutEvent } from "../../../src/model/observed/rollout-event.ts";
-import { nodeStateText } from "../../../src/observed/record-files.ts";
+import { nodeStateText } from "../../../src/observed/stored-files.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { node } from "../../desired/text-files.ts";
 import { marker } from "../../plan/recorded.ts";

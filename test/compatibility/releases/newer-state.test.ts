@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Board } from "../../../src/model/document/board.ts";
-import { readRecord } from "../../../src/observed/read-record.ts";
-import { eventLines, reconciledText } from "../../../src/observed/record-files.ts";
+import { readObservedState } from "../../../src/observed/read-observed-state.ts";
+import { eventLines, reconciledText } from "../../../src/observed/stored-files.ts";
 import { held, put, record, storeIn } from "../../adapters/observed/stores.ts";
 import { bareRemote, fleetCheckout } from "../../git-remote/bare-remote.ts";
 import { ClonedFleet } from "./cloned-fleet.ts";
@@ -67,7 +67,7 @@ it("the first event that format 1 cannot hold raises the format of fleet.json an
   await record(store, put({ [path]: created("disabled") }), lock);
   expect(formats()).toEqual([2, 2]);
   const { observed, live } = await store.read();
-  expect(readRecord(observed, live)).toMatchObject({ damaged: [], reconciled: null });
+  expect(readObservedState(observed, live)).toMatchObject({ damaged: [], reconciled: null });
 
   await lock.release();
   const fleet = reconciledText({ v: 1, generation: 1, commit: "e".repeat(40), missing_secrets: [] });

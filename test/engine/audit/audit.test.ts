@@ -5,7 +5,7 @@ import type { StoreFault } from "../../../src/adapters/memory/observed/store-fau
 import { runAudit } from "../../../src/commands/nodes/audit.ts";
 import { WHOLE_FLEET } from "../../../src/commands/nodes/selectors.ts";
 import { HEARTBEATS, liveReportPath, nodeStatePath } from "../../../src/model/observed/observed-layout.ts";
-import { readRecord } from "../../../src/observed/read-record.ts";
+import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
 import { textFiles } from "../../desired/text-files.ts";
@@ -56,7 +56,7 @@ async function audit(world: World, more: Audit = {}) {
 
 const proved = () => settled(fleetOf("n1 n2 | a"));
 const reports = ({ refs }: World) => NAMES.map((name) => refs.live.files.get(liveReportPath(name)));
-const heartbeat = (world: World, node: string) => world.record.heartbeats.get(node);
+const heartbeat = (world: World, node: string) => world.observedState.heartbeats.get(node);
 
 describe("what an audit keeps", () => {
   it("is a sign of life and a report of each node; the second time only times change", async () => {
@@ -127,8 +127,8 @@ describe("what an audit keeps", () => {
 });
 
 describe("what changed on nodes", () => {
-  const drift = ({ record }: World) =>
-    [...record.rollouts.values()].flat().flatMap((event) => (event.event === "drift-found" ? [event] : []));
+  const drift = ({ observedState }: World) =>
+    [...observedState.rollouts.values()].flat().flatMap((event) => (event.event === "drift-found" ? [event] : []));
 
   it.each(["role", "agent"])(
     "of a kind %s is one commit for all nodes, and none as long as it is the same",
@@ -168,7 +168,7 @@ describe("what changed on nodes", () => {
       ["n1", 1],
       ["n2", 1],
     ]);
-    const kept = readRecord(snapshot(world.refs.observed), NO_FILES).reports;
+    const kept = readObservedState(snapshot(world.refs.observed), NO_FILES).reports;
     expect(NAMES.map((name) => kept.get(name)?.items.length)).toEqual([1, 1]);
     world.nowMs += 365 * 24 * HOUR;
     world.write("n1", "a", world.declared.roles.a?.text ?? "");
@@ -216,7 +216,7 @@ describe("a record that is broken", () => {
     const mended = await audit(world);
     expect(mended.exit).toBe(0);
     for (const path of damaged) expect(mended.text).toContain(path);
-    expect(world.record.damaged).toEqual([]);
+    expect(world.observedState.damaged).toEqual([]);
     world.refs.observed = {
       ...world.refs.observed,
       files: new Map([...world.refs.observed.files, [nodeStatePath("n1"), "{"]]),

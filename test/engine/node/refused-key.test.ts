@@ -30,7 +30,12 @@ function run(world: World, verb: string, refusing: readonly string[], off: reado
   });
 }
 
-const knownOf = ({ record }: World) => [record.heartbeats, record.rollouts, record.states, record.reports];
+const knownOf = ({ observedState }: World) => [
+  observedState.heartbeats,
+  observedState.rollouts,
+  observedState.states,
+  observedState.reports,
+];
 
 it.each(Object.keys(VERBS))("%s with a key that no node accepts ends, and says nothing of nodes", async (verb) => {
   const world = await settled(fleetOf("n1 n2 n3 n4 n5 | a"));
@@ -46,7 +51,7 @@ it.each(["reconcile", "audit"])("%s tells of a node that refuses it alone", asyn
   const world = await settled(fleetOf("n1 n2 n3 n4 n5 | a"));
   editRole(world, "a", "good");
   expect((await run(world, verb, ["n1"]))?.exitCode).toBe(4);
-  const silent = [...world.record.heartbeats].filter(([, { failing_since }]) => failing_since !== null);
+  const silent = [...world.observedState.heartbeats].filter(([, { failing_since }]) => failing_since !== null);
   expect(silent).toEqual([["n1", expect.objectContaining({ outcome: "auth-failed" })]]);
 });
 
@@ -54,5 +59,5 @@ it("more nodes are asked where those that could tell do not answer", async () =>
   const world = await settled(fleetOf("n1 n2 n3 n4 n5 n6 | a"));
   editRole(world, "a", "good");
   await run(world, "reconcile", ["n1", "n2"], ["n3", "n4", "n5"]);
-  expect(world.record.heartbeats.get("n1")).toMatchObject({ outcome: "auth-failed" });
+  expect(world.observedState.heartbeats.get("n1")).toMatchObject({ outcome: "auth-failed" });
 });

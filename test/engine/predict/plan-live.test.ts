@@ -34,7 +34,7 @@ async function planned(before: DesiredState, after: DesiredState, fleet: MemoryF
   const input = {
     head: sourceOf(after),
     sources: [sourceOf(before), sourceOf(after)],
-    record: provedRecord(before),
+    observedState: provedRecord(before),
     simulator: memorySimulator,
     signatures: parcelVerifier,
     now: NOW,

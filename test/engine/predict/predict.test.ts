@@ -10,7 +10,7 @@ import { predict } from "../../../src/engine/predict/predict.ts";
 import type { NodePrediction } from "../../../src/engine/predict/prediction.ts";
 import { IMAGINED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
 import { convergeNode } from "../../../src/engine/visit/converge-node.ts";
-import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
+import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { desired, fleetSpec, newNode, tamper, tampering } from "../generated-fleet.ts";
 import { applyUntilKnown } from "../history.ts";
@@ -20,12 +20,12 @@ import { provedRecord } from "./proved-record.ts";
 const UNITS = ["role:host", "role:web"];
 const NOW = new Date("2026-11-30T10:00:00Z");
 
-async function predicted(before: DesiredState, after: DesiredState, record: ObservedRecord) {
+async function predicted(before: DesiredState, after: DesiredState, observedState: ObservedState) {
   const visits = UNITS.map((unit) => ({ unit, action: "converge" as const }));
   const input = {
     head: sourceOf(after),
     sources: [sourceOf(before), sourceOf(after)],
-    record,
+    observedState,
     simulator: memorySimulator,
     now: NOW,
   };
@@ -110,11 +110,11 @@ describe("what an audit saw", () => {
         tamper(node, operations);
         const audit = await run("check", alone, fleet);
         const items = audit.result.reports.flatMap((report) => report.items);
-        const record = provedRecord(before);
-        const report = record.reports.get("web-01");
+        const observedState = provedRecord(before);
+        const report = observedState.reports.get("web-01");
         if (report === undefined) throw new Error("no report");
-        record.reports.set("web-01", { ...report, items: items as unknown as typeof report.items });
-        const prediction = [...(await predicted(before, after, record)).values()].flat();
+        observedState.reports.set("web-01", { ...report, items: items as unknown as typeof report.items });
+        const prediction = [...(await predicted(before, after, observedState)).values()].flat();
         const seen = new Set(items.map(({ resource }) => resource.id));
         const paths = (await found(node, after)).values();
         for (const [role, id] of [...paths].flat() as [string, string][]) {
@@ -152,8 +152,8 @@ describe("many nodes", () => {
   it("that are alike are imagined once, and what differs is told apart", async () => {
     const before = many(desired(spec));
     const after = many(desired({ ...spec, tool: "1.10" }));
-    const record = provedRecord(before);
-    const report = record.reports.get("web-7");
+    const observedState = provedRecord(before);
+    const report = observedState.reports.get("web-7");
     if (report === undefined) throw new Error("no report");
     const item = {
       host: "web-7",
@@ -164,7 +164,7 @@ describe("many nodes", () => {
       action_to_apply: { verb: "write" as const, params: { reasons: ["missing"] } },
       severity: "drift" as const,
     };
-    record.reports.set("web-7", { ...report, items: [item] });
+    observedState.reports.set("web-7", { ...report, items: [item] });
     let imagined = 0;
     const simulator = {
       ...memorySimulator,
@@ -174,7 +174,7 @@ describe("many nodes", () => {
       },
     };
     const visits = UNITS.map((unit) => ({ unit, action: "converge" as const }));
-    const input = { head: sourceOf(after), sources: [sourceOf(before)], record, simulator, now: NOW };
+    const input = { head: sourceOf(after), sources: [sourceOf(before)], observedState, simulator, now: NOW };
     const predictions = await predict(new Map(after.nodes.map(({ name }) => [name, visits])), input);
     expect(imagined).toBe(2);
     expect(predictions.get("web-1")?.get("role:host")).toMatchObject([{ resource: "package:tool", verb: "upgrade" }]);

@@ -4,7 +4,7 @@ import { rolesOf } from "../../../src/desired/roles/roles-of.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import { type Marker, markerId } from "../../../src/model/observed/marker.ts";
 import type { NodeReport } from "../../../src/model/observed/node-record.ts";
-import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
+import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import { ownedResource } from "../../../src/plan/drift/released.ts";
 import { unitsOf } from "../../../src/units/index.ts";
 import { roleNodeDigest } from "../../../src/units/node-digest.ts";
@@ -13,7 +13,7 @@ export const COMMIT = "c".repeat(40);
 const RUN = "an-earlier-run";
 const AT = "2026-11-30T06:00:00.000Z";
 
-export const NOTHING_OBSERVED: ObservedRecord = {
+export const NOTHING_OBSERVED: ObservedState = {
   commit: null,
   reconciled: null,
   states: new Map(),
@@ -77,5 +77,5 @@ export function provedRecord(
     });
   }
   const reconciled = { v: 1 as const, generation: state.fleet.generation, commit, missing_secrets: [] };
-  return { ...NOTHING_OBSERVED, commit: COMMIT, reconciled, states, reports, heartbeats } satisfies ObservedRecord;
+  return { ...NOTHING_OBSERVED, commit: COMMIT, reconciled, states, reports, heartbeats } satisfies ObservedState;
 }

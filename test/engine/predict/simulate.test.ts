@@ -32,8 +32,8 @@ describe("plan --simulate goes through", () => {
   });
 
   it("and the record stays as it was", async () => {
-    const before = JSON.stringify([...scenario.record.states]);
+    const before = JSON.stringify([...scenario.observedState.states]);
     await runSimulation(doorsOf(scenario), { base: "base", scheduleMs: null }, "");
-    expect(JSON.stringify([...scenario.record.states])).toBe(before);
+    expect(JSON.stringify([...scenario.observedState.states])).toBe(before);
   });
 });

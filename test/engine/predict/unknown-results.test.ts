@@ -23,7 +23,7 @@ async function planned(applied, declared) {
   const predictions = await predict(new Map([["n1", [{ unit: "role:host", action: "converge" }]]]), {
     head: sourceOf(after),
     sources: [sourceOf(before), sourceOf(after)],
-    record: provedRecord(before),
+    observedState: provedRecord(before),
     simulator: memorySimulator,
     now: new Date(0),
   });

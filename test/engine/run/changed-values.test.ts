@@ -28,7 +28,7 @@ async function change(values) {
   const again = await world.reconcile(fleet({ c: "one", ...values }));
   return {
     outcomes: [...result.outcomes, ...again.result.outcomes],
-    events: [...world.record.rollouts.values()].flat().filter(({ run_id }) => run_id === result.run_id),
+    events: [...world.observedState.rollouts.values()].flat().filter(({ run_id }) => run_id === result.run_id),
   };
 }
 

@@ -22,14 +22,20 @@ describe.each(["site", "n01", "converged", "file", "drift", "resources"])(
         done: false,
       } as const;
       await world.reconcile(state, { faults: [{ node: "n01", ...fault }] });
-      expect(world.record.damaged).toEqual([]);
-      expect(world.record.reports.get("n01")?.items[0]).toMatchObject({ host: "n01", role: "site", severity: "drift" });
+      expect(world.observedState.damaged).toEqual([]);
+      expect(world.observedState.reports.get("n01")?.items[0]).toMatchObject({
+        host: "n01",
+        role: "site",
+        severity: "drift",
+      });
       expect(JSON.stringify(world.rollout("role:site").nodes.get("n01"))).not.toContain(`${word}!`);
       await world.signal("role:site", { event: "start-requested", reason: null });
       const { result } = await world.reconcile(state);
       expect(result.units).toMatchObject([{ standing: "applied", applied: 2 }]);
       // What a proof read may be all that a program printed.
-      const proofs = [...world.record.states.values()].flatMap(({ markers }) => markers.map(({ proved }) => proved));
+      const proofs = [...world.observedState.states.values()].flatMap(({ markers }) =>
+        markers.map(({ proved }) => proved),
+      );
       expect(proofs.map((proof) => proof?.evidence).join()).not.toContain(word);
     });
   },

@@ -33,7 +33,7 @@ async function settled() {
   };
   expect(await run(fleet("one"))).toBe("w1, w2, w3");
   const cells = (state) =>
-    currentPlan(state, world.record, world.clock.now()).units.find(({ unit }) => unit.id === "role:web").cells;
+    currentPlan(state, world.observedState, world.clock.now()).units.find(({ unit }) => unit.id === "role:web").cells;
   return { world, run, cells };
 }
 
@@ -55,7 +55,7 @@ it("changes an unhealthy node first, and no other until it has recovered", async
   const { world, run } = await settled();
   world.node("w3").commands.set("pg_isready", DOWN);
   expect([await run(fleet("two")), await run(fleet("two"))]).toEqual(["out w3, w3", ""]);
-  const { units } = currentPlan(fleet("two"), world.record, world.clock.now());
+  const { units } = currentPlan(fleet("two"), world.observedState, world.clock.now());
   expect(unitStatus(units.at(-1)).detail).toBe("waits for w3 to recover (max_unavailable of role:web)");
   world.node("w3").commands.clear();
   expect(await run(fleet("two"))).toBe(`in w3, ${around("w1", "w2")}`);

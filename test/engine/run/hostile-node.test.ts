@@ -59,7 +59,7 @@ async function twoRuns({ lies, fault }: Way) {
       const found = world.node(name).files.get(PATH);
       return found?.type === "file" ? new TextDecoder().decode(found.content.bytes()) : null;
     });
-    const markers = HONEST.map((name) => world.record.states.get(name)?.markers[0]);
+    const markers = HONEST.map((name) => world.observedState.states.get(name)?.markers[0]);
     runs.push({
       has,
       proved: markers.map((marker) => `${marker?.result} ${marker?.visited_as}`),
@@ -93,7 +93,7 @@ it.each(["link-lost", "visit-ends"] as const)(
     const results: unknown[] = [];
     for (const content of ["1", "1", "1", "2"]) {
       await world.reconcile(declared(content), { faults });
-      results.push([world.record.states.get("n0")?.markers[0]?.result, has("n1")]);
+      results.push([world.observedState.states.get("n0")?.markers[0]?.result, has("n1")]);
       world.nowMs += 3_600_000;
     }
     expect(results).toEqual([

@@ -15,9 +15,9 @@ import type { ChangeRequest } from "../../../src/model/node/node-operation.ts";
 import { liveReportPath } from "../../../src/model/observed/observed-layout.ts";
 import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
-import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
-import { readRecord } from "../../../src/observed/read-record.ts";
-import { nodeReportText } from "../../../src/observed/record-files.ts";
+import type { ObservedState } from "../../../src/observed/observed-state.ts";
+import { readObservedState } from "../../../src/observed/read-observed-state.ts";
+import { nodeReportText } from "../../../src/observed/stored-files.ts";
 import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
 import type { HeldLock } from "../../../src/ports/observed-store.ts";
@@ -108,17 +108,17 @@ export class World {
 
   readonly clock = { now: () => new Date(this.nowMs) };
 
-  get record(): ObservedRecord {
+  get observedState(): ObservedState {
     const files = ({ files: of, commits }: MemoryRefs["observed"]) => ({
       commit: commits.at(-1)?.id ?? null,
       paths: [...of.keys()].sort(),
       read: (path: string) => of.get(path),
     });
-    return readRecord(files(this.refs.observed), files(this.refs.live));
+    return readObservedState(files(this.refs.observed), files(this.refs.live));
   }
 
   rollouts(unit: string): readonly Rollout[] {
-    return [...this.record.rollouts.values()]
+    return [...this.observedState.rollouts.values()]
       .flatMap((events) => foldRollout(events) ?? [])
       .filter((one) => one.unit === unit);
   }
@@ -132,7 +132,7 @@ export class World {
 
   /** What an audit would have found: a resource of the node is gone. */
   losesProof(node: string, unit: string, path: string): void {
-    const report = this.record.reports.get(node);
+    const report = this.observedState.reports.get(node);
     if (report === undefined) throw new Error(`${node} was never read`);
     const item = {
       ...{ host: node, role: unit.slice("role:".length), resource: { type: "file" as const, id: `file:${path}` } },
@@ -185,7 +185,12 @@ export class World {
         ...{ runId, actor, clock: this.clock, secrets: this.secrets, lock: answer.lock },
         ...{ nodes: state.nodes, isMain: true },
       });
-      const visits = new Visits({ state, secrets: this.secrets, record: recorder.record, now: run.clock.now() });
+      const visits = new Visits({
+        state,
+        secrets: this.secrets,
+        observedState: recorder.observedState,
+        now: run.clock.now(),
+      });
       const commit = "c".repeat(40);
       const missing = missingSecrets(state, this.secrets);
       const defaults = { commit, actor, budgetMs: null, marksReconciled: true, missingSecrets: missing };

@@ -42,7 +42,7 @@ async function settled() {
     world.nowMs += minutes * MINUTE;
     return (await world.reconcile(state, settings)).result.outcomes.map(({ node }) => node).join(" ");
   };
-  const plans = (state) => currentPlan(state, world.record, world.clock.now()).units;
+  const plans = (state) => currentPlan(state, world.observedState, world.clock.now()).units;
   const approve = async (state, reason = null) => {
     const view = { plans: plans(state), store: new MemoryStore(world.refs, world.clock) };
     return (
@@ -111,7 +111,7 @@ it("says that new nodes, and simulated faults, wait behind a closed stage", asyn
   const world = new World(["p1", "p2", "s"]);
   const state = fleet("one", { approval: "manual" });
   await world.reconcile(state);
-  const board = boardOf(state, world.record, world.clock.now(), {
+  const board = boardOf(state, world.observedState, world.clock.now(), {
     source: "main",
     branch: "main",
     commit: null,
@@ -127,7 +127,7 @@ it("says that new nodes, and simulated faults, wait behind a closed stage", asyn
 
 it("suggests the unit when a promotion names it without its kind", async () => {
   const world = new World([]);
-  const plans = currentPlan(fleet("one"), world.record, world.clock.now()).units;
+  const plans = currentPlan(fleet("one"), world.observedState, world.clock.now()).units;
   const { document } = await promote({ plans }, { unit: "web", reason: null }, world.clock.now());
   expect(JSON.stringify(document)).toContain("did you mean role:web?");
 });

@@ -41,7 +41,7 @@ describe("a node that obeys another fleet", () => {
       },
     ]);
     expect([machine.journal?.length, has("/etc/ours"), has("/etc/theirs")]).toEqual([before, true, false]);
-    expect(theirs.record.states.get("n")?.markers ?? []).toEqual([]);
+    expect(theirs.observedState.states.get("n")?.markers ?? []).toEqual([]);
     expect((await ours.reconcile(fleetOf(OURS, "/etc/ours2"))).result.units[0]?.standing).toBe("applied");
     expect([has("/etc/ours"), has("/etc/ours2")]).toEqual([false, true]);
   });
@@ -105,6 +105,6 @@ describe("a node that obeys another fleet", () => {
     const beforeChange = async () => void (await theirs.reconcile(fleetOf(THEIRS, "/etc/theirs")));
     const run = await ours.reconcile(fleetOf(OURS, "/etc/ours"), { beforeChange });
     expect([outcomes(run), has("/etc/ours"), has("/etc/theirs")]).toEqual([["foreign-fleet"], false, true]);
-    expect(ours.record.states.get("n")?.markers.map(({ result }) => result)).toEqual(["released"]);
+    expect(ours.observedState.states.get("n")?.markers.map(({ result }) => result)).toEqual(["released"]);
   });
 });

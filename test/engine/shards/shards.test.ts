@@ -14,7 +14,7 @@ import { Visits } from "../../../src/engine/visit/visits.ts";
 import { sha256Hex } from "../../../src/kit/digest.ts";
 import { type ShardClaim, shardClaimSchema } from "../../../src/model/observed/shard-claim.ts";
 import { packed, unpacked } from "../../../src/model/packed.ts";
-import { NO_RECORD } from "../../../src/observed/observed-record.ts";
+import { EMPTY_OBSERVED_STATE } from "../../../src/observed/observed-state.ts";
 import type { UnitTarget } from "../../../src/units/contract.ts";
 import { assignmentsOf, unitsOf } from "../../../src/units/index.ts";
 import { portrait } from "../../adapters/memory/fixture.ts";
@@ -62,7 +62,7 @@ async function inShards(
     const told = await change(JSON.parse(JSON.stringify(claim)), index);
     claims.push(told === null ? null : shardClaimSchema.parse(told));
   }
-  const begun = world.record;
+  const begun = world.observedState;
   const handed: HandedNodes = {
     ...{ run_id: runId, epoch, unit: wave.unit, digest: wave.digest },
     shards: wave.shards.map(({ nodes }) => nodes),
@@ -84,7 +84,12 @@ async function end(world: World, state: DesiredState, handed: HandedNodes, claim
   const shared = { runId: handed.run_id, clock: world.clock, secrets: world.secrets, lock: answer.lock };
   const recorder = await RunRecorder.open(store, { ...shared, actor: "octocat", nodes: state.nodes, isMain: true });
   const collected: Collected = collect(handed, claims, { recorder, epoch: answer.lock.epoch });
-  const visits = new Visits({ state, secrets: world.secrets, record: recorder.record, now: world.clock.now() });
+  const visits = new Visits({
+    state,
+    secrets: world.secrets,
+    observedState: recorder.observedState,
+    now: world.clock.now(),
+  });
   const request = { ...{ state, commit: "c".repeat(40), actor: "octocat", recorder, visits, budgetMs: null } };
   const transport = new MemoryTransport(world.nodes, []);
   const run = { ...shared, transport, parallel: 3, progress: { event: () => {}, end: () => {} } };
@@ -125,8 +130,8 @@ describe("a wave in shards", () => {
     expect(open).toHaveLength(11);
     expect(collected).toMatchObject({ unknown: [], refused: [] });
     expect(result.units).toMatchObject([{ standing: "applied", applied: 12 }]);
-    const told = ({ record }: World) =>
-      [...record.states.values()].map(({ node, markers }) => [node, markers.map(short)]);
+    const told = ({ observedState }: World) =>
+      [...observedState.states.values()].map(({ node, markers }) => [node, markers.map(short)]);
     const short = ({ result: end, digest, proved, failures }: (typeof open)[0]["markers"][0]) => [
       ...[end, digest, failures],
       ...[proved?.grade, proved?.spec, proved?.resources],
@@ -145,7 +150,7 @@ describe("a wave in shards", () => {
     const lost = [...(wave.shards[0]?.nodes ?? [])].sort();
     expect(lost.length).toBeGreaterThan(0);
     expect(collected).toMatchObject({ unknown: lost, refused: ["shard 1: it left no result that can be read"] });
-    const begun = [...world.record.states.values()].filter(({ markers }) => markers[0]?.result === "begun");
+    const begun = [...world.observedState.states.values()].filter(({ markers }) => markers[0]?.result === "begun");
     expect(begun.map(({ node }) => node).sort()).toEqual(lost);
     expect(result.units).toMatchObject([{ standing: "due", applied: 12 - lost.length }]);
     const next = await world.reconcile(state);
@@ -161,7 +166,7 @@ describe("a wave in shards", () => {
     expect(collected.unknown).toEqual([]);
     const { nodes } = world.rollout("role:site");
     expect([...nodes.values()].flatMap(({ node, state: is }) => (is === "pending" ? node : [])).sort()).toEqual(left);
-    expect([...world.record.states.values()].some(({ markers }) => markers[0]?.result === "begun")).toBe(false);
+    expect([...world.observedState.states.values()].some(({ markers }) => markers[0]?.result === "begun")).toBe(false);
     const next = await world.reconcile(state);
     expect(next.result.units).toMatchObject([{ standing: "applied", applied: 12 }]);
   });
@@ -251,8 +256,13 @@ it("what is handed over says the same there, whatever kind of unit it is about",
   const { state } = loadDesired(await gitRepository("test/sample-fleet").workingTree());
   if (state === null) throw new Error("this repository's own fleet is not valid");
   const there = unpacked(packed(state)) as DesiredState;
-  const told = (one: DesiredState) => [unitsOf(one, NO_RECORD), one.nodes.map((node) => assignmentsOf(node, one))];
-  expect(new Set(unitsOf(state, NO_RECORD).map(({ kind }) => kind))).toEqual(new Set(["role", "parcel", "agent"]));
+  const told = (one: DesiredState) => [
+    unitsOf(one, EMPTY_OBSERVED_STATE),
+    one.nodes.map((node) => assignmentsOf(node, one)),
+  ];
+  expect(new Set(unitsOf(state, EMPTY_OBSERVED_STATE).map(({ kind }) => kind))).toEqual(
+    new Set(["role", "parcel", "agent"]),
+  );
   expect(sha256Hex(packed(told(there)))).toBe(sha256Hex(packed(told(state))));
 });
 

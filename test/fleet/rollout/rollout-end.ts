@@ -1,6 +1,6 @@
 import { gitObservedStore } from "../../../src/adapters/observed/git-store.ts";
 import { systemClock } from "../../../src/adapters/system/system-clock.ts";
-import { readRecord } from "../../../src/observed/read-record.ts";
+import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
 import type { Snapshot } from "../snapshot.ts";
 import type { RolloutFleet } from "./rollout-fleet.ts";
@@ -32,7 +32,7 @@ export class RolloutEnd {
   async #record(): Promise<object> {
     const store = gitObservedStore(this.#world.repository.directory, { branch: "observed", clock: systemClock });
     const { observed, live } = await store.read();
-    const { states, reports, rollouts, damaged, reconciled } = readRecord(observed, live);
+    const { states, reports, rollouts, damaged, reconciled } = readObservedState(observed, live);
     const folded = [...rollouts.values()].flatMap((events) => foldRollout(events) ?? []);
     const newest = folded.sort((a, b) => a.generation - b.generation).at(-1);
     const markers = [...states].map(([node, { markers: own }]) => [

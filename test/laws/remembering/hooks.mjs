@@ -6,7 +6,7 @@ const instead = new Map(
     ["src/desired/load-desired.ts", "test/laws/remembering/load-desired.ts"],
     ["src/observed/read-cache.ts", "test/laws/remembering/read-cache.ts"],
     ["src/plan/rollout/fold-rollout.ts", "test/laws/remembering/fold-rollout.ts"],
-    ["src/commands/rollout/record-pages.ts", "test/laws/remembering/record-pages.ts"],
+    ["src/commands/rollout/observed-pages.ts", "test/laws/remembering/observed-pages.ts"],
     // As in what is built.
     ["src/kit/digest.ts", "src/native-digest.ts"],
   ].map((pair) => pair.map((path) => new URL(path, root).href)),

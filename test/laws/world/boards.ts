@@ -13,7 +13,7 @@ export function boardIn(world: World): Board {
   const known = BOARDS.get(refs.observed);
   if (known?.of.every((one, index) => one === of[index])) return known.board;
   const desired = { source: "main" as const, branch: "main", commit: null, unmerged: false };
-  const board = boardOf(world.state, world.record, new Date(nowMs), desired);
+  const board = boardOf(world.state, world.observedState, new Date(nowMs), desired);
   BOARDS.set(refs.observed, { of, board });
   return board;
 }

@@ -14,9 +14,9 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { Board } from "../../../src/model/document/board.ts";
 import { nodeStatePath } from "../../../src/model/observed/observed-layout.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
-import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
+import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import type { ReadBefore } from "../../../src/observed/read-cache.ts";
-import { readRecord } from "../../../src/observed/read-record.ts";
+import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
 import { declarationOf } from "../../../src/units/index.ts";
 import { givenSecrets } from "../../engine/given-secrets.ts";
@@ -177,8 +177,8 @@ export class World {
     return state;
   }
 
-  get record(): ObservedRecord {
-    return readRecord(snapshot(this.refs.observed), snapshot(this.refs.live), READ_BEFORE);
+  get observedState(): ObservedState {
+    return readObservedState(snapshot(this.refs.observed), snapshot(this.refs.live), READ_BEFORE);
   }
 
   /** What people see now. */

@@ -67,7 +67,7 @@ describe("how long a unit takes", () => {
     event("node-started", name, from),
     event("node-succeeded", name, to),
   ];
-  const record = {
+  const observedState = {
     ...NOTHING_OBSERVED,
     rollouts: new Map([
       ["role:edge@000000000001", [...node("a", 0, 10), ...node("b", 0, 30), event("node-started", "c", 0)]],
@@ -83,7 +83,7 @@ describe("how long a unit takes", () => {
   };
 
   it("is the median of what nodes took in all its past rollouts, and unknown where none was through", () => {
-    expect([...nodeDurations(record)]).toEqual([["role:edge", 20_000]]);
+    expect([...nodeDurations(observedState)]).toEqual([["role:edge", 20_000]]);
   });
 
   it("counts waves one after the other, and in each as many nodes at a time as may be", () => {

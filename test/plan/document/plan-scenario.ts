@@ -3,12 +3,12 @@ import { parcelVerifier } from "../../../src/adapters/signatures/verify-signatur
 import type { PlanPorts } from "../../../src/commands/plan/plan-document-of.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import {
-  FLEET_RECORD,
+  FLEET_STATE_FILE,
   HEARTBEATS,
   liveReportPath,
   nodeStatePath,
 } from "../../../src/model/observed/observed-layout.ts";
-import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
+import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import type { ObservedFiles } from "../../../src/ports/observed-store.ts";
 import type { Repository } from "../../../src/ports/repository.ts";
@@ -21,7 +21,7 @@ export interface Scenario {
   readonly arguments: readonly string[];
   readonly base: DesiredFiles | null;
   readonly head: DesiredFiles;
-  readonly record: ObservedRecord;
+  readonly observedState: ObservedState;
 }
 
 export function readScenario(text: string): Scenario {
@@ -37,7 +37,7 @@ export function readScenario(text: string): Scenario {
     arguments: command,
     base: parts.includes("base") ? textFiles(base) : null,
     head: textFiles(Object.fromEntries(Object.entries(head).filter(([, content]) => content !== "gone\n"))),
-    record: recorded,
+    observedState: recorded,
   };
 }
 
@@ -49,26 +49,26 @@ function filesOf(text: string): Record<string, string> {
   );
 }
 
-function recordOf(files: Record<string, string>, lines: readonly string[]): ObservedRecord {
+function recordOf(files: Record<string, string>, lines: readonly string[]): ObservedState {
   const { state, diagnostics } = loadDesired(textFiles(files));
   if (state === null) throw new Error(JSON.stringify(diagnostics, null, 1));
   const said = lines.map((line) => line.split(" ")).filter(([word]) => word !== undefined && word !== "");
   const unproved = new Set(said.flatMap(([word, node, role]) => (word === "unproved" ? [`${node} ${role}`] : [])));
-  const record = provedRecord(state, (node, role) => !unproved.has(`${node} ${role}`));
+  const observedState = provedRecord(state, (node, role) => !unproved.has(`${node} ${role}`));
   for (const [word, node = "", ...rest] of said) {
     if (word === "never") {
-      for (const map of [record.states, record.reports, record.heartbeats]) map.delete(node);
+      for (const map of [observedState.states, observedState.reports, observedState.heartbeats]) map.delete(node);
     } else if (word === "silent") {
-      const heartbeat = { ...record.heartbeats.get(node), outcome: "unreachable", failing_since: rest[0] };
-      record.heartbeats.set(node, heartbeat);
+      const heartbeat = { ...observedState.heartbeats.get(node), outcome: "unreachable", failing_since: rest[0] };
+      observedState.heartbeats.set(node, heartbeat);
     } else if (word === "saw") {
-      const report = record.reports.get(node);
+      const report = observedState.reports.get(node);
       if (report === undefined) throw new Error(`${node} was never read`);
       const item = { host: node, severity: "drift", ...JSON.parse(rest.join(" ")) };
-      record.reports.set(node, { ...report, items: [...report.items, item] });
+      observedState.reports.set(node, { ...report, items: [...report.items, item] });
     } else if (word !== "unproved") throw new Error(`a record says nothing like: ${word}`);
   }
-  return record;
+  return observedState;
 }
 
 export function doorsOf(scenario: Scenario): PlanPorts {
@@ -88,7 +88,7 @@ export function doorsOf(scenario: Scenario): PlanPorts {
   return {
     repository: repository as Repository,
     history: { commit: async (ref) => (ref === "base" ? { id: COMMIT, firstParent: null } : undefined) },
-    store: () => ({ read: async () => observedFiles(scenario.record) }),
+    store: () => ({ read: async () => observedFiles(scenario.observedState) }),
     simulator: memorySimulator,
     signatures: parcelVerifier,
     clock: { now: () => scenario.now },
@@ -99,14 +99,14 @@ export function doorsOf(scenario: Scenario): PlanPorts {
 const HEAD = "d".repeat(40);
 
 /** As the refs have it. */
-export function observedFiles({ commit, reconciled, states, reports, heartbeats }: ObservedRecord) {
+export function observedFiles({ commit, reconciled, states, reports, heartbeats }: ObservedState) {
   const json = (entries: readonly (readonly [string, unknown])[]): ObservedFiles => {
     const texts = new Map(entries.map(([path, value]) => [path, JSON.stringify(value)]));
     return { commit, paths: [...texts.keys()].sort(), read: (path) => texts.get(path) };
   };
   return {
     observed: json([
-      ...(reconciled === null ? [] : [[FLEET_RECORD, reconciled] as const]),
+      ...(reconciled === null ? [] : [[FLEET_STATE_FILE, reconciled] as const]),
       ...[...states].map(([node, state]) => [nodeStatePath(node), state] as const),
     ]),
     live: json([

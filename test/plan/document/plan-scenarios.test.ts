@@ -31,9 +31,9 @@ describe("a plan tells the story as it was accepted", () => {
   it.each(names)("%s, and the document does not depend on the order of anything", async (name) => {
     const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
     const turned = <Value>(map: ReadonlyMap<string, Value>) => new Map([...map].reverse());
-    const { states, reports, heartbeats } = scenario.record;
-    const record = {
-      ...scenario.record,
+    const { states, reports, heartbeats } = scenario.observedState;
+    const observedState = {
+      ...scenario.observedState,
       states: turned(states),
       reports: turned(reports),
       heartbeats: turned(heartbeats),
@@ -43,6 +43,6 @@ describe("a plan tells the story as it was accepted", () => {
       if ("refusal" in answer) throw new Error(answer.refusal.message);
       return JSON.stringify(answer.document satisfies PlanDocument);
     };
-    expect(await bytes({ ...scenario, record })).toBe(await bytes(scenario));
+    expect(await bytes({ ...scenario, observedState })).toBe(await bytes(scenario));
   });
 });

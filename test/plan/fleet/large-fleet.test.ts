@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
-import { readRecord } from "../../../src/observed/read-record.ts";
+import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { planFleet } from "../../../src/plan/fleet/planner.ts";
 import { NO_FILES } from "../../../src/ports/no-files.ts";
 import { largeFleet } from "../../bench/large-fleet.ts";
@@ -29,7 +29,7 @@ test("twice as many nodes make a plan search twice as much", () => {
   const [some = 0, twice = 0] = [400, 800].map((nodes) => {
     const { state } = loadDesired(textFiles(Object.fromEntries(largeFleet(nodes, 4))));
     if (state === null) throw new Error("no state");
-    return searchedIn(() => planFleet(state, readRecord(NO_FILES, NO_FILES), NOW));
+    return searchedIn(() => planFleet(state, readObservedState(NO_FILES, NO_FILES), NOW));
   });
   expect(some).toBeGreaterThan(0);
   expect(twice).toBeLessThan(2.2 * some);
@@ -39,7 +39,7 @@ test("what is recorded of a node is looked up once for all of its units", () => 
   const nodes = 100;
   const { state } = loadDesired(textFiles(Object.fromEntries(largeFleet(nodes, 4))));
   if (state === null) throw new Error("no state");
-  const record = provedRecord(state);
+  const observedState = provedRecord(state);
   let asked = 0;
   class Counted<Value> extends Map<string, Value> {
     override get(name: string): Value | undefined {
@@ -47,7 +47,7 @@ test("what is recorded of a node is looked up once for all of its units", () => 
       return super.get(name);
     }
   }
-  const { units } = planFleet(state, { ...record, states: new Counted(record.states) }, NOW);
+  const { units } = planFleet(state, { ...observedState, states: new Counted(observedState.states) }, NOW);
   expect(units.flatMap(({ cells }) => cells.filter((cell) => cell.state === "applied"))).toHaveLength(4 * nodes);
   expect(asked).toBeLessThanOrEqual(2 * nodes);
 });

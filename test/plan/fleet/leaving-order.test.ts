@@ -8,12 +8,12 @@ function leaving(roles: Readonly<Record<string, readonly string[]>>) {
   const markers = Object.entries(roles).map(([role, requires]) =>
     marker({ unit: `role:${role}`, requires: requires.map((one) => `role:${one}` as const) }),
   );
-  const record = {
+  const observedState = {
     ...NO_RECORD,
     states: new Map([["web-01", { v: 1 as const, node: "web-01", machine_id: MACHINE, markers }]]),
     heartbeats: new Map([["web-01", heartbeat()]]),
   };
-  const { units } = planFleet(stateOf({ "web-01": {} }, {}), record, new Date("2026-11-30T12:00:00Z"));
+  const { units } = planFleet(stateOf({ "web-01": {} }, {}), observedState, new Date("2026-11-30T12:00:00Z"));
   return startingPlans(units).map(({ unit }) => unit.id);
 }
 

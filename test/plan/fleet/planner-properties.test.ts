@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
+import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import { planFleet } from "../../../src/plan/fleet/planner.ts";
 import { stateOf } from "../recorded.ts";
 import { NOW, SimulatedFleet } from "./simulated-run.ts";
@@ -74,17 +74,17 @@ it("a plan does not depend on the order in which nodes, roles and records stand"
       fleet.run({ fails: (_, node) => bad.includes(Number(node.slice(2))), budget });
       const state = stateFrom(second);
       const turned = { ...state, nodes: [...state.nodes].reverse(), roles: new Map([...state.roles].reverse()) };
-      expect(planFleet(turned, reversed(fleet.record), NOW)).toEqual(planFleet(state, fleet.record, NOW));
+      expect(planFleet(turned, reversed(fleet.observedState), NOW)).toEqual(planFleet(state, fleet.observedState, NOW));
     }),
     { numRuns: 60 },
   );
 });
 
-function reversed(record: ObservedRecord): ObservedRecord {
+function reversed(observedState: ObservedState): ObservedState {
   const turn = <Value>(map: ReadonlyMap<string, Value>) => new Map([...map].reverse());
-  const { states, reports, heartbeats, rollouts } = record;
+  const { states, reports, heartbeats, rollouts } = observedState;
   return {
-    ...record,
+    ...observedState,
     states: turn(states),
     reports: turn(reports),
     heartbeats: turn(heartbeats),

@@ -78,7 +78,7 @@ it("what an apply does nothing about is told with its reason, and no apply is ad
   const items = [item({ host: "web-01", severity: "error", action_to_apply })];
   const seen = report({ node: "web-01", digests: { "role:edge": digest }, items });
   const heartbeats = new Map([["web-01", heartbeat()]]);
-  one.record = { ...one.record, reports: new Map([["web-01", seen]]), heartbeats };
+  one.observedState = { ...one.observedState, reports: new Map([["web-01", seen]]), heartbeats };
   expect(one.planOf("role:edge").cells.find(({ node: name }) => name === "web-01")).toMatchObject({
     detail: expect.stringContaining("(crash-loop)"),
     hint: "rollcall check web-01",
@@ -88,9 +88,9 @@ it("what an apply does nothing about is told with its reason, and no apply is ad
 it("a log that lies in the place of another one says nothing", () => {
   const one = fleet(three);
   one.run({ budget: 1 });
-  const [log] = [...one.record.rollouts.values()];
-  const record = { ...one.record, rollouts: new Map([[`role:edge@${"0".repeat(12)}`, log ?? []]]) };
-  expect(planFleet(one.state, record, NOW).units[0]).toMatchObject({ rollout: null, supersedes: [] });
+  const [log] = [...one.observedState.rollouts.values()];
+  const observedState = { ...one.observedState, rollouts: new Map([[`role:edge@${"0".repeat(12)}`, log ?? []]]) };
+  expect(planFleet(one.state, observedState, NOW).units[0]).toMatchObject({ rollout: null, supersedes: [] });
 });
 
 /** How often the record is asked while a fleet of so many nodes with five roles is planned. */
@@ -106,13 +106,13 @@ function queries(count: number): number {
       return super.get(name);
     }
   }
-  const record = {
+  const observedState = {
     ...NO_RECORD,
     states: new Counted<never>(),
     reports: new Counted<never>(),
     heartbeats: new Counted<never>(),
   };
-  const plan = planFleet(state, record, NOW);
+  const plan = planFleet(state, observedState, NOW);
   expect(plan.units.map(({ next }) => next.kind)).toEqual(["start", "start", "start", "start", "start"]);
   return asked;
 }

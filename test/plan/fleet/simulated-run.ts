@@ -3,7 +3,7 @@ import { addressOf } from "../../../src/desired/node-address.ts";
 import type { Marker } from "../../../src/model/observed/marker.ts";
 import type { NewRolloutEvent, RolloutEvent, RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { rolloutId } from "../../../src/model/unit.ts";
-import type { ObservedRecord } from "../../../src/observed/observed-record.ts";
+import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import type { PlanOptions, UnitPlan } from "../../../src/plan/fleet/fleet-plan.ts";
 import { planFleet, visitKey } from "../../../src/plan/fleet/planner.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
@@ -27,7 +27,7 @@ export interface RunAs {
 
 /** A record that grows by what plans say: the engine's part played by a few lines, so that plans can be tried one after another. */
 export class SimulatedFleet {
-  record: ObservedRecord = NO_RECORD;
+  observedState: ObservedState = NO_RECORD;
   state: DesiredState;
   /** Every attempt so far, `unit node`. */
   readonly attempts: string[] = [];
@@ -40,7 +40,7 @@ export class SimulatedFleet {
   }
 
   plan(options?: PlanOptions) {
-    return planFleet(this.state, this.record, NOW, options);
+    return planFleet(this.state, this.observedState, NOW, options);
   }
 
   next(unit: string, options?: PlanOptions) {
@@ -114,7 +114,7 @@ export class SimulatedFleet {
     const target = unit.targets.find((one) => one.node === node);
     if (target === undefined) throw new Error(`${node} is no target of ${unit.id}`);
     this.#tell(id, { event: "node-started", node, address: `${node}:22`, machine: null });
-    const before = this.record.states.get(node)?.markers.find((one) => one.unit === unit.id);
+    const before = this.observedState.states.get(node)?.markers.find((one) => one.unit === unit.id);
     const visit: Partial<Marker> = {
       ...{ unit: unit.id, digest: target.digest, address: this.#addressOf(node), run_id: `run-${this.#runs}` },
       at: this.#at,
@@ -145,20 +145,20 @@ export class SimulatedFleet {
 
   /** In the place of the unit's marker before. */
   prove(node: string, proved: Marker): void {
-    const others = (this.record.states.get(node)?.markers ?? []).filter((one) => one.unit !== proved.unit);
+    const others = (this.observedState.states.get(node)?.markers ?? []).filter((one) => one.unit !== proved.unit);
     const markers = [...others, proved];
-    const states = new Map(this.record.states).set(node, { v: 1, node, machine_id: MACHINE, markers });
-    this.record = { ...this.record, states };
+    const states = new Map(this.observedState.states).set(node, { v: 1, node, machine_id: MACHINE, markers });
+    this.observedState = { ...this.observedState, states };
   }
 
   #tell(id: string, body: RolloutEventBody): void {
-    const log = this.record.rollouts.get(id) ?? [];
+    const log = this.observedState.rollouts.get(id) ?? [];
     const event: NewRolloutEvent = { ...body, at: this.#at, run_id: `run-${this.#runs}`, actor: "octocat" };
     const whole = { ...event, seq: log.length + 1 } as RolloutEvent;
-    this.record = {
-      ...this.record,
+    this.observedState = {
+      ...this.observedState,
       commit: "8".repeat(40),
-      rollouts: new Map(this.record.rollouts).set(id, [...log, whole]),
+      rollouts: new Map(this.observedState.rollouts).set(id, [...log, whole]),
     };
   }
 }

@@ -10,7 +10,7 @@ it.each([
   (_what, address, kind) => {
     const unit = "parcel:2026-11";
     const markers = [marker({ unit, address: "192.0.2.9:22" })];
-    const record = {
+    const observedState = {
       ...NO_RECORD,
       states: new Map([["web-01", { v: 1 as const, node: "web-01", machine_id: MACHINE, markers }]]),
       reports: new Map([["web-01", report({ address, digests: {}, against: {} })]]),
@@ -18,7 +18,10 @@ it.each([
     const [node] = stateOf({ "web-01": {} }, {}).nodes;
     if (node === undefined) throw new Error("there is no node");
     const { digest = "" } = markers[0] ?? {};
-    const standing = proofStatus({ id: unit, repeats: false }, digest, node, { record, ignores: () => undefined });
+    const standing = proofStatus({ id: unit, repeats: false }, digest, node, {
+      observedState,
+      ignores: () => undefined,
+    });
     expect(standing.kind).toBe(kind);
   },
 );

@@ -121,7 +121,7 @@ export function contextOf(given: StatusCase): StatusContext {
   const seen = reportOf(given.report);
   const rollout = given.log === undefined ? null : rolloutOf(given.log);
   const nodes = new Map([["web-01", { ...NODE, ...digits } as Node]]);
-  const record = {
+  const observedState = {
     ...NO_RECORD,
     states: new Map([["web-01", { v: 1 as const, node: "web-01", machine_id: MACHINE, markers }]]),
     reports: new Map(seen === null ? [] : [["web-01", seen]]),
@@ -129,9 +129,9 @@ export function contextOf(given: StatusCase): StatusContext {
   };
   return {
     nodes,
-    record,
+    observedState,
     rollout,
-    open: openVisitsOf(rollout, { nodes, record }),
+    open: openVisitsOf(rollout, { nodes, observedState }),
     held: holderOf(rollout === null ? [] : [rollout]),
     damage: null,
     missing: given.missing,

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
 import { markerId, RESULTS } from "../../../src/model/observed/marker.ts";
-import { readRecord } from "../../../src/observed/read-record.ts";
+import { readObservedState } from "../../../src/observed/read-observed-state.ts";
 import { type Cell, PENDING_REASONS } from "../../../src/plan/status/cell.ts";
 import { cellsOf } from "../../../src/plan/status/status.ts";
 import { contextOf, type StatusCase, statusCase, unitOf } from "./status-case.ts";
@@ -185,15 +185,17 @@ describe("the four states", () => {
               [...context.nodes.values()].map((node) => [name, { ...node, name }] as const),
             ),
           ),
-          record: {
-            ...base.record,
-            states: new Map(contexts.flatMap(({ name, context }) => rename(context.record.states.get("web-01"), name))),
+          observedState: {
+            ...base.observedState,
+            states: new Map(
+              contexts.flatMap(({ name, context }) => rename(context.observedState.states.get("web-01"), name)),
+            ),
             reports: new Map(
-              contexts.flatMap(({ name, context }) => rename(context.record.reports.get("web-01"), name)),
+              contexts.flatMap(({ name, context }) => rename(context.observedState.reports.get("web-01"), name)),
             ),
             heartbeats: new Map(
               contexts.flatMap(({ name, context }) =>
-                [...context.record.heartbeats.values()].map((beat) => [name, beat] as const),
+                [...context.observedState.heartbeats.values()].map((beat) => [name, beat] as const),
               ),
             ),
           },
@@ -228,7 +230,7 @@ describe("the four states", () => {
     // A record that nobody wrote is pending everywhere, never green.
     const empty = { commit: null, paths: [], read: () => undefined };
     const given = statusCase.parse({ name: "", marker: {}, cell: {} });
-    const [cell] = cellsOf(unitOf(given), { ...contextOf(given), record: readRecord(empty, empty) });
+    const [cell] = cellsOf(unitOf(given), { ...contextOf(given), observedState: readObservedState(empty, empty) });
     expect(cell).toMatchObject({ state: "pending", reason: "never-reported" });
   });
 });

@@ -33,7 +33,7 @@ function answering(
     if (own === null) return [];
     return [[name, heartbeat({ observed_at: "2026-11-30T09:10:00.123Z", ...own })] as const];
   });
-  fleet.record = { ...fleet.record, heartbeats: new Map(beats) };
+  fleet.observedState = { ...fleet.observedState, heartbeats: new Map(beats) };
   return fleet;
 }
 
@@ -116,7 +116,7 @@ const SCENES: Readonly<Record<string, () => SimulatedFleet>> = {
     fleet.signal("role:edge", { signal: "retry" });
     fleet.run({ at: "2026-11-30T09:05:00Z" });
     const digest = fleet.planOf("role:edge").unit.targets[0]?.digest ?? "";
-    const marker = fleet.record.states.get("web-02")?.markers[0];
+    const marker = fleet.observedState.states.get("web-02")?.markers[0];
     const against = marker === undefined ? {} : { "role:edge": markerId(marker) };
     const lost = report({
       node: "web-02",
@@ -124,8 +124,8 @@ const SCENES: Readonly<Record<string, () => SimulatedFleet>> = {
       against,
       items: [item({ host: "web-02" })],
     });
-    fleet.record = {
-      ...fleet.record,
+    fleet.observedState = {
+      ...fleet.observedState,
       reports: new Map([["web-02", lost]]),
       damaged: [{ path: "nodes/ab/db-02/state.json", message: "it is not JSON" }],
     };
@@ -161,7 +161,7 @@ const SCENES: Readonly<Record<string, () => SimulatedFleet>> = {
 };
 
 function drawn(fleet: SimulatedFleet, desired: Parameters<typeof boardOf>[3] = MAIN) {
-  const board = boardOf(fleet.state, fleet.record, NOW, desired);
+  const board = boardOf(fleet.state, fleet.observedState, NOW, desired);
   const exit = boardExit(board);
   return { board, exit, text: renderBoard(board, exit, PLAIN), page: boardMarkdown(board) };
 }
@@ -206,8 +206,8 @@ describe("the board", () => {
     const fleet = fleetOf(FOUR);
     fleet.run();
     expect(drawn(fleet).board.units).toMatchObject([{ applied: Object.keys(FOUR).sort(), pending: [] }]);
-    const states = new Map([...fleet.record.states].filter(([node]) => node !== "web-02"));
-    fleet.record = { ...fleet.record, states };
+    const states = new Map([...fleet.observedState.states].filter(([node]) => node !== "web-02"));
+    fleet.observedState = { ...fleet.observedState, states };
     expect(drawn(fleet).board.units).toMatchObject([{ pending: [{ node: "web-02", reason: "due" }] }]);
   });
 
@@ -248,7 +248,7 @@ describe("the board", () => {
       "web-02": failing("timed out"),
       "web-03": failing("timed out"),
     });
-    fleet.record = { ...fleet.record, commit: "9".repeat(40) };
+    fleet.observedState = { ...fleet.observedState, commit: "9".repeat(40) };
     const after = drawn(fleet, { ...MAIN, commit: "4".repeat(40) });
     expect(after.page).toBe(before.page);
     expect(after.text).not.toBe(before.text);

@@ -14,8 +14,8 @@ const role = (description: string, path: string, more: object = {}) => ({
   ...more,
 });
 
-export function viewOf({ state, record }: SimulatedFleet): PageView {
-  return pageView(state, record, boardOf(state, record, NOW, MAIN), NOW);
+export function viewOf({ state, observedState }: SimulatedFleet): PageView {
+  return pageView(state, observedState, boardOf(state, observedState, NOW, MAIN), NOW);
 }
 
 /** Six nodes with everything that can happen: a failed canary, a silent node, drift, a claim, a node that declines. */
@@ -39,7 +39,7 @@ export function troubledFleet(text = "no route to host"): SimulatedFleet {
   const fleet = new SimulatedFleet(stateOf(nodes, roles));
   const alive = heartbeat({ observed_at: "2026-11-30T09:10:00Z" });
   const beats = new Map(Object.keys(nodes).map((name) => [name, alive]));
-  fleet.record = { ...fleet.record, heartbeats: beats };
+  fleet.observedState = { ...fleet.observedState, heartbeats: beats };
   fleet.run({ fails: (unit, node) => unit === "role:edge" && node === "web-01" });
   const away = heartbeat({
     observed_at: "2026-11-29T07:00:00Z",
@@ -47,7 +47,7 @@ export function troubledFleet(text = "no route to host"): SimulatedFleet {
     outcome: "unreachable",
     message: text,
   });
-  const marker = fleet.record.states.get("web-02")?.markers.find(({ unit }) => unit === "role:host");
+  const marker = fleet.observedState.states.get("web-02")?.markers.find(({ unit }) => unit === "role:host");
   if (marker === undefined) throw new Error("web-02 has not proved role:host");
   const items = [
     item({
@@ -63,8 +63,8 @@ export function troubledFleet(text = "no route to host"): SimulatedFleet {
     against: { "role:host": markerId(marker) },
     items,
   });
-  fleet.record = {
-    ...fleet.record,
+  fleet.observedState = {
+    ...fleet.observedState,
     heartbeats: new Map([...beats, ["db-02", away]]),
     reports: new Map([["web-02", changed]]),
   };

@@ -45,11 +45,15 @@ export async function documentOf(story: Scenario, events: readonly RolloutEventB
 }
 
 /** The log of a rollout of what the head declares, on the record. */
-function withEvents(doors: PlanPorts, { head, record }: Scenario, events: readonly RolloutEventBody[]): PlanPorts {
+function withEvents(
+  doors: PlanPorts,
+  { head, observedState }: Scenario,
+  events: readonly RolloutEventBody[],
+): PlanPorts {
   const created = events.find((event) => event.event === "created");
   if (created === undefined) return doors;
   const digest = loadDesired(head).state?.roles.get(created.unit.slice("role:".length))?.digest ?? "";
-  const { observed, live } = observedFiles(record);
+  const { observed, live } = observedFiles(observedState);
   const path = segmentPath(created.unit, digest, "run-1");
   const own = events.map((event) => (event === created ? { ...event, digest } : event));
   const text = logOf(own)
@@ -104,6 +108,6 @@ ${Array.from({ length: 60 }, (_, line) => `      line ${line} of {{ node.vars.si
     arguments: ["--base"],
     base: textFiles(base),
     head: textFiles(head),
-    record: provedRecord(state),
+    observedState: provedRecord(state),
   };
 }

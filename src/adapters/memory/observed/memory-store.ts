@@ -8,8 +8,8 @@ import type {
   ObservedFiles,
   ObservedStore,
   ObservedWrites,
-  RecordAnswer,
-  RecordOptions,
+  WriteOptions,
+  WriteResult,
 } from "../../../ports/observed-store.ts";
 import { ControllerKilled } from "../faults.ts";
 import { LONGEST_LEASE_MS, lockRecord, MemoryLock } from "./memory-lock.ts";
@@ -50,11 +50,11 @@ export class MemoryStore implements ObservedStore {
     });
   }
 
-  async record(edit: (files: ObservedFiles) => ObservedWrites, options: RecordOptions): Promise<RecordAnswer> {
+  async record(edit: (files: ObservedFiles) => ObservedWrites, options: WriteOptions): Promise<WriteResult> {
     return this.#call("record", (faults) => this.#write("observed", edit, options, faults));
   }
 
-  async publish(edit: (files: ObservedFiles) => ObservedWrites): Promise<RecordAnswer> {
+  async publish(edit: (files: ObservedFiles) => ObservedWrites): Promise<WriteResult> {
     const options = { message: "live", lock: null };
     return this.#call("publish", (faults) => this.#write("live", edit, options, faults));
   }
@@ -85,9 +85,9 @@ export class MemoryStore implements ObservedStore {
   async #write(
     name: "observed" | "live",
     edit: (files: ObservedFiles) => ObservedWrites,
-    { message, lock }: RecordOptions,
+    { message, lock }: WriteOptions,
     faults: readonly StoreFault[],
-  ): Promise<RecordAnswer> {
+  ): Promise<WriteResult> {
     const refusal = refusalIn(faults);
     if (refusal !== null) return refusal;
     let rivals = faults.flatMap((fault) => (fault.fault === "race" ? [fault.writes] : []));
@@ -186,7 +186,7 @@ function freedBy(seen: LockRecord | null, request: LockRequest, dead: ReadonlySe
   return { free: false, refusal: { kind: "refused", ...refusal, hint } };
 }
 
-function refusalIn(faults: readonly StoreFault[]): Extract<RecordAnswer, { kind: "failed" }> | null {
+function refusalIn(faults: readonly StoreFault[]): Extract<WriteResult, { kind: "failed" }> | null {
   const [refusal] = faults.flatMap((fault) => (fault.fault === "refused" ? [fault.message] : []));
   if (refusal === undefined) return null;
   return { kind: "failed", code: "push-refused", message: refusal, hint: "check the remote's rules for the refs" };

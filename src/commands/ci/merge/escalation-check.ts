@@ -30,9 +30,9 @@ const NONE = { escalations: [], moved: [], pullRequests: [], notes: [], fresh: n
  * or gives access stops the run; where nobody can say what was reviewed, a restart does not either.
  */
 export async function escalationCheck(ports: ReviewPorts, merge: FencedMerge): Promise<EscalationCheck> {
-  const { recorded, lineage, commit, branch, record } = merge;
+  const { recorded, lineage, commit, branch, observedState } = merge;
   if (recorded !== null && lineage.same) return { ...NONE, kind: "nothing-new" };
-  const observed = record.commit;
+  const observed = observedState.commit;
   const fresh = await recomputedPlan(ports, { merge: commit, base: null, observed });
   if ("gone" in fresh) throw new Error(fresh.gone);
   if (recorded === null) {

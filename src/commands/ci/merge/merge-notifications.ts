@@ -1,6 +1,6 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
 import { OUTCOMES } from "../../../model/node/node-outcome.ts";
-import type { ObservedRecord } from "../../../observed/observed-record.ts";
+import type { ObservedState } from "../../../observed/observed-state.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { isSettled } from "../../../plan/fleet/unit-status.ts";
 import type { RolloutState } from "../../../plan/rollout/rollout.ts";
@@ -47,7 +47,7 @@ export class MergeNotifications {
    * The tracking issue of every rollout that this run touched, and of those whose issue is still open. `plans`: of what main asks
    * for; any other rollout is nobody's task any more.
    */
-  async rollouts(plans: readonly UnitPlan[], { rollouts }: ObservedRecord, last: boolean): Promise<void> {
+  async rollouts(plans: readonly UnitPlan[], { rollouts }: ObservedState, last: boolean): Promise<void> {
     const runId = this.#ports.runId();
     const open = new Map(
       ((await this.#ports.issues.open()) ?? []).flatMap((mark) => {
@@ -75,7 +75,7 @@ export class MergeNotifications {
   }
 
   /** Reports one deployment for each rollout that this run touched. */
-  async deployments(commit: string, plans: readonly UnitPlan[], { rollouts }: ObservedRecord): Promise<void> {
+  async deployments(commit: string, plans: readonly UnitPlan[], { rollouts }: ObservedState): Promise<void> {
     const { reporter, page, runId } = this.#ports;
     for (const { id, unit, round, state } of plans.flatMap(({ rollout }) => rollout ?? [])) {
       if (!rollouts.get(id)?.some(({ run_id }) => run_id === runId())) continue;

@@ -1,6 +1,6 @@
 import type { ReconcileResult } from "../../../engine/run/reconcile.ts";
-import type { ObservedRecord } from "../../../observed/observed-record.ts";
-import { readRecord } from "../../../observed/read-record.ts";
+import type { ObservedState } from "../../../observed/observed-state.ts";
+import { readObservedState } from "../../../observed/read-observed-state.ts";
 import type { UnitPlan } from "../../../plan/fleet/fleet-plan.ts";
 import { currentPlan } from "../../../plan/fleet/unit-status.ts";
 import type { Clock } from "../../../ports/clock.ts";
@@ -182,8 +182,8 @@ export class MergeReport implements Companion {
     }
   }
 
-  #record({ record }: FencedMerge): ObservedRecord {
-    return this.#observed === null ? record : readRecord(this.#observed, this.#live);
+  #record({ observedState }: FencedMerge): ObservedState {
+    return this.#observed === null ? observedState : readObservedState(this.#observed, this.#live);
   }
 
   #plans(): readonly UnitPlan[] {

@@ -4,7 +4,7 @@ import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
 import { MemoryRefs } from "../../../../src/adapters/memory/observed/memory-refs.ts";
 import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
 import { remoteCommits } from "../../../../src/adapters/observed/remote-commits.ts";
-import { UNSIGNED } from "../../../../src/adapters/observed/signed-record.ts";
+import { UNSIGNED } from "../../../../src/adapters/observed/signed-branches.ts";
 import { bumped } from "../../../../src/commands/ci/comment/bump.ts";
 import { clone } from "../../../git-remote/bare-remote.ts";
 import { closeServers } from "../../../github/forge-fixture.ts";

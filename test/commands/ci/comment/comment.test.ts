@@ -7,7 +7,7 @@ import { type CiCommentPorts, runCiComment } from "../../../../src/commands/ci/c
 import { loadDesired } from "../../../../src/desired/load-desired.ts";
 import type { FileContent } from "../../../../src/model/file-content.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";
-import { FLEET_RECORD } from "../../../../src/model/observed/observed-layout.ts";
+import { FLEET_STATE_FILE } from "../../../../src/model/observed/observed-layout.ts";
 import { contentText } from "../../../../src/model/text-content.ts";
 import { appendEvents } from "../../../../src/observed/append-events.ts";
 import type { ObservedFiles } from "../../../../src/ports/observed-store.ts";
@@ -173,7 +173,7 @@ describe("ci comment", () => {
     const { say, refs, doors, pushed } = await scene("/rollcall bump");
     const commit = "d".repeat(40);
     const reconciled = JSON.stringify({ v: 1, generation: 9, commit, missing_secrets: [] });
-    refs.observed = { ...refs.observed, files: new Map([...refs.observed.files, [FLEET_RECORD, reconciled]]) };
+    refs.observed = { ...refs.observed, files: new Map([...refs.observed.files, [FLEET_STATE_FILE, reconciled]]) };
     const last = textFiles({
       "roster/fleet.yaml": "version: 2\ngeneration: 9\n",
       "host-roles/edge.yaml": "role: edge\nversion: 4\ndescription: d\nresources: []\n",

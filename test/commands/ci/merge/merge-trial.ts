@@ -10,7 +10,7 @@ import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-sto
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { gitObservedStore } from "../../../../src/adapters/observed/git-store.ts";
 import { remoteCommits } from "../../../../src/adapters/observed/remote-commits.ts";
-import { UNSIGNED } from "../../../../src/adapters/observed/signed-record.ts";
+import { UNSIGNED } from "../../../../src/adapters/observed/signed-branches.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { runCiReconcile } from "../../../../src/commands/ci/merge/reconcile.ts";
 import type { CommandResult } from "../../../../src/commands/result.ts";

@@ -3,7 +3,7 @@ import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
 import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
 import { gitObservedStore } from "../../../../src/adapters/observed/git-store.ts";
 import { remoteCommits } from "../../../../src/adapters/observed/remote-commits.ts";
-import { UNSIGNED } from "../../../../src/adapters/observed/signed-record.ts";
+import { UNSIGNED } from "../../../../src/adapters/observed/signed-branches.ts";
 import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
 import { type PullRequestPorts, runCiPullRequest } from "../../../../src/commands/ci/plan/pull-request.ts";
 import { readWorkflowEvent } from "../../../../src/model/github/workflow-event.ts";

@@ -5,7 +5,7 @@ import { ALLOWED_SIGNERS } from "./layout.ts";
 const FOR_GIT = /^[^#\n]*\bnamespaces="(?:[^"\n]*,)?git(?:,[^"\n]*)?"/m;
 
 /** The allowed_signers file where it lists a key for the record; null: the record needs no signature. */
-export function recordSigners(files: Pick<DesiredFiles, "read">): Uint8Array | null {
+export function stateSigners(files: Pick<DesiredFiles, "read">): Uint8Array | null {
   const listed = files.read(ALLOWED_SIGNERS)?.bytes();
   return listed !== undefined && FOR_GIT.test(new TextDecoder().decode(listed)) ? listed : null;
 }

@@ -3,14 +3,14 @@ import type { GitAnswer } from "../git/start-git.ts";
 import type { Raced } from "./push-retry.ts";
 
 /** The three refs of the record (DESIGN §4). */
-export const RECORD_REFS = ["observed", "live", "lock"] as const;
-export type RecordRef = (typeof RECORD_REFS)[number];
-export type RefNames = Readonly<Record<RecordRef, string>>;
+export const OBSERVED_REFS = ["observed", "live", "lock"] as const;
+export type ObservedRef = (typeof OBSERVED_REFS)[number];
+export type RefNames = Readonly<Record<ObservedRef, string>>;
 /** Commit ids; null: the ref is not there. */
-export type Tips = Readonly<Record<RecordRef, string | null>>;
+export type Tips = Readonly<Record<ObservedRef, string | null>>;
 
 export interface RefChange {
-  readonly ref: RecordRef;
+  readonly ref: ObservedRef;
   readonly from: string | null;
   readonly to: string;
 }
@@ -20,9 +20,9 @@ export type SwapAnswer = { readonly kind: "swapped" } | Raced | GitRefusal;
 export type FetchAnswer = { readonly kind: "fetched"; readonly tips: Tips } | GitRefusal;
 
 /** Where the refs live: on the remote, or here. */
-export type RefHome = Omit<RecordRefs, "known">;
+export type RefHome = Omit<ObservedRefs, "known">;
 
-export interface RecordRefs {
+export interface ObservedRefs {
   /** Tips as they are now; their objects are here afterwards. */
   fetch(): Promise<FetchAnswer>;
   /** As last fetched or swapped, without asking anybody; null: nothing is known, or somebody else moved one. */

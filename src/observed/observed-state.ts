@@ -3,7 +3,7 @@ import type { Heartbeat, NodeReport, NodeState, Reconciled } from "../model/obse
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 
 /** What the observed refs say (DESIGN §4), read and checked. */
-export interface ObservedRecord {
+export interface ObservedState {
   /** Commit of the observed branch; null: it is not there yet. */
   readonly commit: string | null;
   readonly reconciled: Reconciled | null;
@@ -39,7 +39,7 @@ export interface Renamed {
 
 /** It is the same machine. An audit may have seen it under one name, and a run under another: of looks the newest counts. */
 export function renamedNodes(
-  { states, reports, heartbeats }: Pick<ObservedRecord, "states" | "reports" | "heartbeats">,
+  { states, reports, heartbeats }: Pick<ObservedState, "states" | "reports" | "heartbeats">,
   nodes: readonly Named[],
 ): readonly Renamed[] {
   // Signs of life have no history: of a moment that is over, what was found tells.
@@ -66,11 +66,11 @@ export function renamedNodes(
 }
 
 /** Under their names of now. */
-export function recordOfNow(record: ObservedRecord, nodes: readonly Named[]): ObservedRecord {
-  const renamed = renamedNodes(record, nodes);
-  if (renamed.length === 0) return record;
-  const now = { ...record, states: new Map(record.states), reports: new Map(record.reports) };
-  const heartbeats = new Map(record.heartbeats);
+export function withCurrentNodeNames(observedState: ObservedState, nodes: readonly Named[]): ObservedState {
+  const renamed = renamedNodes(observedState, nodes);
+  if (renamed.length === 0) return observedState;
+  const now = { ...observedState, states: new Map(observedState.states), reports: new Map(observedState.reports) };
+  const heartbeats = new Map(observedState.heartbeats);
   for (const one of renamed) {
     rename(now, one);
     move(heartbeats, one.node, one.report, (heartbeat) => heartbeat);
@@ -102,7 +102,7 @@ function move<Value>(known: Map<string, Value>, now: string, was: string | null,
 }
 
 /** Nothing was ever recorded. */
-export const NO_RECORD: ObservedRecord = {
+export const EMPTY_OBSERVED_STATE: ObservedState = {
   commit: null,
   reconciled: null,
   states: new Map(),

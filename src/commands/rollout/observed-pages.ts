@@ -1,5 +1,5 @@
-import { BOARD_RECORD, METRICS_RECORD } from "../../model/observed/observed-layout.ts";
-import type { ObservedRecord } from "../../observed/observed-record.ts";
+import { BOARD_FILE, METRICS_FILE } from "../../model/observed/observed-layout.ts";
+import type { ObservedState } from "../../observed/observed-state.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import { boardMarkdown } from "../../render/board/board-markdown.ts";
 import { metricsText } from "../../render/telemetry/metrics.ts";
@@ -7,14 +7,14 @@ import type { MergedState } from "../merged-state.ts";
 import { profileOf } from "./metrics.ts";
 
 /** What people and monitoring read in the record itself, by path. */
-export function recordPages(
+export function observedPages(
   { state, branch, commit }: Pick<MergedState, "state" | "branch" | "commit">,
-  record: ObservedRecord,
+  observedState: ObservedState,
   now: Date,
 ): ReadonlyMap<string, string> {
-  const board = boardOf(state, record, now, { source: "main", branch, commit, unmerged: false });
+  const board = boardOf(state, observedState, now, { source: "main", branch, commit, unmerged: false });
   return new Map([
-    [BOARD_RECORD, boardMarkdown(board)],
-    [METRICS_RECORD, metricsText(board, record.rollouts, profileOf(state))],
+    [BOARD_FILE, boardMarkdown(board)],
+    [METRICS_FILE, metricsText(board, observedState.rollouts, profileOf(state))],
   ]);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { FLEET_RECORD, nodeStatePath, segmentPath } from "../../src/model/observed/observed-layout.ts";
-import { damageHint } from "../../src/observed/record-damage.ts";
+import { FLEET_STATE_FILE, nodeStatePath, segmentPath } from "../../src/model/observed/observed-layout.ts";
+import { damageHint } from "../../src/observed/damage.ts";
 import { boardOf } from "../../src/plan/fleet/board.ts";
 import { fenceDamage } from "../../src/plan/fleet/merge-fence.ts";
 import { planFleet } from "../../src/plan/fleet/planner.ts";
@@ -14,14 +14,14 @@ const SAID = "line 3: it is not JSON";
 function damagedLog(one: SimulatedFleet) {
   const { digest } = one.planOf("role:edge").unit;
   const path = segmentPath("role:edge", digest, "run-1");
-  one.record = { ...one.record, damaged: [{ path, message: SAID }] };
+  one.observedState = { ...one.observedState, damaged: [{ path, message: SAID }] };
   return path;
 }
 
 describe("a damaged log of a rollout", () => {
   it("stops it with its reason and where to look, and nothing of it is superseded", () => {
     const one = fleet(three);
-    one.record = { ...one.record, heartbeats: new Map(Object.keys(three).map((name) => [name, BEAT])) };
+    one.observedState = { ...one.observedState, heartbeats: new Map(Object.keys(three).map((name) => [name, BEAT])) };
     one.run({ budget: 1 });
     expect(one.next("role:edge").kind).toBe("start");
     const path = damagedLog(one);
@@ -67,14 +67,14 @@ describe("a damaged state of a node", () => {
   it("makes its units due again, and plan and board say why", () => {
     const one = fleet(three);
     one.run();
-    const states = new Map(one.record.states);
+    const states = new Map(one.observedState.states);
     states.delete("web-02");
     const damaged = [{ path: nodeStatePath("web-02"), message: "it is not JSON" }];
-    one.record = { ...one.record, states, damaged };
+    one.observedState = { ...one.observedState, states, damaged };
     const plan = one.plan();
     expect(plan.units[0]?.next).toMatchObject({ kind: "start", because: "joined", waves: [["web-02"]] });
     const desired = { source: "main" as const, branch: "main", commit: null, unmerged: false };
-    const board = boardOf(one.state, one.record, NOW, desired);
+    const board = boardOf(one.state, one.observedState, NOW, desired);
     expect(board.units[0]?.pending).toMatchObject([
       { node: "web-02", detail: expect.stringContaining("its state file is unreadable") },
     ]);
@@ -83,7 +83,7 @@ describe("a damaged state of a node", () => {
 });
 
 it("what was last reconciled is not taken for absent when it is illegible", () => {
-  const damaged = [{ path: FLEET_RECORD, message: "it is not JSON" }];
+  const damaged = [{ path: FLEET_STATE_FILE, message: "it is not JSON" }];
   expect(fenceDamage({ damaged }, "watched")).toEqual({
     code: "record-damaged",
     message: "fleet.json on watched, the record of the last run, cannot be read: it is not JSON",
@@ -98,7 +98,7 @@ describe("what drift.ignore names", () => {
     const digest = one.planOf("role:edge").unit.targets.find(({ node: name }) => name === "web-02")?.digest ?? "";
     const items = [item({ host: "web-02" })];
     const seen = report({ node: "web-02", digests: { "role:edge": digest }, items });
-    one.record = { ...one.record, reports: new Map([["web-02", seen]]) };
+    one.observedState = { ...one.observedState, reports: new Map([["web-02", seen]]) };
   };
   const ignoring = (until: string) => {
     const ignore = [{ host: "web-02", resource: "file:/etc/edge", reason: "tried out there", until }];
@@ -121,9 +121,9 @@ describe("what drift.ignore names", () => {
     const one = new SimulatedFleet(ignoring("2026-12-31"));
     one.run();
     lostOn(one);
-    const [seen] = one.record.reports.values();
+    const [seen] = one.observedState.reports.values();
     if (seen === undefined) throw new Error("nothing was seen");
-    one.record = { ...one.record, reports: new Map([["web-01", { ...seen, node: "web-01" }]]) };
+    one.observedState = { ...one.observedState, reports: new Map([["web-01", { ...seen, node: "web-01" }]]) };
     expect(one.planOf("role:edge").next.kind).toBe("start");
   });
 });
@@ -135,7 +135,9 @@ describe("a rollout that nobody owns", () => {
     const { id, unit, digest } = one.rollout("role:edge");
     one.state = stateOf({ "web-01": {} }, {});
     expect(one.plan().ownerless).toEqual([{ id, unit, digest }]);
-    expect(planFleet(one.state, one.record, NOW, { heal: true, units: new Set(["role:host"]) }).ownerless).toEqual([]);
+    expect(
+      planFleet(one.state, one.observedState, NOW, { heal: true, units: new Set(["role:host"]) }).ownerless,
+    ).toEqual([]);
   });
 
   it("is not one that has ended, nor one whose role some node has to let go of", () => {
@@ -164,9 +166,12 @@ describe("what is only observed", () => {
   ])("is told %s by the last report", (_what, items, detail) => {
     const one = fleet({ "web-01": node() }, seen);
     const digest = one.planOf("role:edge").unit.targets[0]?.digest ?? "";
-    one.record = { ...one.record, reports: new Map([["web-01", report({ digests: { "role:edge": digest }, items })]]) };
+    one.observedState = {
+      ...one.observedState,
+      reports: new Map([["web-01", report({ digests: { "role:edge": digest }, items })]]),
+    };
     const heartbeats = new Map([["web-01", BEAT]]);
-    one.record = { ...one.record, heartbeats };
+    one.observedState = { ...one.observedState, heartbeats };
     expect(one.planOf("role:edge")).toMatchObject({ next: { kind: "observe" }, cells: [{ reason: "due", detail }] });
   });
 });

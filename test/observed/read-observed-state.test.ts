@@ -9,14 +9,14 @@ import {
 } from "../../src/model/observed/observed-layout.ts";
 import type { RolloutEvent } from "../../src/model/observed/rollout-event.ts";
 import type { ReadBefore } from "../../src/observed/read-cache.ts";
-import { readRecord } from "../../src/observed/read-record.ts";
+import { readObservedState } from "../../src/observed/read-observed-state.ts";
 import {
   eventLines,
   heartbeatsText,
   nodeReportText,
   nodeStateText,
   reconciledText,
-} from "../../src/observed/record-files.ts";
+} from "../../src/observed/stored-files.ts";
 import { digestOf, heartbeat, item, MACHINE, marker, observedFiles, report } from "../plan/recorded.ts";
 
 const NONE = observedFiles({});
@@ -47,8 +47,8 @@ describe("the record", () => {
       [HEARTBEATS]: heartbeatsText(heartbeats),
       [liveReportPath("web-01")]: nodeReportText(report()),
     });
-    const record = readRecord(observed, live);
-    expect(record).toEqual({
+    const observedState = readObservedState(observed, live);
+    expect(observedState).toEqual({
       commit: "d".repeat(40),
       reconciled,
       states: new Map([["web-01", STATE]]),
@@ -63,7 +63,7 @@ describe("the record", () => {
   });
 
   it("is empty where nothing is recorded yet", () => {
-    const empty = readRecord({ ...NONE, commit: null }, NONE);
+    const empty = readObservedState({ ...NONE, commit: null }, NONE);
     expect([empty.commit, empty.reconciled, empty.states.size, empty.damaged]).toEqual([null, null, 0, []]);
   });
 
@@ -104,42 +104,42 @@ describe("the record", () => {
       "line 1: it is not JSON",
     ],
   ])("lists a file with %s and does without it", (_what, path, text, says) => {
-    const record = readRecord(observedFiles({ [path]: text }), NONE);
-    expect(record.damaged).toMatchObject([{ path, message: expect.stringContaining(says) }]);
-    expect([record.states.size, record.reports.size, record.reconciled]).toEqual([0, 0, null]);
-    expect([...record.rollouts.values()].flat()).toEqual([]);
+    const observedState = readObservedState(observedFiles({ [path]: text }), NONE);
+    expect(observedState.damaged).toMatchObject([{ path, message: expect.stringContaining(says) }]);
+    expect([observedState.states.size, observedState.reports.size, observedState.reconciled]).toEqual([0, 0, null]);
+    expect([...observedState.rollouts.values()].flat()).toEqual([]);
   });
 
   it("tells a file that a newer rollcall wrote from one that is broken", () => {
     const path = nodeStatePath("web-01");
     const newer = JSON.stringify({ ...STATE, v: 99, proofs: [] });
     const message = "it is of version 99, this rollcall reads up to version 2";
-    expect(readRecord(observedFiles({ [path]: newer }), NONE).damaged).toEqual([{ path, message, newer: true }]);
+    expect(readObservedState(observedFiles({ [path]: newer }), NONE).damaged).toEqual([{ path, message, newer: true }]);
   });
 
   it("keeps the older report where the live one is damaged", () => {
     const observed = observedFiles({ [nodeReportPath("web-01")]: nodeReportText(report()) });
-    const record = readRecord(observed, observedFiles({ [liveReportPath("web-01")]: "[]" }));
-    expect(record.reports.get("web-01")).toEqual(report());
-    expect(record.damaged.map(({ path }) => path)).toEqual([liveReportPath("web-01")]);
+    const observedState = readObservedState(observed, observedFiles({ [liveReportPath("web-01")]: "[]" }));
+    expect(observedState.reports.get("web-01")).toEqual(report());
+    expect(observedState.damaged.map(({ path }) => path)).toEqual([liveReportPath("web-01")]);
   });
 
   it("loses no heartbeat over another one that is damaged", () => {
     const nodes = { "web-01": heartbeat(), "db-02": { ...heartbeat(), outcome: "fine" }, "../x": heartbeat() };
     const text = JSON.stringify({ v: 1, nodes });
-    const record = readRecord(NONE, observedFiles({ [HEARTBEATS]: text }));
-    expect([...record.heartbeats.keys()]).toEqual(["web-01"]);
-    expect(record.damaged.map(({ message }) => message.slice(0, 5))).toEqual(["../x ", "db-02"]);
-    const older = readRecord(NONE, observedFiles({ [HEARTBEATS]: text.replace('"v":1', '"v":3') }));
+    const observedState = readObservedState(NONE, observedFiles({ [HEARTBEATS]: text }));
+    expect([...observedState.heartbeats.keys()]).toEqual(["web-01"]);
+    expect(observedState.damaged.map(({ message }) => message.slice(0, 5))).toEqual(["../x ", "db-02"]);
+    const older = readObservedState(NONE, observedFiles({ [HEARTBEATS]: text.replace('"v":1', '"v":3') }));
     expect([older.heartbeats.size, older.damaged.length]).toEqual([0, 1]);
   });
 
   it("keeps the lines of a damaged segment that can be read: a cancel must not be lost", () => {
     const cancel = event(3, { event: "signal", signal: "cancel", nodes: [], reason: null, accept_already_true: false });
     const text = `${eventLines([event(1)])}{"seq":2}\n${eventLines([cancel])}`;
-    const record = readRecord(observedFiles({ [segmentPath("role:edge", DIGEST, "r")]: text }), NONE);
-    expect(record.rollouts.get(`role:edge@${DIGEST.slice(0, 12)}`)).toEqual([event(1), cancel]);
-    expect(record.damaged).toHaveLength(1);
+    const observedState = readObservedState(observedFiles({ [segmentPath("role:edge", DIGEST, "r")]: text }), NONE);
+    expect(observedState.rollouts.get(`role:edge@${DIGEST.slice(0, 12)}`)).toEqual([event(1), cancel]);
+    expect(observedState.damaged).toHaveLength(1);
   });
 
   it("read again parses only what has changed, and gives what reading it anew gives", () => {
@@ -163,10 +163,10 @@ describe("the record", () => {
     const before: ReadBefore = new Map();
     for (const files of [first, second, first, second]) {
       const observed = observedFiles(files);
-      expect(readRecord(observed, live, before)).toEqual(readRecord(observed, live));
+      expect(readObservedState(observed, live, before)).toEqual(readObservedState(observed, live));
     }
-    const once = readRecord(observedFiles(second), live, before);
-    const again = readRecord(observedFiles({ ...second, [log]: eventLines([created(DIGEST)]) }), live, before);
+    const once = readObservedState(observedFiles(second), live, before);
+    const again = readObservedState(observedFiles({ ...second, [log]: eventLines([created(DIGEST)]) }), live, before);
     expect(again.states.get("db-02")).toBe(once.states.get("db-02"));
     expect(again.rollouts.get(`role:edge@${DIGEST.slice(0, 12)}`)).toHaveLength(1);
   });
@@ -180,9 +180,9 @@ describe("the record", () => {
           eventLines(all.filter(({ run_id }) => run_id === `run-${run}`)),
         ]);
         const shuffled = gen(fc.shuffledSubarray, segments, { minLength: 4 });
-        const record = readRecord(observedFiles(new Map(shuffled)), NONE);
-        expect(record.rollouts.get(`role:edge@${DIGEST.slice(0, 12)}`)).toEqual(all);
-        expect(record.damaged).toEqual([]);
+        const observedState = readObservedState(observedFiles(new Map(shuffled)), NONE);
+        expect(observedState.rollouts.get(`role:edge@${DIGEST.slice(0, 12)}`)).toEqual(all);
+        expect(observedState.damaged).toEqual([]);
       }),
     );
   });

@@ -5,7 +5,7 @@ import { runGit } from "../git/git-process.ts";
 import { fetchRefs, type GitRefusal, hasRemote } from "../git/git-remote.ts";
 
 /** What main says of who may write the record. */
-export interface RecordRules {
+export interface SigningRules {
   /** `roster/allowed_signers` of main where it lists a key for the record; null: the record needs no signature. */
   readonly signers: Uint8Array | null;
   /** Stands in what is signed: the record of another fleet does not count. */
@@ -17,10 +17,10 @@ export interface RecordRules {
 }
 
 /** How commits of the record are signed and judged (DESIGN §4). */
-export interface RecordSigning {
-  rules(): Promise<RecordRules>;
+export interface StateSigning {
+  rules(): Promise<SigningRules>;
   /** null: there is no key here. */
-  sign(text: Uint8Array, rules: RecordRules): Promise<Signed | SignatureProblem | null>;
+  sign(text: Uint8Array, rules: SigningRules): Promise<Signed | SignatureProblem | null>;
   verify(text: Uint8Array, signature: Uint8Array, signers: Uint8Array): Promise<SignatureVerdict>;
 }
 
@@ -31,7 +31,7 @@ export interface Believed {
   readonly foreign: readonly ForeignCommit[];
 }
 
-export const UNSIGNED: RecordSigning = {
+export const UNSIGNED: StateSigning = {
   rules: async () => ({ signers: null, fleet: "none", signsAnyway: false }),
   sign: async () => null,
   verify: async () => ({ kind: "problem", detail: "nothing is verified", hint: null }),
@@ -40,14 +40,14 @@ export const UNSIGNED: RecordSigning = {
 /** Commits that are passed over before it is said that nobody with a listed key wrote here. */
 const MOST_FOREIGN = 1000;
 
-export class SignedRecord {
+export class SignedBranches {
   readonly #directory: string;
-  readonly #signing: RecordSigning;
+  readonly #signing: StateSigning;
   /** Verdicts on commits, by signers' file and fleet: neither changes while a run goes on. */
   readonly #judged = new Map<string, string | null>();
   #objection: Promise<GitRefusal | null> | undefined;
 
-  constructor(directory: string, signing: RecordSigning) {
+  constructor(directory: string, signing: StateSigning) {
     this.#directory = directory;
     this.#signing = signing;
   }

@@ -14,7 +14,7 @@ import {
   reconciledSchema,
 } from "../model/observed/node-record.ts";
 import {
-  FLEET_RECORD,
+  FLEET_STATE_FILE,
   HEARTBEATS,
   liveReportPath,
   nodeReportPath,
@@ -23,23 +23,23 @@ import {
 import { newerBecause } from "../model/observed/stored-format.ts";
 import { name as nodeName } from "../model/scalar.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
-import type { ObservedRecord } from "./observed-record.ts";
+import type { ObservedState } from "./observed-state.ts";
 import { madeOf, type ReadBefore } from "./read-cache.ts";
 import { readSegments } from "./read-segments.ts";
 import { faultOf, type Schema } from "./schema-fault.ts";
 
-type Damage = ObservedRecord["damaged"][number];
+type Damage = ObservedState["damaged"][number];
 
 /**
  * What the observed refs say (DESIGN §4). Whatever is not as it should be is listed and counts as absent, so that at worst a
  * node proves again what it had proved; files that nothing here knows are left alone. `before`: what earlier reads made of
  * these refs' files; it is brought up to date.
  */
-export function readRecord(
+export function readObservedState(
   observed: ObservedFiles,
   live: ObservedFiles,
   before: ReadBefore | null = null,
-): ObservedRecord {
+): ObservedState {
   const damaged: Damage[] = [...foreignCommits("the observed state", observed), ...foreignCommits(HEARTBEATS, live)];
   const reading = { damaged, before, shared: new Map<string, Resources>() };
   const states = readEach(observed, STATE, reading);
@@ -201,11 +201,13 @@ function heartbeatsOf(text: string | undefined): {
 }
 
 function readReconciled(observed: ObservedFiles, { damaged, before }: Reading): Reconciled | null {
-  if (!observed.paths.includes(FLEET_RECORD)) return null;
-  const read = madeOf(before, FLEET_RECORD, observed.read(FLEET_RECORD), (text) => readBy(text, reconciledSchema));
+  if (!observed.paths.includes(FLEET_STATE_FILE)) return null;
+  const read = madeOf(before, FLEET_STATE_FILE, observed.read(FLEET_STATE_FILE), (text) =>
+    readBy(text, reconciledSchema),
+  );
   if ("value" in read) return read.value;
-  if ("value" in readBy(observed.read(FLEET_RECORD), formatOnlySchema)) return null;
-  damaged.push({ path: FLEET_RECORD, ...read });
+  if ("value" in readBy(observed.read(FLEET_STATE_FILE), formatOnlySchema)) return null;
+  damaged.push({ path: FLEET_STATE_FILE, ...read });
   return null;
 }
 
