@@ -31,10 +31,10 @@ describe("resource types", () => {
   it("are not recognised by name outside the catalogue", () => expect(typeNameViolations(repository)).toEqual([]));
 
   it.each([
-    'record.type === "file"',
+    'spec.type === "file"',
     'item.resource.type !== "link"',
     'type === "systemd_unit"',
-    "switch (record.type) {",
+    "switch (spec.type) {",
     'const ONCE: ReadonlySet<ResourceTypeName> = new Set(["patch"]);',
   ])("are recognised by name in: %s", (text) => {
     expect(typeNameViolations([{ path: "src/plan/a.ts", text }])).toHaveLength(1);

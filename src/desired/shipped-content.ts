@@ -1,7 +1,7 @@
 import type { FileContent } from "../model/file-content.ts";
 import { textContent } from "../model/text-content.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import type { ResourceRecord } from "../resources/contract.ts";
+import type { ResourceSpec } from "../resources/contract.ts";
 import { standInProblem } from "./git-pointer.ts";
 import { roleFilesDirectory } from "./layout.ts";
 import type { ProblemText } from "./problem-at.ts";
@@ -16,14 +16,14 @@ export interface Shipped {
  * The bytes that a resource ships, whatever its type (host-state §2): its `content`, or the file that its `source` names
  * under the role's own folder. Whether it must have one of the two is for its type to say.
  */
-export function shippedContent(record: ResourceRecord, role: string, files: DesiredFiles): Shipped {
-  const { state, line, content = line, source }: ShippingKeys = record;
+export function shippedContent(spec: ResourceSpec, role: string, files: DesiredFiles): Shipped {
+  const { state, line, content = line, source }: ShippingKeys = spec;
   if (state === "absent") return { content: null, problem: null };
   if (typeof content === "string") return { content: textContent(content), problem: null };
   return typeof source === "string" ? fromSource(source, role, files) : { content: null, problem: null };
 }
 
-interface ShippingKeys extends ResourceRecord {
+interface ShippingKeys extends ResourceSpec {
   readonly state?: unknown;
   readonly line?: unknown;
   readonly content?: unknown;

@@ -1,5 +1,5 @@
 import type { DesiredState, Node } from "../desired/desired-state.ts";
-import { digestedRecord } from "../desired/roles/digest-form.ts";
+import { digestedSpec } from "../desired/roles/digest-form.ts";
 import { sha256Hex } from "../kit/digest.ts";
 import { groupBy } from "../kit/group-by.ts";
 import { stableJson } from "../kit/stable-json.ts";
@@ -75,7 +75,7 @@ export class DigestMap {
 /** The node digest of a role as 6bb5089 computed it. */
 function legacyNodeDigest({ resources }: Assignment, node: Node): string {
   const parts = resources.flatMap((resource) => {
-    const record = { ...digestedRecord(resource.record), create_only: undefined, reason: undefined };
+    const record = { ...digestedSpec(resource.spec), create_only: undefined, reason: undefined };
     if (resource.content === null) return [stableJson(record)];
     return [
       stableJson({ ...record, content: undefined, source: undefined, template: undefined }),
@@ -87,5 +87,5 @@ function legacyNodeDigest({ resources }: Assignment, node: Node): string {
 
 function renderedDigest(resource: Declared, node: Node): string {
   const binding = { secrets: { valueOf: () => null, hash: () => "" }, scope: nodeScope(node) };
-  return (resourceType(resource.record.type).bind?.(resource, binding) ?? resource).content?.sha256 ?? "";
+  return (resourceType(resource.spec.type).bind?.(resource, binding) ?? resource).content?.sha256 ?? "";
 }

@@ -11,7 +11,7 @@ import type { TemplateScope } from "../templates/render-template.ts";
 import type { ResourceDocs } from "./resource-docs.ts";
 
 /** The record of a resource as the manifest declares it, defaults filled in (host-state §2). */
-export interface ResourceRecord {
+export interface ResourceSpec {
   readonly type: ResourceTypeName;
   readonly id: string;
   /** Its change may cut the way in, whatever it looks like. */
@@ -27,9 +27,9 @@ export interface WrittenResource {
 }
 
 /** A record at its place in a role, with the bytes it ships. */
-export interface Declared<R extends ResourceRecord = ResourceRecord> {
+export interface Declared<R extends ResourceSpec = ResourceSpec> {
   readonly role: string;
-  readonly record: R;
+  readonly spec: R;
   /** Of a type that ships bytes and a resource that is present; null otherwise. */
   readonly content: FileContent | null;
   /** Selectors of the nodes that it is for; left out: all that have the role. */
@@ -164,7 +164,7 @@ export interface Action {
  * One resource type: its schema, its query, its comparison and its verbs (host-state §2–§5). All functions are pure and
  * take all they need.
  */
-export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
+export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   readonly type: R["type"];
   /** While one has an error, nothing of its unit is begun on that node: what is there may be somebody else's. */
   readonly guards?: true;
@@ -186,12 +186,12 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   /** What it puts on a node that other resources build on. */
   readonly provides?: "file" | "directory" | "package" | "account" | "group";
   /** What the plan shows beside the verb, such as a link's target. Empty: nothing. */
-  describe?(record: R, finding: Finding): string;
+  describe?(spec: R, finding: Finding): string;
   /**
    * Prepares the simulated node of a plan with what the record takes for granted. `isLeaving`: it is newly declared
    * absent, so it must be created here, or the plan would not show its removal.
    */
-  seed?(node: MemoryNode, record: R, isLeaving: boolean): void;
+  seed?(node: MemoryNode, spec: R, isLeaving: boolean): void;
   /** Makes a simulated node as an audit saw it. Without this, the plan repeats the audit's item. */
   replay?(node: MemoryNode, declared: Reported, observed: Reported | null): void;
   /** One line for the docs. */
@@ -207,34 +207,31 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
   /** Fills in what only a run knows, before anything is compared. */
   bind?(resource: Declared<R>, binding: Binding): Declared<R>;
   /** References to secrets in the record, as written. */
-  secretRefs?(record: R): readonly string[];
+  secretRefs?(spec: R): readonly string[];
   /** Of a bound resource whose file is read as text: how to read it without its secrets. null: it has none. */
   secretText?(resource: Declared<R>): SecretTextQuery | null;
   /** Who may do what by it, one line each: a change of it is shown in full, among what is trusted. */
-  grants?(record: R): readonly string[];
+  grants?(spec: R): readonly string[];
   /** Whether applying this record takes away a grant that it does not list. */
-  revokes?(record: R, grant: string): boolean;
+  revokes?(spec: R, grant: string): boolean;
   /** Whether someone can log in through it. Such a resource is reported after it is no longer declared, until it is gone. */
-  admitsLogin?(record: R, facts: NodeFacts): boolean;
+  admitsLogin?(spec: R, facts: NodeFacts): boolean;
   /** Path of the file that it writes, whose content people are shown as git has it: a secret by its reference. */
-  shownPath?(record: R): string;
+  shownPath?(spec: R): string;
   /** Every text of it that a shell of the node may run, for who reviews it. */
-  runs?(record: R): readonly RunText[];
+  runs?(spec: R): readonly RunText[];
   /** What the record owns on a node, `path:/etc/x`, `unit:caddy.service`, `package:caddy`: two roles must not differ there. */
-  claims(record: R): readonly string[];
+  claims(spec: R): readonly string[];
   /** What it depends on besides its claims and its `path`, `owner` and `group`. */
-  needs?(
-    record: R,
-    facts: NodeFacts,
-  ): Partial<Record<"paths" | "accounts" | "groups", readonly (string | undefined)[]>>;
+  needs?(spec: R, facts: NodeFacts): Partial<Record<"paths" | "accounts" | "groups", readonly (string | undefined)[]>>;
   /** Its removal leaves what other resources need in its directory, so it is not refused because of them. */
-  sparesNeeded?(record: R): boolean;
+  sparesNeeded?(spec: R): boolean;
   /** Whether two roles of a node may declare these different records with the same claim. */
   agrees?(one: R, other: R): boolean;
   /** The resources that it stands for; null if it stands for itself. `list` names the files of a shipped directory. */
-  expand?(record: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
+  expand?(spec: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
   /** It fills the directory at its path with files that the repository does not list. */
-  fillsPath?(record: R): boolean;
+  fillsPath?(spec: R): boolean;
   /** It changes part of a file that it does not own. */
   readonly editsPath?: true;
   /** The lines that it keeps in that file, and a test for other lines that it would replace or delete. */
@@ -243,14 +240,14 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
     readonly displaces: ((line: string) => boolean) | null;
   };
   /** Its operations depend on what is found, so the node is read again after an earlier package or command. */
-  readsEarlier?(record: R): boolean;
+  readsEarlier?(spec: R): boolean;
   /** A new connection must confirm its change. */
-  mayLockOut?(record: R): boolean;
+  mayLockOut?(spec: R): boolean;
   /** What will be at `shownPath`, if that is not the content that it ships. */
   shownContent?(resource: Declared<R>, facts: NodeFacts): FileContent | null;
   /** Shell of the repository that every check runs, by key. */
-  auditChecks?(record: R): Readonly<Record<string, string>>;
-  queries(record: R, secrets?: SecretValues): NodeQueries;
+  auditChecks?(spec: R): Readonly<Record<string, string>>;
+  queries(spec: R, secrets?: SecretValues): NodeQueries;
   /** The observed-state record, reduced from the answers (host-state §3). */
   observe(resource: Declared<R>, facts: NodeFacts): Observed | null;
   /** Null: the node is as declared. */
@@ -264,19 +261,19 @@ export interface ResourceType<R extends ResourceRecord = ResourceRecord> {
    * What taking a declared resource away means, should it leave desired state (DESIGN §3.2): the rest of a record of this
    * type, as a manifest would write it. `stays`: it cannot be taken away. null: it was not there to begin with.
    */
-  removal(record: R): Readonly<Record<string, string>> | "stays" | null;
+  removal(spec: R): Readonly<Record<string, string>> | "stays" | null;
   /** What `verb(params)` does, in order. Never called for `noop`. One that fails ends those after it. */
   actions(resource: Declared<R>, finding: Finding, facts: NodeFacts): readonly Action[];
   /** What must run on a node before it is asked for this; of a type without it nothing must. */
-  presupposes?(record: R): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
+  presupposes?(spec: R): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
   /** The unit of systemd that it keeps; a type without it keeps none. */
-  unit?(record: R): UnitName;
+  unit?(spec: R): UnitName;
   /** Of a type without it nothing that it changes interrupts anybody. */
   interrupts?(change: Pick<Finding, "verb" | "reasons" | "params">): Interruption | null;
   /** Of changed files, by what they are on the node, its configuration that it goes on without. */
-  unread?(record: R, changed: Iterable<string>): readonly string[];
+  unread?(spec: R, changed: Iterable<string>): readonly string[];
   /** The resource as one visit means it; of a type without it all visits mean the same. */
-  forVisit?(record: R, visit: VisitKind): R;
+  forVisit?(spec: R, visit: VisitKind): R;
   /** What the node answered when it was as declared, for the marker; of a type without it, that it was read back. */
   evidence?(resource: Declared<R>, facts: NodeFacts): string;
   /**

@@ -3,7 +3,7 @@ import { stableJson } from "../kit/stable-json.ts";
 import { type VerifyReader, verificationOf } from "./procedure/verify.ts";
 
 /** One entry of a role's `health` list. It follows the role's resources and is read like one, but never acted on. */
-export interface HealthRecord {
+export interface HealthSpec {
   readonly type: "health";
   /** Differs whenever the check does, so that the last result of a role tells which checks are new. */
   readonly id: string;
@@ -12,7 +12,7 @@ export interface HealthRecord {
 
 const ID_LENGTH = 80;
 
-export function healthRecord(check: HealthRecord["check"]): HealthRecord {
+export function healthSpec(check: HealthSpec["check"]): HealthSpec {
   const full =
     typeof check === "string"
       ? check
@@ -26,11 +26,11 @@ export function healthRecord(check: HealthRecord["check"]): HealthRecord {
   return { type: "health", id: `health:${short === full ? full : `${short} (${sha256Hex(full).slice(0, 8)})`}`, check };
 }
 
-export function isHealthCheck(record: { readonly type: string }): record is HealthRecord {
-  return record.type === "health";
+export function isHealthCheck(spec: { readonly type: string }): spec is HealthSpec {
+  return spec.type === "health";
 }
 
 /** Every form becomes shell, because the node repeats a check by itself until it passes. */
-export function healthCommand({ check }: HealthRecord): string {
+export function healthCommand({ check }: HealthSpec): string {
   return verificationOf(check).run;
 }

@@ -1,7 +1,7 @@
 import { compareText } from "../kit/compare-text.ts";
 import type { ResourceTypeName } from "../model/node/drift-item.ts";
 import * as declarable from "./catalogue.ts";
-import type { ResourceRecord, ResourceType } from "./contract.ts";
+import type { ResourceSpec, ResourceType } from "./contract.ts";
 import { factsType } from "./facts/facts.ts";
 import { health } from "./health/health.ts";
 import { patch } from "./patch/patch.ts";
@@ -31,6 +31,6 @@ export function resourceType(name: ResourceTypeName): ResourceType {
 
 export const TYPE_NAMES: readonly string[] = [...BY_NAME.keys()];
 
-export function provides(record: Pick<ResourceRecord, "type">, what: ResourceType["provides"]): boolean {
-  return resourceType(record.type).provides === what;
+export function provides(spec: Pick<ResourceSpec, "type">, what: ResourceType["provides"]): boolean {
+  return resourceType(spec.type).provides === what;
 }

@@ -2,15 +2,15 @@ import { stableJson } from "../kit/stable-json.ts";
 import { secretReason } from "../model/secret/secret.ts";
 import { containsSecret } from "../templates/jinja/secret-marks.ts";
 import { commonKeys } from "./common-keys.ts";
-import type { Problem, ResourceRecord } from "./contract.ts";
+import type { Problem, ResourceSpec } from "./contract.ts";
 import { error } from "./paths/path-problems.ts";
 
 /** Keys that only a resource with `state: absent` may leave out. */
 export function requiredWhenPresent<R extends { readonly state: string }>(
-  record: R,
+  spec: R,
   ...keys: readonly (keyof R & string)[]
 ): readonly Problem[] {
-  const missing = record.state === "absent" ? [] : keys.filter((key) => record[key] === undefined);
+  const missing = spec.state === "absent" ? [] : keys.filter((key) => spec[key] === undefined);
   return missing.map((key) => error("missing-key", key, `${key} is missing`, `add ${key}:`));
 }
 
@@ -32,7 +32,7 @@ export function inlineSecrets(key: string, variables: Readonly<Record<string, un
 }
 
 /** Two records agree if every key that both state is equal, apart from the common keys and those that are merged. */
-export function agreeExceptFor<R extends ResourceRecord>(one: R, other: R, ...merged: readonly (keyof R)[]): boolean {
+export function agreeExceptFor<R extends ResourceSpec>(one: R, other: R, ...merged: readonly (keyof R)[]): boolean {
   return (Object.keys(one) as (keyof R)[])
     .filter(
       (key) => !(key in commonKeys) && !merged.includes(key) && one[key] !== undefined && other[key] !== undefined,

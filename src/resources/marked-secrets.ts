@@ -8,14 +8,14 @@ import { resourceType } from "./index.ts";
 import { unsatisfiable } from "./unsatisfiable.ts";
 
 /** Every secret that a resource needs: those that its type knows of, and those that a template put into its text. */
-export function secretRefsOf({ record, marked = [] }: Declared): readonly string[] {
-  return [...(resourceType(record.type).secretRefs?.(record) ?? []), ...marked];
+export function secretRefsOf({ spec, marked = [] }: Declared): readonly string[] {
+  return [...(resourceType(spec.type).secretRefs?.(spec) ?? []), ...marked];
 }
 
 /** Fills in what only a run knows. Resource types never see a mark unless the run lacks the secret. */
 export function bindResource(resource: Declared, binding: Binding): Declared {
   const filled = resource.marked === undefined ? resource : withSecretValues(resource, binding.secrets);
-  return resourceType(resource.record.type).bind?.(filled, binding) ?? filled;
+  return resourceType(resource.spec.type).bind?.(filled, binding) ?? filled;
 }
 
 function withSecretValues(resource: Declared, secrets: SecretValues): Declared {
@@ -34,13 +34,13 @@ function withSecretValues(resource: Declared, secrets: SecretValues): Declared {
 
 /** Converts every text of a resource's record, and its content. */
 export function mapTexts(resource: Declared, convert: (text: string, key?: string) => string): Declared {
-  const { record, content } = resource;
-  const converted = JSON.parse(JSON.stringify(record), (key, value: Value) =>
+  const { spec, content } = resource;
+  const converted = JSON.parse(JSON.stringify(spec), (key, value: Value) =>
     typeof value === "string" ? convert(value, key) : value,
   );
   return {
     ...resource,
-    record: converted,
+    spec: converted,
     content: content && textContent(convert(new TextDecoder().decode(content.bytes()))),
   };
 }

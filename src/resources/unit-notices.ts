@@ -1,13 +1,13 @@
-import type { ResourceRecord, Trigger } from "./contract.ts";
+import type { ResourceSpec, Trigger } from "./contract.ts";
 
 /** What a change of this record asks of a unit by `restarts` or `reloads`. */
-export function noticeFor(unit: string, { restarts, reloads }: ResourceRecord): Trigger["how"] | null {
+export function noticeFor(unit: string, { restarts, reloads }: ResourceSpec): Trigger["how"] | null {
   if (restarts?.includes(unit)) return "restart";
   return reloads?.includes(unit) ? "reload" : null;
 }
 
 /** The same as entries of `CompareContext.changing`, where the units of other roles find them. */
-export function noticeClaims({ id, restarts = [], reloads = [] }: ResourceRecord): readonly string[] {
+export function noticeClaims({ id, restarts = [], reloads = [] }: ResourceSpec): readonly string[] {
   return [...restarts.map((unit) => `restart:${unit} ${id}`), ...reloads.map((unit) => `reload:${unit} ${id}`)];
 }
 

@@ -2,7 +2,7 @@ import type { Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, ParcelSteps } from "../desired/parcels/parcel.ts";
 import { payloadOf } from "../model/node/step.ts";
 import type { Declared } from "../resources/contract.ts";
-import type { ProcedureRecord } from "../resources/procedure/procedure-record.ts";
+import type { ProcedureSpec } from "../resources/procedure/procedure-spec.ts";
 import { verificationOf } from "../resources/procedure/verify.ts";
 import { quote } from "../shell/text.ts";
 import { judgeStep, type Verdict } from "../shell-analysis/proof.ts";
@@ -42,13 +42,13 @@ export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fle
   };
 }
 
-export function commandConduct(parcel: Parcel, steps: ParcelSteps, node: Node | null): Pick<Declared, "record">[] {
-  const record = procedureOf(parcel, steps, node?.name ?? "$NODE");
-  return [{ record: node?.os === "macos" ? { ...record, verify: portableVerify(record.verify) } : record }];
+export function commandConduct(parcel: Parcel, steps: ParcelSteps, node: Node | null): Pick<Declared, "spec">[] {
+  const spec = procedureOf(parcel, steps, node?.name ?? "$NODE");
+  return [{ spec: node?.os === "macos" ? { ...spec, verify: portableVerify(spec.verify) } : spec }];
 }
 
 /** The built-in file query needs GNU stat. */
-function portableVerify(verify: ProcedureRecord["verify"]): ProcedureRecord["verify"] {
+function portableVerify(verify: ProcedureSpec["verify"]): ProcedureSpec["verify"] {
   if (verify === null || typeof verify === "string" || !("check_file" in verify)) return verify;
   const { path, sha256 } = verify.check_file;
   return `{ sha256sum || shasum -a 256 || openssl dgst -sha256; } <${quote(path)} 2>/dev/null | grep ${sha256}`;
@@ -59,7 +59,7 @@ export function isByHand({ change }: Parcel): boolean {
   return change.kind === "command" && proofOf(change).byHand !== null;
 }
 
-function procedureOf({ id, files }: Parcel, steps: ParcelSteps, node: string): ProcedureRecord {
+function procedureOf({ id, files }: Parcel, steps: ParcelSteps, node: string): ProcedureSpec {
   return {
     ...{ type: "procedure", id: `procedure:${id}`, parcel: id, node, confirm: steps.confirm },
     shell: steps.shell === "bash" ? "bash" : "sh",

@@ -1,5 +1,5 @@
 import type { Node, Role } from "../desired/desired-state.ts";
-import { digestedRecord } from "../desired/roles/digest-form.ts";
+import { digestedSpec } from "../desired/roles/digest-form.ts";
 import { anonymize } from "../kit/anonymize.ts";
 import { cached } from "../kit/cached.ts";
 import { sha256Hex } from "../kit/digest.ts";
@@ -32,15 +32,15 @@ export function anonymousDigest(role: Role, node: Node): string {
 }
 
 /** Ids and commands stay as they are: a plan shows each of them for every node. */
-function anonymousPart({ record, content }: Declared, node: Node): string {
+function anonymousPart({ spec, content }: Declared, node: Node): string {
   const text =
     content === null || content.size > TEXT_LIMIT ? (content?.sha256 ?? "") : new TextDecoder().decode(content.bytes());
-  const type = resourceType(record.type);
-  const fields = stableJson({ ...record, content: undefined });
+  const type = resourceType(spec.type);
+  const fields = stableJson({ ...spec, content: undefined });
   return stableJson([
-    type.claims(record),
-    record.id,
-    type.runs?.(record),
+    type.claims(spec),
+    spec.id,
+    type.runs?.(spec),
     type.shownPath === undefined ? fields : anonymize(fields, node),
     anonymize(text, node),
   ]);
@@ -53,10 +53,10 @@ const partsCache = new WeakMap<Declared, readonly Part[]>();
 
 function partsOf(resource: Declared): readonly Part[] {
   return cached(partsCache, resource, () => {
-    const { record, content } = resource;
-    const fields = { ...digestedRecord(record), reason: undefined };
+    const { spec, content } = resource;
+    const fields = { ...digestedSpec(spec), reason: undefined };
     if (content === null) return [stableJson(fields)];
-    const isTemplate = "template" in record && record.template === true;
+    const isTemplate = "template" in spec && spec.template === true;
     return [
       stableJson({ ...fields, content: undefined, source: undefined, template: undefined }),
       isTemplate ? resource : content.sha256,
@@ -107,7 +107,7 @@ class ReadScope extends Map<string, string> {
 
 function renderedDigest(resource: Declared, scope: TemplateScope): string {
   const { content } = bindResource(resource, { secrets: NO_SECRETS, scope });
-  if (content === null) throw new Error(`${resource.record.id} of role ${resource.role} lost its content`);
+  if (content === null) throw new Error(`${resource.spec.id} of role ${resource.role} lost its content`);
   return content.sha256;
 }
 

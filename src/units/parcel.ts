@@ -6,7 +6,7 @@ import type { Declared } from "../resources/contract.ts";
 import type { KindOfParcel } from "./command-parcel.ts";
 import { commandConduct, commandUnit, isByHand } from "./command-parcel.ts";
 import type { Assignment, Conduct, GroupPlace, Unit, UnitKind } from "./contract.ts";
-import { patchRecord, patchUnit } from "./patch-parcel.ts";
+import { patchSpec, patchUnit } from "./patch-parcel.ts";
 import { unitTarget } from "./unit-target.ts";
 import { upgradeConduct, upgradeUnit } from "./upgrade-parcel.ts";
 
@@ -133,9 +133,9 @@ function particularsOf(parcel: Registered, state: DesiredState): KindOfParcel {
   return change.kind === "upgrade" ? upgradeUnit(parcel, change, state) : commandUnit(parcel, change, state.fleet);
 }
 
-function resourcesOf(parcel: Registered, node: Node | null, state: DesiredState): readonly Pick<Declared, "record">[] {
+function resourcesOf(parcel: Registered, node: Node | null, state: DesiredState): readonly Pick<Declared, "spec">[] {
   const { change } = parcel;
-  if (change.kind === "patch") return [{ record: patchRecord(parcel, change, node, state) }];
+  if (change.kind === "patch") return [{ spec: patchSpec(parcel, change, node, state) }];
   return change.kind === "upgrade" ? upgradeConduct(parcel, change, node, state) : commandConduct(parcel, change, node);
 }
 

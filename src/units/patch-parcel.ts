@@ -1,7 +1,7 @@
 import type { DesiredState, Fleet, Node } from "../desired/desired-state.ts";
 import type { Parcel, Patch } from "../desired/parcels/parcel.ts";
 import { provides } from "../resources/index.ts";
-import type { PatchRecord } from "../resources/patch/patch-record.ts";
+import type { PatchSpec } from "../resources/patch/patch-spec.ts";
 import type { KindOfParcel } from "./command-parcel.ts";
 import { ROLES } from "./role.ts";
 
@@ -21,12 +21,12 @@ export function patchUnit({ risk, canary, concurrent }: Parcel, { rollout }: Fle
   };
 }
 
-export function patchRecord(
+export function patchSpec(
   { id, digest }: Parcel,
   { updates, exclude, timeoutMs }: Patch,
   node: Node | null,
   state: DesiredState,
-): PatchRecord {
+): PatchSpec {
   const pinned = node === null ? [] : pinnedPackages(node, state);
   return {
     type: "patch",
@@ -40,10 +40,10 @@ export function patchRecord(
 
 /** Updating a package whose version a role declares would only create drift. */
 function pinnedPackages(node: Node, state: DesiredState): readonly string[] {
-  const records = ROLES.assignments(node, state).flatMap(({ resources }) => resources.map(({ record }) => record));
-  return records.flatMap((record) =>
-    provides(record, "package") && "name" in record && "version" in record && record.version !== "present"
-      ? [String(record.name).replace(/:.*/, "")]
+  const specs = ROLES.assignments(node, state).flatMap(({ resources }) => resources.map(({ spec }) => spec));
+  return specs.flatMap((spec) =>
+    provides(spec, "package") && "name" in spec && "version" in spec && spec.version !== "present"
+      ? [String(spec.name).replace(/:.*/, "")]
       : [],
   );
 }

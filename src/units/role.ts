@@ -80,7 +80,7 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs
     requires: role.requires,
     onRelease: role.onRelease,
     resources: [...factsGuard(role), ...role.resources].map((resource) =>
-      isHealthCheck(resource.record) ? { ...resource, retryMs } : resource,
+      isHealthCheck(resource.spec) ? { ...resource, retryMs } : resource,
     ),
     unit: unitId("role", role.name),
     unitDigest: role.digest,
@@ -119,8 +119,8 @@ function targetOf(role: Role, node: Node): UnitTarget {
 
 /** The node is asked whether the facts that the role was rendered with are true. */
 function factsGuard({ name, rendering }: Role): readonly Declared[] {
-  const record = { type: "facts", id: "facts:roster", stated: rendering?.facts ?? {} } as const;
-  return Object.keys(record.stated).length === 0 ? [] : [{ role: name, record, content: null }];
+  const spec = { type: "facts", id: "facts:roster", stated: rendering?.facts ?? {} } as const;
+  return Object.keys(spec.stated).length === 0 ? [] : [{ role: name, spec, content: null }];
 }
 
 function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit {
@@ -158,7 +158,7 @@ function secretsOf({ resources }: Role): readonly string[] {
 
 /** A node may serve nobody for a moment. */
 function isAway({ resources, reboot }: Role): boolean {
-  return reboot !== "never" || resources.some(({ record }) => resourceType(record.type).unit !== undefined);
+  return reboot !== "never" || resources.some(({ spec }) => resourceType(spec.type).unit !== undefined);
 }
 
 function nodesByRole(state: DesiredState): ReadonlyMap<string, readonly Node[]> {

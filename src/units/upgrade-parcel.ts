@@ -7,7 +7,7 @@ import { textContent } from "../model/text-content.ts";
 import { unitId } from "../model/unit.ts";
 import type { Declared } from "../resources/contract.ts";
 import { resourceType } from "../resources/index.ts";
-import { GLANCE_MS, type UpgradeConfigRecord, type UpgradeRecord } from "../resources/upgrade/upgrade-record.ts";
+import { GLANCE_MS, type UpgradeConfigSpec, type UpgradeSpec } from "../resources/upgrade/upgrade-spec.ts";
 import { renderTemplate } from "../templates/render-template.ts";
 import type { KindOfParcel } from "./command-parcel.ts";
 import type { Unit } from "./contract.ts";
@@ -86,12 +86,12 @@ export function upgradeConduct(
   upgrade: Upgrade,
   node: Node | null,
   state: DesiredState,
-): (Pick<Declared, "record"> & { readonly content?: FileContent })[] {
+): (Pick<Declared, "spec"> & { readonly content?: FileContent })[] {
   const profile = state.profiles.get(upgrade.profile);
   if (profile === undefined) return [];
   const configs = node === null ? [] : renderedConfigs(parcel, upgrade, profile, node, state);
   const baseArtifacts = baseArtifactsOf(parcel, upgrade, state);
-  const record: UpgradeRecord = {
+  const spec: UpgradeSpec = {
     ...{ type: "upgrade", id: `upgrade:${upgrade.program}`, parcel: parcel.id, ...serviceOf(profile) },
     direction: "forward",
     ...{ version: upgrade.version, sources: upgrade.sources, artifacts: upgrade.artifacts, configs },
@@ -101,16 +101,16 @@ export function upgradeConduct(
     ...(baseArtifacts && { baseArtifacts }),
   };
   const files = configs.map(({ path, content }) => {
-    const own: UpgradeConfigRecord = {
+    const own: UpgradeConfigSpec = {
       ...{ type: "upgrade_config", id: `upgrade_config:${path}`, path },
       direction: "forward",
     };
-    return { record: own, content };
+    return { spec: own, content };
   });
-  return [{ record }, ...files];
+  return [{ spec }, ...files];
 }
 
-function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeRecord["health"] {
+function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeSpec["health"] {
   const { restarts, application, sync } = health;
   if (strategy.skip_validation === true) return { waitMs: GLANCE_MS, restarts, application: null, sync: null };
   return {
@@ -126,7 +126,7 @@ function renderedConfigs(
   profile: Profile,
   node: Node,
   state: DesiredState,
-): UpgradeRecord["configs"] {
+): UpgradeSpec["configs"] {
   const own = upgrade.configs.map((config) => {
     const content = rendered({ ...config, parcel }, profile, node);
     if (content === null)
@@ -154,9 +154,9 @@ function rendered({ parcel, template, overrides }: DeclaredConfig, profile: Prof
 function isManagedByRole(path: string, node: Node, state: DesiredState): boolean {
   return ROLES.assignments(node, state).some(({ resources }) =>
     resources.some(
-      ({ record }) =>
-        !("create_only" in record && record.create_only === true) &&
-        resourceType(record.type).claims(record).includes(`path:${path}`),
+      ({ spec }) =>
+        !("create_only" in spec && spec.create_only === true) &&
+        resourceType(spec.type).claims(spec).includes(`path:${path}`),
     ),
   );
 }

@@ -6,8 +6,8 @@ const OTHER_NAMES = RESOURCE_TYPES.filter((name) => !ENTRY_KINDS.includes(name))
 
 const TESTS_OF_A_NAME = [
   new RegExp(`\\btype [!=]== "(${OTHER_NAMES.join("|")})"`),
-  /\b(record|resource|item|fields)\.type [!=]== "/,
-  /switch \((\w+\.)*(record|resource|item|fields)\.type\)/,
+  /\b(spec|resource|item|fields)\.type [!=]== "/,
+  /switch \((\w+\.)*(spec|resource|item|fields)\.type\)/,
   /(Set|Map)<ResourceTypeName\b/,
 ];
 

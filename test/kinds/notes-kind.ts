@@ -76,8 +76,8 @@ function conduct(name: string, { vars }: Node): Conduct {
   const command = { type: "command", run, creates: `/srv/${name}-${content}` };
   const commands = run === undefined ? [] : [resourceType("command").schema.parse(command)];
   const resources = [
-    { role: owner, record: file, content: textContent(content) },
-    ...commands.map((record) => ({ role: owner, record, content: null })),
+    { role: owner, spec: file, content: textContent(content) },
+    ...commands.map((spec) => ({ role: owner, spec, content: null })),
   ];
   const onRelease = vars[`remove_${name}`] === undefined ? "keep" : "remove";
   return { name: owner, mode: "enforce", requires: [], onRelease, resources };

@@ -28,7 +28,7 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
   const context = caseContext(one, resource);
   const facts = caseFacts(one.facts);
   expect(type.problems(resource, context.siblings).map(({ code }) => code)).toEqual(one.problems ?? []);
-  if (one.record !== undefined) expect(resource.record).toEqual(one.record);
+  if (one.record !== undefined) expect(resource.spec).toEqual(one.record);
   if (one.observed !== undefined) expect(type.observe(resource, facts)).toEqual(one.observed);
   if (one.problems !== undefined) return;
   const finding = type.compare(resource, facts, context);

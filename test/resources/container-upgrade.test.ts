@@ -3,13 +3,13 @@ import type { NodeFacts } from "../../src/model/node/node-facts.ts";
 import { textContent } from "../../src/model/text-content.ts";
 import { docker } from "../../src/resources/upgrade/runtimes/docker.ts";
 import { actionsOf } from "../../src/resources/upgrade/upgrade.ts";
-import { ACTION_NAMES, type UpgradeRecord } from "../../src/resources/upgrade/upgrade-record.ts";
+import { ACTION_NAMES, type UpgradeSpec } from "../../src/resources/upgrade/upgrade-spec.ts";
 
 const IMAGE = "2".repeat(64);
 const CONFIG = { path: "/srv/api/config", content: textContent("new\n") };
-const RECORD: UpgradeRecord = {
+const RECORD: UpgradeSpec = {
   ...{ type: "upgrade", id: "upgrade:api", parcel: "v2", profile: "api", direction: "forward", program: "api" },
-  runtime: { type: "docker", container: "api" } as UpgradeRecord["runtime"],
+  runtime: { type: "docker", container: "api" } as UpgradeSpec["runtime"],
   ...{ version: "v2.0.0", sources: ["v1.4.2"], configs: [CONFIG], kept: [], keepBackups: 3 },
   artifacts: [{ architecture: "any", url: `registry.example.org/api@sha256:${IMAGE}`, sha256: IMAGE }],
   ...{ versionCommand: null, timeouts: {} },

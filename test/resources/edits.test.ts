@@ -7,7 +7,7 @@ import { caseContext, caseFacts, declare } from "./resource-case.ts";
 function edited(keys: object, text: string): string | undefined {
   const declared = { path: "/f", ...keys };
   const resource = declare(declared);
-  const type = resourceType(resource.record.type);
+  const type = resourceType(resource.spec.type);
   const facts = caseFacts({ paths: { "/f": {} }, texts: { "/f": text } });
   const finding = type.compare(resource, facts, caseContext({ name: "", declared }, resource));
   if (finding === null) return text;

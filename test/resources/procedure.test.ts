@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { resourceType } from "../../src/resources/index.ts";
-import type { ProcedureRecord } from "../../src/resources/procedure/procedure-record.ts";
+import type { ProcedureSpec } from "../../src/resources/procedure/procedure-spec.ts";
 import type { VerifyReader } from "../../src/resources/procedure/verify.ts";
 import { caseFacts } from "./resource-case.ts";
 
@@ -15,11 +15,11 @@ const context = {
 };
 
 function judged(verify: VerifyReader, facts: Parameters<typeof caseFacts>[0]) {
-  const record: ProcedureRecord = {
+  const spec: ProcedureSpec = {
     ...{ type: "procedure", id: "procedure:x", confirm: false, parcel: "x", node: "web-01", shell: "sh", run_as: null },
     ...{ apply: "touch /etc/x", verify, rollback: null, backup: [], payload: null },
   };
-  const resource = { role: "parcel:x", record, content: null };
+  const resource = { role: "parcel:x", spec, content: null };
   const answered = caseFacts(facts);
   return { finding: type.compare(resource, answered, context), evidence: type.evidence?.(resource, answered) };
 }
@@ -56,7 +56,7 @@ describe("a verify that names a fact", () => {
 
   it("asks a URL or compares an output in the node's own shell", () => {
     for (const verify of [{ http_ok: "http://127.0.0.1/" }, { command_output: { run: "uname", equals: "Linux" } }]) {
-      const record = {
+      const spec = {
         type: "procedure",
         id: "procedure:x",
         parcel: "x",
@@ -65,7 +65,7 @@ describe("a verify that names a fact", () => {
         run_as: null,
         verify,
       };
-      const { checks } = type.queries({ ...record, apply: "", rollback: null, backup: [], payload: null } as never);
+      const { checks } = type.queries({ ...spec, apply: "", rollback: null, backup: [], payload: null } as never);
       expect(checks.map(({ step }) => step.run)).toEqual([expect.stringMatching(/curl|uname/)]);
     }
   });

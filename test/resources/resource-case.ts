@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { parse } from "yaml";
 import type { NodeFacts, PackageFact, PathFact, PendingRecord, UnitFact } from "../../src/model/node/node-facts.ts";
 import { byteContent, textContent } from "../../src/model/text-content.ts";
-import type { CompareContext, Declared, ResourceRecord } from "../../src/resources/contract.ts";
+import type { CompareContext, Declared, ResourceSpec } from "../../src/resources/contract.ts";
 import { RESOURCE_CATALOGUE, resourceType } from "../../src/resources/index.ts";
 import { declaredPath } from "../../src/resources/paths/declared-path.ts";
 import { nodeScope } from "../../src/templates/node-scope.ts";
@@ -62,9 +62,9 @@ export function readCases(type: string): ResourceCase[] {
 export function declare(written: Record<string, unknown>, role = "edge"): Declared {
   const type = RESOURCE_CATALOGUE.find((one) => one.type === written.type);
   if (type === undefined) throw new Error(`no type ${String(written.type)}`);
-  const record = type.schema.parse(written) as ResourceRecord & { content?: string; source?: string; state?: string };
-  const text = record.content ?? (record.source === undefined ? undefined : shippedText(record.source));
-  return { role, record, content: text === undefined || record.state === "absent" ? null : textContent(text) };
+  const spec = type.schema.parse(written) as ResourceSpec & { content?: string; source?: string; state?: string };
+  const text = spec.content ?? (spec.source === undefined ? undefined : shippedText(spec.source));
+  return { role, spec, content: text === undefined || spec.state === "absent" ? null : textContent(text) };
 }
 
 function shippedText(source: string): string {
@@ -88,14 +88,14 @@ export function bound(one: ResourceCase, resource: Declared): Declared {
     valueOf: (reference: string) => one.secrets?.[reference] ?? null,
     hash: (value: string) => `hash of ${value.length}`,
   };
-  return resourceType(resource.record.type).bind?.(resource, { secrets, scope: nodeScope(CASE_NODE) }) ?? resource;
+  return resourceType(resource.spec.type).bind?.(resource, { secrets, scope: nodeScope(CASE_NODE) }) ?? resource;
 }
 
 export function caseContext(one: ResourceCase, resource: Declared): CompareContext {
   const above = (one.above ?? []).map((written) => declare(written));
   const below = (one.below ?? []).map((written) => declare(written));
-  const changing = above.filter(({ record }) => one.changing?.includes(record.id));
-  const claims = changing.flatMap(({ record }) => resourceType(record.type).claims(record));
+  const changing = above.filter(({ spec }) => one.changing?.includes(spec.id));
+  const claims = changing.flatMap(({ spec }) => resourceType(spec.type).claims(spec));
   return {
     changing: new Set([...claims, ...(one.elsewhere ?? [])]),
     changingIds: new Set(one.changing ?? []),

@@ -25,21 +25,21 @@ interface Seen {
 
 /** What is said of `scribe`, which runs as declared but for what a case says. */
 function judged({ name = "scribe", state = "started", unit = UP, sessions = [OWN], server = "on", ...seen }: Seen) {
-  const record = type.schema.parse({ type: "session", name, state, fleet: "f", projection: "p" });
+  const spec = type.schema.parse({ type: "session", name, state, fleet: "f", projection: "p" });
   const units = { [SERVICE]: unit, [TERMINALS_SERVICE]: { activeState: "active", invocation: "holder" } };
   const terminals = { server, sessions: sessions.map((one) => ({ ...OWN, ...one })) };
   const facts = { ...caseFacts({ units, paths: seen.paths ?? {} }), terminals };
   const changed = (seen.changing ?? []).map((path) => ({
     role: "agent:scribe",
-    record: { type: "env" as const, id: `env:${path}`, path },
+    spec: { type: "env" as const, id: `env:${path}`, path },
     content: null,
   }));
-  const resource = { role: "agent:scribe", record, content: null };
+  const resource = { role: "agent:scribe", spec, content: null };
   const context = { changing: new Set<string>(), earlierDrift: false, siblings: [...changed, resource] };
   const finding = type.compare(resource, facts, {
     ...context,
     isDeclared: () => false,
-    changingIds: new Set(changed.map((one) => one.record.id)),
+    changingIds: new Set(changed.map((one) => one.spec.id)),
   });
   const actions = finding === null || finding.verb === "noop" ? [] : type.actions(resource, finding, facts);
   return finding === null

@@ -21,7 +21,7 @@ it.each([
 it("vm.dirty_bytes is rolled back through vm.dirty_ratio", () => {
   const resource = declare({ type: "sysctl", name: "vm.dirty_bytes", value: "50000000" });
   const type = resourceType("sysctl");
-  const asked = type.queries(resource.record).probes ?? [];
+  const asked = type.queries(resource.spec).probes ?? [];
   const facts = caseFacts({
     probes: Object.fromEntries(asked.map((one) => [probeKey(one), [one.key.endsWith("ratio") ? "20" : "0"]])),
   });

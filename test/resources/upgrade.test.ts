@@ -6,12 +6,12 @@ import { NO_QUERIES } from "../../src/model/node/node-query.ts";
 import type { Runtime } from "../../src/resources/upgrade/runtimes/contract.ts";
 import { systemd } from "../../src/resources/upgrade/runtimes/systemd.ts";
 import { actionsOf, upgrade } from "../../src/resources/upgrade/upgrade.ts";
-import type { UpgradeRecord } from "../../src/resources/upgrade/upgrade-record.ts";
+import type { UpgradeSpec } from "../../src/resources/upgrade/upgrade-spec.ts";
 import { namesVersion, versionIn } from "../../src/resources/upgrade/version-text.ts";
 
-const RECORD: UpgradeRecord = {
+const RECORD: UpgradeSpec = {
   ...{ type: "upgrade", id: "upgrade:api", parcel: "v2", profile: "api", direction: "forward" },
-  runtime: { type: "systemd", service: "api.service" } as UpgradeRecord["runtime"],
+  runtime: { type: "systemd", service: "api.service" } as UpgradeSpec["runtime"],
   ...{ program: "/usr/local/bin/api", version: "v2.0.0", sources: ["v1.4.2"], configs: [], kept: [], keepBackups: 3 },
   artifacts: [{ architecture: "any", url: "https://releases.example.org/v2", sha256: "2".repeat(64) }],
   ...{ versionCommand: "/usr/local/bin/api --version", timeouts: { acquire_artifact: 1_800_000, stop_node: 1000 } },
@@ -68,7 +68,7 @@ describe("an upgrade's actions", () => {
 
   // upgrade-rollout/15.one-wait upgrade-rollout/12.previous-address
   it("on the way back fetch nothing, and watch no longer than it takes to see a program end", () => {
-    const back = upgrade.forVisit?.(RECORD, { undoes: true, isCanary: false }) as UpgradeRecord;
+    const back = upgrade.forVisit?.(RECORD, { undoes: true, isCanary: false }) as UpgradeSpec;
     const operations = actionsOf(systemd, back, facts("current \nv2.0.0")).flatMap((action) => action.operations);
     expect(operations.map((operation) => operation.do)).not.toContain("fetch-program");
     expect(operations.at(-1)).toMatchObject({ do: "watch-service", waitMs: 3000, version: null });

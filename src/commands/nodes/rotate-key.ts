@@ -42,9 +42,7 @@ export async function runRotateKey(
 function declaredKeys(works: readonly NodeWork[]): Refusal | null {
   for (const { everyRole, target } of works)
     for (const { name, resources } of everyRole)
-      if (
-        resources.some(({ record }) => "authorized_keys" in record && "name" in record && record.name === target.user)
-      )
+      if (resources.some(({ spec }) => "authorized_keys" in spec && "name" in spec && spec.name === target.user))
         return {
           code: "keys-declared",
           message: `role ${name} declares the authorized_keys of ${target.user}`,

@@ -159,7 +159,7 @@ async function stillDiffering(
   const observation = await observeNode({ ...work, node: { ...work.node, adopt } }, run);
   if (observation.kind === "left") return unread(observation.outcome.outcome, observation.outcome.message);
   return observation.observed.entries.map(({ resource, finding }) => ({
-    what: resource.record.id,
+    what: resource.spec.id,
     reason: "differs",
     detail: finding.reasons.join(", "),
   }));

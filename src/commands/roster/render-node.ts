@@ -56,12 +56,12 @@ function described({ name, resources, rendering }: Role, node: Node): object {
   if (rendering?.blockedBy) return { role: name, blocked: rendering.blockedBy, health: [], resources: [] };
   return {
     role: name,
-    health: resources.flatMap(({ record }) => (isHealthCheck(record) ? [record.check] : [])),
+    health: resources.flatMap(({ spec }) => (isHealthCheck(spec) ? [spec.check] : [])),
     resources: resources
-      .filter(({ record }) => !isHealthCheck(record))
+      .filter(({ spec }) => !isHealthCheck(spec))
       .map((resource) => bindResource(resource, { secrets: BY_REFERENCE, scope: nodeScope(node) }))
-      .map(({ record, content }) => ({
-        ...record,
+      .map(({ spec, content }) => ({
+        ...spec,
         template: undefined,
         ...(content === null ? {} : { content: undefined, ...shownContent(content) }),
       })),

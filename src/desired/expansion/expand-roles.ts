@@ -110,13 +110,11 @@ function expandResources(
   const firstById = new Map<string, PlacedResource>();
   // Lists from different variables often overlap, so an exact repetition counts once.
   const isNew = (resource: PlacedResource): boolean => {
-    const { record, content } = resource.declared;
-    const first = firstById.get(record.id)?.declared;
-    if (first === undefined) firstById.set(record.id, resource);
+    const { spec, content } = resource.declared;
+    const first = firstById.get(spec.id)?.declared;
+    if (first === undefined) firstById.set(spec.id, resource);
     return (
-      first === undefined ||
-      first.content?.sha256 !== content?.sha256 ||
-      stableJson(first.record) !== stableJson(record)
+      first === undefined || first.content?.sha256 !== content?.sha256 || stableJson(first.spec) !== stableJson(spec)
     );
   };
   for (const template of templates) {
@@ -127,7 +125,7 @@ function expandResources(
       continue;
     }
     resources.push(...expanded.filter(isNew));
-    aliases.set(alias, [...(aliases.get(alias) ?? []), ...expanded.map(({ declared }) => declared.record.id)]);
+    aliases.set(alias, [...(aliases.get(alias) ?? []), ...expanded.map(({ declared }) => declared.spec.id)]);
   }
   return { resources, diagnostics };
 }

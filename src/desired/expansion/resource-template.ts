@@ -180,12 +180,12 @@ export class ResourceTemplate {
     return scope.render(() => this.#renderer.content(textContent(content), "", this.#role.stem), origin, item);
   }
 
-  #renderedFile({ record, content }: Declared, scope: Scope, item: Value | undefined): string | null {
-    if (content === null || !("source" in record)) return null;
+  #renderedFile({ spec, content }: Declared, scope: Scope, item: Value | undefined): string | null {
+    if (content === null || !("source" in spec)) return null;
     const role = this.#role.stem;
     return String(
       scope.render(
-        () => this.#renderer.content(content, `${roleFilesDirectory(role)}${record.source}`, role),
+        () => this.#renderer.content(content, `${roleFilesDirectory(role)}${spec.source}`, role),
         below(this.#origin, "source"),
         item,
       ),

@@ -21,7 +21,7 @@ export function resourceViews(draft: Draft, { variants }: Expansion): readonly D
   const shapes = new Map(
     expanded.map((role) => {
       const parts = role.value.resources.flatMap(({ declared }) => [
-        declared.record,
+        declared.spec,
         declared.marked?.join(),
         claimsOf(declared).some((claim) => disputed.has(claim)) ? declared.content : null,
       ]);
@@ -50,6 +50,6 @@ function disputedClaims(roles: readonly Entry<RoleFile>[]): ReadonlySet<string> 
   );
 }
 
-function claimsOf({ record }: Declared): readonly string[] {
-  return resourceType(record.type).claims(record);
+function claimsOf({ spec }: Declared): readonly string[] {
+  return resourceType(spec.type).claims(spec);
 }

@@ -1,8 +1,8 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { some } from "../../kit/text.ts";
-import type { ResourceRecord } from "../../resources/contract.ts";
+import type { ResourceSpec } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
-import type { PathRecord } from "../../resources/paths/path-owner.ts";
+import type { PathSpec } from "../../resources/paths/path-owner.ts";
 import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
 import type { Draft, Entry } from "../draft.ts";
@@ -114,10 +114,10 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly Entry<NodeFil
   return draft.roles.flatMap((role) => {
     const shared = (having.get(role.stem) ?? []).filter(({ stem }) => names.has(stem)).map(({ stem }) => stem);
     if (shared.length === 0) return [];
-    return role.value.resources.flatMap(({ declared: { record } }) =>
+    return role.value.resources.flatMap(({ declared: { spec } }) =>
       own.flatMap(({ path, file }): Disputed[] => {
-        const whose = `the role ${role.stem} (${record.id}) of ${some(shared)}`;
-        const problem = dispute(record, file, whose, `In host-roles/${role.stem}.yaml`);
+        const whose = `the role ${role.stem} (${spec.id}) of ${some(shared)}`;
+        const problem = dispute(spec, file, whose, `In host-roles/${role.stem}.yaml`);
         return problem === null ? [] : [{ path, problem }];
       }),
     );
@@ -125,21 +125,21 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly Entry<NodeFil
 }
 
 /** `place`: how a sentence begins that says what to write there. */
-function dispute(record: ResourceRecord, file: string, whose: string, place: string): ProblemText | null {
-  const why = provides(record, "directory") ? openDirectory(record as PathRecord, file) : null;
+function dispute(spec: ResourceSpec, file: string, whose: string, place: string): ProblemText | null {
+  const why = provides(spec, "directory") ? openDirectory(spec as PathSpec, file) : null;
   if (why !== null) {
     const message = `no upgrade replaces ${file}: its directory ${why}, as ${whose} declares`;
     const hint = `${place} give the directory to root alone, and the service another one for what it writes.`;
     return { code: "unsafe-path", message, hint };
   }
-  const isBroughtOnce = "create_only" in record && record.create_only === true;
-  if (isBroughtOnce || !resourceType(record.type).claims(record).includes(`path:${file}`)) return null;
+  const isBroughtOnce = "create_only" in spec && spec.create_only === true;
+  if (isBroughtOnce || !resourceType(spec.type).claims(spec).includes(`path:${file}`)) return null;
   const hint = `${place} write create_only: true, so that it brings the first version alone, or remove it there.`;
   return { code: "two-owners", message: `${file} is declared by ${whose}, too`, hint };
 }
 
 /** What is wrong with a folder above the file, as the node judges it (shell/functions/upgrades.ts); null: nothing. */
-function openDirectory({ path, state, owner, mode }: PathRecord, file: string): string | null {
+function openDirectory({ path, state, owner, mode }: PathSpec, file: string): string | null {
   if (!file.startsWith(`${path}/`)) return null;
   if (state === "absent") return "is to be removed";
   if (owner !== "root" && owner !== "0") return `belongs to ${owner}`;

@@ -1,7 +1,7 @@
 import { cached, Identities } from "../../kit/cached.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Declared } from "../../resources/contract.ts";
-import { healthRecord } from "../../resources/health-check.ts";
+import { healthSpec } from "../../resources/health-check.ts";
 import type { Role } from "../desired-state.ts";
 import type { Variant } from "../expansion/expand-roles.ts";
 import type { RoleFile } from "./read-role.ts";
@@ -43,7 +43,7 @@ const healthCache = new WeakMap<RoleFile["health"], readonly Declared[]>();
 
 function resourcesOf({ role, resources, health }: RoleFile): readonly Declared[] {
   const checks = cached(healthCache, health, () =>
-    health.map((check) => ({ role, record: healthRecord(check), content: null })),
+    health.map((check) => ({ role, spec: healthSpec(check), content: null })),
   );
   return [...resources.map(({ declared }) => declared), ...checks];
 }
@@ -68,7 +68,7 @@ function withVariants(
   );
   const identities = new Identities();
   const distinct = new Map(
-    [...uses.keys()].map((resource) => [identities.keyOf([resource.record, resource.marked?.join()]), resource]),
+    [...uses.keys()].map((resource) => [identities.keyOf([resource.spec, resource.marked?.join()]), resource]),
   );
   return {
     ...role,

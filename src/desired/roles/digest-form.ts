@@ -1,12 +1,12 @@
 import * as z from "zod";
 import { stableJson } from "../../kit/stable-json.ts";
-import type { ResourceRecord } from "../../resources/contract.ts";
+import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 
 /** A resource record as digests contain it. */
-export function digestedRecord(record: ResourceRecord): Readonly<Record<string, unknown>> {
-  const { alwaysHashed = [], schema } = resourceType(record.type);
-  return digestForm(alwaysHashed, schema, record);
+export function digestedSpec(spec: ResourceSpec): Readonly<Record<string, unknown>> {
+  const { alwaysHashed = [], schema } = resourceType(spec.type);
+  return digestForm(alwaysHashed, schema, spec);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { addTo } from "../../kit/group-by.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { ResourceRecord } from "../../resources/contract.ts";
+import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import type { ProblemText } from "../problem-at.ts";
@@ -11,7 +11,7 @@ const REFERENCES = ["restart_on", "reload_on", "run_on"];
  * Replaces each resource that stands for several, such as a list of packages or a shipped tree, by its parts. They keep
  * its place and its common keys, and a reference to its id means all of them.
  */
-export function expandComposites<Placed extends { readonly record: ResourceRecord }>(
+export function expandComposites<Placed extends { readonly spec: ResourceSpec }>(
   resources: readonly Placed[],
   role: string,
   files: Pick<DesiredFiles, "paths">,
@@ -32,7 +32,7 @@ export function expandComposites<Placed extends { readonly record: ResourceRecor
         });
       return found.sort();
     };
-    const parts = resourceType(resource.record.type).expand?.(resource.record, list) ?? null;
+    const parts = resourceType(resource.spec.type).expand?.(resource.spec, list) ?? null;
     if (parts === null) return resource;
     return parts.flatMap((part) => {
       const { data, error } = resourceType(part.type).schema.safeParse(stated(part));
@@ -44,17 +44,17 @@ export function expandComposites<Placed extends { readonly record: ResourceRecor
         });
         return [];
       }
-      const { id, confirm, restarts, reloads } = resource.record;
+      const { id, confirm, restarts, reloads } = resource.spec;
       addTo(partsOf, id, data.id);
-      return { ...resource, record: { ...data, ...stated({ confirm, restarts, reloads }) } };
+      return { ...resource, spec: { ...data, ...stated({ confirm, restarts, reloads }) } };
     });
   });
   if (partsOf.size === 0) return expanded;
   return expanded.map((resource) => {
-    const references = Object.entries(resource.record)
+    const references = Object.entries(resource.spec)
       .filter(([key]) => REFERENCES.includes(key))
       .map(([key, ids]) => [key, (ids as readonly string[]).flatMap((id) => partsOf.get(id) ?? id)]);
-    return { ...resource, record: { ...resource.record, ...Object.fromEntries(references) } };
+    return { ...resource, spec: { ...resource.spec, ...Object.fromEntries(references) } };
   });
 }
 

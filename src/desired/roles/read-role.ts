@@ -43,7 +43,7 @@ const TYPES = new Map<string, ResourceType>(
 
 /** What the manifest alone says: plain JSON, the same for the same text. */
 export interface RoleManifest extends Omit<RoleFile, "resources"> {
-  readonly resources: readonly (Pick<PlacedResource, "index"> & Pick<Declared, "record" | "only">)[];
+  readonly resources: readonly (Pick<PlacedResource, "index"> & Pick<Declared, "spec" | "only">)[];
 }
 
 export function readManifest(source: YamlSource): Checked<RoleManifest> {
@@ -114,8 +114,8 @@ export function readResource(
   if ("code" in type) return { value: null, diagnostics: [type] };
   const { value: written, diagnostics } = checkAgainst(type.schema, value, source, path);
   if (written === null) return { value: null, diagnostics: diagnostics.map((one) => withAnsibleHint(one, type.type)) };
-  const { only, ...record } = written as typeof written & Pick<Declared, "only">;
-  return { value: { index, record, ...(only === undefined ? {} : { only }) }, diagnostics: [] };
+  const { only, ...spec } = written as typeof written & Pick<Declared, "only">;
+  return { value: { index, spec, ...(only === undefined ? {} : { only }) }, diagnostics: [] };
 }
 
 /** Of manifests that ship no file: several states share them. */
@@ -139,7 +139,7 @@ export function withShippedFiles(
       .map((path) => [path, files.read(path)?.sha256]);
     return { value: { ...value, unexpanded: { ...manifest.unexpanded, files: Object.fromEntries(own) } }, diagnostics };
   }
-  if (manifest.resources.every(({ record }) => !("source" in record))) alone.set(manifest, value);
+  if (manifest.resources.every(({ spec }) => !("source" in spec))) alone.set(manifest, value);
   return { value, diagnostics };
 }
 
@@ -153,10 +153,10 @@ function shippedResources(
   const expanded = expandComposites(written, role, files, ({ index }, problem) =>
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem)),
   );
-  const resources = expanded.flatMap(({ index, record, only }): PlacedResource[] => {
-    const { content, problem } = shippedContent(record, role, files);
+  const resources = expanded.flatMap(({ index, spec, only }): PlacedResource[] => {
+    const { content, problem } = shippedContent(spec, role, files);
     if (problem === null)
-      return [{ index, declared: { role, record, content, ...(only === undefined ? {} : { only }) } }];
+      return [{ index, declared: { role, spec, content, ...(only === undefined ? {} : { only }) } }];
     diagnostics.push(problemAt(source, ["resources", index, "source"], "value", problem));
     return [];
   });

@@ -1,7 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import { roleSchema } from "../schema/role.ts";
-import { digestedRecord, digestForm } from "./digest-form.ts";
+import { digestedSpec, digestForm } from "./digest-form.ts";
 import type { RoleFile } from "./read-role.ts";
 
 /** Release 0.1.0 hashed these keys even with their defaults. Never add one, or change one of the defaults. */
@@ -21,13 +21,13 @@ export function roleContentDigest(role: RoleFile): string {
 }
 
 function digested({ resources, complete: _complete, ...manifest }: RoleFile) {
-  const files = resources.flatMap(({ declared: { record, content } }) =>
-    content !== null && "source" in record ? [{ source: record.source, sha256: content.sha256 }] : [],
+  const files = resources.flatMap(({ declared: { spec, content } }) =>
+    content !== null && "source" in spec ? [{ source: spec.source, sha256: content.sha256 }] : [],
   );
   files.sort((a, b) => (String(a.source) < String(b.source) ? -1 : 1));
   return {
     ...digestForm(ALWAYS_HASHED, roleSchema, manifest),
-    resources: resources.map(({ declared: { record, only } }) => ({ ...digestedRecord(record), only })),
+    resources: resources.map(({ declared: { spec, only } }) => ({ ...digestedSpec(spec), only })),
     files,
   };
 }

@@ -20,9 +20,9 @@ interface Claim {
 export const conflicts: Rule = (draft) => {
   const claims = draft.roles.flatMap((role) =>
     role.value.resources.flatMap((resource) => {
-      const { record } = resource.declared;
-      return resourceType(record.type)
-        .claims(record)
+      const { spec } = resource.declared;
+      return resourceType(spec.type)
+        .claims(spec)
         .map((what): Claim => ({ what, role, resource }));
     }),
   );
@@ -38,7 +38,7 @@ function conflict(first: Claim, second: Claim, draft: Draft): Diagnostic[] {
     const isApart = both.every(({ only }) => only !== undefined) && meetOn(both, having, draft).length === 0;
     return isApart ? [] : sameRole(first, second);
   }
-  const [{ record: one }, { record: other }] = both;
+  const [{ spec: one }, { spec: other }] = both;
   if (one.type === other.type && resourceType(one.type).agrees?.(one, other) === true) return [];
   const others = new Set(nodesWith.get(second.role.stem));
   const shared = having.filter((node) => others.has(node));
@@ -47,7 +47,7 @@ function conflict(first: Claim, second: Claim, draft: Draft): Diagnostic[] {
   return [
     at(second.role, ["resources", second.resource.index], {
       code: "conflicting-resources",
-      message: `${second.what} is declared differently by the role ${first.role.stem} (${first.resource.declared.record.id}), and ${some(nodes)} ${nodes.length === 1 ? "has" : "have"} both roles`,
+      message: `${second.what} is declared differently by the role ${first.role.stem} (${first.resource.declared.spec.id}), and ${some(nodes)} ${nodes.length === 1 ? "has" : "have"} both roles`,
       hint: "Declare it in one role that the other requires, or the same in both.",
     }),
   ];
@@ -55,8 +55,8 @@ function conflict(first: Claim, second: Claim, draft: Draft): Diagnostic[] {
 
 /** Two resources of one id have their own rule. */
 function sameRole(first: Claim, second: Claim): Diagnostic[] {
-  const { id } = first.resource.declared.record;
-  if (first.resource === second.resource || second.resource.declared.record.id === id) return [];
+  const { id } = first.resource.declared.spec;
+  if (first.resource === second.resource || second.resource.declared.spec.id === id) return [];
   return [
     at(second.role, ["resources", second.resource.index], {
       code: "conflicting-resources",
@@ -67,9 +67,9 @@ function sameRole(first: Claim, second: Claim): Diagnostic[] {
 }
 
 /** What a resource wants, whatever it is called and wherever its bytes come from. */
-function declaration({ declared: { record, content } }: PlacedResource): string {
+function declaration({ declared: { spec, content } }: PlacedResource): string {
   return stableJson({
-    ...record,
+    ...spec,
     id: null,
     restarts: null,
     reloads: null,

@@ -1,4 +1,4 @@
-import { healthCommand, healthRecord } from "../../resources/health-check.ts";
+import { healthCommand, healthSpec } from "../../resources/health-check.ts";
 import { judgeStep } from "../../shell-analysis/proof.ts";
 import { at, type Rule } from "./rule.ts";
 
@@ -7,7 +7,7 @@ export const healthChecks: Rule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.health.flatMap((check, index) => {
       if (typeof check !== "string" && !("command_output" in check)) return [];
-      const text = healthCommand(healthRecord(check));
+      const text = healthCommand(healthSpec(check));
       const { provable, reason, hint } = judgeStep({ text, field: "verify", shell: "sh" });
       if (provable) return [];
       return at(entry, ["health", index], {

@@ -40,8 +40,8 @@ function oversizedFiles({ files }: Draft): readonly Diagnostic[] {
   });
 }
 
-function unstreamed({ record, content }: Declared): readonly FileContent[] {
-  const isPlainFile = provides(record, "file") && !("template" in record && record.template === true);
+function unstreamed({ spec, content }: Declared): readonly FileContent[] {
+  const isPlainFile = provides(spec, "file") && !("template" in spec && spec.template === true);
   return content === null || (isPlainFile && content.size > INLINE_LIMIT) ? [] : [content];
 }
 

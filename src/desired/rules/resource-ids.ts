@@ -1,6 +1,6 @@
 import { RESOURCE_TYPES } from "../../model/node/drift-item.ts";
 import { resourceName } from "../../model/node/resource-name.ts";
-import type { ResourceRecord } from "../../resources/contract.ts";
+import type { ResourceSpec } from "../../resources/contract.ts";
 import type { PlacedResource } from "../roles/read-role.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
 
@@ -13,9 +13,9 @@ export const resourceIds: Rule = (draft) => {
   return draft.roles.flatMap((entry) => {
     const known = new Map<string, PlacedResource[]>();
     return entry.value.resources.flatMap((resource) => {
-      const { record } = resource.declared;
-      const { id } = record;
-      const misleading = () => (isMisleading(record) ? misled(entry, resource.index, record) : []);
+      const { spec } = resource.declared;
+      const { id } = spec;
+      const misleading = () => (isMisleading(spec) ? misled(entry, resource.index, spec) : []);
       const others = known.get(id);
       if (others === undefined) {
         known.set(id, [resource]);
@@ -37,17 +37,17 @@ export const resourceIds: Rule = (draft) => {
   });
 };
 
-function misled(entry: Parameters<typeof at>[0], index: number, record: ResourceRecord) {
+function misled(entry: Parameters<typeof at>[0], index: number, spec: ResourceSpec) {
   return at(entry, ["resources", index, "id"], {
     code: "misleading-id",
-    message: `the id ${record.id} names another thing than ${resourceName(record, record)}`,
+    message: `the id ${spec.id} names another thing than ${resourceName(spec, spec)}`,
     hint: "Leave it out, or choose one that does not begin with a type.",
   });
 }
 
 /** `file:/etc/motd` for a key of root's: ids stand in `restart_on` and in reports, and must not pass for a path. */
-function isMisleading(record: ResourceRecord): boolean {
-  const { id } = record;
+function isMisleading(spec: ResourceSpec): boolean {
+  const { id } = spec;
   const claims = RESOURCE_TYPES.some((type) => id.startsWith(`${type}:`));
-  return claims && id !== resourceName(record, { ...record, user: undefined });
+  return claims && id !== resourceName(spec, { ...spec, user: undefined });
 }

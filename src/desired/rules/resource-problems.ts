@@ -17,7 +17,7 @@ export const resourceProblems: Rule = ({ roles }) =>
     if (sound.has(entry.value)) return [];
     const siblings = resources.map(({ declared }) => declared);
     const problems = resources.flatMap(({ index, declared }) =>
-      resourceType(declared.record.type)
+      resourceType(declared.spec.type)
         .problems(declared, siblings)
         .filter(({ code }) => complete || !ABOUT_MISSING_SIBLINGS.has(code))
         .map(({ key, ...problem }) =>
@@ -75,7 +75,7 @@ function referencesOf(role: RoleFile): readonly Referred[] {
   const references =
     referred.get(role) ??
     role.resources.flatMap(({ index, declared }) => [
-      ...referencesIn(declared.record, ["resources", index]),
+      ...referencesIn(declared.spec, ["resources", index]),
       ...(declared.marked ?? []).map((reference) => ({ reference, place: ["resources", index] })),
     ]);
   referred.set(role, references);

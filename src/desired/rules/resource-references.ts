@@ -14,7 +14,7 @@ export const notifiedUnits: Rule = (draft) => {
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) =>
       (["restarts", "reloads"] as const).flatMap((key) =>
-        (declared.record[key] ?? []).flatMap((name, place) => {
+        (declared.spec[key] ?? []).flatMap((name, place) => {
           const having = new Set(
             everyResource(draft)
               .filter((other) => startsUnit(other, name))
@@ -38,7 +38,7 @@ export const editedFiles: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
-      if (resourceType(declared.record.type).editsPath !== true) return [];
+      if (resourceType(declared.spec.type).editsPath !== true) return [];
       const path = declaredPath(declared);
       const owner = everyResource(draft)
         .filter((other) => declaredPath(other) === path && ownsContent(other))
@@ -58,9 +58,9 @@ export const opposedEdits: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const edits = draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
-      const type = resourceType(declared.record.type);
+      const type = resourceType(declared.spec.type);
       const lines = type.editedLines?.(declared);
-      return lines === undefined ? [] : { entry, index, declared, claims: type.claims(declared.record), ...lines };
+      return lines === undefined ? [] : { entry, index, declared, claims: type.claims(declared.spec), ...lines };
     }),
   );
   return [...groupBy(edits, ({ declared }) => declaredPath(declared)).values()].flatMap((ofFile) =>
@@ -73,7 +73,7 @@ export const opposedEdits: Rule = (draft) => {
       if (opposed === undefined) return [];
       return at(entry, ["resources", index], {
         code: "conflicting-resources",
-        message: `this would replace or delete what ${opposed.record.id} of the role ${opposed.role} writes`,
+        message: `this would replace or delete what ${opposed.spec.id} of the role ${opposed.role} writes`,
         hint: "Make match more specific, or keep only one of the two.",
       });
     }),
@@ -85,8 +85,8 @@ export const pathsBelowLinks: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const links = everyResource(draft).flatMap((link) => {
     const path = declaredPath(link);
-    if (path === null || !("target" in link.record) || !isDeclaredPresent(link)) return [];
-    return { link, prefix: `${path}/`, target: linkTarget(path, String(link.record.target)) };
+    if (path === null || !("target" in link.spec) || !isDeclaredPresent(link)) return [];
+    return { link, prefix: `${path}/`, target: linkTarget(path, String(link.spec.target)) };
   });
   if (links.length === 0) return [];
   return draft.roles.flatMap((entry) =>
@@ -96,7 +96,7 @@ export const pathsBelowLinks: Rule = (draft) => {
       if (above === undefined) return [];
       return at(entry, ["resources", index, "path"], {
         code: "conflicting-resources",
-        message: `${path} leads through ${above.link.record.id} of the role ${above.link.role}`,
+        message: `${path} leads through ${above.link.spec.id} of the role ${above.link.role}`,
         hint: `Write the real path: ${above.target}/${path.slice(above.prefix.length)}`,
       });
     }),
@@ -107,18 +107,18 @@ export const pathsBelowLinks: Rule = (draft) => {
 export const purgedContent: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const fillers = everyResource(draft).filter(
-    (one) => resourceType(one.record.type).fillsPath?.(one.record) === true && isDeclaredPresent(one),
+    (one) => resourceType(one.spec.type).fillsPath?.(one.spec) === true && isDeclaredPresent(one),
   );
   return draft.roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared }) => {
-      if (!("purge" in declared.record) || declared.record.purge !== true) return [];
+      if (!("purge" in declared.spec) || declared.spec.purge !== true) return [];
       const filler = fillers.find(
         (one) => declaredPath(one) === declaredPath(declared) && shareNode(one, declared, nodesOf),
       );
       if (filler === undefined) return [];
       return at(entry, ["resources", index, "purge"], {
         code: "conflicting-resources",
-        message: `purge would delete the files of ${filler.record.id} of the role ${filler.role}`,
+        message: `purge would delete the files of ${filler.spec.id} of the role ${filler.role}`,
         hint: "Remove purge. The files of a previous archive or commit are deleted without it.",
       });
     }),
@@ -128,8 +128,8 @@ export const purgedContent: Rule = (draft) => {
 /** Like a health check, `unless` must be able to fail and must not change the node. */
 export const auditChecks: Rule = ({ roles }) =>
   roles.flatMap((entry) =>
-    entry.value.resources.flatMap(({ index, declared: { record } }) =>
-      Object.entries(resourceType(record.type).auditChecks?.(record) ?? {}).flatMap(([key, text]) => {
+    entry.value.resources.flatMap(({ index, declared: { spec } }) =>
+      Object.entries(resourceType(spec.type).auditChecks?.(spec) ?? {}).flatMap(([key, text]) => {
         const { provable, reason, hint } = judgeStep({ text, field: "verify", shell: "sh" });
         return provable
           ? []
@@ -159,11 +159,11 @@ function shareNode(one: Declared, other: Declared, nodesOf: ReturnType<typeof no
   return nodesOf(other).some((node) => nodes.has(node));
 }
 
-function startsUnit({ record }: Declared, name: string): boolean {
-  return resourceType(record.type).unit?.(record).name === name && "state" in record && record.state === "started";
+function startsUnit({ spec }: Declared, name: string): boolean {
+  return resourceType(spec.type).unit?.(spec).name === name && "state" in spec && spec.state === "started";
 }
 
-function ownsContent({ record, content }: Declared): boolean {
-  const isCreatedOnly = "create_only" in record && record.create_only === true;
-  return provides(record, "file") && (content !== null || "vars" in record) && !isCreatedOnly;
+function ownsContent({ spec, content }: Declared): boolean {
+  const isCreatedOnly = "create_only" in spec && spec.create_only === true;
+  return provides(spec, "file") && (content !== null || "vars" in spec) && !isCreatedOnly;
 }

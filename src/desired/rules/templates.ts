@@ -14,7 +14,7 @@ import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
  */
 export const templates: Rule = (draft) => {
   return draft.roles.flatMap((role) => {
-    const placed = role.value.resources.filter(({ declared }) => isTemplate(declared.record));
+    const placed = role.value.resources.filter(({ declared }) => isTemplate(declared.spec));
     const having = placed.length === 0 ? [] : (nodesByRole(draft).get(role.stem) ?? []);
     return placed.flatMap((resource) =>
       findings(role, resource, meetOn([resource.declared, resource.declared], having, draft)),
@@ -22,8 +22,8 @@ export const templates: Rule = (draft) => {
   });
 };
 
-function isTemplate(record: { readonly template?: unknown } | object): boolean {
-  return "template" in record && record.template === true;
+function isTemplate(spec: { readonly template?: unknown } | object): boolean {
+  return "template" in spec && spec.template === true;
 }
 
 interface Finding {
@@ -36,7 +36,7 @@ interface Finding {
 }
 
 function findings(role: Entry<RoleFile>, resource: PlacedResource, nodes: readonly Entry<NodeFile>[]): Diagnostic[] {
-  const { record, content } = resource.declared;
+  const { spec, content } = resource.declared;
   if (content === null) return [];
   const found = new Map<string, Finding>();
   for (const node of nodes) {
@@ -48,7 +48,7 @@ function findings(role: Entry<RoleFile>, resource: PlacedResource, nodes: readon
       else known.nodes.push(node.stem);
     }
   }
-  const source = "source" in record && typeof record.source === "string" ? record.source : null;
+  const source = "source" in spec && typeof spec.source === "string" ? spec.source : null;
   return [...found.values()].map((finding) => placed(role, resource, source, finding));
 }
 

@@ -13,9 +13,9 @@ export const unloadedNetwork: Rule = ({ roles }) =>
       const path = declaredPath(declared) ?? "";
       if (!NETWORK_FILE.test(path) || declared.content === null) return [];
       const triggers = entry.value.resources.flatMap((other) =>
-        listed(other.declared.record, "restart_on", "reload_on", "run_on"),
+        listed(other.declared.spec, "restart_on", "reload_on", "run_on"),
       );
-      if (triggers.includes(declared.record.id) || listed(declared.record, "restarts", "reloads").length > 0) return [];
+      if (triggers.includes(declared.spec.id) || listed(declared.spec, "restarts", "reloads").length > 0) return [];
       return at(entry, ["resources", index, "path"], {
         code: "not-loaded",
         severity: "warning",
@@ -25,6 +25,6 @@ export const unloadedNetwork: Rule = ({ roles }) =>
     }),
   );
 
-function listed(record: object, ...keys: readonly string[]): readonly unknown[] {
-  return Object.entries(record).flatMap(([key, value]) => (keys.includes(key) ? value : []));
+function listed(spec: object, ...keys: readonly string[]): readonly unknown[] {
+  return Object.entries(spec).flatMap(([key, value]) => (keys.includes(key) ? value : []));
 }

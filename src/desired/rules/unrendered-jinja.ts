@@ -15,8 +15,8 @@ export const unrenderedJinja: Rule = ({ roles }) =>
         message,
         hint: "Add syntax: jinja to this role to have it rendered.",
       });
-    const inResources = role.value.resources.flatMap(({ index, declared: { record, content } }) =>
-      Object.entries(record).flatMap(([key, value]) => {
+    const inResources = role.value.resources.flatMap(({ index, declared: { spec, content } }) =>
+      Object.entries(spec).flatMap(([key, value]) => {
         const isLogic =
           key === "template" &&
           value === true &&

@@ -13,8 +13,8 @@ export const unusedFiles = ({ files, roles, names }: Draft, { usedFiles }: Expan
   if (shipped.length === 0) return [];
   const known = new Map(
     roles.flatMap(({ stem, value }) => {
-      const records = value.unexpanded?.resources ?? value.resources.map(({ declared }) => declared.record);
-      const used = sources(stem, records);
+      const specs = value.unexpanded?.resources ?? value.resources.map(({ declared }) => declared.spec);
+      const used = sources(stem, specs);
       // A source with a variable in it may name any file.
       return (value.complete || value.unexpanded) && ![...used].some(hasJinja) ? [[stem, used] as const] : [];
     }),
@@ -40,5 +40,5 @@ export const unusedFiles = ({ files, roles, names }: Draft, { usedFiles }: Expan
 };
 
 function sources(role: string, records: readonly object[]): Set<string> {
-  return new Set(records.map((record) => `${roleFilesDirectory(role)}${"source" in record ? record.source : ""}`));
+  return new Set(records.map((spec) => `${roleFilesDirectory(role)}${"source" in spec ? spec.source : ""}`));
 }

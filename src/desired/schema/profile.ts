@@ -2,7 +2,7 @@ import * as z from "zod";
 import { absolutePath, duration, name, positiveInteger } from "../../model/scalar.ts";
 import { stepText } from "../../resources/procedure/verify.ts";
 import { RUNTIMES, runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
-import { ACTION_NAMES } from "../../resources/upgrade/upgrade-record.ts";
+import { ACTION_NAMES } from "../../resources/upgrade/upgrade-spec.ts";
 
 /** Of each runtime its own keys; the first is there to tell the compiler that there is one. */
 const [first, ...others] = RUNTIMES;

@@ -36,7 +36,7 @@ export function restartsBeside(
 }
 
 function isUp(resource: Declared, { facts }: Compared): boolean {
-  return isService({ resource }) && resourceType(resource.record.type).observe(resource, facts)?.active === true;
+  return isService({ resource }) && resourceType(resource.spec.type).observe(resource, facts)?.active === true;
 }
 
 /** Which services an apply of these entries restarts in other roles. */
@@ -50,13 +50,13 @@ function causesIn({ roles }: NodeWork, released: readonly DriftEntry[]): Readonl
   return new Set(
     resources.flatMap((resource) => {
       const path = declaredPath(resource);
-      return path === null ? [resource.record.id] : [resource.record.id, `file:${path}`];
+      return path === null ? [resource.spec.id] : [resource.spec.id, `file:${path}`];
     }),
   );
 }
 
 function isService({ resource }: Pick<DriftEntry, "resource">): boolean {
-  return resourceType(resource.record.type).unit !== undefined;
+  return resourceType(resource.spec.type).unit !== undefined;
 }
 
 /** What does not run needs no restart: its own rollout starts it. */
@@ -76,5 +76,5 @@ function isDown({ item }: DriftEntry): boolean {
 }
 
 function keyOf({ role, resource }: Pick<DriftEntry, "role" | "resource">): string {
-  return `${role.name} ${resource.record.id}`;
+  return `${role.name} ${resource.spec.id}`;
 }

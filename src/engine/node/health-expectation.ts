@@ -8,7 +8,7 @@ import type { ObservedNode } from "./observe-node.ts";
 export function healthCheckIds(roles: readonly Conduct[]): readonly string[] {
   return roles
     .filter(({ mode }) => mode === "enforce")
-    .flatMap(({ resources }) => resources.flatMap(({ record }) => (isHealthCheck(record) ? record.id : [])));
+    .flatMap(({ resources }) => resources.flatMap(({ spec }) => (isHealthCheck(spec) ? spec.id : [])));
 }
 
 export function passes(id: string, { checks }: NodeFacts): boolean {

@@ -87,7 +87,7 @@ export function nodeWork(
   const roles = everyRole.map((role) => bind(role, { secrets, scope: nodeScope(node) }));
   // All of the node is asked about: one answer serves every role, and costs no process more.
   const queries = roles.flatMap((role) =>
-    role.resources.map(({ record }) => resourceType(record.type).queries(record, secrets)),
+    role.resources.map(({ spec }) => resourceType(spec.type).queries(spec, secrets)),
   );
   const whole = {
     node,
@@ -115,7 +115,7 @@ export function nodeWork(
 function runsOn({ unit, resources }: Assignment, { os, claims, declines }: Node): boolean {
   if (os !== "macos") return true;
   return (
-    resources.some(({ record }) => resourceType(record.type).runsOnMacos) &&
+    resources.some(({ spec }) => resourceType(spec.type).runsOnMacos) &&
     ![...claims, ...declines].some((one) => one.unit === unit)
   );
 }
@@ -139,12 +139,12 @@ function isConfidential(roles: readonly Assignment[]): boolean {
  */
 export function secretQueries(roles: readonly Conduct[], isReadOnly: boolean): NodeQueries {
   const all = roles.flatMap((role) => role.resources);
-  const pathOf = ({ record }: Declared): string => resourceType(record.type).shownPath?.(record) ?? record.id;
+  const pathOf = ({ spec }: Declared): string => resourceType(spec.type).shownPath?.(spec) ?? spec.id;
   const paths = new Set(all.filter((resource) => secretRefsOf(resource).length > 0).map(pathOf));
   if (paths.size === 0) return NO_QUERIES;
   const resources = all.filter((resource) => paths.has(pathOf(resource)));
   const secretTexts = resources.flatMap((resource) => {
-    const { editsPath, secretText } = resourceType(resource.record.type);
+    const { editsPath, secretText } = resourceType(resource.spec.type);
     return (editsPath && !isReadOnly ? null : secretText?.(resource)) ?? [];
   });
   return mergeQueries([{ ...NO_QUERIES, secretTexts }, ...resources.map(historyQueries)]);
@@ -155,15 +155,15 @@ export function workForVisit(work: NodeWork, visit: VisitKind): NodeWork {
   const roles = work.roles.map((role) => ({
     ...role,
     resources: role.resources.map((resource) => {
-      const record = resourceType(resource.record.type).forVisit?.(resource.record, visit);
-      return record === undefined ? resource : { ...resource, record };
+      const spec = resourceType(resource.spec.type).forVisit?.(resource.spec, visit);
+      return spec === undefined ? resource : { ...resource, spec };
     }),
   }));
   return { ...work, roles };
 }
 
 function hasServices({ resources }: Assignment): boolean {
-  return resources.some(({ record }) => resourceType(record.type).unit !== undefined);
+  return resources.some(({ spec }) => resourceType(spec.type).unit !== undefined);
 }
 
 function bind(role: Assignment, binding: Binding): Assignment {

@@ -47,10 +47,10 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
   const { lacksSecret, earlierSecrets, node } = work;
   if (!lacksSecret && !earlierSecrets?.known.length && !earlierSecrets?.unknown.has(node.name)) return facts;
   const checks = new Map(facts.checks);
-  for (const { record } of work.everyRole.flatMap(({ resources }) => resources)) {
-    const check = isHealthCheck(record) || resourceType(record.type).reportsOutput ? checks.get(record.id) : undefined;
+  for (const { spec } of work.everyRole.flatMap(({ resources }) => resources)) {
+    const check = isHealthCheck(spec) || resourceType(spec.type).reportsOutput ? checks.get(spec.id) : undefined;
     if (check?.kind === "ran")
-      checks.set(record.id, { ...check, output: showableOutput(work, withoutCutWord(check.output)) });
+      checks.set(spec.id, { ...check, output: showableOutput(work, withoutCutWord(check.output)) });
   }
   const undone = Array.from(
     facts.undone,

@@ -63,7 +63,7 @@ async function whyStillHeld(
   const { resource, reference, subject, file } = history;
   const { everyRole, markers } = observed.work;
   const isUser = (one: Declared): boolean =>
-    one.record.id === resource && secretRefsOf(one).map(withoutRevision).includes(reference);
+    one.spec.id === resource && secretRefsOf(one).map(withoutRevision).includes(reference);
   const role = everyRole.find(({ resources }) => resources.some(isUser));
   if (role === undefined) {
     if (!isLastUnknown || (await isRemoved(history, observed, run))) return null;
@@ -86,7 +86,7 @@ async function isRemoved(
   const replacesIt = (one: Declared): boolean =>
     subjectOf(one) === subject &&
     !isCreateOnly(one) &&
-    (ownsFile(one) || !isDeclaredPresent(one) || (one.record.id === resource && one.content !== null));
+    (ownsFile(one) || !isDeclaredPresent(one) || (one.spec.id === resource && one.content !== null));
   if (work.roles.some(({ resources }) => resources.some(replacesIt)))
     return !entries.some((entry) => entry.finding.severity !== "warn" && subjectOf(entry.resource) === subject);
   const paths = [{ path: subject, hash: false, entries: false }];
@@ -94,14 +94,14 @@ async function isRemoved(
   return answer.kind === "observed" && answer.facts.paths.get(subject)?.found === null;
 }
 
-function isCreateOnly({ record }: Declared): boolean {
-  return "create_only" in record && record.create_only === true;
+function isCreateOnly({ spec }: Declared): boolean {
+  return "create_only" in spec && spec.create_only === true;
 }
 
 /** A resource has no history if 0.1.0 applied it, or if it needed no change. A difference may then be a rotation. */
 function unrecordedChange({ work, facts, entries }: ComparedNode, histories: readonly SecretHistory[]): string | null {
   for (const { role, resource, finding } of entries) {
-    const { id, type } = resource.record;
+    const { id, type } = resource.spec;
     const [reference] = secretRefsOf(resource);
     if (reference === undefined || finding.verb === "noop" || histories.some((one) => one.resource === id)) continue;
     const assignment = work.roles.find(({ name }) => name === role.name);

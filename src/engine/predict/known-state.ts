@@ -95,10 +95,10 @@ function driftOf(assignment: Assignment, report: NodeReport | undefined): readon
 
 /** Just as the item was held against it, and not for the sake of something else that was to change. */
 function isDeclaredIn({ resources }: Assignment, { resource, declared, action_to_apply: { params } }: RecordedItem) {
-  const own = resources.find(({ record }) => record.type === resource.type && record.id === resource.id);
+  const own = resources.find(({ spec }) => spec.type === resource.type && spec.id === resource.id);
   const isDue = Array.isArray(params?.reasons) && params.reasons.some((reason) => DUE_REASONS.has(String(reason)));
   const isOther = params?.sha256 !== undefined && own?.content?.sha256 !== params.sha256;
-  return own !== undefined && !isDue && !isOther && stableJson(own.record) === stableJson(declared);
+  return own !== undefined && !isDue && !isOther && stableJson(own.spec) === stableJson(declared);
 }
 
 /** What was read of a machine says nothing of the one that takes its place: as if these nodes had answered as others, and not said more. */

@@ -152,7 +152,7 @@ function byUnit(
     const again = visit.filter((entry) => entry.role.name === role && restarted.has(keyOf(entry))).flatMap(onceMore);
     for (const entry of beside) restarted.add(keyOf(entry));
     const items = [...own, ...again, ...beside]
-      .filter(({ resource }) => !isHealthCheck(resource.record))
+      .filter(({ resource }) => !isHealthCheck(resource.spec))
       .map((entry) =>
         plannedItem(entry, { basis: "live", declaredBefore: true, facts, entries }, contents.get(keyOf(entry)) ?? null),
       );
@@ -171,5 +171,5 @@ function onceMore(entry: DriftEntry): DriftEntry[] {
 }
 
 function keyOf({ role, resource }: DriftEntry): string {
-  return contentKey(role.name, resource.record.id);
+  return contentKey(role.name, resource.spec.id);
 }

@@ -181,7 +181,7 @@ function itemsOf(
       const basis =
         seen && ground?.halfway !== true ? "audit" : ground === undefined && !isOther ? "unknown" : "desired";
       const declaredBefore = claimsOf(entry.resource).some((claim) => known.claimed.has(claim));
-      const content = contents.get(contentKey(entry.role.name, entry.resource.record.id)) ?? null;
+      const content = contents.get(contentKey(entry.role.name, entry.resource.spec.id)) ?? null;
       return withExample(
         plannedItem(entry, { basis, declaredBefore, facts, entries }, content),
         entry.resource,
@@ -192,7 +192,7 @@ function itemsOf(
   const unseen = work.roles.flatMap((own) =>
     own.resources.flatMap((resource) => {
       const key = declaredKey(own.name, resource);
-      const item = shown.has(key) || isHealthCheck(resource.record) ? undefined : drift.get(key);
+      const item = shown.has(key) || isHealthCheck(resource.spec) ? undefined : drift.get(key);
       return item === undefined ? [] : itemFromReport(item, resource, ground?.halfway === true, facts);
     }),
   );
@@ -200,8 +200,8 @@ function itemsOf(
 }
 
 /** Names the node where the content has its name or address, since nodes that differ only in those share this item. */
-function withExample(item: PlannedItem, { isOwn, record, content }: Declared, { name, address }: Node): PlannedItem {
-  const isRendered = isOwn === true || ("template" in record && record.template === true);
+function withExample(item: PlannedItem, { isOwn, spec, content }: Declared, { name, address }: Node): PlannedItem {
+  const isRendered = isOwn === true || ("template" in spec && spec.template === true);
   if (!isRendered || item.content === null) return item;
   const text =
     JSON.stringify(item.content) +
@@ -209,14 +209,14 @@ function withExample(item: PlannedItem, { isOwn, record, content }: Declared, { 
   return anonymize(text, { name, address }) === text ? item : { ...item, example: { name, address } };
 }
 
-function declaredKey(role: string, { record }: Declared): string {
-  return itemKey({ role, resource: { type: record.type, id: record.id } });
+function declaredKey(role: string, { spec }: Declared): string {
+  return itemKey({ role, resource: { type: spec.type, id: spec.id } });
 }
 
 /** It differs on the imagined machine just as it did when that was as proved: the machine is to blame, and not the change. */
 function isNoNews(entry: DriftEntry, before: DriftEntry | undefined): boolean {
   if (before === undefined || entry.finding.severity === "warn") return false;
   const told = ({ finding, resource }: DriftEntry): string =>
-    stableJson([finding.verb, finding.reasons, resource.record, resource.content?.sha256 ?? null]);
+    stableJson([finding.verb, finding.reasons, resource.spec, resource.content?.sha256 ?? null]);
   return told(entry) === told(before);
 }

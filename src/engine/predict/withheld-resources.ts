@@ -9,8 +9,8 @@ export function withPredicted(
   predicted: NodePrediction,
   withheld: readonly Declared[],
 ): NodePrediction {
-  const names = new Set(withheld.map(({ record }) => resourceName(record, record)));
-  const ids = new Set(withheld.map(({ record }) => record.id));
+  const names = new Set(withheld.map(({ spec }) => resourceName(spec, spec)));
+  const ids = new Set(withheld.map(({ spec }) => spec.id));
   const isWithheld = (id: string): boolean => ids.has(id);
   return new Map(
     [...read].map(([unit, items]) => {

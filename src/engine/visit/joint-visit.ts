@@ -56,7 +56,7 @@ function isPlain({ role, needs, operations, confirm }: Step, units: ReadonlySet<
 }
 
 function unitsOf({ resources }: Assignment): ReadonlySet<string> {
-  return new Set(resources.flatMap(({ record }) => resourceType(record.type).queries(record).units.map(unitKey)));
+  return new Set(resources.flatMap(({ spec }) => resourceType(spec.type).queries(spec).units.map(unitKey)));
 }
 
 /** How it ended for one of the units. */

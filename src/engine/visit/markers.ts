@@ -144,7 +144,7 @@ function requiredBy(before: Marker | undefined, result: Marker["result"], { unit
 /** What the machine said itself, where a type asks it for words. */
 function evidenceOf({ work, facts }: ObservedNode): string {
   const resources = work.roles.flatMap((role) => role.resources);
-  const said = resources.flatMap((resource) => resourceType(resource.record.type).evidence?.(resource, facts) ?? []);
+  const said = resources.flatMap((resource) => resourceType(resource.spec.type).evidence?.(resource, facts) ?? []);
   if (said.length > 0) return said.join("; ");
   return `${plural(resources.length, "resource")} read back`;
 }

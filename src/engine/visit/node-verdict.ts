@@ -49,7 +49,7 @@ export function verdict(given: Done): NodeOutcome {
     return outcome(after, code, failedStep(done, failed), blocked);
   }
   const enforced = after.entries.filter(
-    (entry) => entry.role.mode === "enforce" && !isHealthCheck(entry.resource.record),
+    (entry) => entry.role.mode === "enforce" && !isHealthCheck(entry.resource.spec),
   );
   if (!isConverged(enforced.map((entry) => entry.item))) {
     const first =
@@ -96,7 +96,7 @@ export function remarks(observed: ObservedNode): string {
 }
 
 function stillUnhealthy({ entries, work }: ObservedNode): string {
-  const id = entries.map(({ resource }) => resource.record.id).find((one) => work.health?.tolerated.has(one));
+  const id = entries.map(({ resource }) => resource.spec.id).find((one) => work.health?.tolerated.has(one));
   return id === undefined ? "" : `still unhealthy: ${id} already failed before this change`;
 }
 
@@ -163,7 +163,7 @@ function failedStep(done: Done, failed: StepResult): string {
   const role = step?.role;
   const skipped = results.filter(({ index, state }) => state === "skipped" && steps[index]?.role === role).length;
   const entry = done.before.entries.find(
-    ({ resource, role: own }) => own.name === role && resource.record.id === step?.resource,
+    ({ resource, role: own }) => own.name === role && resource.spec.id === step?.resource,
   );
   const logged = failed.code === "unit-failed" && entry !== undefined ? logOf(entry, done) : "";
   const isLog = failed.code === "unit-failed" || failed.code === "config-refused";
@@ -189,7 +189,7 @@ function stillDiffers(entry: DriftEntry, done: Done): string {
 
 /** The code of an obstacle does not say what to do about it, but its type's documentation does. */
 function explanation({ resource, finding }: DriftEntry): string {
-  const documented = resourceType(resource.record.type).docs.reasons.find(
+  const documented = resourceType(resource.spec.type).docs.reasons.find(
     ({ severity, codes }) => severity === "error" && codes.includes(finding.reasons[0] ?? ""),
   );
   return finding.severity === "error" && documented !== undefined ? ` (${documented.means})` : "";
@@ -205,7 +205,7 @@ const AFTER_STEPS: Readonly<Record<string, string>> = {
 
 /** What a failed service said last itself; nothing of what systemd says about it (DESIGN §3.2). */
 export function logOf({ resource }: DriftEntry, { after, redact }: Pick<Done, "after" | "redact">): string {
-  const [unit] = resourceType(resource.record.type).queries(resource.record).units;
+  const [unit] = resourceType(resource.spec.type).queries(resource.spec).units;
   if (unit === undefined) return "";
   const { units } = after.facts;
   const names = [unit.name, ...(units.get(unitKey(unit))?.parts ?? [])];

@@ -19,7 +19,7 @@ export async function withPayloads(observed: ObservedNode, run: RunContext): Pro
 
 /** Of the units that the look is about. */
 function missingPayloads({ work, facts }: ObservedNode): readonly Payload[] {
-  const own = new Set(work.roles.flatMap(({ resources }) => resources.map(({ record }) => record.id)));
+  const own = new Set(work.roles.flatMap(({ resources }) => resources.map(({ spec }) => spec.id)));
   return work.queries.checks.flatMap(({ key, step }) =>
     own.has(key) && step.payload !== null && facts.checks.get(key)?.kind === "payload-missing" ? [step.payload] : [],
   );

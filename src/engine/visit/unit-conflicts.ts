@@ -27,8 +27,8 @@ export function withConflicts(
   const turned = differing(whole(after).observed).filter((one) => !own.has(one.role.name) && !known.has(keyOf(one)));
   if (turned.length === 0) return ended;
   // A service that crashed is a failure of the change, and no disagreement between two units.
-  const crashed = turned.find(({ resource: { record } }) => {
-    const unit = resourceType(record.type).unit?.(record);
+  const crashed = turned.find(({ resource: { spec } }) => {
+    const unit = resourceType(spec.type).unit?.(spec);
     const fact = unit === undefined ? undefined : after.facts.units.get(unitKey(unit));
     return (
       fact !== undefined &&

@@ -207,7 +207,7 @@ export class Visits {
       rollback,
       saved,
       drift: [first, second],
-      isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.record)),
+      isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.spec)),
     };
   }
 
@@ -284,7 +284,7 @@ export class Visits {
       )
         return true;
       const services = observed.work.roles.flatMap(({ resources }) =>
-        resources.flatMap(({ record }) => resourceType(record.type).unit?.(record) ?? []),
+        resources.flatMap(({ spec }) => resourceType(spec.type).unit?.(spec) ?? []),
       );
       return services.some((service) => observed.facts.units.get(unitKey(service))?.activeState !== "inactive");
     });
@@ -300,8 +300,8 @@ export class Visits {
       this.#observedState.states.get(name)?.markers.find(({ unit }) => unit === unitOfOwner(role))?.proved?.resources ??
       [];
     return !observed.entries.some(
-      ({ resource: { record }, item }) =>
-        applied.some(({ id }) => id === record.id) && (isHealthCheck(record) || item.observed?.active === false),
+      ({ resource: { spec }, item }) =>
+        applied.some(({ id }) => id === spec.id) && (isHealthCheck(spec) || item.observed?.active === false),
     );
   }
 

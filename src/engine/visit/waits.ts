@@ -42,6 +42,6 @@ export function waitForHealth(work: NodeWork, ids: readonly string[]): Wait {
 }
 
 function healthTimeout({ everyRole }: NodeWork, ids: readonly string[]): number {
-  const checks = everyRole.flatMap(({ resources }) => resources).filter(({ record }) => ids.includes(record.id));
+  const checks = everyRole.flatMap(({ resources }) => resources).filter(({ spec }) => ids.includes(spec.id));
   return Math.max(0, ...checks.map(({ retryMs = 0 }) => retryMs));
 }

@@ -14,12 +14,12 @@ export function checkItems(role: Conduct, known: readonly Declared[], items: rea
   return role.resources.flatMap((resource): PlannedItem[] => {
     const runs = checksOf(resource).filter(({ text }) => !shown.has(text));
     if (runs.length === 0) return [];
-    const { record } = resource;
+    const { spec } = resource;
     return [
       {
         role: role.name,
-        resource: resourceName(record, record),
-        type: record.type,
+        resource: resourceName(spec, spec),
+        type: spec.type,
         kind: "change",
         verb: "run",
         params: {},
@@ -27,7 +27,7 @@ export function checkItems(role: Conduct, known: readonly Declared[], items: rea
         severity: "warn",
         reasons: ["new-check"],
         basis: "desired",
-        why: isHealthCheck(record)
+        why: isHealthCheck(spec)
           ? "runs after every change of the node, and in audits"
           : "runs whenever this resource changes",
         guarded: false,
@@ -37,11 +37,11 @@ export function checkItems(role: Conduct, known: readonly Declared[], items: rea
   });
 }
 
-function checksOf({ record }: Declared): readonly RunText[] {
-  return (resourceType(record.type).runs?.(record) ?? []).filter(
+function checksOf({ spec }: Declared): readonly RunText[] {
+  return (resourceType(spec.type).runs?.(spec) ?? []).filter(
     ({ step }) =>
       step === "health" ||
-      Object.keys(resourceType(record.type).auditChecks?.(record) ?? {}).length > 0 ||
+      Object.keys(resourceType(spec.type).auditChecks?.(spec) ?? {}).length > 0 ||
       step === "validate",
   );
 }

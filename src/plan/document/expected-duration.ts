@@ -32,7 +32,7 @@ export function expectedDuration(
   const waves = attemptsOf(plan);
   const first = state.nodes.find(({ name }) => name === waves[0]?.[0]);
   const assignment = first && assignmentsOf(first, state).find((one) => one.unit === unit.id);
-  const hasChecks = assignment?.resources.some(({ record }) => isHealthCheck(record));
+  const hasChecks = assignment?.resources.some(({ spec }) => isHealthCheck(spec));
   const waits = groups.some(
     ({ items }) => hasChecks || items.some(({ verb, params }) => verb === "start" && params.reload !== true),
   );

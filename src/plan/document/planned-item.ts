@@ -34,18 +34,16 @@ export function plannedItem(entry: DriftEntry, ground: ItemGround, content: Plan
   const resource = entry.resource.shown ?? entry.resource;
   const guess = guessAt(entry, ground);
   const basis = guess === null ? ground.basis : "unknown";
-  const kind = itemKind(finding, resource.record.type, entry.release !== undefined);
+  const kind = itemKind(finding, resource.spec.type, entry.release !== undefined);
   return {
     role: role.name,
-    resource: resourceName(resource.record, resource.record),
-    type: resource.record.type,
+    resource: resourceName(resource.spec, resource.spec),
+    type: resource.spec.type,
     kind: basis === "unknown" && (kind === "create" || kind === "change") ? "unknown" : kind,
     verb: finding.verb,
     params: shownParams(reportable(resource, finding.params)),
     ...detailOf(resource, finding),
-    runs: RUNNING_VERBS.has(finding.verb)
-      ? [...(resourceType(resource.record.type).runs?.(resource.record) ?? [])]
-      : [],
+    runs: RUNNING_VERBS.has(finding.verb) ? [...(resourceType(resource.spec.type).runs?.(resource.spec) ?? [])] : [],
     severity: finding.severity,
     reasons: [...finding.reasons],
     basis,
@@ -61,7 +59,7 @@ function rechecks(
   { role, resource, finding, release }: DriftEntry,
   entries: readonly DriftEntry[],
 ): Pick<PlannedItem, "rechecks"> {
-  if (finding.verb === "noop" || release !== undefined || resourceType(resource.record.type).hasSideEffects !== true)
+  if (finding.verb === "noop" || release !== undefined || resourceType(resource.spec.type).hasSideEffects !== true)
     return {};
   const later = unchangedAfter({ role, resource }, entries);
   return later.length === 0 ? {} : { rechecks: later.map(shownName) };
@@ -75,12 +73,12 @@ function unchangedAfter(
   const differing = new Set(entries.map((entry) => entry.resource));
   return role.resources
     .slice(role.resources.indexOf(resource) + 1)
-    .filter((one) => !differing.has(one) && !isHealthCheck(one.record));
+    .filter((one) => !differing.has(one) && !isHealthCheck(one.spec));
 }
 
 function shownName(resource: Declared): string {
-  const { record } = resource.shown ?? resource;
-  return resourceName(record, record);
+  const { spec } = resource.shown ?? resource;
+  return resourceName(spec, spec);
 }
 
 /** Asks the rollback planner, so that the plan cannot promise more than a run does. */
@@ -90,18 +88,18 @@ export function irreversibility(
 ): Pick<PlannedItem, "irreversible"> {
   if (finding.verb === "noop") return {};
   if (release?.isFinal) return { irreversible: "is removed" };
-  const irreversible = whyIrreversible(resourceType(resource.record.type).actions(resource, finding, facts), facts);
+  const irreversible = whyIrreversible(resourceType(resource.spec.type).actions(resource, finding, facts), facts);
   return irreversible === null ? {} : { irreversible };
 }
 
-export function detailOf({ record }: Declared, finding: Finding): Pick<PlannedItem, "detail"> {
-  const detail = finding.verb === "noop" ? "" : (resourceType(record.type).describe?.(record, finding) ?? "");
+export function detailOf({ spec }: Declared, finding: Finding): Pick<PlannedItem, "detail"> {
+  const detail = finding.verb === "noop" ? "" : (resourceType(spec.type).describe?.(spec, finding) ?? "");
   return detail === "" ? {} : { detail };
 }
 
 /** An archive or a checkout replaces files that later resources edit or remove. Only the node knows which it contains. */
 function reappliedWords({ role, resource, finding }: DriftEntry, entries: readonly DriftEntry[]): string {
-  if (finding.verb !== "write" || !resourceType(resource.record.type).fillsPath?.(resource.record)) return "";
+  if (finding.verb !== "write" || !resourceType(resource.spec.type).fillsPath?.(resource.spec)) return "";
   const names = unchangedAfter({ role, resource }, entries)
     .filter((one) => declaredPath(one)?.startsWith(`${declaredPath(resource)}/`) && !ownsFile(one))
     .map(shownName);
@@ -180,7 +178,7 @@ function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefo
   const { params, verb } = finding;
   if (typeof params.login === "string") return params.login;
   if (release !== undefined) return releasedWhy(finding);
-  if (resourceType(resource.record.type).appliesOnce && typeof params.reason === "string") return params.reason;
+  if (resourceType(resource.spec.type).appliesOnce && typeof params.reason === "string") return params.reason;
   if (verb === "noop") return "cannot be applied as declared";
   const because = Array.isArray(params.because) ? params.because.map(String).join(", ") : "";
   if (because !== "" && isOnlyRestart(finding)) return `because of ${because}`;
@@ -188,9 +186,9 @@ function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefo
     case "live":
       return "read now";
     case "audit":
-      return readAndDiffered(resource.record.type);
+      return readAndDiffered(resource.spec.type);
     case "unknown":
-      return declaredBefore && !resourceType(resource.record.type).appliesOnce
+      return declaredBefore && !resourceType(resource.spec.type).appliesOnce
         ? "the last applied version is no longer in git; will be overwritten"
         : "not applied here; shown as if nothing exists yet";
     case "desired":

@@ -32,13 +32,13 @@ export function simulatedPrerequisites(
   const units = unitSources(before, after);
   /** Not there before the role makes them. */
   const made = new Set(
-    all.filter((one) => (provides(one.record, "account") || provides(one.record, "group")) && !isToGo(one)).map(nameOf),
+    all.filter((one) => (provides(one.spec, "account") || provides(one.spec, "group")) && !isToGo(one)).map(nameOf),
   );
-  const named = all.map(({ record }) => field(record, "owner") ?? field(record, "user")).filter(isText);
-  const going = leaving.filter(({ record }) => provides(record, "account")).map(nameOf);
+  const named = all.map(({ spec }) => field(spec, "owner") ?? field(spec, "user")).filter(isText);
+  const going = leaving.filter(({ spec }) => provides(spec, "account")).map(nameOf);
   const accounts = [...named, ...going].filter((account) => !made.has(account));
-  const groups = [...all.map(({ record }) => field(record, "group")).filter(isText), ...all.flatMap(groupsOf)];
-  const presupposed = all.flatMap(({ record }) => resourceType(record.type).presupposes?.(record) ?? []);
+  const groups = [...all.map(({ spec }) => field(spec, "group")).filter(isText), ...all.flatMap(groupsOf)];
+  const presupposed = all.flatMap(({ spec }) => resourceType(spec.type).presupposes?.(spec) ?? []);
   const services = presupposed.flatMap((one) => one.units);
   return {
     name,
@@ -46,7 +46,7 @@ export function simulatedPrerequisites(
     packages: packagesOf(all, leaving, units.packages),
     directories: directoriesOf(known, wanted, leaving),
     files: [
-      ...leaving.filter(({ record }) => provides(record, "file")).map(pathOf),
+      ...leaving.filter(({ spec }) => provides(spec, "file")).map(pathOf),
       ...presupposed.flatMap((one) => one.files),
     ],
     units: [...units.own, ...services],
@@ -68,15 +68,13 @@ export function seedSimulation(
   const wanted = after.flatMap((role) => role.resources);
   for (const resource of [...known, ...wanted]) {
     const isLeaving = isToGo(resource) && !claimsOf(resource).some((claim) => claimed.has(claim));
-    resourceType(resource.record.type).seed?.(node, resource.record, isLeaving);
+    resourceType(resource.spec.type).seed?.(node, resource.spec, isLeaving);
   }
   // What a role ships itself is not there before.
-  for (const one of wanted) if (provides(one.record, "file") && one.content !== null) node.assumed.delete(pathOf(one));
-  const creator = wanted.findIndex(
-    ({ record }) => resourceType(record.type).hasSideEffects || provides(record, "account"),
-  );
-  for (const { record } of known)
-    for (const name of [field(record, "owner"), field(record, "group")].filter(isText)) node.assumedOwners.add(name);
+  for (const one of wanted) if (provides(one.spec, "file") && one.content !== null) node.assumed.delete(pathOf(one));
+  const creator = wanted.findIndex(({ spec }) => resourceType(spec.type).hasSideEffects || provides(spec, "account"));
+  for (const { spec } of known)
+    for (const name of [field(spec, "owner"), field(spec, "group")].filter(isText)) node.assumedOwners.add(name);
   assumeCreatedDirectories(node, [...known, ...wanted]);
   assumeParents(node, known, known);
   if (creator !== -1) assumeParents(node, wanted.slice(creator + 1), wanted);
@@ -87,7 +85,7 @@ function createdPaths(resources: readonly Declared[]): readonly string[] {
 }
 
 function directoryPaths(resources: readonly Declared[]): readonly string[] {
-  return resources.filter(({ record }) => provides(record, "directory")).map(pathOf);
+  return resources.filter(({ spec }) => provides(spec, "directory")).map(pathOf);
 }
 
 /** What a command `creates` is taken for a file, unless another resource treats it as a directory. */
@@ -110,12 +108,12 @@ function assumeParents(node: MemoryNode, resources: readonly Declared[], among: 
   }
 }
 
-function claimsOf({ record }: Declared): readonly string[] {
-  return resourceType(record.type).claims(record);
+function claimsOf({ spec }: Declared): readonly string[] {
+  return resourceType(spec.type).claims(spec);
 }
 
-function isToGo({ record }: Declared): boolean {
-  return ["absent", "stopped"].includes(field(record, "state") ?? "") || field(record, "enabled") === "false";
+function isToGo({ spec }: Declared): boolean {
+  return ["absent", "stopped"].includes(field(spec, "state") ?? "") || field(spec, "enabled") === "false";
 }
 
 function packagesOf(
@@ -123,11 +121,11 @@ function packagesOf(
   leaving: readonly Declared[],
   units: ReadonlyMap<string, readonly UnitName[]>,
 ): SimulatedPackage[] {
-  const packages = all.filter(({ record }) => provides(record, "package"));
-  const gone = new Set(leaving.map(({ record }) => field(record, "name")));
-  return sorted(packages.map(({ record }) => field(record, "name") ?? "")).map((name) => {
-    const named = packages.filter(({ record }) => field(record, "name") === name);
-    const versions = named.map(({ record }) => field(record, "version")).filter(isText);
+  const packages = all.filter(({ spec }) => provides(spec, "package"));
+  const gone = new Set(leaving.map(({ spec }) => field(spec, "name")));
+  return sorted(packages.map(({ spec }) => field(spec, "name") ?? "")).map((name) => {
+    const named = packages.filter(({ spec }) => field(spec, "name") === name);
+    const versions = named.map(({ spec }) => field(spec, "version")).filter(isText);
     return {
       name,
       versions: sorted(versions.filter((version) => version !== "present")),
@@ -147,15 +145,13 @@ function directoriesOf(
   leaving: readonly Declared[],
 ): string[] {
   const proved = known.filter((resource) => !isToGo(resource));
-  const removed = leaving.filter(({ record }) => provides(record, "directory")).map(pathOf);
+  const removed = leaving.filter(({ spec }) => provides(spec, "directory")).map(pathOf);
   return sorted([...undeclaredParents(proved, known), ...undeclaredParents(wanted, [...known, ...wanted]), ...removed]);
 }
 
 function undeclaredParents(resources: readonly Declared[], among: readonly Declared[]): readonly string[] {
   const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
-  const paths = resources.flatMap(({ record }) =>
-    ["path", "unit_file"].map((key) => field(record, key)).filter(isText),
-  );
+  const paths = resources.flatMap(({ spec }) => ["path", "unit_file"].map((key) => field(spec, key)).filter(isText));
   const parents = paths.map(directoryOf).filter((directory) => !declared.has(directory));
   // What stands in a declared folder is there only once that folder is.
   return parents.filter((directory) => ![...declared].some((other) => directory.startsWith(`${other}/`)));
@@ -184,8 +180,8 @@ function unitSources(before: readonly Declarations[], after: readonly Declaratio
     for (const [place, resource] of resources.entries()) {
       const unit = unitOf(resource);
       if (unit === undefined || fileNames(unit.name).some((file) => files.has(file))) continue;
-      const above = resources.slice(0, place).filter(({ record }) => provides(record, "package"));
-      const names = above.map(({ record }) => field(record, "name") ?? "");
+      const above = resources.slice(0, place).filter(({ spec }) => provides(spec, "package"));
+      const names = above.map(({ spec }) => field(spec, "name") ?? "");
       const stem = unit.name.replace(/(@.*)?\.[a-z]+$/, "");
       const bringer = unit.user === null ? (names.find((name) => name === stem) ?? names.at(-1)) : undefined;
       if (bringer === undefined) own.set(unitKey(unit), unit);
@@ -200,21 +196,21 @@ function fileNames(unit: string): readonly string[] {
   return [unit, unit.replace(/@.+(?=\.[a-z]+$)/, "@")];
 }
 
-function unitOf({ record }: Declared): UnitName | undefined {
-  return resourceType(record.type).unit?.(record);
+function unitOf({ spec }: Declared): UnitName | undefined {
+  return resourceType(spec.type).unit?.(spec);
 }
 
-function pathOf({ record }: Declared): string {
-  return field(record, "path") ?? "";
+function pathOf({ spec }: Declared): string {
+  return field(spec, "path") ?? "";
 }
 
-function nameOf({ record }: Declared): string {
-  return field(record, "name") ?? "";
+function nameOf({ spec }: Declared): string {
+  return field(spec, "name") ?? "";
 }
 
 /** Of an account: they must be there before it. */
-function groupsOf({ record }: Declared): readonly string[] {
-  return "groups" in record && Array.isArray(record.groups) ? (record.groups as readonly string[]) : [];
+function groupsOf({ spec }: Declared): readonly string[] {
+  return "groups" in spec && Array.isArray(spec.groups) ? (spec.groups as readonly string[]) : [];
 }
 
 /** A scalar of a record, whatever its type is. */

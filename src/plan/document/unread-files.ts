@@ -11,13 +11,13 @@ export function unreadFiles(unit: string, { roles }: DesiredState, groups: reado
   const items = groups.flatMap((group) => group.items);
   const changed = new Set(items.flatMap(({ kind, resource }) => (kind === "change" ? resource : [])));
   const resources = roles.get(parseUnit(unit)?.name ?? "")?.resources ?? [];
-  return resources.flatMap(({ record }) => {
-    const type = resourceType(record.type);
-    if (items.some(({ resource }) => resource === record.id)) return [];
-    const unread = type.unread?.(record, changed) ?? [];
+  return resources.flatMap(({ spec }) => {
+    const type = resourceType(spec.type);
+    if (items.some(({ resource }) => resource === spec.id)) return [];
+    const unread = type.unread?.(spec, changed) ?? [];
     return unread.map(
       (file) =>
-        `${type.unit?.(record).name} is not restarted for ${file}: name it in restart_on, unless it reads it again`,
+        `${type.unit?.(spec).name} is not restarted for ${file}: name it in restart_on, unless it reads it again`,
     );
   });
 }

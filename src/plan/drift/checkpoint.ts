@@ -17,7 +17,7 @@ export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly 
   const acted = new Set(actedOn(entries, roles).map(({ resource }) => resource));
   const resources = roles
     .filter(({ mode, independent }) => mode === "enforce" && independent !== true)
-    .flatMap((role) => role.resources.filter(({ record }) => !isHealthCheck(record)));
+    .flatMap((role) => role.resources.filter(({ spec }) => !isHealthCheck(spec)));
   const checkpoints = [afterSideEffects(resources, acted), afterPathChange(resources, acted)].filter((at) => at !== -1);
   // Independent units come last, and may require what is deferred.
   const independents = roles.flatMap((role) => (role.independent === true ? role.resources : []));
@@ -32,8 +32,8 @@ function afterPathChange(resources: readonly Declared[], acted: ReadonlySet<Decl
 
   for (const [index, resource] of resources.entries()) {
     const path = declaredPath(resource);
-    const { editsPath, fillsPath, provides } = resourceType(resource.record.type);
-    const dependsOnPath = editsPath === true || fillsPath?.(resource.record) === true;
+    const { editsPath, fillsPath, provides } = resourceType(resource.spec.type);
+    const dependsOnPath = editsPath === true || fillsPath?.(resource.spec) === true;
     if (dependsOnPath && changed.some((earlier) => earlier === ANY_PATH || isWithin(path ?? "", earlier))) return index;
     if (editsPath || !acted.has(resource)) continue;
     // An account brings its home directory, and entries in several files of /etc.
@@ -45,7 +45,7 @@ function afterPathChange(resources: readonly Declared[], acted: ReadonlySet<Decl
 
 function afterSideEffects(resources: readonly Declared[], acted: ReadonlySet<Declared>): number {
   const first = resources.findIndex(
-    (one) => acted.has(one) && (resourceType(one.record.type).hasSideEffects === true || movesKeyFiles(one)),
+    (one) => acted.has(one) && (resourceType(one.spec.type).hasSideEffects === true || movesKeyFiles(one)),
   );
   if (first === -1) return -1;
   // Neighbours of one type stay together, so that adjacent packages remain one transaction.
@@ -55,15 +55,13 @@ function afterSideEffects(resources: readonly Declared[], acted: ReadonlySet<Dec
       end !== -1 &&
       resources
         .slice(first, end + 1)
-        .every(
-          ({ record }) => record.type === resources[first]?.record.type && resourceType(record.type).runs === undefined,
-        )
+        .every(({ spec }) => spec.type === resources[first]?.spec.type && resourceType(spec.type).runs === undefined)
     );
   };
   return resources.findIndex(
     (one, index) =>
       index > first &&
-      (resourceType(one.record.type).readsEarlier?.(one.record) === true || (!acted.has(one) && !isInBatch(index))),
+      (resourceType(one.spec.type).readsEarlier?.(one.spec) === true || (!acted.has(one) && !isInBatch(index))),
   );
 }
 

@@ -35,8 +35,8 @@ export function comparableContents(
   const before = pathsWithSecrets(facts);
   return entries.flatMap(({ role, resource: bound, finding }) => {
     const resource = bound.shown ?? bound;
-    const type = resourceType(resource.record.type);
-    const path = type.shownPath?.(resource.record);
+    const type = resourceType(resource.spec.type);
+    const path = type.shownPath?.(resource.spec);
     if (path === undefined || !["write", "remove"].includes(finding.verb)) return [];
     const found = facts.paths.get(path)?.found ?? null;
     if (found !== null && found.type !== "file") return [];
@@ -46,7 +46,7 @@ export function comparableContents(
     const mayHoldSecrets = before.has(path) || canHoldSecrets(resource);
     return {
       role: role.name,
-      resource: resource.record.id,
+      resource: resource.spec.id,
       path,
       declared,
       onNode: found === null ? null : { size: found.size, sha256: found.sha256 },
@@ -58,11 +58,11 @@ export function comparableContents(
 function editedPart(role: string, resource: Declared, path: string): ComparableContent[] {
   const declared = asInGit(resource);
   const hidden = "only a part of the file is managed";
-  return declared === null ? [] : [{ role, resource: resource.record.id, path, declared, onNode: null, hidden }];
+  return declared === null ? [] : [{ role, resource: resource.spec.id, path, declared, onNode: null, hidden }];
 }
 
-function canHoldSecrets({ marked, record }: Declared): boolean {
-  return marked !== undefined || resourceType(record.type).secretRefs !== undefined;
+function canHoldSecrets({ marked, spec }: Declared): boolean {
+  return marked !== undefined || resourceType(spec.type).secretRefs !== undefined;
 }
 
 function whyHidden(mayHoldSecrets: boolean, mode: string, resource: Declared): string | null {
@@ -71,7 +71,7 @@ function whyHidden(mayHoldSecrets: boolean, mode: string, resource: Declared): s
 
 /** With secrets by reference, also where the run knows them. */
 function asInGit(resource: Declared): FileContent | null {
-  const type = resourceType(resource.record.type);
+  const type = resourceType(resource.spec.type);
   if (type.secretRefs === undefined || type.bind === undefined) return resource.content;
   const secrets = { valueOf: secretPlaceholder, hash: () => "hidden" };
   return type.bind(resource, { secrets, scope: new Map() }).content;
@@ -84,8 +84,8 @@ function pathsWithSecrets({ owned }: NodeFacts): ReadonlySet<string> {
 }
 
 /** As it is with keys and passwords: neither its group nor anybody else may read it, now or as declared. */
-function hiddenByMode(onNode: string, { record }: Declared): string | null {
-  const modes = [onNode, ...("mode" in record ? [String(record.mode)] : [])];
+function hiddenByMode(onNode: string, { spec }: Declared): string | null {
+  const modes = [onNode, ...("mode" in spec ? [String(spec.mode)] : [])];
   const isPrivate = modes.some((mode) => (Number.parseInt(mode, 8) & 0o044) === 0);
   return isPrivate ? "only its owner can read it" : null;
 }

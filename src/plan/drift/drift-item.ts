@@ -11,18 +11,18 @@ export function driftItem(of: {
   readonly observed: Observed | null;
   readonly at: string;
 }): DriftItem {
-  const { record, codeOf } = of.resource.shown ?? of.resource;
+  const { spec, codeOf } = of.resource.shown ?? of.resource;
   const { verb, params, reasons, severity } = of.finding;
   return {
     host: of.host,
     role: of.role,
-    resource: { type: record.type, id: record.id },
-    declared: { ...record },
+    resource: { type: spec.type, id: spec.id },
+    declared: { ...spec },
     observed: reportable(of.resource, of.observed),
     action_to_apply: { verb, params: { ...reportable(of.resource, params), reasons } },
     severity,
     ...(codeOf === undefined ? {} : { code: codeOf(of.finding) }),
-    idempotent: !("idempotent" in record) || record.idempotent !== false,
+    idempotent: !("idempotent" in spec) || spec.idempotent !== false,
     discovered_at: of.at,
   };
 }

@@ -70,7 +70,7 @@ export function compareNode(
   for (const role of roles) {
     const changingIds = new Set<string>();
     for (const resource of role.resources) {
-      const type = resourceType(resource.record.type);
+      const type = resourceType(resource.spec.type);
       const context: CompareContext = {
         changing,
         changingIds,
@@ -94,9 +94,9 @@ export function compareNode(
         item: driftItem({ host, role: role.name, resource, finding, observed, at: discovered }),
       });
       if (finding.verb === "noop" || role.mode === "observe") continue;
-      changingIds.add(resource.record.id);
+      changingIds.add(resource.spec.id);
       for (const claim of changedClaims(resource)) changing.add(claim);
-      earlierDrift ||= type.hasSideEffects === true || type.claims(resource.record).length > 0;
+      earlierDrift ||= type.hasSideEffects === true || type.claims(resource.spec).length > 0;
     }
   }
   return { entries, changes: { changing, earlierDrift } };
@@ -105,17 +105,13 @@ export function compareNode(
 /** A package that goes brings no units, so only paths count. */
 function leavingPaths({ resource, release }: DriftEntry): readonly string[] {
   if (release?.ready !== true) return [];
-  return [...pathsOf(resource).map((path) => `path:${path}`), ...noticeClaims(resource.record)];
+  return [...pathsOf(resource).map((path) => `path:${path}`), ...noticeClaims(resource.spec)];
 }
 
 function changedClaims(resource: Declared): readonly string[] {
-  const { record } = resource;
+  const { spec } = resource;
   const path = declaredPath(resource);
-  return [
-    ...resourceType(record.type).claims(record),
-    ...(path === null ? [] : [`path:${path}`]),
-    ...noticeClaims(record),
-  ];
+  return [...resourceType(spec.type).claims(spec), ...(path === null ? [] : [`path:${path}`]), ...noticeClaims(spec)];
 }
 
 function pathsOf(resource: Declared): readonly string[] {

@@ -20,8 +20,8 @@ const CLAIMS = [
 
 /** May a change of it lock rollcall out? */
 export function mayLockOut(resource: Declared): boolean {
-  const { record } = resource;
-  if (record.confirm === true || resourceType(record.type).mayLockOut?.(record) === true) return true;
+  const { spec } = resource;
+  if (spec.confirm === true || resourceType(spec.type).mayLockOut?.(spec) === true) return true;
   return [...claimsOf(resource), `path:${declaredPath(resource)}`].some(controlsAccess);
 }
 

@@ -65,12 +65,12 @@ function declaredEntries(plan: OwnedPlan, stepOf: ReadonlyMap<string | OwnedReso
 }
 
 function newEntry(resource: Declared, own: OwnedResource, step: number | undefined, facts: NodeFacts): After {
-  if (!resourceType(resource.record.type).stands(resource, facts))
+  if (!resourceType(resource.spec.type).stands(resource, facts))
     return step === undefined ? [] : [{ resource: own, only: { step, done: true } }];
   const watched = watchedLogin(resource, own, facts);
   return watched === null ? [] : [{ resource: watched, only: null }];
 }
 
-function keyOf({ role, record }: Declared): string {
-  return `${role} ${record.id}`;
+function keyOf({ role, spec }: Declared): string {
+  return `${role} ${spec.id}`;
 }

@@ -1,5 +1,5 @@
 import { directoryOf } from "../../kit/paths.ts";
-import type { Declared, ResourceRecord } from "../../resources/contract.ts";
+import type { Declared, ResourceSpec } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
 import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
@@ -27,35 +27,33 @@ export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
     const path = declaredPath(resource);
     if (path === null) continue;
     needed.add(meetingPoint(`path:${path}`));
-    if ("purge" in resource.record && resource.record.purge === true) purged.add(path);
+    if ("purge" in resource.spec && resource.spec.purge === true) purged.add(path);
   }
   return {
     declaredBy: (resource) => claimsOf(resource).flatMap((claim) => byClaim.get(claim) ?? [])[0],
     purges: (resource) => purged.has(directoryOf(declaredPath(resource) ?? "")),
     needs: (resource) =>
       claimsOf(resource).some(
-        (claim) => needed.has(claim) || (provides(resource.record, "directory") && holdsSome(claim, needed)),
+        (claim) => needed.has(claim) || (provides(resource.spec, "directory") && holdsSome(claim, needed)),
       ),
   };
 }
 
 /** Claims by which two records of one thing meet. */
-export function claimsOf({ record }: Declared): readonly string[] {
-  const claims = known.get(record) ?? resourceType(record.type).claims(record).map(meetingPoint);
-  known.set(record, claims);
+export function claimsOf({ spec }: Declared): readonly string[] {
+  const claims = known.get(spec) ?? resourceType(spec.type).claims(spec).map(meetingPoint);
+  known.set(spec, claims);
   return claims;
 }
 
-const known = new WeakMap<ResourceRecord, readonly string[]>();
+const known = new WeakMap<ResourceSpec, readonly string[]>();
 
 function holdsSome(directory: string, claims: ReadonlySet<string>): boolean {
   return [...claims].some((claim) => claim.startsWith(`${directory}/`));
 }
 
-function unitFileOf({ record }: Declared): readonly string[] {
-  return "unit_file" in record && typeof record.unit_file === "string"
-    ? [meetingPoint(`path:${record.unit_file}`)]
-    : [];
+function unitFileOf({ spec }: Declared): readonly string[] {
+  return "unit_file" in spec && typeof spec.unit_file === "string" ? [meetingPoint(`path:${spec.unit_file}`)] : [];
 }
 
 /**

@@ -81,7 +81,7 @@ function judge(
   if (found === null) return null;
   if (fated === "remove" && REMOVALS.has(found.verb)) return removed(found);
   const kept = left(found.reasons, fated);
-  const login = resourceType(gone.record.type).admitsLogin?.(gone.record, facts) ? LOGIN_STAYS : found.params.login;
+  const login = resourceType(gone.spec.type).admitsLogin?.(gone.spec, facts) ? LOGIN_STAYS : found.params.login;
   return login === undefined ? kept : { ...kept, params: { ...kept.params, login } };
 }
 
@@ -92,7 +92,7 @@ function entryOf(
   facts: NodeFacts,
   at: Date,
 ): DriftEntry {
-  const resource = gone ?? { role: owned.role, record: { type: owned.type, id: owned.id }, content: null };
+  const resource = gone ?? { role: owned.role, spec: { type: owned.type, id: owned.id }, content: null };
   const role = scope.manifests.get(owned.role) ?? missingRole(owned.role);
   const observed = gone === null ? null : resourceType(owned.type).observe(gone, facts);
   const ready = finding.verb !== "noop" && gone !== null && isReady(gone, scope, facts);
@@ -103,7 +103,7 @@ function entryOf(
 /** Rewording a line releases the old one, but that is an ordinary change of a file that the role still edits. */
 function isReworded(gone: Declared, { roles }: ReleaseScope): boolean {
   const editsFile = (one: Declared): boolean =>
-    resourceType(one.record.type).editsPath === true && declaredPath(one) === declaredPath(gone);
+    resourceType(one.spec.type).editsPath === true && declaredPath(one) === declaredPath(gone);
   return editsFile(gone) && roles.some(({ name, resources }) => name === gone.role && resources.some(editsFile));
 }
 
@@ -148,7 +148,7 @@ function difference(
     needs,
     siblings: [],
   };
-  return unlessInUse(resourceType(gone.record.type).compare(gone, facts, context), gone, facts, needs);
+  return unlessInUse(resourceType(gone.spec.type).compare(gone, facts, context), gone, facts, needs);
 }
 
 /** A directory that this run empties is judged again once it is empty: it may hold what is not ours. */

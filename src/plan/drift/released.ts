@@ -1,7 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { mergeQueries, type NodeQueries } from "../../model/node/node-query.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { Declared, ResourceRecord } from "../../resources/contract.ts";
+import type { Declared, ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { Conduct } from "../../units/contract.ts";
 import { type DeclaredClaims, declaredClaims } from "./ownership.ts";
@@ -53,7 +53,7 @@ const readings = new WeakMap<
 function namesOf(roles: readonly Conduct[]): Names {
   const ids = roles.flatMap((role) =>
     role.resources.flatMap((resource) =>
-      [idOf("", resource.record), idOf(role.name, resource.record)].map((id) => [id, resource] as const),
+      [idOf("", resource.spec), idOf(role.name, resource.spec)].map((id) => [id, resource] as const),
     ),
   );
   return { claims: declaredClaims(roles), byId: new Map(ids) };
@@ -79,20 +79,20 @@ function readOwned(owned: readonly OwnedResource[], { claims, byId }: Names): Ow
 /** What has to be asked of the node to know what became of them. */
 export function releaseQueries(released: readonly OwnedEntry[]): NodeQueries {
   return mergeQueries(
-    released.flatMap(({ gone }) => (gone === null ? [] : resourceType(gone.record.type).queries(gone.record))),
+    released.flatMap(({ gone }) => (gone === null ? [] : resourceType(gone.spec.type).queries(gone.spec))),
   );
 }
 
 /** How a resource stands in a record, should it be rollcall's; null: nothing of it is there to be owned. */
-export function ownedResource({ record }: Declared, role: Pick<Conduct, "name" | "onRelease">): OwnedResource | null {
-  const known = owning.get(record);
+export function ownedResource({ spec }: Declared, role: Pick<Conduct, "name" | "onRelease">): OwnedResource | null {
+  const known = owning.get(spec);
   if (known?.role === role.name && known.on_release === role.onRelease) return known;
-  const removal = resourceType(record.type).removal(record);
+  const removal = resourceType(spec.type).removal(spec);
   if (removal === null) return null;
   const taking =
-    removal === "stays" ? null : { ...removal, ...mapNotices(record, (units: readonly string[]) => units.join(" ")) };
-  const owned = { role: role.name, type: record.type, id: record.id, removal: taking, on_release: role.onRelease };
-  owning.set(record, owned);
+    removal === "stays" ? null : { ...removal, ...mapNotices(spec, (units: readonly string[]) => units.join(" ")) };
+  const owned = { role: role.name, type: spec.type, id: spec.id, removal: taking, on_release: role.onRelease };
+  owning.set(spec, owned);
   return owned;
 }
 
@@ -111,10 +111,10 @@ const WATCHED = "login:";
  * The entry for a login that rollcall manages but did not create. It has no removal, so no release of rollcall ever
  * deletes the account. It only makes the login known once it is no longer declared.
  */
-export function watchedLogin({ record }: Declared, own: OwnedResource, facts: NodeFacts): OwnedResource | null {
-  const type = resourceType(record.type);
+export function watchedLogin({ spec }: Declared, own: OwnedResource, facts: NodeFacts): OwnedResource | null {
+  const type = resourceType(spec.type);
   const name = own.removal?.name;
-  if (name === undefined || !type.grants?.(record).length || !type.admitsLogin?.(record, facts)) return null;
+  if (name === undefined || !type.grants?.(spec).length || !type.admitsLogin?.(spec, facts)) return null;
   return { ...own, id: `${WATCHED}${name}`, removal: null, on_release: "keep" };
 }
 
@@ -124,7 +124,7 @@ export function isWatchedLogin({ id, type, removal, on_release }: OwnedResource)
 }
 
 /** One value for one record, so that what it says is understood once. */
-const owning = new WeakMap<ResourceRecord, OwnedResource>();
+const owning = new WeakMap<ResourceSpec, OwnedResource>();
 const understood = new WeakMap<OwnedResource, OwnedEntry | null>();
 
 /**
@@ -138,9 +138,9 @@ export function isDeclaredUnderOtherName(gone: Declared, roles: readonly Conduct
   );
 }
 
-function unitIds({ record }: Declared, facts: NodeFacts): readonly string[] {
-  return resourceType(record.type)
-    .claims(record)
+function unitIds({ spec }: Declared, facts: NodeFacts): readonly string[] {
+  return resourceType(spec.type)
+    .claims(spec)
     .filter((claim) => claim.startsWith("unit:"))
     .flatMap((claim) => {
       const key = claim.slice("unit:".length);
@@ -165,14 +165,14 @@ function read(owned: OwnedResource): OwnedEntry | null {
   const removal = isWatchedLogin(owned) ? { name: owned.id.slice(WATCHED.length), state: "absent" } : owned.removal;
   if (removal === null) return { owned, gone: null };
   const type = resourceType(owned.type);
-  const record = type.schema.safeParse({
+  const spec = type.schema.safeParse({
     ...removal,
     ...mapNotices(removal, (units: string) => units.split(" ")),
     type: owned.type,
     id: owned.id,
   }).data;
-  if (record === undefined || type.removal(record) !== null) return null;
-  const gone = { role: owned.role, record, content: null };
+  if (spec === undefined || type.removal(spec) !== null) return null;
+  const gone = { role: owned.role, spec, content: null };
   return type.problems(gone, []).some(({ severity }) => severity === "error") ? null : { owned, gone };
 }
 
@@ -185,6 +185,6 @@ function declaredNow(
   return byId.get(idOf(owned.role, owned)) ?? byId.get(idOf("", owned));
 }
 
-function idOf(role: string, { type, id }: Pick<ResourceRecord, "type" | "id">): string {
+function idOf(role: string, { type, id }: Pick<ResourceSpec, "type" | "id">): string {
   return `${role} ${type} ${id}`;
 }

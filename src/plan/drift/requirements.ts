@@ -31,7 +31,7 @@ export function isGuarding({ resource, finding, release }: DriftEntry): boolean 
   return (
     release === undefined &&
     finding.severity === "error" &&
-    (resourceType(resource.record.type).guards === true || finding.reasons.includes(STALE_SECRET))
+    (resourceType(resource.spec.type).guards === true || finding.reasons.includes(STALE_SECRET))
   );
 }
 
@@ -41,7 +41,7 @@ export function isGuarding({ resource, finding, release }: DriftEntry): boolean 
  */
 export function impossibleEdits(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   return entries.filter(({ resource, finding, release }, index) => {
-    if (release !== undefined || finding.severity !== "error" || !resourceType(resource.record.type).editsPath)
+    if (release !== undefined || finding.severity !== "error" || !resourceType(resource.spec.type).editsPath)
       return false;
     return !entries.slice(0, index).some((earlier) => mayChange(earlier, declaredPath(resource)));
   });
@@ -49,7 +49,7 @@ export function impossibleEdits(entries: readonly DriftEntry[]): readonly DriftE
 
 function mayChange({ resource, finding }: DriftEntry, path: string | null): boolean {
   if (finding.verb === "noop") return false;
-  return resourceType(resource.record.type).hasSideEffects === true || declaredPath(resource) === path;
+  return resourceType(resource.spec.type).hasSideEffects === true || declaredPath(resource) === path;
 }
 
 /**

@@ -17,20 +17,20 @@ export function needsOf(resources: readonly Declared[], facts: NodeFacts): () =>
 const CLAIMED: Readonly<Record<string, Need["kind"]>> = { path: "path", created: "path", group: "group" };
 
 function ownNeeds(by: Declared, facts: NodeFacts): readonly Need[] {
-  const { record } = by;
-  const type = resourceType(record.type);
-  const { paths = [], accounts = [], groups = [] } = type.needs?.(record, facts) ?? {};
+  const { spec } = by;
+  const type = resourceType(spec.type);
+  const { paths = [], accounts = [], groups = [] } = type.needs?.(spec, facts) ?? {};
   const named = (kind: Need["kind"], names: readonly unknown[]): readonly Need[] =>
     names.flatMap((name) => (typeof name === "string" ? { kind, name, by } : []));
-  const claimed = type.claims(record).flatMap((claim) => {
+  const claimed = type.claims(spec).flatMap((claim) => {
     const kind = CLAIMED[claim.slice(0, claim.indexOf(":"))];
     return kind === undefined ? [] : named(kind, [claim.slice(claim.indexOf(":") + 1)]);
   });
   return [
     ...claimed,
     ...named("path", [declaredPath(by), ...paths]),
-    ...named("account", [Reflect.get(record, "owner"), ...accounts]),
-    ...named("group", [Reflect.get(record, "group"), ...groups]),
+    ...named("account", [Reflect.get(spec, "owner"), ...accounts]),
+    ...named("group", [Reflect.get(spec, "group"), ...groups]),
   ];
 }
 
@@ -45,25 +45,25 @@ export function unlessInUse(
   const users = new Set(
     needs()
       .filter((need) => isTaken(need, resource, facts))
-      .map(({ by }) => `${(by.shown ?? by).record.id} of ${by.role}`),
+      .map(({ by }) => `${(by.shown ?? by).spec.id} of ${by.role}`),
   );
   return users.size === 0 ? finding : unsatisfiable("in-use", ...[...users].slice(0, 3));
 }
 
 function isTaken({ kind, name, by }: Need, removed: Declared, facts: NodeFacts): boolean {
-  const { record } = removed;
-  if (kind !== "path") return provides(record, kind) && Reflect.get(record, "name") === name;
+  const { spec } = removed;
+  if (kind !== "path") return provides(spec, kind) && Reflect.get(spec, "name") === name;
   const path = declaredPath(removed);
   const inside = path === null ? null : pathInside(path, name);
-  if (path === null || inside === null || resourceType(record.type).editsPath) return false;
+  if (path === null || inside === null || resourceType(spec.type).editsPath) return false;
   // A file may be removed so that a command or an edit creates it again.
   if (facts.paths.get(path)?.found?.type !== "directory") return inside === "" && pointsTo(name, by);
   // An archive removes only its own files, and spares those that are needed.
-  return resourceType(record.type).sparesNeeded?.(record) !== true;
+  return resourceType(spec.type).sparesNeeded?.(spec) !== true;
 }
 
 /** Whether the path is the target of a link or the shell of an account. */
 function pointsTo(path: string, resource: Declared): boolean {
-  const { record } = resource;
-  return "target" in record ? declaredPath(resource) !== path : Reflect.get(record, "shell") === path;
+  const { spec } = resource;
+  return "target" in spec ? declaredPath(resource) !== path : Reflect.get(spec, "shell") === path;
 }

@@ -31,8 +31,8 @@ export function historyPath(pathOrId: string): string {
   return `${STATE_DIRECTORY}/secrets-${sha256Hex(pathOrId).slice(0, 24)}`;
 }
 
-export function subjectOf({ record }: Declared): string {
-  return resourceType(record.type).shownPath?.(record) ?? record.id;
+export function subjectOf({ spec }: Declared): string {
+  return resourceType(spec.type).shownPath?.(spec) ?? spec.id;
 }
 
 export function historyQueries(resource: Declared): NodeQueries {
@@ -67,7 +67,7 @@ function currentValues(resource: Declared, facts: NodeFacts): { reference: strin
     if (value === null || value === secretPlaceholder(reference)) return [];
     return {
       reference,
-      key: `${resource.record.id} ${withoutRevision(reference)}`,
+      key: `${resource.spec.id} ${withoutRevision(reference)}`,
       hash: shortHash(value, resource, facts),
     };
   });

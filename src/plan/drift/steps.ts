@@ -81,7 +81,7 @@ function sideBySide(entries: readonly DriftEntry[]): readonly DriftEntry[] {
 /** How often its role has gone over to something else by then; all that lies at a path is alike. */
 function turnOf({ role, resource }: DriftEntry): number {
   const until = role.resources.slice(0, role.resources.indexOf(resource) + 1);
-  const kinds = until.map((one) => (declaredPath(one) === null ? one.record.type : "path"));
+  const kinds = until.map((one) => (declaredPath(one) === null ? one.spec.type : "path"));
   return kinds.filter((kind, index) => index > 0 && kind !== kinds[index - 1]).length;
 }
 
@@ -91,12 +91,12 @@ function stepsOf(
   facts: NodeFacts,
   before: readonly NodeOperation[],
 ): readonly Step[] {
-  const actions = resourceType(resource.record.type).actions(resource, finding, facts);
+  const actions = resourceType(resource.spec.type).actions(resource, finding, facts);
   const leaving = `${LEAVING}${role.name}`;
   const name = release?.isFinal ? leaving : role.name;
   const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
   return actions.map((action, index) => ({
-    ...{ role: name, resource: resource.record.id, needs },
+    ...{ role: name, resource: resource.spec.id, needs },
     operations: [
       ...(index === 0 ? before : []),
       ...action.operations,
@@ -139,7 +139,7 @@ class PendingNotes {
       mode !== "enforce"
         ? []
         : resources.flatMap((dependant) => {
-            const { trigger } = resourceType(dependant.record.type);
+            const { trigger } = resourceType(dependant.spec.type);
             return trigger === undefined ? [] : (changed) => trigger(dependant, changed, facts, resources);
           }),
     );
@@ -153,7 +153,7 @@ class PendingNotes {
   before(entry: DriftEntry): NodeOperation[] {
     return this.#triggers.flatMap((triggerOf) => {
       const trigger = triggerOf(entry.resource);
-      return trigger === null ? [] : [this.#note(trigger.unit, trigger.how, entry.resource.record.id)];
+      return trigger === null ? [] : [this.#note(trigger.unit, trigger.how, entry.resource.spec.id)];
     });
   }
 

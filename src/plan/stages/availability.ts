@@ -136,7 +136,7 @@ export function drainedNodes({ states }: Pick<ObservedState, "states">): Readonl
 /** The role itself, any parcel, anything that may reboot, and a role that restarts one of its services or writes a file that one reads. */
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
   if (unit.id === unitOfOwner(role.name) || !unit.repeats || unit.reboot !== "never") return true;
-  const services = role.resources.flatMap(({ record }) => resourceType(record.type).unit?.(record).name ?? []);
+  const services = role.resources.flatMap(({ spec }) => resourceType(spec.type).unit?.(spec).name ?? []);
   const isUnitFile = (path: string | null): boolean => services.some((name) => path?.includes(`/${name}`));
   const unitFiles = role.resources
     .flatMap((one) =>
@@ -144,13 +144,9 @@ export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boole
     )
     .join("\n");
   return (declarationsOf(state).get(ownerOf(unit.id))?.resources ?? []).some((resource) => {
-    const { record } = resource;
+    const { spec } = resource;
     const path = declaredPath(resource);
-    const named = [
-      ...(record.restarts ?? []),
-      ...(record.reloads ?? []),
-      resourceType(record.type).unit?.(record).name,
-    ];
+    const named = [...(spec.restarts ?? []), ...(spec.reloads ?? []), resourceType(spec.type).unit?.(spec).name];
     return (
       services.some((name) => named.includes(name)) ||
       isUnitFile(path) ||

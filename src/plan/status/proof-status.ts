@@ -12,7 +12,7 @@ import {
   rotatedSecrets,
   unitOfItem,
 } from "../../observed/recorded-items.ts";
-import { UNSEEN } from "../../resources/upgrade/upgrade-record.ts";
+import { UNSEEN } from "../../resources/upgrade/upgrade-spec.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Ignores } from "./ignored-drift.ts";
 

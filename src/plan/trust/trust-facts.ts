@@ -114,9 +114,9 @@ function rolloutSettings(rollout: Fleet["rollout"]): Readonly<Record<string, str
 /** Who gets in by what roles declare, or may do more. */
 export function grantFacts(state: DesiredState): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
-    resources.flatMap(({ record }) =>
-      (resourceType(record.type).grants?.(record) ?? []).map((value) => ({
-        ...{ code: "account" as const, node: null, subject: `${resourceName(record, record)} (${name})`, value },
+    resources.flatMap(({ spec }) =>
+      (resourceType(spec.type).grants?.(spec) ?? []).map((value) => ({
+        ...{ code: "account" as const, node: null, subject: `${resourceName(spec, spec)} (${name})`, value },
       })),
     ),
   );
@@ -124,15 +124,15 @@ export function grantFacts(state: DesiredState): readonly TrustFact[] {
 
 /** Grants that `head` no longer declares and that nothing takes away: they stay in force on the nodes. */
 export function keptGrantFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
-  const records = [...declarationsOf(head).values()].flatMap(({ resources }) => resources.map(({ record }) => record));
-  const declared = groupBy(records, (record) => resourceName(record, record));
+  const specs = [...declarationsOf(head).values()].flatMap(({ resources }) => resources.map(({ spec }) => spec));
+  const declared = groupBy(specs, (spec) => resourceName(spec, spec));
   return [...declarationsOf(base).values()].flatMap(({ name, resources, onRelease }) =>
-    resources.flatMap(({ record }) => {
-      const type = resourceType(record.type);
-      const account = resourceName(record, record);
+    resources.flatMap(({ spec }) => {
+      const type = resourceType(spec.type);
+      const account = resourceName(spec, spec);
       const now = declared.get(account) ?? [];
       const unless = now.length === 0 && onRelease === "remove" ? " unless rollcall created the account" : "";
-      return (type.grants?.(record) ?? [])
+      return (type.grants?.(spec) ?? [])
         .filter((grant) => !now.some((one) => type.revokes?.(one, grant) || type.grants?.(one).includes(grant)))
         .map(
           (grant): TrustFact => ({
@@ -166,7 +166,7 @@ function secretUses(state: DesiredState): readonly TrustFact[] {
         code: "secret" as const,
         node: null,
         subject: reference,
-        value: `${resourceName(resource.record, resource.record)} (${name})`,
+        value: `${resourceName(resource.spec, resource.spec)} (${name})`,
       })),
     ),
   );

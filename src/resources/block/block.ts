@@ -34,9 +34,9 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type BlockRecord = z.output<typeof schema>;
+type BlockSpec = z.output<typeof schema>;
 
-export const block: ResourceType<BlockRecord> = {
+export const block: ResourceType<BlockSpec> = {
   type: "block",
   summary: "Several lines between two markers, in a file that a package or someone else owns.",
   docs: {
@@ -53,37 +53,35 @@ export const block: ResourceType<BlockRecord> = {
     ],
   },
   schema,
-  problems: ({ record }) => [
-    ...editProblems(record),
-    ...requiredWhenPresent(record, "content"),
-    ...markers(record)
-      .filter((marker) => record.content?.split(/\r?\n/).includes(marker))
+  problems: ({ spec }) => [
+    ...editProblems(spec),
+    ...requiredWhenPresent(spec, "content"),
+    ...markers(spec)
+      .filter((marker) => spec.content?.split(/\r?\n/).includes(marker))
       .map(() => error("invalid-value", "content", "the content contains the block's own marker", "remove that line")),
   ],
-  claims: (record) => [`block:${record.path} ${markers(record)[0].trim()}`],
-  stands: ({ record }, facts) =>
-    fileLines(record.path, facts).some((line) => line.trim() === markers(record)[0].trim()),
+  claims: (spec) => [`block:${spec.path} ${markers(spec)[0].trim()}`],
+  stands: ({ spec }, facts) => fileLines(spec.path, facts).some((line) => line.trim() === markers(spec)[0].trim()),
   removal: ({ path, name, marker, state }) =>
     state === "absent" ? null : { path, name, ...(marker === undefined ? {} : { marker }), state: "absent" },
   ...fileEditor(edit),
-  seed: (node, record, isLeaving) =>
-    assumeFile(node, record.path, isLeaving ? `${markers(record).join("\n…\n")}\n` : ""),
+  seed: (node, spec, isLeaving) => assumeFile(node, spec.path, isLeaving ? `${markers(spec).join("\n…\n")}\n` : ""),
 };
 
-function markers({ name, marker = `# {mark} rollcall ${name}` }: BlockRecord): readonly [string, string] {
+function markers({ name, marker = `# {mark} rollcall ${name}` }: BlockSpec): readonly [string, string] {
   return [marker.replaceAll("{mark}", "BEGIN"), marker.replaceAll("{mark}", "END")];
 }
 
-function edit({ record, content }: Declared<BlockRecord>, lines: readonly string[]): Edit {
-  const [begin, end] = markers(record);
+function edit({ spec, content }: Declared<BlockSpec>, lines: readonly string[]): Edit {
+  const [begin, end] = markers(spec);
   const text = new TextDecoder().decode(content?.bytes() ?? new Uint8Array());
   const body = text === "" ? [] : text.replace(/\r?\n$/, "").split(/\r?\n/);
-  const wanted = record.state === "absent" ? [] : [begin, ...body, end];
+  const wanted = spec.state === "absent" ? [] : [begin, ...body, end];
   // An editor or formatter may have indented the markers, which must not produce a second block.
   const isMarker = (index: number, marker: string): boolean => lines[index]?.trim() === marker.trim();
   const at = [...lines.keys()].filter((index) => isMarker(index, begin) || isMarker(index, end));
   const [start, last = -1] = at;
-  if (start === undefined) return wanted.length === 0 ? [] : [insertion(record, lines, wanted)];
+  if (start === undefined) return wanted.length === 0 ? [] : [insertion(spec, lines, wanted)];
   if (at.length !== 2 || !isMarker(start, begin) || !isMarker(last, end)) return { reason: "broken-markers", at };
   const isSame = lines.slice(start, last + 1).join("\n") === wanted.join("\n");
   return isSame ? [] : [{ start, count: last + 1 - start, lines: wanted }];

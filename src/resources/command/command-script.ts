@@ -5,10 +5,10 @@ import { callStep, STEP_FUNCTIONS } from "../../shell/functions/steps.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { quote } from "../../shell/text.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
-import type { Declared, ResourceRecord } from "../contract.ts";
+import type { Declared, ResourceSpec } from "../contract.ts";
 
 /** Where and as whom the `run`, `unless` and `undo` of a command are executed. */
-export interface CommandSetting extends ResourceRecord {
+export interface CommandSetting extends ResourceSpec {
   readonly user?: string | undefined;
   readonly cwd?: string | undefined;
   readonly env?: Readonly<Record<string, string | { readonly secret_ref: string }>> | undefined;
@@ -27,9 +27,9 @@ export function scriptText(
   return [...(cwd === undefined ? [] : [`cd ${quote(cwd)} || exit`]), ...exports.sort(), text].join("\n");
 }
 
-export function commandStep(text: string, { record, secrets }: Declared<CommandSetting>): StepText {
-  const run = scriptText(text, record, (reference) => secrets?.valueOf(reference) ?? null);
-  return { run, shell: "sh", runAs: record.user ?? null, parcel: "none", node: "", payload: null };
+export function commandStep(text: string, { spec, secrets }: Declared<CommandSetting>): StepText {
+  const run = scriptText(text, spec, (reference) => secrets?.valueOf(reference) ?? null);
+  return { run, shell: "sh", runAs: spec.user ?? null, parcel: "none", node: "", payload: null };
 }
 
 interface Execution {

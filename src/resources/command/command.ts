@@ -70,9 +70,9 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type CommandRecord = z.output<typeof schema>;
+type CommandSpec = z.output<typeof schema>;
 
-export const command: ResourceType<CommandRecord> = {
+export const command: ResourceType<CommandSpec> = {
   type: "command",
   alwaysHashed: ["idempotent"],
   // The default id is the start of the text, which the instances of a loop often share.
@@ -85,13 +85,13 @@ export const command: ResourceType<CommandRecord> = {
   docs: COMMAND_DOCS,
   hasSideEffects: true,
   schema,
-  problems: ({ record }, siblings) => [
-    ...conditionProblems(record),
-    ...(record.creates?.includes("*") ? [CREATES_PATTERN] : []),
-    ...triggerProblems(record, siblings),
-    ...inlineSecrets("env", record.env ?? {}),
+  problems: ({ spec }, siblings) => [
+    ...conditionProblems(spec),
+    ...(spec.creates?.includes("*") ? [CREATES_PATTERN] : []),
+    ...triggerProblems(spec, siblings),
+    ...inlineSecrets("env", spec.env ?? {}),
   ],
-  bind: (resource, { secrets }) => (resource.record.env === undefined ? resource : { ...resource, secrets }),
+  bind: (resource, { secrets }) => (resource.spec.env === undefined ? resource : { ...resource, secrets }),
   secretRefs,
   runs,
   auditChecks: ({ unless, env }) =>
@@ -101,12 +101,12 @@ export const command: ResourceType<CommandRecord> = {
   claims: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
   stands: (resource, facts) => hasRun(resource, facts) === true,
   removal: () => "stays",
-  queries: (record, secrets) => {
-    const resource = { role: "", record, content: null, ...(secrets === undefined ? {} : { secrets }) };
+  queries: (spec, secrets) => {
+    const resource = { role: "", spec, content: null, ...(secrets === undefined ? {} : { secrets }) };
     const check = missingSecrets(resource).length === 0 ? checkOf(resource) : null;
     return {
       ...NO_QUERIES,
-      paths: record.creates === undefined ? [] : [{ path: record.creates, hash: false, entries: false }],
+      paths: spec.creates === undefined ? [] : [{ path: spec.creates, hash: false, entries: false }],
       checks: check === null ? [] : [check],
       probes: secretChecks(resource).map(usedSecretsQuery),
     };
@@ -115,56 +115,56 @@ export const command: ResourceType<CommandRecord> = {
   compare,
   actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
   trigger: (resource, other) =>
-    other.role === resource.role && resource.record.run_on?.includes(other.record.id)
+    other.role === resource.role && resource.spec.run_on?.includes(other.spec.id)
       ? { unit: triggerName(resource), how: "restart" }
       : null,
-  describe: (_record, { params }) =>
+  describe: (_spec, { params }) =>
     params.unverified === true ? "unverified: neither unless nor a health check proves its result" : "",
   replay: (node, { creates }) => {
     if (typeof creates === "string") replayPath(node, { path: creates }, null);
   },
 };
 
-function secretRefs({ env = {} }: CommandRecord): readonly string[] {
+function secretRefs({ env = {} }: CommandSpec): readonly string[] {
   return Object.values(env).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
 }
 
-function missingSecrets({ record, secrets }: Declared<CommandRecord>): readonly string[] {
-  return secretRefs(record).filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
+function missingSecrets({ spec, secrets }: Declared<CommandSpec>): readonly string[] {
+  return secretRefs(spec).filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
 }
 
-function runs(record: CommandRecord): readonly RunText[] {
+function runs(spec: CommandSpec): readonly RunText[] {
   const steps = [
-    ["apply", record.run],
-    ["verify", record.unless],
-    ["rollback", record.undo],
+    ["apply", spec.run],
+    ["verify", spec.unless],
+    ["rollback", spec.undo],
   ] as const;
   return steps.flatMap(([step, lines]) =>
-    lines === undefined ? [] : { step, text: scriptText(lines, record, secretPlaceholder), as: record.user ?? "root" },
+    lines === undefined ? [] : { step, text: scriptText(lines, spec, secretPlaceholder), as: spec.user ?? "root" },
   );
 }
 
 /** The key covers all that the check depends on, so that a plan expects a changed check to fail. */
-function checkOf(resource: Declared<CommandRecord>): CheckQuery | null {
-  const { unless, user, cwd, env } = resource.record;
+function checkOf(resource: Declared<CommandSpec>): CheckQuery | null {
+  const { unless, user, cwd, env } = resource.spec;
   if (unless === undefined) return null;
   return { key: `unless:${sha256Hex(stableJson({ unless, user, cwd, env }))}`, step: commandStep(unless, resource) };
 }
 
 /** Its check, if that depends on a secret. */
-function secretChecks(resource: Declared<CommandRecord>): readonly CheckQuery[] {
-  const check = secretRefs(resource.record).length === 0 ? null : checkOf(resource);
+function secretChecks(resource: Declared<CommandSpec>): readonly CheckQuery[] {
+  const check = secretRefs(resource.spec).length === 0 ? null : checkOf(resource);
   return check === null ? [] : [check];
 }
 
 /** A trigger is stored on the node like a pending restart, under a name that no unit can have. */
-function triggerName({ role, record }: Declared): UnitName {
-  return { name: `command-${sha256Hex(`${role} ${record.id}`).slice(0, 16)}`, user: null };
+function triggerName({ role, spec }: Declared): UnitName {
+  return { name: `command-${sha256Hex(`${role} ${spec.id}`).slice(0, 16)}`, user: null };
 }
 
 /** Null: nothing on the node tells. A check that was not run, as in the live plan of a pull request, has not passed. */
-function hasRun(resource: Declared<CommandRecord>, facts: NodeFacts): boolean | null {
-  const { creates } = resource.record;
+function hasRun(resource: Declared<CommandSpec>, facts: NodeFacts): boolean | null {
+  const { creates } = resource.spec;
   const path = creates === undefined ? undefined : facts.paths.get(creates);
   const check = checkOf(resource);
   if (check === null) return path === undefined ? null : path.found !== null;
@@ -172,14 +172,14 @@ function hasRun(resource: Declared<CommandRecord>, facts: NodeFacts): boolean | 
   return result?.kind === "ran" && result.exit === 0 && path?.found !== null;
 }
 
-function compare(resource: Declared<CommandRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
-  const { run, creates, unless, run_on, idempotent } = resource.record;
+function compare(resource: Declared<CommandSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+  const { run, creates, unless, run_on, idempotent } = resource.spec;
   const secrets = missingSecrets(resource);
   if (secrets.length > 0) return { verb: "noop", severity: "warn", reasons: ["secret-absent"], params: { secrets } };
   const done = hasRun(resource, facts);
   const due = triggered(resource, done, facts, context);
   if (due !== null) return due;
-  if (!idempotent) return notIdempotent(resource.record, done ?? run_on !== undefined);
+  if (!idempotent) return notIdempotent(resource.spec, done ?? run_on !== undefined);
   if (done === null) return creates === undefined ? null : unsatisfiable("not-observed");
   if (done) return null;
   const isRotation = secretChecks(resource).some((check) => hasNewSecrets(check, facts));
@@ -191,32 +191,32 @@ function compare(resource: Declared<CommandRecord>, facts: NodeFacts, context: C
 }
 
 function triggered(
-  resource: Declared<CommandRecord>,
+  resource: Declared<CommandSpec>,
   done: boolean | null,
   facts: NodeFacts,
   context: CompareContext,
 ): Finding | null {
-  const { run, unless, run_on } = resource.record;
+  const { run, unless, run_on } = resource.spec;
   if (run_on === undefined) return null;
   const pending = facts.pending.get(unitKey(triggerName(resource)))?.because ?? [];
   const because = [...new Set([...pending, ...run_on.filter((id) => context.changingIds.has(id))])];
   if (because.length === 0) return null;
-  const isVerified = unless !== undefined || context.siblings.some(({ record }) => isHealthCheck(record));
+  const isVerified = unless !== undefined || context.siblings.some(({ spec }) => isHealthCheck(spec));
   const inputs = context.siblings
-    .filter(({ record }) => because.includes(record.id))
+    .filter(({ spec }) => because.includes(spec.id))
     .flatMap((one) => declaredPath(one) ?? []);
   const repeats = done ?? inputs.every((path) => standsAt(path, facts));
   return drifted("run", ["run-due"], { run, because, repeats, unverified: isVerified ? undefined : true });
 }
 
 /** It is named in every report, also when there is nothing to do, because the node's state cannot prove it. */
-function notIdempotent({ run, creates, reason }: CommandRecord, isDone: boolean): Finding {
+function notIdempotent({ run, creates, reason }: CommandSpec, isDone: boolean): Finding {
   const params = isDone ? { reason } : { run, creates, reason };
   return { ...drifted(isDone ? "noop" : "run", ["not-idempotent"], params), severity: "warn" };
 }
 
-function operations(resource: Declared<CommandRecord>, { reasons, params }: Finding): readonly NodeOperation[] {
-  const { run, creates = null, unless, run_on, undo, user, cwd, env } = resource.record;
+function operations(resource: Declared<CommandSpec>, { reasons, params }: Finding): readonly NodeOperation[] {
+  const { run, creates = null, unless, run_on, undo, user, cwd, env } = resource.spec;
   if ((unless ?? run_on ?? undo ?? user ?? cwd ?? env) === undefined) return [{ do: "run-command", run, creates }];
   const unit = triggerName(resource);
   const isTriggered = reasons.includes("run-due");
@@ -233,7 +233,7 @@ function operations(resource: Declared<CommandRecord>, { reasons, params }: Find
   return isTriggered ? [...done, { do: "clear-pending", unit }] : done;
 }
 
-function conditionProblems({ idempotent, creates, unless, run_on, reason }: CommandRecord): readonly Problem[] {
+function conditionProblems({ idempotent, creates, unless, run_on, reason }: CommandSpec): readonly Problem[] {
   if (!idempotent) return reason === undefined ? [REASON_MISSING] : [];
   return [
     ...((creates ?? unless ?? run_on) === undefined ? [CREATES_MISSING] : []),
@@ -241,8 +241,8 @@ function conditionProblems({ idempotent, creates, unless, run_on, reason }: Comm
   ];
 }
 
-function triggerProblems({ id, run_on = [] }: CommandRecord, siblings: readonly Declared[]): readonly Problem[] {
-  const ids = siblings.map(({ record }) => record.id);
+function triggerProblems({ id, run_on = [] }: CommandSpec, siblings: readonly Declared[]): readonly Problem[] {
+  const ids = siblings.map(({ spec }) => spec.id);
   const above = ids.slice(0, ids.lastIndexOf(id));
   return run_on.flatMap((wanted, index) => {
     if (above.includes(wanted)) return [];

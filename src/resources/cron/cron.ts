@@ -51,7 +51,7 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type CronRecord = z.output<typeof schema>;
+type CronSpec = z.output<typeof schema>;
 
 const DAEMONS = ["/usr/sbin/cron", "/usr/sbin/crond", "/lib/systemd/system/cron.target"] as const;
 
@@ -69,20 +69,20 @@ function cronCommand(run: string): string {
   return `eval "$(printf '${octal}')"`;
 }
 
-function problems(record: CronRecord): readonly Problem[] {
-  const size = new TextEncoder().encode(cronCommand(record.run ?? "")).length;
+function problems(spec: CronSpec): readonly Problem[] {
+  const size = new TextEncoder().encode(cronCommand(spec.run ?? "")).length;
   const message = `the escaped command has ${size} bytes, and cron's limit is ${COMMAND_BYTES}`;
   return [
-    ...requiredWhenPresent(record, "schedule", "run"),
+    ...requiredWhenPresent(spec, "schedule", "run"),
     ...(size > COMMAND_BYTES ? [error("invalid-value", "run", message, "put it in a script, and run that")] : []),
-    ...inlineSecrets("env", record.env ?? {}).map((problem) => ({
+    ...inlineSecrets("env", spec.env ?? {}).map((problem) => ({
       ...problem,
       hint: "every user can read a cron job: keep the secret in a file that the job reads, and rotate it",
     })),
   ];
 }
 
-function fileOf({ name, schedule, run = "", user, env = {}, state }: CronRecord): RegularFile {
+function fileOf({ name, schedule, run = "", user, env = {}, state }: CronSpec): RegularFile {
   const variables = Object.entries(env)
     .map(([key, value]) => `${key}="${value}"\n`)
     .sort();
@@ -97,7 +97,7 @@ const requireUser = defineOperation<{ readonly user: string }>("require-user", {
   inverse: () => [],
 });
 
-export const cron: ResourceType<CronRecord> = {
+export const cron: ResourceType<CronSpec> = {
   type: "cron",
   summary: "A cron job, in its own file in /etc/cron.d.",
   query: "lstat and sha256sum of the files; lstat of the cron daemon",
@@ -122,30 +122,30 @@ export const cron: ResourceType<CronRecord> = {
     ],
   },
   schema,
-  problems: ({ record }) => problems(record),
+  problems: ({ spec }) => problems(spec),
   needs: ({ user }) => ({ accounts: [user] }),
-  claims: (record) => [`path:${fileOf(record).path}`],
-  stands: ({ record }, facts) => standsAt(fileOf(record).path, facts),
+  claims: (spec) => [`path:${fileOf(spec).path}`],
+  stands: ({ spec }, facts) => standsAt(fileOf(spec).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  shownPath: (record) => fileOf(record).path,
-  shownContent: ({ record }) => fileOf(record).content,
+  shownPath: (spec) => fileOf(spec).path,
+  shownContent: ({ spec }) => fileOf(spec).content,
   runs: ({ run, user, state }) =>
     run === undefined || state === "absent" ? [] : [{ step: "apply", text: run, as: user }],
-  queries: (record) =>
-    mergeQueries([pathQueries(fileOf(record).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
-  observe: ({ record }, facts) => observePath(fileOf(record).path, facts),
-  compare: ({ record }, facts, context) => {
-    const canRun = record.state === "absent" || context.earlierDrift || DAEMONS.some((path) => standsAt(path, facts));
-    return canRun ? compareRegularFile(fileOf(record), facts, context) : unsatisfiable("no-cron");
+  queries: (spec) =>
+    mergeQueries([pathQueries(fileOf(spec).path, { hash: true }), ...DAEMONS.map((path) => pathQueries(path))]),
+  observe: ({ spec }, facts) => observePath(fileOf(spec).path, facts),
+  compare: ({ spec }, facts, context) => {
+    const canRun = spec.state === "absent" || context.earlierDrift || DAEMONS.some((path) => standsAt(path, facts));
+    return canRun ? compareRegularFile(fileOf(spec), facts, context) : unsatisfiable("no-cron");
   },
-  actions: ({ record }, { verb }) =>
+  actions: ({ spec }, { verb }) =>
     singleAction(verb, [
-      ...(verb === "remove" ? [] : [requireUser({ user: record.user })]),
-      putRegularFile(fileOf(record)),
+      ...(verb === "remove" ? [] : [requireUser({ user: spec.user })]),
+      putRegularFile(fileOf(spec)),
     ]),
   describe: ({ schedule = "" }) => schedule,
-  seed: (node, record, isLeaving) => {
+  seed: (node, spec, isLeaving) => {
     assumeFile(node, DAEMONS[0], "");
-    seedRegularFile(node, fileOf(record).path, isLeaving);
+    seedRegularFile(node, fileOf(spec).path, isLeaving);
   },
 };

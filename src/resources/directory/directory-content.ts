@@ -46,30 +46,30 @@ function attributesOf({ path, owner, group, mode, file_mode }: DirectoryContent)
   return { path, owner, group, directoryMode: mode, fileMode: file_mode ?? mode };
 }
 
-export function contentQueries(record: DirectoryContent): readonly ProbeQuery[] {
+export function contentQueries(spec: DirectoryContent): readonly ProbeQuery[] {
   return [
-    ...(record.purge ? [{ probe: ENTRIES, key: record.path }] : []),
-    ...(record.recurse ? [{ probe: MISMATCHES, key: attributesKey(attributesOf(record)) }] : []),
+    ...(spec.purge ? [{ probe: ENTRIES, key: spec.path }] : []),
+    ...(spec.recurse ? [{ probe: MISMATCHES, key: attributesKey(attributesOf(spec)) }] : []),
   ];
 }
 
 /** Adds what `purge` and `recurse` find to the finding about the directory itself. */
 export function withContent(
   own: Finding | null,
-  record: DirectoryContent,
+  spec: DirectoryContent,
   facts: NodeFacts,
   context: CompareContext,
 ): Finding | null {
-  if (own?.severity === "error" || !(record.purge || record.recurse)) return own;
-  const names = record.purge ? answerTo({ probe: ENTRIES, key: record.path }, facts) : [];
+  if (own?.severity === "error" || !(spec.purge || spec.recurse)) return own;
+  const names = spec.purge ? answerTo({ probe: ENTRIES, key: spec.path }, facts) : [];
   if (names.some((name) => /[/\ufffd]|^\.{0,2}$/.test(name))) return unsatisfiable("unreadable");
-  const purges = undeclaredNames(record.path, names, context);
-  const except = resourcesBelow(record.path, context)
-    .filter((one) => ownsFile(one) || contradicts(one, record))
+  const purges = undeclaredNames(spec.path, names, context);
+  const except = resourcesBelow(spec.path, context)
+    .filter((one) => ownsFile(one) || contradicts(one, spec))
     .flatMap((one) => declaredPath(one) ?? []);
-  const found = record.recurse ? answerTo({ probe: MISMATCHES, key: attributesKey(attributesOf(record)) }, facts) : [];
+  const found = spec.recurse ? answerTo({ probe: MISMATCHES, key: attributesKey(attributesOf(spec)) }, facts) : [];
   if (found.includes("/")) return unsatisfiable("unreadable");
-  const differs = found.some((name) => !except.some((other) => isWithin(`${record.path}/${name}`, other)));
+  const differs = found.some((name) => !except.some((other) => isWithin(`${spec.path}/${name}`, other)));
   const reasons = [...(purges.length > 0 ? ["undeclared-entries"] : []), ...(differs ? ["nested-attributes"] : [])];
   if (reasons.length === 0) return own ?? (found.length < MOST_ENTRIES ? null : unsatisfiable("unreadable"));
   return drifted(own?.verb ?? "write", [...(own?.reasons ?? []), ...reasons], {
@@ -80,8 +80,8 @@ export function withContent(
 }
 
 /** Whether a resource below the directory states an attribute that `recurse` would set to something else. */
-function contradicts({ record }: Declared, outer: DirectoryContent): boolean {
-  const inner = attributesOf(record as Declared["record"] & DirectoryContent);
+function contradicts({ spec }: Declared, outer: DirectoryContent): boolean {
+  const inner = attributesOf(spec as Declared["spec"] & DirectoryContent);
   const wanted = attributesOf(outer);
   // chown would clear a declared set-id bit.
   if (inner.owner === undefined && /^[2-7]/.test(inner.fileMode ?? "")) return true;
@@ -101,14 +101,14 @@ function undeclaredNames(path: string, names: readonly string[], context: Compar
     .slice(0, MOST_ENTRIES);
 }
 
-export function contentOperations(record: DirectoryContent, { params }: Finding): readonly NodeOperation[] {
+export function contentOperations(spec: DirectoryContent, { params }: Finding): readonly NodeOperation[] {
   const { purges = [], except } = params as {
     readonly purges?: readonly string[];
     readonly except?: readonly string[];
   };
   return [
-    ...purges.map((name) => removeTree({ path: `${record.path}/${name}` })),
-    ...(except === undefined ? [] : [setAttributes({ ...attributesOf(record), except })]),
+    ...purges.map((name) => removeTree({ path: `${spec.path}/${name}` })),
+    ...(except === undefined ? [] : [setAttributes({ ...attributesOf(spec), except })]),
   ];
 }
 

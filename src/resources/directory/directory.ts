@@ -31,7 +31,7 @@ import { contentOperations, contentQueries, describeContent, withContent } from 
 import { DIRECTORY_DOCS } from "./directory-docs.ts";
 import { parentOperations } from "./parent-operations.ts";
 
-export interface DirectoryRecord extends PathDeclaration, DirectoryContent {
+export interface DirectorySpec extends PathDeclaration, DirectoryContent {
   readonly source?: string | undefined;
   readonly exclude?: readonly string[] | undefined;
   readonly parents?: boolean | undefined;
@@ -81,12 +81,12 @@ const schema = z
       ),
   })
   .transform(
-    (written): DirectoryRecord => withDefaultId(written.recurse ? written : withAttributeDefaults(written, "0755")),
+    (written): DirectorySpec => withDefaultId(written.recurse ? written : withAttributeDefaults(written, "0755")),
   );
 
 type Found = NonNullable<PathFact["found"]>;
 
-export const directory: ResourceType<DirectoryRecord> = {
+export const directory: ResourceType<DirectorySpec> = {
   type: "directory",
   alwaysHashed: ["mode", "owner", "group", "state"],
   replay: replayPath,
@@ -97,27 +97,27 @@ export const directory: ResourceType<DirectoryRecord> = {
     "lstat of all paths and their parent directories; for paths to be removed, whether they are empty; `find` for purge and recurse",
   docs: DIRECTORY_DOCS,
   schema,
-  problems: ({ record }) => [...pathProblems(record.path), ...contentProblems(record)],
+  problems: ({ spec }) => [...pathProblems(spec.path), ...contentProblems(spec)],
   ...pathOwner,
   agrees: (one, other) => one.recurse === other.recurse && agreeExceptFor(one, other, "parents"),
   expand,
   describe,
   readsEarlier: ({ purge }) => purge === true,
-  queries: (record) => ({
+  queries: (spec) => ({
     ...NO_QUERIES,
-    probes: record.state === "absent" ? [] : contentQueries(record),
-    paths: [{ path: record.path, hash: false, entries: record.state === "absent" }, ...directoryQueries(record.path)],
+    probes: spec.state === "absent" ? [] : contentQueries(spec),
+    paths: [{ path: spec.path, hash: false, entries: spec.state === "absent" }, ...directoryQueries(spec.path)],
   }),
-  observe: ({ record }, facts) => observe(record, facts),
+  observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
-    onSafePath(resource.record.path, facts, context, compare(resource, facts, context)),
+    onSafePath(resource.spec.path, facts, context, compare(resource, facts, context)),
   actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
 };
 
-function describe(record: DirectoryRecord, finding: Finding): string {
-  if (finding.verb === "remove") return record.purge ? "with all that it contains" : "";
-  const parents = finding.verb === "install" && record.parents ? "with any missing parents" : "";
-  return [parents, describeContent(record, finding)].filter((part) => part !== "").join("; ");
+function describe(spec: DirectorySpec, finding: Finding): string {
+  if (finding.verb === "remove") return spec.purge ? "with all that it contains" : "";
+  const parents = finding.verb === "install" && spec.parents ? "with any missing parents" : "";
+  return [parents, describeContent(spec, finding)].filter((part) => part !== "").join("; ");
 }
 
 const SYSTEM_DIRECTORY = /^\/(s?bin|boot|etc|home|lib\w*|root|run|usr(\/(s?bin|lib\w*|share))?|var(\/lib)?)$/;
@@ -131,7 +131,7 @@ function contentProblems({
   state,
   exclude,
   force,
-}: DirectoryRecord): readonly Problem[] {
+}: DirectorySpec): readonly Problem[] {
   if (exclude !== undefined && source === undefined)
     return [
       error("invalid-value", "exclude", "exclude only applies to the files of source", "add source, or remove exclude"),
@@ -155,16 +155,13 @@ function contentProblems({
 }
 
 /** Parents come before their content. Digests cover these parts, so their form must not change. */
-function expand(
-  record: DirectoryRecord,
-  list: (source: string) => readonly string[],
-): readonly WrittenResource[] | null {
-  const { path, source, mode: bits, owner, group, purge, recurse, file_mode } = record;
-  if (source === undefined || record.state === "absent") return null;
+function expand(spec: DirectorySpec, list: (source: string) => readonly string[]): readonly WrittenResource[] | null {
+  const { path, source, mode: bits, owner, group, purge, recurse, file_mode } = spec;
+  if (source === undefined || spec.state === "absent") return null;
   const all = list(source);
-  const names = all.filter((name) => !record.exclude?.some((excluded) => isWithin(name, excluded)));
+  const names = all.filter((name) => !spec.exclude?.some((excluded) => isWithin(name, excluded)));
   // The directory of an excluded file is still created, because that file is usually declared separately.
-  const parents = [...names, ...all.filter((name) => record.exclude?.includes(name))].flatMap((name) =>
+  const parents = [...names, ...all.filter((name) => spec.exclude?.includes(name))].flatMap((name) =>
     [...name.matchAll(/\//g)].map(({ index }) => `${path}/${name.slice(0, index)}`),
   );
   const options = { purge: purge?.toString(), ...(recurse ? { recurse: "true", file_mode } : {}) };
@@ -178,7 +175,7 @@ function expand(
         owner,
         group,
         ...options,
-        ...(one === path && record.parents ? { parents: "true" } : {}),
+        ...(one === path && spec.parents ? { parents: "true" } : {}),
       }),
     ),
     ...names.map(
@@ -195,14 +192,14 @@ function expand(
 }
 
 /** An attribute that is not stated stays as it is. */
-function effective(record: DirectoryRecord, facts: NodeFacts): OwnedPath {
-  const found = facts.paths.get(record.path)?.found;
-  const { path, mode: bits = found?.mode, owner = found?.owner, group = found?.group } = record;
+function effective(spec: DirectorySpec, facts: NodeFacts): OwnedPath {
+  const found = facts.paths.get(spec.path)?.found;
+  const { path, mode: bits = found?.mode, owner = found?.owner, group = found?.group } = spec;
   return withAttributeDefaults({ path, mode: bits, owner, group }, "0755");
 }
 
-function observe(record: DirectoryRecord, facts: NodeFacts): Observed | null {
-  const fact = facts.paths.get(record.path);
+function observe(spec: DirectorySpec, facts: NodeFacts): Observed | null {
+  const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
   const { type, mode: observedMode, owner, group, empty, acl } = fact.found;
@@ -212,29 +209,29 @@ function observe(record: DirectoryRecord, facts: NodeFacts): Observed | null {
     mode: observedMode,
     owner,
     group,
-    ...(type === "directory" && record.state === "absent" ? { empty } : {}),
+    ...(type === "directory" && spec.state === "absent" ? { empty } : {}),
     ...(acl === undefined ? {} : { acl }),
   };
 }
 
-function compare({ record }: Declared<DirectoryRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
-  const fact = facts.paths.get(record.path);
+function compare({ spec }: Declared<DirectorySpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+  const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiable("not-observed");
-  if (record.state === "absent") return compareAbsent(record, fact.found, context);
-  const wanted = effective(record, facts);
-  const obstacle = record.parents ? null : missingDirectory(record.path, facts, context);
+  if (spec.state === "absent") return compareAbsent(spec, fact.found, context);
+  const wanted = effective(spec, facts);
+  const obstacle = spec.parents ? null : missingDirectory(spec.path, facts, context);
   const own = fact.found === null ? (obstacle ?? install(wanted)) : comparePresent(wanted, fact.found);
-  return withContent(own, record, facts, context);
+  return withContent(own, spec, facts, context);
 }
 
 /** Only an empty directory is removed; one that something before this empties is judged again afterwards. */
-function compareAbsent(record: DirectoryRecord, found: PathFact["found"], context: CompareContext): Finding | null {
+function compareAbsent(spec: DirectorySpec, found: PathFact["found"], context: CompareContext): Finding | null {
   if (found === null) return null;
-  if (record.force && found.type !== "other") return drifted("remove", ["exists"]);
+  if (spec.force && found.type !== "other") return drifted("remove", ["exists"]);
   if (found.type === "link") return unsatisfiable("link-in-the-way");
   if (found.type !== "directory") return unsatisfiable("special-in-the-way");
-  const inside = `path:${record.path}/`;
-  const emptied = record.purge === true || [...context.changing].some((claim) => claim.startsWith(inside));
+  const inside = `path:${spec.path}/`;
+  const emptied = spec.purge === true || [...context.changing].some((claim) => claim.startsWith(inside));
   if (found.empty === null && !emptied) return unsatisfiable("unreadable");
   if (found.empty === false && !emptied) return unsatisfiable("not-empty");
   return { verb: "remove", severity: "drift", reasons: ["exists"], params: {} };
@@ -246,19 +243,15 @@ function install({ mode: declaredMode, owner, group }: OwnedPath): Finding {
   return { verb: "install", severity: "drift", reasons: ["missing"], params };
 }
 
-function comparePresent(record: OwnedPath, found: Found): Finding | null {
+function comparePresent(spec: OwnedPath, found: Found): Finding | null {
   if (found.type === "link") return unsatisfiable("link-in-the-way");
   if (found.type !== "directory") return unsatisfiable("special-in-the-way");
-  return attributeFinding(record, found);
+  return attributeFinding(spec, found);
 }
 
-function operations(
-  { record }: Declared<DirectoryRecord>,
-  finding: Finding,
-  facts: NodeFacts,
-): readonly NodeOperation[] {
-  const { path, mode: declaredMode, owner, group } = effective(record, facts);
-  if (finding.verb === "remove") return [record.purge ? removeTree({ path }) : { do: "remove-directory", path }];
+function operations({ spec }: Declared<DirectorySpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+  const { path, mode: declaredMode, owner, group } = effective(spec, facts);
+  if (finding.verb === "remove") return [spec.purge ? removeTree({ path }) : { do: "remove-directory", path }];
   const dropsAcl = finding.reasons.includes("acl");
   const own: NodeOperation = {
     do: "make-directory",
@@ -270,7 +263,7 @@ function operations(
   };
   // An earlier step may create the directory together with its content.
   const due =
-    record.recurse && finding.verb === "install" ? { ...finding, params: { except: [], ...finding.params } } : finding;
-  const parents = record.parents ? parentOperations(effective(record, facts), facts) : [];
-  return [...parents, own, ...contentOperations(record, due)];
+    spec.recurse && finding.verb === "install" ? { ...finding, params: { except: [], ...finding.params } } : finding;
+  const parents = spec.parents ? parentOperations(effective(spec, facts), facts) : [];
+  return [...parents, own, ...contentOperations(spec, due)];
 }

@@ -79,14 +79,14 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type DownloadRecord = z.output<typeof schema>;
+type DownloadSpec = z.output<typeof schema>;
 
 const SHARING_PARAMS = {
   spared: "the paths that other resources need, which are not removed",
   neighbours: "other archives in, above or below its directory, whose files are not removed",
 } as const;
 
-export const download: ResourceType<DownloadRecord> = {
+export const download: ResourceType<DownloadSpec> = {
   type: "download",
   summary: "A file or an unpacked archive from a URL, pinned by its checksum.",
   query: "lstat and sha256sum of the downloaded files, and of the files that archives brought",
@@ -124,84 +124,83 @@ export const download: ResourceType<DownloadRecord> = {
   fillsPath: ({ unpack }) => unpack,
   sparesNeeded: ({ unpack }) => unpack,
 
-  problems: ({ record }) => [
-    ...pathProblems(record.path),
-    ...requiredWhenPresent(record, "url", "sha256"),
+  problems: ({ spec }) => [
+    ...pathProblems(spec.path),
+    ...requiredWhenPresent(spec, "url", "sha256"),
     ...(["strip_components", "exclude"] as const)
-      .filter((key) => record[key] !== undefined && !record.unpack)
+      .filter((key) => spec[key] !== undefined && !spec.unpack)
       .map((key) => error("invalid-value", key, `${key} only applies to an archive`, "add unpack: true")),
   ],
-  claims: (record) => [record.unpack ? `unpacked:${record.path} ${record.id}` : `path:${record.path}`],
-  stands: ({ record }, facts) => (record.unpack ? answers(record, facts).length > 0 : standsAt(record.path, facts)),
+  claims: (spec) => [spec.unpack ? `unpacked:${spec.path} ${spec.id}` : `path:${spec.path}`],
+  stands: ({ spec }, facts) => (spec.unpack ? answers(spec, facts).length > 0 : standsAt(spec.path, facts)),
   removal: ({ path, unpack, state }) => (state === "absent" ? null : { path, unpack: String(unpack), state: "absent" }),
-  queries: (record) => ({
-    ...pathQueries(record.path, { hash: true }),
-    probes: record.unpack ? [query(record)] : [],
+  queries: (spec) => ({
+    ...pathQueries(spec.path, { hash: true }),
+    probes: spec.unpack ? [query(spec)] : [],
   }),
-  observe: ({ record }, facts) => observePath(record.path, facts),
-  compare: ({ record }, facts, context) => {
-    const content = record.state === "absent" ? null : { sha256: record.sha256 ?? "" };
-    const finding = record.unpack
-      ? withSharing(withKeptFiles(compareArchive(record, facts, context), record.path, facts, context), record, context)
-      : compareRegularFile({ ...fileOf(record), content }, facts, context);
-    return onSafePath(record.path, facts, context, finding);
+  observe: ({ spec }, facts) => observePath(spec.path, facts),
+  compare: ({ spec }, facts, context) => {
+    const content = spec.state === "absent" ? null : { sha256: spec.sha256 ?? "" };
+    const finding = spec.unpack
+      ? withSharing(withKeptFiles(compareArchive(spec, facts, context), spec.path, facts, context), spec, context)
+      : compareRegularFile({ ...fileOf(spec), content }, facts, context);
+    return onSafePath(spec.path, facts, context, finding);
   },
-  actions: ({ record }, finding, facts) => singleAction(finding.verb, operations(record, finding, facts)),
-  describe: (record, { verb }) =>
-    verb === "write" ? `${record.url} sha256:${record.sha256}${describeStated(record)}` : "",
-  seed: (node, record, isLeaving) => {
-    if (isLeaving && record.unpack) node.values.set(query(record).key, "unknown");
-    else if (isLeaving) putUnread(node, record.path);
+  actions: ({ spec }, finding, facts) => singleAction(finding.verb, operations(spec, finding, facts)),
+  describe: (spec, { verb }) => (verb === "write" ? `${spec.url} sha256:${spec.sha256}${describeStated(spec)}` : ""),
+  seed: (node, spec, isLeaving) => {
+    if (isLeaving && spec.unpack) node.values.set(query(spec).key, "unknown");
+    else if (isLeaving) putUnread(node, spec.path);
   },
 };
 
-function fileOf({ path, mode: bits = "0644", owner = "root", group = "root" }: DownloadRecord): OwnedPath {
+function fileOf({ path, mode: bits = "0644", owner = "root", group = "root" }: DownloadSpec): OwnedPath {
   return { path, mode: bits, owner, group };
 }
 
-function placeOf({ path, id }: DownloadRecord): Unpacked {
+function placeOf({ path, id }: DownloadSpec): Unpacked {
   return { path, key: sha256Hex(`${path}\n${id}`).slice(0, 24) };
 }
 
-function query(record: DownloadRecord): ProbeQuery {
-  return { probe: UNPACKED, key: unpackedKey(placeOf(record)) };
+function query(spec: DownloadSpec): ProbeQuery {
+  return { probe: UNPACKED, key: unpackedKey(placeOf(spec)) };
 }
 
-function answers(record: DownloadRecord, facts: NodeFacts): readonly string[] {
-  return answerTo(query(record), facts);
+function answers(spec: DownloadSpec, facts: NodeFacts): readonly string[] {
+  return answerTo(query(spec), facts);
 }
 
-function versionOf(record: DownloadRecord): string {
-  const excluded = record.exclude?.length ? ` ${sha256Hex(record.exclude.join("\n"))}` : "";
-  return `${record.sha256} ${record.strip_components ?? 0}${excluded}`;
+function versionOf(spec: DownloadSpec): string {
+  const excluded = spec.exclude?.length ? ` ${sha256Hex(spec.exclude.join("\n"))}` : "";
+  return `${spec.sha256} ${spec.strip_components ?? 0}${excluded}`;
 }
 
-function compareArchive(record: DownloadRecord, facts: NodeFacts, context: CompareContext): Finding | null {
-  const { path } = record;
-  const [version, ...lines] = answers(record, facts);
-  if (record.state === "absent") return version === undefined ? null : drifted("remove", ["exists"]);
+function compareArchive(spec: DownloadSpec, facts: NodeFacts, context: CompareContext): Finding | null {
+  const { path } = spec;
+  const [version, ...lines] = answers(spec, facts);
+  if (spec.state === "absent") return version === undefined ? null : drifted("remove", ["exists"]);
   const obstacle = directoryObstacle(path, facts, context);
   const found = facts.paths.get(path)?.found ?? null;
   if (obstacle !== null || version === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
-  if (version !== versionOf(record)) return drifted("write", ["content"]);
+  if (version !== versionOf(spec)) return drifted("write", ["content"]);
   if (lines.includes("unreadable")) return unsatisfiable("unreadable");
   const listed = (label: string): readonly string[] =>
     lines.flatMap((line) => (line.startsWith(`${label}./`) ? path + line.slice(label.length + 1) : []));
   const modified = modifiedFiles(path, { changed: listed(""), notExecutable: listed("mode ") }, context);
   if (modified !== null) return modified;
-  const reasons = differingStated(record, found);
+  const reasons = differingStated(spec, found);
   return reasons.length === 0 ? null : drifted("write", reasons);
 }
 
 /** Adds what must survive when the files of the unpacked archive are removed. */
-function withSharing(finding: Finding | null, record: DownloadRecord, context: CompareContext): Finding | null {
+function withSharing(finding: Finding | null, spec: DownloadSpec, context: CompareContext): Finding | null {
   if (finding === null || finding.verb === "noop") return finding;
-  const needed = neededPaths(record.path, record.id, context);
-  const neighbours = overlappingArchives(record, context);
+  const needed = neededPaths(spec.path, spec.id, context);
+  const neighbours = overlappingArchives(spec, context);
   // A new version brings the targets of links again, but a removal would leave the links dangling.
   const targets = finding.verb === "remove" ? needed.filter(({ isLinkTarget }) => isLinkTarget) : [];
   const whole = targets.find(({ name }) => name === ".");
-  if (whole !== undefined && !neighbours.some(({ path }) => path === record.path))
+  if (whole !== undefined && !neighbours.some(({ path }) => path === spec.path))
     return unsatisfiable("in-use", whole.id);
   const lists = {
     kept: [...keptFiles(finding), ...targets.map(({ name }) => name).filter((name) => name !== ".")],
@@ -212,26 +211,26 @@ function withSharing(finding: Finding | null, record: DownloadRecord, context: C
   return { ...finding, params: { ...finding.params, ...Object.fromEntries(stated) } };
 }
 
-function overlappingArchives(own: DownloadRecord, { everyResource = [] }: CompareContext): readonly DownloadRecord[] {
+function overlappingArchives(own: DownloadSpec, { everyResource = [] }: CompareContext): readonly DownloadSpec[] {
   return everyResource
-    .filter((one) => one.record.type === own.type && isDeclaredPresent(one))
-    .map((one) => one.record as DownloadRecord)
+    .filter((one) => one.spec.type === own.type && isDeclaredPresent(one))
+    .map((one) => one.spec as DownloadSpec)
     .filter(({ unpack, path, id }) => unpack && (path !== own.path || id !== own.id))
     .filter(({ path }) => (pathInside(path, own.path) ?? pathInside(own.path, path)) !== null);
 }
 
-function operations(record: DownloadRecord, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
-  const { path, unpack, state } = record;
+function operations(spec: DownloadSpec, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+  const { path, unpack, state } = spec;
   const { spared = [], neighbours = [] } = finding.params as Partial<Sharing>;
-  const place = { ...placeOf(record), kept: keptFiles(finding), spared, neighbours };
+  const place = { ...placeOf(spec), kept: keptFiles(finding), spared, neighbours };
   if (state === "absent") return [unpack ? removeUnpacked(place) : { do: "remove-file", path }];
-  const remote = { url: record.url ?? "", sha256: record.sha256 ?? "" };
-  if (!unpack) return [downloadFile({ ...remote, ...fileOf(record) })];
-  const version = versionOf(record);
-  const created = !standsAt(path, facts) || answers(record, facts).includes("created");
+  const remote = { url: spec.url ?? "", sha256: spec.sha256 ?? "" };
+  if (!unpack) return [downloadFile({ ...remote, ...fileOf(spec) })];
+  const version = versionOf(spec);
+  const created = !standsAt(path, facts) || answers(spec, facts).includes("created");
   return [
-    stageArchive({ ...remote, strip: record.strip_components ?? 0, exclude: record.exclude ?? [], version }),
-    ...prepareDirectory(record, created, facts),
+    stageArchive({ ...remote, strip: spec.strip_components ?? 0, exclude: spec.exclude ?? [], version }),
+    ...prepareDirectory(spec, created, facts),
     unpackArchive({ ...place, version, created }),
   ];
 }

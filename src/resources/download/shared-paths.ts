@@ -13,11 +13,11 @@ interface NeededPath {
 export function neededPaths(directory: string, id: string, context: CompareContext): readonly NeededPath[] {
   return (context.needs?.() ?? []).flatMap(({ kind, name, by }) => {
     const inside = kind === "path" ? pathInside(directory, name) : null;
-    if (inside === null || (by.record.id === id && declaredPath(by) === directory)) return [];
+    if (inside === null || (by.spec.id === id && declaredPath(by) === directory)) return [];
     return {
       name: inside === "" ? "." : `./${inside}`,
-      isLinkTarget: "target" in by.record && declaredPath(by) !== name,
-      id: `${by.record.id} of ${by.role}`,
+      isLinkTarget: "target" in by.spec && declaredPath(by) !== name,
+      id: `${by.spec.id} of ${by.role}`,
     };
   });
 }

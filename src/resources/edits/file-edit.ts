@@ -9,7 +9,7 @@ import { byteContent } from "../../model/text-content.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
 import { latin1Bytes, latin1Of, quote, textOf } from "../../shell/text.ts";
 import { presence } from "../common-keys.ts";
-import type { CompareContext, Declared, Finding, Problem, ResourceRecord, ResourceType } from "../contract.ts";
+import type { CompareContext, Declared, Finding, Problem, ResourceSpec, ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
 import { exclusiveKeys } from "../key-problems.ts";
 import { declaredPath, isDeclaredPresent } from "../paths/declared-path.ts";
@@ -32,7 +32,7 @@ import { validateCandidate, validationRuns } from "../validate-key.ts";
 import { narrowedMode, SECRET_MODE_REASONS, withSecretMode } from "./secret-mode.ts";
 
 /** What `line` and `block` share: they change part of a file and leave every other byte alone. */
-export interface EditRecord extends ResourceRecord {
+export interface EditSpec extends ResourceSpec {
   readonly path: string;
   readonly after?: string | undefined;
   readonly before?: string | undefined;
@@ -107,8 +107,8 @@ export function occurrenceOf(indexes: readonly number[], which: "first" | "last"
   return indexes.at(which === "first" ? 0 : -1);
 }
 
-export function insertion(record: EditRecord, file: readonly string[], lines: readonly string[]): Splice {
-  const { after, before, occurrence = after === undefined ? "first" : "last" } = record;
+export function insertion(spec: EditSpec, file: readonly string[], lines: readonly string[]): Splice {
+  const { after, before, occurrence = after === undefined ? "first" : "last" } = spec;
   if (before === "^") return { start: 0, count: 0, lines };
   const pattern = after ?? before;
   const at = pattern === undefined ? undefined : occurrenceOf(matchingLines(file, pattern), occurrence);
@@ -125,7 +125,7 @@ function enclosingBlock(file: readonly string[], at: number): readonly [number, 
   return last < at ? null : [first, last];
 }
 
-export function editProblems({ path, after, before }: EditRecord): readonly Problem[] {
+export function editProblems({ path, after, before }: EditSpec): readonly Problem[] {
   return [...pathProblems(path), ...exclusiveKeys({ after, before })];
 }
 
@@ -202,36 +202,36 @@ type Hooks =
   | "readsEarlier";
 
 /** The parts of a type that follow from how it edits a file's lines. */
-export function fileEditor<R extends EditRecord>(
+export function fileEditor<R extends EditSpec>(
   edit: (resource: Declared<R>, lines: readonly string[]) => Edit,
-  displaces: (record: R) => ((line: string) => boolean) | null = () => null,
+  displaces: (spec: R) => ((line: string) => boolean) | null = () => null,
 ): Required<Pick<ResourceType<R>, Hooks>> {
   const editOf = (resource: Declared<R>, facts: NodeFacts): Edit =>
-    facts.texts.get(resource.record.path)?.includes(0)
+    facts.texts.get(resource.spec.path)?.includes(0)
       ? { reason: "not-text", at: [] }
-      : edit(resource, fileLines(resource.record.path, facts));
+      : edit(resource, fileLines(resource.spec.path, facts));
   return {
     query: "lstat and the content of each file, up to 256 KiB",
     editsPath: true,
-    editedLines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.record) }),
+    editedLines: (resource) => ({ wanted: insertedLines(edit(resource, [])), displaces: displaces(resource.spec) }),
     secretText: (resource) => secretText(resource, edit(resource, [])),
     readsEarlier: () => true,
     runs: validationRuns,
     shownPath: ({ path }) => path,
     shownContent: (resource, facts) => {
       const found = editOf(resource, facts);
-      return spliced(resource.record.path, "reason" in found ? [] : found, facts);
+      return spliced(resource.spec.path, "reason" in found ? [] : found, facts);
     },
     queries: ({ path }) => ({ ...pathQueries(path), texts: [path] }),
-    observe: ({ record }, facts) => observePath(record.path, facts),
+    observe: ({ spec }, facts) => observePath(spec.path, facts),
     compare(resource, facts, context) {
-      const { path } = resource.record;
+      const { path } = resource.spec;
       const splices = editOf(resource, facts);
       const file = {
         found: facts.paths.get(path)?.found ?? null,
         isInPlace: () => !("reason" in splices) && splices.every(({ count }) => count > 0),
       };
-      const finding = compareEdit(resource.record, splices, facts, context);
+      const finding = compareEdit(resource.spec, splices, facts, context);
       return onSafePath(path, facts, context, withSecretMode(finding, resource, file, context));
     },
     actions: (resource, finding, facts) =>
@@ -244,7 +244,7 @@ function insertedLines(edit: Edit): readonly string[] {
 }
 
 /** Lines are cut where a secret begins. Nothing tells the further lines of a long secret from others, so then all are cut. */
-function secretText({ record: { path }, content, shown }: Declared<EditRecord>, inEmptyFile: Edit): SecretTextQuery {
+function secretText({ spec: { path }, content, shown }: Declared<EditSpec>, inEmptyFile: Edit): SecretTextQuery {
   const expected = insertedLines(inEmptyFile);
   if (!content || !shown?.content) return { path, expected, prefixes: [] };
   const [filled = [], masked = []] = [content, shown.content].map((text) =>
@@ -255,7 +255,7 @@ function secretText({ record: { path }, content, shown }: Declared<EditRecord>, 
 }
 
 function compareEdit(
-  { path, create, state }: EditRecord,
+  { path, create, state }: EditSpec,
   edit: Edit,
   facts: NodeFacts,
   context: CompareContext,
@@ -279,18 +279,16 @@ function compareEdit(
 
 /** An earlier removal may take the obstacle away, so the edit is decided when its turn comes. */
 function followsRemoval(path: string, { siblings, changingIds }: CompareContext): boolean {
-  return siblings.some(
-    (one) => changingIds.has(one.record.id) && declaredPath(one) === path && !isDeclaredPresent(one),
-  );
+  return siblings.some((one) => changingIds.has(one.spec.id) && declaredPath(one) === path && !isDeclaredPresent(one));
 }
 
 function editOperations(
-  { record }: Declared<EditRecord>,
+  { spec }: Declared<EditSpec>,
   edit: Edit,
   finding: Finding,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
-  const { path, create, validate } = record;
+  const { path, create, validate } = spec;
   if ("reason" in edit)
     return [refuseEdit({ detail: [`${edit.reason} in ${path}`, ...edit.at.map((at) => `line ${at + 1}`)].join(", ") })];
   if (edit.length === 0) return [];

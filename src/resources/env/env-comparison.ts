@@ -1,6 +1,6 @@
 import { parseEnvironmentFile } from "../../kit/environment-file/environment-file.ts";
 import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
-import type { CompareContext, Declared, Finding, Observed, ResourceRecord } from "../contract.ts";
+import type { CompareContext, Declared, Finding, Observed, ResourceSpec } from "../contract.ts";
 import {
   attributeFinding,
   differingAttributes,
@@ -11,7 +11,7 @@ import {
 } from "../paths/path-comparison.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
-interface ComparedEnv extends ResourceRecord, OwnedPath {
+interface ComparedEnv extends ResourceSpec, OwnedPath {
   readonly vars: Readonly<Record<string, string | { readonly secret_ref: string }>>;
   readonly state: "present" | "absent";
 }
@@ -20,53 +20,49 @@ interface ComparedEnv extends ResourceRecord, OwnedPath {
  * The observed-state record. Of what stands in the file only values that the repository says in clear are shown as they
  * are; every other one, which may be a secret or have been one, by its keyed hash (DESIGN §3.2).
  */
-export function observeEnv({ record, secrets }: Declared<ComparedEnv>, facts: NodeFacts): Observed | null {
-  const fact = facts.paths.get(record.path);
+export function observeEnv({ spec, secrets }: Declared<ComparedEnv>, facts: NodeFacts): Observed | null {
+  const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
   const { type, mode, owner, group, target, acl } = fact.found;
   const more = { ...(type === "link" ? { target } : {}), ...(acl === undefined ? {} : { acl }) };
   const known = { exists: true, type, mode, owner, group, ...more };
-  const values = type === "file" && record.state === "present" ? observedValues(record.path, facts) : null;
+  const values = type === "file" && spec.state === "present" ? observedValues(spec.path, facts) : null;
   if (values === null) return known;
   const shown = [...values].map(([name, value]) => {
-    const inClear = record.vars[name] === value;
+    const inClear = spec.vars[name] === value;
     return [name, inClear ? value : (secrets?.hash(value) ?? "hidden")] as const;
   });
   return { ...known, vars: Object.fromEntries(shown) };
 }
 
 export function compareEnv(resource: Declared<ComparedEnv>, facts: NodeFacts, context: CompareContext): Finding | null {
-  const { record, content } = resource;
-  const fact = facts.paths.get(record.path);
+  const { spec, content } = resource;
+  const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiable("not-observed");
-  if (record.state === "absent") return fileToRemove(fact.found);
-  const obstacle = fact.found === null ? missingDirectory(record.path, facts, context) : notRegular(fact.found);
+  if (spec.state === "absent") return fileToRemove(fact.found);
+  const obstacle = fact.found === null ? missingDirectory(spec.path, facts, context) : notRegular(fact.found);
   if (obstacle !== null) return obstacle;
   if (content === null) return withoutContent(resource, facts, fact.found);
-  if (fact.found === null) return write(record, ["missing"], Object.keys(record.vars));
-  const observed = observedValues(record.path, facts);
+  if (fact.found === null) return write(spec, ["missing"], Object.keys(spec.vars));
+  const observed = observedValues(spec.path, facts);
   // Not to be read as an environment file, so that no unit starts with it: as good as missing, and ours as a whole.
-  const changed = observed === null ? Object.keys(record.vars) : changedNames(content.bytes(), observed);
-  if (observed !== null && changed.length === 0) return attributeFinding(record, fact.found);
-  const rotated = observed !== null && changed.every((name) => isSecret(record, name) && observed.has(name));
+  const changed = observed === null ? Object.keys(spec.vars) : changedNames(content.bytes(), observed);
+  if (observed !== null && changed.length === 0) return attributeFinding(spec, fact.found);
+  const rotated = observed !== null && changed.every((name) => isSecret(spec, name) && observed.has(name));
   const first = observed === null ? "malformed" : rotated ? "secret-rotated" : "vars";
-  return write(record, [first, ...differingAttributes(record, fact.found)], changed);
+  return write(spec, [first, ...differingAttributes(spec, fact.found)], changed);
 }
 
 /**
  * The file cannot be written here, as a secret is not to be had; that alone keeps no node from converging. Everything else of
  * it is compared all the same: a file that is gone is no "as declared" for somebody who lacks a token.
  */
-function withoutContent(
-  { record, secrets }: Declared<ComparedEnv>,
-  facts: NodeFacts,
-  found: PathFact["found"],
-): Finding {
-  const references = Object.values(record.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
+function withoutContent({ spec, secrets }: Declared<ComparedEnv>, facts: NodeFacts, found: PathFact["found"]): Finding {
+  const references = Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
   const absent = references.filter((reference) => (secrets?.valueOf(reference) ?? null) === null);
   if (absent.length === 0) return unsatisfiable("secret-unfit");
-  const differing = found === null ? ["missing"] : differingInClear(record, facts, found);
+  const differing = found === null ? ["missing"] : differingInClear(spec, facts, found);
   const params = { secrets: absent };
   return differing.length === 0
     ? { verb: "noop", severity: "warn", reasons: ["secret-absent"], params }
@@ -75,24 +71,24 @@ function withoutContent(
 
 /** Of a file that is there, all that can be judged without knowing its secrets. */
 function differingInClear(
-  record: ComparedEnv,
+  spec: ComparedEnv,
   facts: NodeFacts,
   found: NonNullable<PathFact["found"]>,
 ): readonly string[] {
-  const observed = observedValues(record.path, facts);
-  const declared = Object.entries(record.vars);
+  const observed = observedValues(spec.path, facts);
+  const declared = Object.entries(spec.vars);
   const isSame =
     observed?.size === declared.length &&
     declared.every(
       ([name, value]) => observed.has(name) && (typeof value !== "string" || observed.get(name) === value),
     );
   const first = observed === null ? ["malformed"] : isSame ? [] : ["vars"];
-  return [...first, ...differingAttributes(record, found)];
+  return [...first, ...differingAttributes(spec, found)];
 }
 
 /** Names only: digest and size of a file with secrets in it would tell about them. */
-function write(record: ComparedEnv, reasons: readonly string[], vars: readonly string[]): Finding {
-  const { mode, owner, group } = record;
+function write(spec: ComparedEnv, reasons: readonly string[], vars: readonly string[]): Finding {
+  const { mode, owner, group } = spec;
   return { verb: "write", severity: "drift", reasons, params: { mode, owner, group, vars } };
 }
 
@@ -102,8 +98,8 @@ function changedNames(declared: Uint8Array, observed: ReadonlyMap<string, string
   return [...names].filter((name) => wanted.get(name) !== observed.get(name));
 }
 
-function isSecret(record: ComparedEnv, name: string): boolean {
-  return typeof record.vars[name] === "object";
+function isSecret(spec: ComparedEnv, name: string): boolean {
+  return typeof spec.vars[name] === "object";
 }
 
 function observedValues(path: string, facts: NodeFacts): ReadonlyMap<string, string> | null {

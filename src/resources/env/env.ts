@@ -9,14 +9,14 @@ import { replayPath } from "../../simulation/from-report.ts";
 import { commonKeys } from "../common-keys.ts";
 import type { Binding, Declared, ResourceType } from "../contract.ts";
 import { fileOperations } from "../paths/file-operations.ts";
-import { ownerKeys, type PathRecord, pathOwner } from "../paths/path-owner.ts";
+import { ownerKeys, type PathSpec, pathOwner } from "../paths/path-owner.ts";
 import { directoryQueries, onSafePath } from "../paths/unsafe-path.ts";
 import { singleAction } from "../single-action.ts";
 import { compareEnv, observeEnv } from "./env-comparison.ts";
 import { ENV_DOCS } from "./env-docs.ts";
 import { envProblems } from "./env-problems.ts";
 
-export interface EnvRecord extends PathRecord {
+export interface EnvSpec extends PathSpec {
   readonly type: "env";
   /** In the order written; a secret is only named, `{ secret_ref: "env:API_TOKEN" }`. */
   readonly vars: Readonly<Record<string, string | { readonly secret_ref: string }>>;
@@ -36,10 +36,10 @@ const schema = z
     mode: mode.prefault("0640").describe('Octal, quoted: "0640".'),
     ...ownerKeys,
   })
-  .transform((written): EnvRecord => ({ ...written, id: written.id ?? `env:${written.path}` }));
+  .transform((written): EnvSpec => ({ ...written, id: written.id ?? `env:${written.path}` }));
 
 /** An environment file as systemd's EnvironmentFile= reads it (host-state §2, §3; DESIGN §3.2). */
-export const env: ResourceType<EnvRecord> = {
+export const env: ResourceType<EnvSpec> = {
   type: "env",
   alwaysHashed: ["vars", "mode", "owner", "group", "state"],
   replay: replayPath,
@@ -48,38 +48,38 @@ export const env: ResourceType<EnvRecord> = {
   query: "lstat of all paths and their parent directories; the content of small regular files",
   docs: ENV_DOCS,
   schema,
-  problems: ({ record }) => envProblems(record),
+  problems: ({ spec }) => envProblems(spec),
   ...pathOwner,
-  shownPath: (record) => record.path,
-  secretRefs: (record) =>
-    Object.values(record.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
+  shownPath: (spec) => spec.path,
+  secretRefs: (spec) =>
+    Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)),
   bind,
   secretText,
-  queries: (record) => ({
+  queries: (spec) => ({
     ...NO_QUERIES,
     paths: [
       {
-        path: record.path,
-        hash: Object.values(record.vars).some((value) => typeof value !== "string"),
+        path: spec.path,
+        hash: Object.values(spec.vars).some((value) => typeof value !== "string"),
         entries: false,
       },
-      ...directoryQueries(record.path),
+      ...directoryQueries(spec.path),
     ],
-    texts: record.state === "present" ? [record.path] : [],
+    texts: spec.state === "present" ? [spec.path] : [],
   }),
   observe: observeEnv,
   compare: (resource, facts, context) =>
-    onSafePath(resource.record.path, facts, context, compareEnv(resource, facts, context)),
+    onSafePath(resource.spec.path, facts, context, compareEnv(resource, facts, context)),
   // Due, and to be done by a run that has the secrets: until then its role waits (docs/decisions/017).
-  actions: ({ record, content }, finding, facts) =>
+  actions: ({ spec, content }, finding, facts) =>
     singleAction(
       finding.verb,
-      finding.params.secrets === undefined ? fileOperations(record, content, finding, facts) : [],
+      finding.params.secrets === undefined ? fileOperations(spec, content, finding, facts) : [],
     ),
 };
 
 /** The usual spellings of each assignment count as equal, so that a file which somebody else wrote can be adopted. */
-function secretText({ record: { path, vars }, secrets, marked, content }: Declared<EnvRecord>): SecretTextQuery | null {
+function secretText({ spec: { path, vars }, secrets, marked, content }: Declared<EnvSpec>): SecretTextQuery | null {
   if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
   const expected = Object.entries(vars).flatMap(([name, written]) => {
     const value = typeof written === "string" ? written : (secrets?.valueOf(written.secret_ref) ?? "");
@@ -94,9 +94,9 @@ function secretText({ record: { path, vars }, secrets, marked, content }: Declar
 }
 
 /** The file as it must be, once every secret is known; without one of them there is no content, and nothing is written. */
-function bind(resource: Declared<EnvRecord>, { secrets }: Binding): Declared<EnvRecord> {
+function bind(resource: Declared<EnvSpec>, { secrets }: Binding): Declared<EnvSpec> {
   const vars = new Map<string, string>();
-  for (const [name, value] of Object.entries(resource.record.vars)) {
+  for (const [name, value] of Object.entries(resource.spec.vars)) {
     const known = typeof value === "string" ? value : secrets.valueOf(value.secret_ref);
     if (known === null) return { ...resource, secrets };
     vars.set(name, known);

@@ -4,7 +4,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { MACHINE_FACTS, machineFacts } from "../../shell/machine-facts.ts";
 import type { ResourceType } from "../contract.ts";
 
-interface FactsRecord {
+interface FactsSpec {
   readonly type: "facts";
   readonly id: string;
   /** The facts that the role's templates read, as the repository states them. */
@@ -14,7 +14,7 @@ interface FactsRecord {
 /** A role that was rendered for another system must not be applied. */
 const BINDING: ReadonlySet<string> = new Set(["os_family", "distribution", "release", "codename", "architecture"]);
 
-export const factsType: ResourceType<FactsRecord> = {
+export const factsType: ResourceType<FactsSpec> = {
   type: "facts",
   guards: true,
   summary: "The facts that a role was rendered with.",
@@ -37,15 +37,15 @@ export const factsType: ResourceType<FactsRecord> = {
     ],
   },
   // Built from what a role's templates read, never from its resources.
-  schema: z.custom<FactsRecord>(() => false),
+  schema: z.custom<FactsSpec>(() => false),
   problems: () => [],
   claims: () => [],
   stands: () => true,
   removal: () => null,
   queries: () => MACHINE_FACTS,
-  observe: ({ record }, facts) => contradicted(record, facts),
-  compare({ record }, facts) {
-    const found = contradicted(record, facts);
+  observe: ({ spec }, facts) => contradicted(spec, facts),
+  compare({ spec }, facts) {
+    const found = contradicted(spec, facts);
     const names = Object.keys(found);
     if (names.length === 0) return null;
     const isWrong = names.some((name) => BINDING.has(name));
@@ -62,7 +62,7 @@ export const factsType: ResourceType<FactsRecord> = {
   actions: () => [],
 };
 
-function contradicted({ stated }: FactsRecord, facts: NodeFacts): Facts {
+function contradicted({ stated }: FactsSpec, facts: NodeFacts): Facts {
   const found = Object.entries(machineFacts(facts));
   return Object.fromEntries(found.filter(([name, value]) => (stated[name as FactName] ?? value) !== value));
 }

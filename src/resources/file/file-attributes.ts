@@ -8,31 +8,31 @@ import { setAttributes } from "../paths/tree-operations.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
 /** A `file` without content: someone else provides it, and only the stated attributes are managed. */
-interface AttributesRecord extends StatedAttributes {
+interface AttributesSpec extends StatedAttributes {
   readonly path: string;
 }
 
-export function isAttributesOnly(record: {
+export function isAttributesOnly(spec: {
   readonly state: string;
   readonly content?: unknown;
   readonly source?: unknown;
 }): boolean {
-  return record.state === "present" && record.content === undefined && record.source === undefined;
+  return spec.state === "present" && spec.content === undefined && spec.source === undefined;
 }
 
 export function compareAttributes(
-  record: AttributesRecord,
+  spec: AttributesSpec,
   found: PathFact["found"],
   context: CompareContext,
 ): Finding | null {
-  const { mode, owner, group } = record;
+  const { mode, owner, group } = spec;
   if (found === null && !context.earlierDrift) return unsatisfiable("file-missing");
   const obstacle = found === null ? null : notRegular(found);
-  const reasons = found === null ? ["missing"] : differingStated(record, found);
+  const reasons = found === null ? ["missing"] : differingStated(spec, found);
   if (obstacle !== null || reasons.length === 0) return obstacle;
   return drifted((owner ?? group) === undefined ? "chmod" : "chown", reasons, { mode, owner, group });
 }
 
-export function attributeOperations({ path, mode, owner, group }: AttributesRecord): readonly NodeOperation[] {
+export function attributeOperations({ path, mode, owner, group }: AttributesSpec): readonly NodeOperation[] {
   return [setAttributes({ path, owner, group, fileMode: mode })];
 }

@@ -1,9 +1,9 @@
 import { headOf, INLINE_LIMIT } from "../../model/file-content.ts";
-import type { Declared, Problem, ResourceRecord } from "../contract.ts";
+import type { Declared, Problem, ResourceSpec } from "../contract.ts";
 import type { StatedAttributes } from "../paths/path-comparison.ts";
 import { error, pathProblems } from "../paths/path-problems.ts";
 
-interface FileDeclaration extends ResourceRecord, StatedAttributes {
+interface FileDeclaration extends ResourceSpec, StatedAttributes {
   readonly path: string;
   readonly content?: string | undefined;
   readonly source?: string | undefined;
@@ -11,10 +11,10 @@ interface FileDeclaration extends ResourceRecord, StatedAttributes {
 }
 
 /** What the schema of a file cannot say (DESIGN §3.2). */
-export function fileProblems({ record, content }: Declared<FileDeclaration>): readonly Problem[] {
+export function fileProblems({ spec, content }: Declared<FileDeclaration>): readonly Problem[] {
   return [
-    ...contentProblems(record),
-    ...pathProblems(record.path),
+    ...contentProblems(spec),
+    ...pathProblems(spec.path),
     ...textProblems(content === null ? null : headOf(content, INLINE_LIMIT)),
   ];
 }

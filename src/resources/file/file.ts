@@ -29,7 +29,7 @@ import { attributeOperations, compareAttributes, isAttributesOnly } from "./file
 import { FILE_DOCS } from "./file-docs.ts";
 import { fileProblems } from "./file-problems.ts";
 
-export interface FileRecord extends PathDeclaration, StatedAttributes {
+export interface FileSpec extends PathDeclaration, StatedAttributes {
   readonly type: "file";
   /** The text itself; its bytes are its UTF-8. */
   readonly content?: string | undefined;
@@ -73,14 +73,13 @@ const schema = z
       ),
   })
   .transform(
-    (written): FileRecord =>
-      withDefaultId(isAttributesOnly(written) ? written : withAttributeDefaults(written, "0644")),
+    (written): FileSpec => withDefaultId(isAttributesOnly(written) ? written : withAttributeDefaults(written, "0644")),
   );
 
 type Found = NonNullable<PathFact["found"]>;
 
 /** A regular file, bytes and all (host-state §2, §3; DESIGN §3.2). */
-export const file: ResourceType<FileRecord> = {
+export const file: ResourceType<FileSpec> = {
   type: "file",
   alwaysHashed: ["mode", "owner", "group", "state", "template", "create_only"],
   replay: replayPath,
@@ -90,45 +89,45 @@ export const file: ResourceType<FileRecord> = {
   docs: FILE_DOCS,
   schema,
   problems: (resource): readonly Problem[] => fileProblems(resource),
-  shownPath: (record) => record.path,
+  shownPath: (spec) => spec.path,
   runs: validationRuns,
   ...pathOwner,
-  removal: (record) => (isAttributesOnly(record) ? "stays" : pathOwner.removal(record)),
-  stands: (resource, facts) => isAttributesOnly(resource.record) || pathOwner.stands(resource, facts),
-  seed: (node, record) => {
-    if (isAttributesOnly(record)) assumeFile(node, record.path, "");
+  removal: (spec) => (isAttributesOnly(spec) ? "stays" : pathOwner.removal(spec)),
+  stands: (resource, facts) => isAttributesOnly(resource.spec) || pathOwner.stands(resource, facts),
+  seed: (node, spec) => {
+    if (isAttributesOnly(spec)) assumeFile(node, spec.path, "");
   },
   bind,
-  queries: (record) => ({
+  queries: (spec) => ({
     ...NO_QUERIES,
     paths: [
-      { path: record.path, hash: record.state === "present" && !isAttributesOnly(record), entries: false },
-      ...directoryQueries(record.path),
+      { path: spec.path, hash: spec.state === "present" && !isAttributesOnly(spec), entries: false },
+      ...directoryQueries(spec.path),
     ],
   }),
-  observe: ({ record }, facts) => observe(record, facts),
+  observe: ({ spec }, facts) => observe(spec, facts),
   compare: (resource, facts, context) =>
-    onSafePath(resource.record.path, facts, context, compare(resource, facts, context)),
-  actions: ({ record, content }, finding, facts) =>
+    onSafePath(resource.spec.path, facts, context, compare(resource, facts, context)),
+  actions: ({ spec, content }, finding, facts) =>
     singleAction(
       finding.verb,
-      isAttributesOnly(record)
-        ? attributeOperations(record)
-        : fileOperations(withAttributeDefaults(record, "0644"), content, finding, facts),
+      isAttributesOnly(spec)
+        ? attributeOperations(spec)
+        : fileOperations(withAttributeDefaults(spec, "0644"), content, finding, facts),
     ),
 };
 
 /** A node's own text. That every variable is defined is a rule of `validate`, so here it is a fault of ours. */
-function bind(resource: Declared<FileRecord>, { scope }: Binding): Declared<FileRecord> {
-  const { record, content } = resource;
-  if (!record.template || content === null) return resource;
+function bind(resource: Declared<FileSpec>, { scope }: Binding): Declared<FileSpec> {
+  const { spec, content } = resource;
+  if (!spec.template || content === null) return resource;
   const rendered = renderTemplate(content.bytes(), scope);
-  if (rendered.kind === "problems") throw new Error(`${record.id} of role ${resource.role} cannot be rendered`);
+  if (rendered.kind === "problems") throw new Error(`${spec.id} of role ${resource.role} cannot be rendered`);
   return { ...resource, content: textContent(rendered.text) };
 }
 
-function observe(record: FileRecord, facts: NodeFacts): Observed | null {
-  const fact = facts.paths.get(record.path);
+function observe(spec: FileSpec, facts: NodeFacts): Observed | null {
+  const fact = facts.paths.get(spec.path);
   if (fact === undefined) return { exists: null };
   if (fact.found === null) return null;
   const { type, mode: observedMode, owner, group, sha256, target, acl } = fact.found;
@@ -138,36 +137,36 @@ function observe(record: FileRecord, facts: NodeFacts): Observed | null {
     mode: observedMode,
     owner,
     group,
-    ...(type === "file" && record.state === "present" ? { sha256 } : {}),
+    ...(type === "file" && spec.state === "present" ? { sha256 } : {}),
     ...(type === "link" ? { target } : {}),
     ...(acl === undefined ? {} : { acl }),
   };
 }
 
-function compare(resource: Declared<FileRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare(resource: Declared<FileSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
   const { content } = resource;
-  const record = withAttributeDefaults(resource.record, "0644");
-  const fact = facts.paths.get(record.path);
+  const spec = withAttributeDefaults(resource.spec, "0644");
+  const fact = facts.paths.get(spec.path);
   if (fact === undefined) return unsatisfiable("not-observed");
-  if (record.state === "absent") return fileToRemove(fact.found);
-  if (isAttributesOnly(record)) return compareAttributes(resource.record, fact.found, context);
-  if (content === null) throw new Error(`${record.id} of role ${resource.role} is present and has no content`);
-  if (fact.found === null) return missingDirectory(record.path, facts, context) ?? write(record, content, ["missing"]);
-  if (record.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
-  return comparePresent(record, content, fact.found);
+  if (spec.state === "absent") return fileToRemove(fact.found);
+  if (isAttributesOnly(spec)) return compareAttributes(resource.spec, fact.found, context);
+  if (content === null) throw new Error(`${spec.id} of role ${resource.role} is present and has no content`);
+  if (fact.found === null) return missingDirectory(spec.path, facts, context) ?? write(spec, content, ["missing"]);
+  if (spec.create_only && fact.found.type !== "directory" && fact.found.type !== "other") return null;
+  return comparePresent(spec, content, fact.found);
 }
 
-function comparePresent(record: OwnedPath, content: FileContent, found: Found): Finding | null {
+function comparePresent(spec: OwnedPath, content: FileContent, found: Found): Finding | null {
   const obstacle = notRegular(found);
   if (obstacle !== null) return obstacle;
   if (found.sha256 === null) return unsatisfiable("unreadable");
   if (found.sha256 === content.sha256 || content.earlierForms?.includes(found.sha256))
-    return attributeFinding(record, found);
-  return write(record, content, ["content", ...differingAttributes(record, found)]);
+    return attributeFinding(spec, found);
+  return write(spec, content, ["content", ...differingAttributes(spec, found)]);
 }
 
-function write(record: OwnedPath, content: FileContent, reasons: readonly string[]): Finding {
-  const { mode: declaredMode, owner, group } = record;
+function write(spec: OwnedPath, content: FileContent, reasons: readonly string[]): Finding {
+  const { mode: declaredMode, owner, group } = spec;
   const { sha256, size } = content;
   return { verb: "write", severity: "drift", reasons, params: { mode: declaredMode, owner, group, sha256, size } };
 }

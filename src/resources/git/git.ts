@@ -68,7 +68,7 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type GitRecord = z.output<typeof schema>;
+type GitSpec = z.output<typeof schema>;
 
 const HEAD_LINE = "# branch.oid ";
 const MODE_LINE = "# mode ";
@@ -83,23 +83,23 @@ const CHECKOUTS = defineProbe({
   },
 });
 
-function query({ path, state }: Pick<GitRecord, "path" | "state">): ProbeQuery {
+function query({ path, state }: Pick<GitSpec, "path" | "state">): ProbeQuery {
   return { probe: CHECKOUTS, key: `${state === "absent" ? "normal" : "no"} ${path}` };
 }
 
 function checkoutOf(
-  record: Pick<GitRecord, "path" | "state">,
+  spec: Pick<GitSpec, "path" | "state">,
   facts: NodeFacts,
 ): TreeChanges & { readonly commit: string | undefined } {
-  const lines = answerTo(query(record), facts);
+  const lines = answerTo(query(spec), facts);
   return {
     commit: lines.find((line) => line.startsWith(HEAD_LINE))?.slice(HEAD_LINE.length, 80),
     notExecutable: lines
       .filter((line) => line.startsWith(MODE_LINE))
-      .map((line) => `${record.path}/${unquoted(line.slice(MODE_LINE.length))}`),
+      .map((line) => `${spec.path}/${unquoted(line.slice(MODE_LINE.length))}`),
     changed: lines
       .filter((line) => !line.startsWith("#"))
-      .map((line) => `${record.path}/${unquoted(line.replace(/^(1( \S+){7}|[?!]) /, ""))}`),
+      .map((line) => `${spec.path}/${unquoted(line.replace(/^(1( \S+){7}|[?!]) /, ""))}`),
   };
 }
 
@@ -143,7 +143,7 @@ const restoreCheckout = defineOperation<{
   inverse: () => [],
 });
 
-export const git: ResourceType<GitRecord> = {
+export const git: ResourceType<GitSpec> = {
   type: "git",
   summary: "A checkout of one commit of a git repository.",
   query: "lstat of the directories; one shell for each owner, which runs `git status` in that owner's checkouts",
@@ -181,37 +181,35 @@ export const git: ResourceType<GitRecord> = {
   hasSideEffects: true,
   fillsPath: () => true,
 
-  problems: ({ record }) => [...pathProblems(record.path), ...requiredWhenPresent(record, "repo", "commit")],
+  problems: ({ spec }) => [...pathProblems(spec.path), ...requiredWhenPresent(spec, "repo", "commit")],
   claims: ({ path }) => [`checkout:${path}`],
-  stands: ({ record }, facts) => checkoutOf(record, facts).commit !== undefined,
+  stands: ({ spec }, facts) => checkoutOf(spec, facts).commit !== undefined,
   removal: pathOwner.removal,
-  queries: (record) => ({ ...pathQueries(record.path), probes: [query(record)] }),
-  observe: ({ record }, facts) => {
-    const { commit } = checkoutOf(record, facts);
-    return commit === undefined ? null : { ...observePath(record.path, facts), commit };
+  queries: (spec) => ({ ...pathQueries(spec.path), probes: [query(spec)] }),
+  observe: ({ spec }, facts) => {
+    const { commit } = checkoutOf(spec, facts);
+    return commit === undefined ? null : { ...observePath(spec.path, facts), commit };
   },
-  compare: ({ record }, facts, context) =>
+  compare: ({ spec }, facts, context) =>
     onSafePath(
-      record.path,
+      spec.path,
       facts,
       context,
-      withKeptFiles(withSecretFiles(compare(record, facts, context), record, context), record.path, facts, context),
+      withKeptFiles(withSecretFiles(compare(spec, facts, context), spec, context), spec.path, facts, context),
     ),
-  actions: ({ record }, finding, facts) => {
+  actions: ({ spec }, finding, facts) => {
     const { verb } = finding;
-    const { path, repo = "", commit = "" } = record;
+    const { path, repo = "", commit = "" } = spec;
     if (verb === "remove") return singleAction(verb, [removeTree({ path })]);
     const secretFiles = (finding.params.unstashed as readonly string[] | undefined) ?? [];
-    const isCheckout = checkoutOf(record, facts).commit !== undefined;
+    const isCheckout = checkoutOf(spec, facts).commit !== undefined;
     return singleAction(verb, [
-      ...prepareDirectory(record, isCheckout, facts),
+      ...prepareDirectory(spec, isCheckout, facts),
       checkOut({ path, repo, commit, kept: keptFiles(finding), secretFiles }),
     ]);
   },
-  describe: (record, { verb }) =>
-    verb === "write"
-      ? `${record.repo} at ${record.commit}${describeStated(record)}`
-      : "with its local commits and stashes",
+  describe: (spec, { verb }) =>
+    verb === "write" ? `${spec.repo} at ${spec.commit}${describeStated(spec)}` : "with its local commits and stashes",
   seed: (node, { path }, isLeaving) => {
     if (!isLeaving) return;
     putDirectories(node, path);
@@ -219,23 +217,23 @@ export const git: ResourceType<GitRecord> = {
   },
 };
 
-function compare(record: GitRecord, facts: NodeFacts, context: CompareContext): Finding | null {
-  const { commit, changed, notExecutable } = checkoutOf(record, facts);
-  if (record.state === "absent" && commit === undefined) return null;
-  const obstacle = directoryObstacle(record.path, facts, context);
-  const found = facts.paths.get(record.path)?.found ?? null;
+function compare(spec: GitSpec, facts: NodeFacts, context: CompareContext): Finding | null {
+  const { commit, changed, notExecutable } = checkoutOf(spec, facts);
+  if (spec.state === "absent" && commit === undefined) return null;
+  const obstacle = directoryObstacle(spec.path, facts, context);
+  const found = facts.paths.get(spec.path)?.found ?? null;
   if (obstacle !== null || commit === undefined || found === null) return obstacle ?? drifted("write", ["missing"]);
-  if (record.state === "absent")
+  if (spec.state === "absent")
     return changed.length > 0 ? unsatisfiable("local-files", ...changed.slice(0, 3)) : drifted("remove", ["exists"]);
-  if (commit !== record.commit) return drifted("write", ["commit"]);
-  const modified = modifiedFiles(record.path, { changed, notExecutable }, context);
+  if (commit !== spec.commit) return drifted("write", ["commit"]);
+  const modified = modifiedFiles(spec.path, { changed, notExecutable }, context);
   if (modified !== null) return modified;
-  const reasons = differingStated(record, found);
+  const reasons = differingStated(spec, found);
   return reasons.length === 0 ? null : drifted("write", reasons);
 }
 
 /** Adds the relative paths that must stay out of the stash. Files that a resource owns whole are never touched. */
-function withSecretFiles(finding: Finding | null, { path }: GitRecord, context: CompareContext): Finding | null {
+function withSecretFiles(finding: Finding | null, { path }: GitSpec, context: CompareContext): Finding | null {
   if (finding?.verb !== "write") return finding;
   const unstashed = context.everyResource?.some(runsWithSecret)
     ? ["."]
@@ -246,8 +244,8 @@ function withSecretFiles(finding: Finding | null, { path }: GitRecord, context: 
 }
 
 /** A command can write its secret into any file. */
-function runsWithSecret({ record, marked }: Declared): boolean {
-  if (record.type !== "command") return false;
-  const variables = Object.values(Reflect.get(record, "env") ?? {});
+function runsWithSecret({ spec, marked }: Declared): boolean {
+  if (spec.type !== "command") return false;
+  const variables = Object.values(Reflect.get(spec, "env") ?? {});
   return marked !== undefined || variables.some((value) => typeof value !== "string");
 }

@@ -24,7 +24,7 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type GroupRecord = z.output<typeof schema>;
+type GroupSpec = z.output<typeof schema>;
 
 interface Group {
   readonly name: string;
@@ -76,7 +76,7 @@ const removeGroup = defineOperation<Group>("remove-group", {
   inverse,
 });
 
-export const group: ResourceType<GroupRecord> = {
+export const group: ResourceType<GroupSpec> = {
   type: "group",
   summary: "A local group.",
   provides: "group",
@@ -102,21 +102,21 @@ export const group: ResourceType<GroupRecord> = {
   mayLockOut: ({ state }) => state === "absent",
   // A gid must be the same in both, because files that the first role creates would keep the old one.
   agrees: (one, other) => one.gid === other.gid && agreeExceptFor(one, other, "system"),
-  stands: ({ record }, facts) => Boolean(find(record.name, facts)),
+  stands: ({ spec }, facts) => Boolean(find(spec.name, facts)),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
   queries: () => ({ ...NO_QUERIES, texts: ["/etc/group"] }),
-  observe: ({ record }, facts) => {
-    const found = find(record.name, facts);
+  observe: ({ spec }, facts) => {
+    const found = find(spec.name, facts);
     return found ? { exists: true, gid: found.gid } : null;
   },
-  compare: ({ record: { name, gid, state } }, facts) => {
+  compare: ({ spec: { name, gid, state } }, facts) => {
     const found = find(name, facts);
     if (found === undefined) return unsatisfiable("not-observed");
     if (state === "absent") return found === null ? null : drifted("remove", ["exists"]);
     if (found === null) return drifted("install", ["missing"], { gid });
     return gid === undefined || gid === found.gid ? null : drifted("write", ["gid"], { gid });
   },
-  actions: ({ record: { name, gid, system } }, { verb }) =>
+  actions: ({ spec: { name, gid, system } }, { verb }) =>
     singleAction(verb, [verb === "remove" ? removeGroup({ name }) : setGroup({ name, gid, system })]),
   describe: ({ gid }) => (gid === undefined ? "" : `gid ${gid}`),
   seed: (node, { name }, isLeaving) => {

@@ -1,11 +1,11 @@
 import * as z from "zod";
 import { NO_QUERIES } from "../../model/node/node-query.ts";
 import type { ResourceType } from "../contract.ts";
-import type { HealthRecord } from "../health-check.ts";
+import type { HealthSpec } from "../health-check.ts";
 import { healthCommand } from "../health-check.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
-export const health: ResourceType<HealthRecord> = {
+export const health: ResourceType<HealthSpec> = {
   type: "health",
   summary: "A check that a role's service works.",
   query: "the exit status of the check",
@@ -15,23 +15,23 @@ export const health: ResourceType<HealthRecord> = {
     reasons: [{ codes: ["unhealthy"], severity: "drift", means: "The check fails on the node." }],
   },
   // Built from a role's `health` list, never read from its resources.
-  schema: z.custom<HealthRecord>(() => false),
+  schema: z.custom<HealthSpec>(() => false),
   problems: () => [],
-  runs: (record) => [{ step: "health", text: healthCommand(record), as: "root" }],
+  runs: (spec) => [{ step: "health", text: healthCommand(spec), as: "root" }],
   claims: () => [],
   stands: () => true,
   removal: () => "stays",
-  queries(record) {
-    const step = { run: healthCommand(record), shell: "sh", runAs: null, parcel: "", node: "", payload: null } as const;
-    return { ...NO_QUERIES, checks: [{ key: record.id, step, isHealth: true }] };
+  queries(spec) {
+    const step = { run: healthCommand(spec), shell: "sh", runAs: null, parcel: "", node: "", payload: null } as const;
+    return { ...NO_QUERIES, checks: [{ key: spec.id, step, isHealth: true }] };
   },
   // The output is left out: it often contains a time, which would add a commit to observed state on every audit.
-  observe({ record }, { checks }) {
-    const result = checks.get(record.id);
+  observe({ spec }, { checks }) {
+    const result = checks.get(spec.id);
     return result?.kind === "ran" ? { exit_status: result.exit } : null;
   },
-  compare({ record }, { checks }) {
-    const result = checks.get(record.id);
+  compare({ spec }, { checks }) {
+    const result = checks.get(spec.id);
     if (result?.kind !== "ran") return unsatisfiable("not-observed");
     if (result.exit === 0) return null;
     return { verb: "noop", severity: "drift", reasons: ["unhealthy"], params: { exit_status: result.exit } };

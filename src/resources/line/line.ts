@@ -42,7 +42,7 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type LineRecord = z.output<typeof schema>;
+type LineSpec = z.output<typeof schema>;
 
 const SECRET_NEEDS_MATCH = error(
   "missing-key",
@@ -51,7 +51,7 @@ const SECRET_NEEDS_MATCH = error(
   "add match: with the part before the secret, or use a block",
 );
 
-export const line: ResourceType<LineRecord> = {
+export const line: ResourceType<LineSpec> = {
   type: "line",
   summary: "One line in a file that a package or someone else owns.",
   docs: {
@@ -67,19 +67,19 @@ export const line: ResourceType<LineRecord> = {
     ],
   },
   schema,
-  problems: ({ record }) => [
-    ...editProblems(record),
-    ...(record.state === "present" && record.match === undefined && containsSecret(record.line ?? "")
+  problems: ({ spec }) => [
+    ...editProblems(spec),
+    ...(spec.state === "present" && spec.match === undefined && containsSecret(spec.line ?? "")
       ? [SECRET_NEEDS_MATCH]
       : []),
-    ...requiredWhenPresent(record.match === undefined ? { ...record, state: "present" } : record, "line"),
+    ...requiredWhenPresent(spec.match === undefined ? { ...spec, state: "present" } : spec, "line"),
   ],
   claims: ({ path, match, line: text }) =>
     [match, text].flatMap((part, index) =>
       part === undefined ? [] : `${index === 0 ? "match" : "line"}:${path} ${part}`,
     ),
   agrees: (one, other) => one.line === other.line && agreeExceptFor(one, other, "create", "after", "before"),
-  stands: (resource, facts) => locate(resource, fileLines(resource.record.path, facts)).length > 0,
+  stands: (resource, facts) => locate(resource, fileLines(resource.spec.path, facts)).length > 0,
   removal: ({ path, line: text = "", match, occurrence, state }) => {
     if (state === "absent") return null;
     // A line with a secret is not stored, so only its pattern can find it again.
@@ -97,35 +97,35 @@ function standIn(match: string): string {
 }
 
 /** With `occurrence`, the line that is replaced depends on the order in the file, which only the node knows. */
-function displaces({ line: text, match, occurrence, state }: LineRecord): ((line: string) => boolean) | null {
+function displaces({ line: text, match, occurrence, state }: LineSpec): ((line: string) => boolean) | null {
   const expression = match === undefined ? null : compile(match);
   if (state === "absent" && occurrence !== undefined && text !== undefined) return (other) => other === text;
   if (state === "absent") return (other) => other === text || expression?.test(other) === true;
   return expression === null || occurrence !== undefined ? null : (other) => other !== text && expression.test(other);
 }
 
-function wantedLine({ record, content }: Declared<LineRecord>): string | undefined {
-  return content === null ? record.line : new TextDecoder().decode(content.bytes());
+function wantedLine({ spec, content }: Declared<LineSpec>): string | undefined {
+  return content === null ? spec.line : new TextDecoder().decode(content.bytes());
 }
 
-function locate(resource: Declared<LineRecord>, lines: readonly string[]): readonly number[] {
-  const { match, occurrence, state } = resource.record;
+function locate(resource: Declared<LineSpec>, lines: readonly string[]): readonly number[] {
+  const { match, occurrence, state } = resource.spec;
   const matching = match === undefined ? [] : matchingLines(lines, match);
   const texts = [wantedLine(resource), ...(match === undefined ? [] : [standIn(match)])];
   const equal = lines.flatMap((one, index) => (texts.includes(one) ? index : []));
   const all = [...new Set([...matching, ...equal])].sort((a, b) => a - b);
-  if (state === "absent") return occurrence !== undefined && resource.record.line !== undefined ? equal : all;
+  if (state === "absent") return occurrence !== undefined && resource.spec.line !== undefined ? equal : all;
   // The declared line is a candidate even if `match` does not fit it. Otherwise each apply would replace one more line.
   if (occurrence !== undefined) return all.filter((index) => index === occurrenceOf(all, occurrence));
   return matching.length > 0 ? matching : equal;
 }
 
-function edit(resource: Declared<LineRecord>, lines: readonly string[]): Edit {
+function edit(resource: Declared<LineSpec>, lines: readonly string[]): Edit {
   const at = locate(resource, lines);
-  if (resource.record.state === "absent") return at.map((start) => ({ start, count: 1, lines: [] }));
+  if (resource.spec.state === "absent") return at.map((start) => ({ start, count: 1, lines: [] }));
   const wanted = wantedLine(resource) ?? "";
   const [start] = at;
-  if (start === undefined) return [insertion(resource.record, lines, [wanted])];
+  if (start === undefined) return [insertion(resource.spec, lines, [wanted])];
   if (at.every((index) => lines[index] === wanted)) return [];
   return at.length > 1 ? { reason: "ambiguous-match", at } : [{ start, count: 1, lines: [wanted] }];
 }

@@ -44,7 +44,7 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type LinkRecord = z.output<typeof schema>;
+type LinkSpec = z.output<typeof schema>;
 
 const setLink = defineOperation<{ readonly path: string; readonly target: string }>("set-link", {
   shell: ({ path, target }) => `rc_my_at 1 rc_my_set_link ${words(path, target)}`,
@@ -58,7 +58,7 @@ const setLink = defineOperation<{ readonly path: string; readonly target: string
   overwrites: ({ path }) => ({ path, sums: [], saves: "foreign" }),
 });
 
-export const link: ResourceType<LinkRecord> = {
+export const link: ResourceType<LinkSpec> = {
   type: "link",
   summary: "A symbolic link, replaced atomically.",
   query: "lstat of all paths and their parent directories",
@@ -80,14 +80,14 @@ export const link: ResourceType<LinkRecord> = {
     ],
   },
   schema,
-  problems: ({ record }) => [...pathProblems(record.path), ...requiredWhenPresent(record, "target")],
+  problems: ({ spec }) => [...pathProblems(spec.path), ...requiredWhenPresent(spec, "target")],
   ...pathOwner,
   needs: ({ path, target = "" }) => ({ paths: [linkTarget(path, target)] }),
   agrees: (one, other) => agreeExceptFor(one, other, "force"),
   queries: ({ path }) => pathQueries(path),
-  observe: ({ record }, facts) => observePath(record.path, facts),
-  compare: ({ record }, facts, context) => onSafePath(record.path, facts, context, compare(record, facts, context)),
-  actions: ({ record: { path, target = "" } }, { verb }) =>
+  observe: ({ spec }, facts) => observePath(spec.path, facts),
+  compare: ({ spec }, facts, context) => onSafePath(spec.path, facts, context, compare(spec, facts, context)),
+  actions: ({ spec: { path, target = "" } }, { verb }) =>
     singleAction(verb, [verb === "remove" ? { do: "remove-file", path } : setLink({ path, target })]),
   describe: ({ target }, { verb }) => (verb === "write" ? `→ ${target}` : ""),
   seed: (node, { path }, isLeaving) => {
@@ -98,11 +98,7 @@ export const link: ResourceType<LinkRecord> = {
   replay: replayPath,
 };
 
-function compare(
-  { path, target, force, state }: LinkRecord,
-  facts: NodeFacts,
-  context: CompareContext,
-): Finding | null {
+function compare({ path, target, force, state }: LinkSpec, facts: NodeFacts, context: CompareContext): Finding | null {
   const found = facts.paths.get(path)?.found;
   if (found === undefined) return unsatisfiable("not-observed");
   if (found === null)

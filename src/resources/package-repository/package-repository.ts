@@ -61,9 +61,9 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type RepositoryRecord = z.output<typeof schema>;
+type RepositorySpec = z.output<typeof schema>;
 
-function pathsOf({ name }: RepositoryRecord): Readonly<Record<"apt" | "dnf" | "armored" | "binary" | "rpm", string>> {
+function pathsOf({ name }: RepositorySpec): Readonly<Record<"apt" | "dnf" | "armored" | "binary" | "rpm", string>> {
   return {
     apt: `/etc/apt/sources.list.d/${name}.sources`,
     dnf: `/etc/yum.repos.d/${name}.repo`,
@@ -73,20 +73,20 @@ function pathsOf({ name }: RepositoryRecord): Readonly<Record<"apt" | "dnf" | "a
   };
 }
 
-function definitionPath(record: RepositoryRecord): string {
-  return pathsOf(record)[record.suites === undefined ? "dnf" : "apt"];
+function definitionPath(spec: RepositorySpec): string {
+  return pathsOf(spec)[spec.suites === undefined ? "dnf" : "apt"];
 }
 
 /** Every file that it can have, with its definition first. Those that this declaration does not need are absent. */
-function filesOf({ record, content }: Declared<RepositoryRecord>): readonly RegularFile[] {
-  const paths = pathsOf(record);
+function filesOf({ spec, content }: Declared<RepositorySpec>): readonly RegularFile[] {
+  const paths = pathsOf(spec);
   const wanted = new Map<string, FileContent | null>();
-  if (record.state === "present") {
-    const key = cleanKey(record.key === undefined ? content : textContent(record.key));
+  if (spec.state === "present") {
+    const key = cleanKey(spec.key === undefined ? content : textContent(spec.key));
     // apt tells the formats apart by the extension.
     const aptKey = key !== null && !isArmored(key) ? paths.binary : paths.armored;
-    const [keyPath, define] = record.suites === undefined ? [paths.rpm, dnfDefinition] : [aptKey, aptDefinition];
-    wanted.set(definitionPath(record), textContent(`${define(record, key === null ? null : keyPath).join("\n")}\n`));
+    const [keyPath, define] = spec.suites === undefined ? [paths.rpm, dnfDefinition] : [aptKey, aptDefinition];
+    wanted.set(definitionPath(spec), textContent(`${define(spec, key === null ? null : keyPath).join("\n")}\n`));
     wanted.set(keyPath, key);
   }
   const all = new Set([...wanted.keys(), ...Object.values(paths)]);
@@ -118,8 +118,8 @@ function keyProblems(key: FileContent | null): readonly Problem[] {
   ];
 }
 
-function aptDefinition(record: RepositoryRecord, keyPath: string | null): readonly string[] {
-  const { url, suites = [], components = ["main"], architectures, trusted } = record;
+function aptDefinition(spec: RepositorySpec, keyPath: string | null): readonly string[] {
+  const { url, suites = [], components = ["main"], architectures, trusted } = spec;
   return [
     "Types: deb",
     `URIs: ${url}`,
@@ -131,7 +131,7 @@ function aptDefinition(record: RepositoryRecord, keyPath: string | null): readon
   ];
 }
 
-function dnfDefinition({ name, url, trusted }: RepositoryRecord, keyPath: string | null): readonly string[] {
+function dnfDefinition({ name, url, trusted }: RepositorySpec, keyPath: string | null): readonly string[] {
   const key = keyPath === null ? [] : [`gpgkey=file://${keyPath}`];
   return [
     `[${name}]`,
@@ -152,7 +152,7 @@ const refreshLists = defineOperation<{ readonly name: string; readonly mayFail: 
   runsProgram: true,
 });
 
-export const packageRepository: ResourceType<RepositoryRecord> = {
+export const packageRepository: ResourceType<RepositorySpec> = {
   type: "package_repository",
   summary: "An apt or dnf repository with its signing key.",
   query: "lstat and sha256sum of the definitions and keys",
@@ -181,35 +181,35 @@ export const packageRepository: ResourceType<RepositoryRecord> = {
     ],
   },
   schema,
-  problems: ({ record, content }) => [
+  problems: ({ spec, content }) => [
     ...keyProblems(content),
-    ...requiredWhenPresent(record, "url"),
-    ...((record.components ?? record.architectures) === undefined ? [] : requiredWhenPresent(record, "suites")),
-    ...exclusiveKeys({ key: record.key, source: record.source, trusted: record.trusted || undefined }),
+    ...requiredWhenPresent(spec, "url"),
+    ...((spec.components ?? spec.architectures) === undefined ? [] : requiredWhenPresent(spec, "suites")),
+    ...exclusiveKeys({ key: spec.key, source: spec.source, trusted: spec.trusted || undefined }),
   ],
-  needs: (record) => ({ paths: Object.values(pathsOf(record)) }),
-  claims: (record) => [`repository:${record.name}`, `path:${definitionPath(record)}`],
-  stands: ({ record }, facts) => standsAt(definitionPath(record), facts),
+  needs: (spec) => ({ paths: Object.values(pathsOf(spec)) }),
+  claims: (spec) => [`repository:${spec.name}`, `path:${definitionPath(spec)}`],
+  stands: ({ spec }, facts) => standsAt(definitionPath(spec), facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  queries: (record) => mergeQueries(Object.values(pathsOf(record)).map((path) => pathQueries(path, { hash: true }))),
-  observe: ({ record }, facts) => observePath(definitionPath(record), facts) ?? observePath(pathsOf(record).apt, facts),
+  queries: (spec) => mergeQueries(Object.values(pathsOf(spec)).map((path) => pathQueries(path, { hash: true }))),
+  observe: ({ spec }, facts) => observePath(definitionPath(spec), facts) ?? observePath(pathsOf(spec).apt, facts),
   compare,
   actions: (resource, { verb }, facts) => {
     const files = filesOf(resource).filter(({ path, content }) => content !== null || standsAt(path, facts));
-    const refresh = refreshLists({ name: resource.record.name, mayFail: verb === "remove" });
+    const refresh = refreshLists({ name: resource.spec.name, mayFail: verb === "remove" });
     return singleAction(verb, [...files.toReversed().map(putRegularFile), refresh]);
   },
   describe: ({ url = "", suites = [], components = [], trusted }) =>
     [url, ...suites, ...components, ...(trusted ? ["(signatures are not checked)"] : [])].join(" "),
-  seed: (node, record, isLeaving) => {
+  seed: (node, spec, isLeaving) => {
     node.has = new Set([...node.has, "rpm"]);
-    for (const path of Object.values(pathsOf(record)))
-      seedRegularFile(node, path, isLeaving && path === definitionPath(record));
+    for (const path of Object.values(pathsOf(spec)))
+      seedRegularFile(node, path, isLeaving && path === definitionPath(spec));
   },
 };
 
-function compare(resource: Declared<RepositoryRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
-  const { state, suites } = resource.record;
+function compare(resource: Declared<RepositorySpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+  const { state, suites } = resource.spec;
   if (state === "present" && !facts.identity.has.has(suites === undefined ? "rpm" : "dpkg"))
     return unsatisfiable("wrong-package-manager");
   const findings = filesOf(resource).flatMap((file) => compareRegularFile(file, facts, context) ?? []);

@@ -15,7 +15,7 @@ import { compareDebianVersions } from "./debian-version.ts";
 import { PACKAGE_DOCS } from "./package-docs.ts";
 import { withOptions } from "./package-options.ts";
 
-export interface PackageRecord {
+export interface PackageSpec {
   readonly type: "package";
   readonly id: string;
   /** Package name: `curl`, or `libc6:i386` for one architecture. */
@@ -63,7 +63,7 @@ const schema = z
     state: presence,
   })
   .transform(
-    (written): PackageRecord => ({
+    (written): PackageSpec => ({
       ...written,
       name: written.name ?? "",
       id: written.id ?? `package:${written.name ?? ""}`,
@@ -71,7 +71,7 @@ const schema = z
   );
 
 /** An apt package (host-state §2, §3; DESIGN §3.2). */
-export const packageType: ResourceType<PackageRecord> = {
+export const packageType: ResourceType<PackageSpec> = {
   type: "package",
   alwaysHashed: ["version", "state"],
   replay: replayPackage,
@@ -82,15 +82,15 @@ export const packageType: ResourceType<PackageRecord> = {
   hasSideEffects: true,
   schema,
   problems,
-  claims: (record) => [`package:${record.name}`],
+  claims: (spec) => [`package:${spec.name}`],
   agrees: (one, other) =>
     [one.version, other.version].includes("present")
       ? agreeExceptFor(one, other, "version")
       : agreeExceptFor(one, other),
   /** Half installed counts, configuration files of one that was removed do not. */
-  stands: ({ record }, facts) => {
-    const fact = facts.packages.get(record.name);
-    return fact !== undefined && (fact.providedBy.length > 0 || present(matching(record, fact)).length > 0);
+  stands: ({ spec }, facts) => {
+    const fact = facts.packages.get(spec.name);
+    return fact !== undefined && (fact.providedBy.length > 0 || present(matching(spec, fact)).length > 0);
   },
   removal: ({ name, state, hold }) =>
     state === "absent" ? null : { name, state: "absent", ...(hold ? { hold: "false" } : {}) },
@@ -101,40 +101,40 @@ export const packageType: ResourceType<PackageRecord> = {
   },
   describe: ({ hold, purge, state }) =>
     purge ? "purge" : hold === undefined || state === "absent" ? "" : `hold: ${hold}`,
-  queries: (record) => ({ ...NO_QUERIES, packages: [record.name] }),
-  observe: ({ record }, facts) => observe(record, facts),
+  queries: (spec) => ({ ...NO_QUERIES, packages: [spec.name] }),
+  observe: ({ spec }, facts) => observe(spec, facts),
   compare,
   actions: (resource, finding, facts) =>
-    singleAction(finding.verb, withOptions(resource.record, operations(resource, finding, facts), facts)),
+    singleAction(finding.verb, withOptions(resource.spec, operations(resource, finding, facts), facts)),
   interrupts: ({ verb }) => (verb === "upgrade" || verb === "remove" ? "stop" : null),
 };
 
-function problems({ record }: Declared<PackageRecord>): readonly Problem[] {
-  if (record.name === "") return [error("missing-key", "name", "name is missing", "add name: or names:")];
-  if (record.names !== undefined) return exclusiveKeys({ name: record.name, names: record.names });
-  if (record.purge && record.state === "present")
+function problems({ spec }: Declared<PackageSpec>): readonly Problem[] {
+  if (spec.name === "") return [error("missing-key", "name", "name is missing", "add name: or names:")];
+  if (spec.names !== undefined) return exclusiveKeys({ name: spec.name, names: spec.names });
+  if (spec.purge && spec.state === "present")
     return [error("invalid-value", "purge", "only a removal purges", "add state: absent, or remove purge")];
-  if (record.state === "present" || record.version === "present") return [];
+  if (spec.state === "present" || spec.version === "present") return [];
   return [
     {
       code: "version-of-absent",
       severity: "error",
       key: "version",
-      message: `${record.name} is declared absent, so it has no version`,
+      message: `${spec.name} is declared absent, so it has no version`,
       hint: "remove version; absent means no version is installed",
     },
   ];
 }
 
-function observe(record: PackageRecord, facts: NodeFacts): Observed | null {
-  const fact = facts.packages.get(record.name);
+function observe(spec: PackageSpec, facts: NodeFacts): Observed | null {
+  const fact = facts.packages.get(spec.name);
   if (fact === undefined) return { installed: null, version: "" };
-  const instance = representative(record, fact);
+  const instance = representative(spec, fact);
   if (instance === undefined) {
     if (fact.providedBy.length === 0) return null;
     return { installed: true, version: "", virtual: true, provided_by: fact.providedBy };
   }
-  const others = present(matching(record, fact)).filter((other) => other !== instance);
+  const others = present(matching(spec, fact)).filter((other) => other !== instance);
   return {
     installed: instance.status === "installed",
     version: isPresent(instance) ? instance.version : "",
@@ -148,109 +148,109 @@ function observe(record: PackageRecord, facts: NodeFacts): Observed | null {
 /** Whichever role installs a shared package uses the options of all, so that a pinned one is never downgraded. */
 function withSharedOptions(
   finding: Finding | null,
-  record: PackageRecord,
+  spec: PackageSpec,
   { everyResource = [] }: CompareContext,
 ): Finding | null {
   if (finding?.verb !== "install") return finding;
   const same = everyResource
-    .map((other) => other.record as PackageRecord)
-    .filter(({ type, name }) => type === record.type && name === record.name);
-  const version = [record, ...same].find((one) => one.version !== "present")?.version;
-  const recommends = [record, ...same].find((one) => one.recommends !== undefined)?.recommends;
+    .map((other) => other.spec as PackageSpec)
+    .filter(({ type, name }) => type === spec.type && name === spec.name);
+  const version = [spec, ...same].find((one) => one.version !== "present")?.version;
+  const recommends = [spec, ...same].find((one) => one.recommends !== undefined)?.recommends;
   return drifted("install", finding.reasons, { ...finding.params, version, recommends });
 }
 
-function compare({ record }: Declared<PackageRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
+function compare({ spec }: Declared<PackageSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
   const { has } = facts.identity;
   if (!has.has("dpkg") && !has.has("rpm")) return unsatisfiable("no-dpkg");
-  if (!has.has("dpkg") && record.hold === true) return unsatisfiable("hold-unsupported");
-  const fact = facts.packages.get(record.name);
+  if (!has.has("dpkg") && spec.hold === true) return unsatisfiable("hold-unsupported");
+  const fact = facts.packages.get(spec.name);
   if (fact === undefined) return unsatisfiable("not-observed");
-  return record.state === "absent"
-    ? compareAbsent(record, fact)
-    : (withSharedOptions(comparePresent(record, fact), record, context) ?? compareHold(record, fact));
+  return spec.state === "absent"
+    ? compareAbsent(spec, fact)
+    : (withSharedOptions(comparePresent(spec, fact), spec, context) ?? compareHold(spec, fact));
 }
 
-function compareHold(record: PackageRecord, fact: PackageFact): Finding | null {
-  const isHeld = representative(record, fact)?.want === "hold";
-  return (record.hold ?? isHeld) === isHeld ? null : drifted("write", ["hold"], { name: record.name });
+function compareHold(spec: PackageSpec, fact: PackageFact): Finding | null {
+  const isHeld = representative(spec, fact)?.want === "hold";
+  return (spec.hold ?? isHeld) === isHeld ? null : drifted("write", ["hold"], { name: spec.name });
 }
 
-function compareAbsent(record: PackageRecord, fact: PackageFact): Finding | null {
-  const there = record.purge ? matching(record, fact) : present(matching(record, fact));
+function compareAbsent(spec: PackageSpec, fact: PackageFact): Finding | null {
+  const there = spec.purge ? matching(spec, fact) : present(matching(spec, fact));
   if (there.length === 0) return null;
-  if (record.hold === undefined && there.some((instance) => instance.want === "hold"))
+  if (spec.hold === undefined && there.some((instance) => instance.want === "hold"))
     return unsatisfiable("package-held");
   return {
     verb: "remove",
     severity: "drift",
     reasons: [...new Set(there.map((instance) => instance.status))],
-    params: { name: record.name, from: there.map((instance) => instance.version)[0] ?? "" },
+    params: { name: spec.name, from: there.map((instance) => instance.version)[0] ?? "" },
   };
 }
 
-function comparePresent(record: PackageRecord, fact: PackageFact): Finding | null {
-  const pinned = record.version === "present" ? null : record.version;
-  const instance = representative(record, fact);
+function comparePresent(spec: PackageSpec, fact: PackageFact): Finding | null {
+  const pinned = spec.version === "present" ? null : spec.version;
+  const instance = representative(spec, fact);
   if (instance === undefined || !isPresent(instance)) {
     if (fact.providedBy.length > 0 && instance === undefined) {
       // apt refuses `virtual=version` (pitfall 21); without a version the provider is what was asked for.
       return pinned === null ? null : unsatisfiable("virtual-version");
     }
-    return install(record, [instance === undefined ? "missing" : instance.status], {});
+    return install(spec, [instance === undefined ? "missing" : instance.status], {});
   }
   if (instance.status !== "installed") {
     // Interrupted or failed half-way (pitfall 25): every later apt call fails until it is configured.
-    return install(record, [instance.status], { repair: true });
+    return install(spec, [instance.status], { repair: true });
   }
   if (pinned === null || pinned === instance.version) return null;
-  if (instance.want === "hold" && record.hold === undefined) return unsatisfiable("package-held", "version");
+  if (instance.want === "hold" && spec.hold === undefined) return unsatisfiable("package-held", "version");
   const downgrade = compareDebianVersions(pinned, instance.version) < 0;
   return {
     verb: "upgrade",
     severity: "drift",
     reasons: ["version"],
-    params: { name: record.name, version: pinned, from: instance.version, ...(downgrade ? { downgrade } : {}) },
+    params: { name: spec.name, version: pinned, from: instance.version, ...(downgrade ? { downgrade } : {}) },
   };
 }
 
-function install(record: PackageRecord, reasons: readonly string[], more: Readonly<Record<string, unknown>>): Finding {
-  const version = record.version === "present" ? {} : { version: record.version };
-  return { verb: "install", severity: "drift", reasons, params: { name: record.name, ...version, ...more } };
+function install(spec: PackageSpec, reasons: readonly string[], more: Readonly<Record<string, unknown>>): Finding {
+  const version = spec.version === "present" ? {} : { version: spec.version };
+  return { verb: "install", severity: "drift", reasons, params: { name: spec.name, ...version, ...more } };
 }
 
-function operations({ record }: Declared<PackageRecord>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+function operations({ spec }: Declared<PackageSpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
   if (finding.verb !== "remove") {
-    const shared = finding.params as Partial<Pick<PackageRecord, "version" | "recommends">>;
-    const { version = record.version === "present" ? null : record.version, recommends = record.recommends } = shared;
+    const shared = finding.params as Partial<Pick<PackageSpec, "version" | "recommends">>;
+    const { version = spec.version === "present" ? null : spec.version, recommends = spec.recommends } = shared;
     return [
       {
         do: "install-package",
-        name: record.name,
+        name: spec.name,
         version,
         repair: finding.params.repair === true,
         ...(recommends === undefined ? {} : { recommends }),
       },
     ];
   }
-  const fact = facts.packages.get(record.name) ?? { instances: [], providedBy: [] };
-  return present(matching(record, fact)).map((instance) => ({ do: "remove-package", name: nameOf(record, instance) }));
+  const fact = facts.packages.get(spec.name) ?? { instances: [], providedBy: [] };
+  return present(matching(spec, fact)).map((instance) => ({ do: "remove-package", name: nameOf(spec, instance) }));
 }
 
 /** A name alone means the node's own architecture to apt, so another one must be named. */
-function nameOf(record: PackageRecord, instance: PackageInstance): string {
-  const { name } = split(record.name);
+function nameOf(spec: PackageSpec, instance: PackageInstance): string {
+  const { name } = split(spec.name);
   return instance.native ? name : `${name}:${instance.architecture}`;
 }
 
 /** The instance that answers for the record: an installed one, else one that is half there, else what was left over. */
-function representative(record: PackageRecord, fact: PackageFact): PackageInstance | undefined {
-  const candidates = matching(record, fact).filter(
-    (instance) => record.state === "absent" || split(record.name).architecture !== null || instance.native,
+function representative(spec: PackageSpec, fact: PackageFact): PackageInstance | undefined {
+  const candidates = matching(spec, fact).filter(
+    (instance) => spec.state === "absent" || split(spec.name).architecture !== null || instance.native,
   );
   return (
     // rpm installs several versions of a kernel side by side.
-    candidates.find(({ status, version }) => status === "installed" && version === record.version) ??
+    candidates.find(({ status, version }) => status === "installed" && version === spec.version) ??
     candidates.find((instance) => instance.status === "installed") ??
     candidates.find(isPresent) ??
     candidates.find((instance) => instance.status === "config-files")
@@ -258,8 +258,8 @@ function representative(record: PackageRecord, fact: PackageFact): PackageInstan
 }
 
 /** A package for all architectures answers for each of them (pitfall 19). */
-function matching(record: PackageRecord, fact: PackageFact): readonly PackageInstance[] {
-  const { architecture } = split(record.name);
+function matching(spec: PackageSpec, fact: PackageFact): readonly PackageInstance[] {
+  const { architecture } = split(spec.name);
   return fact.instances.filter(
     (instance) => architecture === null || instance.architecture === architecture || instance.architecture === "all",
   );

@@ -4,7 +4,7 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ResourceType } from "../contract.ts";
 import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
-import type { PatchRecord } from "./patch-record.ts";
+import type { PatchSpec } from "./patch-spec.ts";
 
 /** The evidence in observed state holds 4,000 characters. The node keeps the whole list. */
 const EVIDENCE_LENGTH = 3500;
@@ -13,7 +13,7 @@ const EVIDENCE_LENGTH = 3500;
  * The node writes its receipt after it has found, with fresh lists, that no eligible update is left and that dpkg is clean. Later checks read
  * only the receipt, so that updates which appear afterwards do not reopen the parcel.
  */
-export const patch: ResourceType<PatchRecord> = {
+export const patch: ResourceType<PatchSpec> = {
   type: "patch",
   appliesOnce: true,
   summary: "Installs the package updates that are available now, once.",
@@ -28,41 +28,41 @@ export const patch: ResourceType<PatchRecord> = {
       NOT_OBSERVED,
     ],
   },
-  schema: z.custom<PatchRecord>(() => false),
+  schema: z.custom<PatchSpec>(() => false),
   problems: () => [],
   claims: () => [],
   stands: () => true,
   removal: () => null,
-  queries: (record) => ({
+  queries: (spec) => ({
     ...NO_QUERIES,
-    paths: [{ path: receiptPath(record), hash: false, entries: false }],
-    texts: [receiptPath(record)],
+    paths: [{ path: receiptPath(spec), hash: false, entries: false }],
+    texts: [receiptPath(spec)],
   }),
-  observe: ({ record }, facts) => ({ finished: Boolean(facts.paths.get(receiptPath(record))?.found) }),
-  compare: ({ record }, facts) => {
-    const fact = facts.paths.get(receiptPath(record));
+  observe: ({ spec }, facts) => ({ finished: Boolean(facts.paths.get(receiptPath(spec))?.found) }),
+  compare: ({ spec }, facts) => {
+    const fact = facts.paths.get(receiptPath(spec));
     if (fact === undefined) return unsatisfiable("not-observed");
     if (fact.found !== null) return null;
-    const except = record.exclude.length === 0 ? "" : ` except ${record.exclude.join(", ")}`;
+    const except = spec.exclude.length === 0 ? "" : ` except ${spec.exclude.join(", ")}`;
     return {
       verb: "run",
       severity: "drift",
       reasons: ["not-patched"],
-      params: { run: `install ${record.updates} updates${except}` },
+      params: { run: `install ${spec.updates} updates${except}` },
     };
   },
-  actions: ({ record: { receipt, updates, exclude, timeoutMs } }) => [
+  actions: ({ spec: { receipt, updates, exclude, timeoutMs } }) => [
     { name: "patch", operations: [{ do: "patch-packages", receipt, updates, exclude }], timeoutMs, undo: null },
   ],
-  evidence: ({ record }, { texts, identity }) => {
+  evidence: ({ spec }, { texts, identity }) => {
     const lines = new TextDecoder()
-      .decode(texts.get(receiptPath(record)) ?? new Uint8Array())
+      .decode(texts.get(receiptPath(spec)) ?? new Uint8Array())
       .trim()
       .split("\n");
     return [...(identity.rebootRequired ? ["reboot required"] : []), ...lines].join("; ").slice(0, EVIDENCE_LENGTH);
   },
 };
 
-function receiptPath({ receipt }: PatchRecord): string {
+function receiptPath({ receipt }: PatchSpec): string {
   return `${STATE_DIRECTORY}/${receipt}/done`;
 }

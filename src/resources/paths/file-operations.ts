@@ -1,7 +1,7 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../model/node/node-operation.ts";
-import type { Finding, ResourceRecord } from "../contract.ts";
+import type { Finding, ResourceSpec } from "../contract.ts";
 import type { OwnedPath } from "./path-comparison.ts";
 
 /**
@@ -9,15 +9,15 @@ import type { OwnedPath } from "./path-comparison.ts";
  * one that was looked at (whoever owns the folder can put another in its place), and it stays as it was for the way back. Its ACL goes on where the declared mode stays true with it.
  */
 export function fileOperations(
-  record: ResourceRecord & OwnedPath & { readonly validate?: string | undefined },
+  spec: ResourceSpec & OwnedPath & { readonly validate?: string | undefined },
   content: FileContent | null,
   finding: Finding,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
-  const { path, mode, owner, group, validate } = record;
+  const { path, mode, owner, group, validate } = spec;
   if (finding.verb === "remove") return [{ do: "remove-file", path }];
-  if (content === null) throw new Error(`${record.id} has no content to write`);
-  const onlyNew = "create_only" in record && record.create_only === true;
+  if (content === null) throw new Error(`${spec.id} has no content to write`);
+  const onlyNew = "create_only" in spec && spec.create_only === true;
   const keepsAcl = facts.paths.get(path)?.found?.acl !== undefined && !finding.reasons.includes("acl");
   const more = { ...(onlyNew ? { onlyNew } : {}), ...(keepsAcl ? { keepsAcl } : {}) };
   return [

@@ -31,16 +31,15 @@ export function describeStated({ owner, group, mode }: StatedAttributes): string
 
 /** Creates the directory, or gives it the stated attributes. `ownsContent`: a new owner also gets all that is in it. */
 export function prepareDirectory(
-  record: FilledDirectory,
+  spec: FilledDirectory,
   ownsContent: boolean,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
-  const { path } = record;
+  const { path } = spec;
   const found = facts.paths.get(path)?.found ?? null;
-  if (found !== null && differingStated(record, found).length === 0) return [];
-  const { mode = found?.mode ?? "0755", owner = found?.owner ?? "root", group = found?.group ?? "root" } = record;
-  const content =
-    found !== null && ownsContent ? [setAttributes({ path, owner: record.owner, group: record.group })] : [];
+  if (found !== null && differingStated(spec, found).length === 0) return [];
+  const { mode = found?.mode ?? "0755", owner = found?.owner ?? "root", group = found?.group ?? "root" } = spec;
+  const content = found !== null && ownsContent ? [setAttributes({ path, owner: spec.owner, group: spec.group })] : [];
   return [...content, { do: "make-directory", path, mode, owner, group }];
 }
 
@@ -69,7 +68,7 @@ export function modifiedFiles(
 
 function statesModeOf(resource: Declared, file: string): boolean {
   const path = declaredPath(resource);
-  if (path === null || ["mode", "file_mode"].every((key) => Reflect.get(resource.record, key) === undefined))
+  if (path === null || ["mode", "file_mode"].every((key) => Reflect.get(resource.spec, key) === undefined))
     return false;
   return isSet(resource, "recurse") ? isWithin(file, path) : file === path;
 }
@@ -77,7 +76,7 @@ function statesModeOf(resource: Declared, file: string): boolean {
 /** The mode that a resource gives to this file: its own, or that of a directory above it with `recurse`. */
 export function statedModeOf(resource: Declared, file: string): string | undefined {
   if (!isDeclaredPresent(resource) || !statesModeOf(resource, file)) return undefined;
-  return Reflect.get(resource.record, declaredPath(resource) === file ? "mode" : "file_mode");
+  return Reflect.get(resource.spec, declaredPath(resource) === file ? "mode" : "file_mode");
 }
 
 /** Adds the relative paths that other resources own. They may hold secrets, so they are neither replaced nor copied. */
@@ -93,7 +92,7 @@ export function withKeptFiles(
     .flatMap((one) => {
       const path = declaredPath(one) ?? "";
       // A command may need the original before it is first replaced. A link, though, could never replace a directory.
-      const isNew = facts.paths.has(path) && !standsAt(path, facts) && !("target" in one.record);
+      const isNew = facts.paths.has(path) && !standsAt(path, facts) && !("target" in one.spec);
       return isNew ? [] : `.${path.slice(directory.length)}`;
     });
   return kept.length === 0 ? finding : { ...finding, params: { ...finding.params, kept } };
@@ -113,11 +112,11 @@ export function resourcesBelow(directory: string, { everyResource = [] }: Compar
 }
 
 export function ownsFile(resource: Declared): boolean {
-  const { record } = resource;
-  if ("url" in record) return !isSet(resource, "unpack");
-  return wholeContent(resource) !== null || "target" in record || "vars" in record;
+  const { spec } = resource;
+  if ("url" in spec) return !isSet(resource, "unpack");
+  return wholeContent(resource) !== null || "target" in spec || "vars" in spec;
 }
 
-function isSet({ record }: Declared, key: string): boolean {
-  return Reflect.get(record, key) === true;
+function isSet({ spec }: Declared, key: string): boolean {
+  return Reflect.get(spec, key) === true;
 }

@@ -42,12 +42,12 @@ export function notRegular(found: Found): Finding | null {
 }
 
 /** `owner`, `group`, `mode`, `acl`: those that differ. */
-export function differingAttributes(record: OwnedPath, found: Found): readonly string[] {
+export function differingAttributes(spec: OwnedPath, found: Found): readonly string[] {
   return [
-    ...(sameAccount(record.owner, found.owner, found.uid) ? [] : ["owner"]),
-    ...(sameAccount(record.group, found.group, found.gid) ? [] : ["group"]),
-    ...(record.mode === found.mode ? [] : ["mode"]),
-    ...(isModeTrue(record.mode, found.acl) ? [] : ["acl"]),
+    ...(sameAccount(spec.owner, found.owner, found.uid) ? [] : ["owner"]),
+    ...(sameAccount(spec.group, found.group, found.gid) ? [] : ["group"]),
+    ...(spec.mode === found.mode ? [] : ["mode"]),
+    ...(isModeTrue(spec.mode, found.acl) ? [] : ["acl"]),
   ];
 }
 
@@ -66,10 +66,10 @@ function isModeTrue(mode: string, acl: readonly string[] | undefined): boolean {
 }
 
 /** One item for owner, group and mode: chown carries the mode, which it may clear (DESIGN §3.2). */
-export function attributeFinding(record: OwnedPath, found: Found): Finding | null {
-  const reasons = differingAttributes(record, found);
+export function attributeFinding(spec: OwnedPath, found: Found): Finding | null {
+  const reasons = differingAttributes(spec, found);
   if (reasons.length === 0) return null;
-  const { owner, group, mode } = record;
+  const { owner, group, mode } = spec;
   if (reasons.some((reason) => reason === "owner" || reason === "group")) {
     return { verb: "chown", severity: "drift", reasons, params: { owner, group, mode } };
   }
@@ -94,9 +94,6 @@ export function differingStated(stated: StatedAttributes, found: Found): readonl
 }
 
 /** Fills in root as owner and group, and the given mode. */
-export function withAttributeDefaults<R extends StatedAttributes>(
-  record: R,
-  mode: string,
-): R & Omit<OwnedPath, "path"> {
-  return { ...record, mode: record.mode ?? mode, owner: record.owner ?? "root", group: record.group ?? "root" };
+export function withAttributeDefaults<R extends StatedAttributes>(spec: R, mode: string): R & Omit<OwnedPath, "path"> {
+  return { ...spec, mode: spec.mode ?? mode, owner: spec.owner ?? "root", group: spec.group ?? "root" };
 }

@@ -1,12 +1,12 @@
 import { account } from "../../model/scalar.ts";
 import { presence } from "../common-keys.ts";
-import type { ResourceRecord, ResourceType } from "../contract.ts";
+import type { ResourceSpec, ResourceType } from "../contract.ts";
 import { type OwnedPath, standsAt } from "./path-comparison.ts";
 
 /** The record of a type that owns one path. */
-export type PathRecord = PathDeclaration & OwnedPath;
+export type PathSpec = PathDeclaration & OwnedPath;
 
-export interface PathDeclaration extends ResourceRecord {
+export interface PathDeclaration extends ResourceSpec {
   readonly path: string;
   readonly state: "present" | "absent";
 }
@@ -28,6 +28,6 @@ export const statedOwnerKeys = {
 /** What each of them claims, finds and leaves. */
 export const pathOwner: Pick<ResourceType<PathDeclaration>, "claims" | "stands" | "removal"> = {
   claims: ({ path }) => [`path:${path}`],
-  stands: ({ record }, facts) => standsAt(record.path, facts),
+  stands: ({ spec }, facts) => standsAt(spec.path, facts),
   removal: ({ path, state }) => (state === "absent" ? null : { path, state: "absent" }),
 };

@@ -5,10 +5,10 @@ import type { StepText } from "../../model/node/step.ts";
 import type { Finding, Observed, ResourceType, RunText } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { PROCEDURE_DOCS } from "./procedure-docs.ts";
-import type { ProcedureRecord } from "./procedure-record.ts";
+import type { ProcedureSpec } from "./procedure-spec.ts";
 import { type Reading, verificationOf } from "./verify.ts";
 
-export const procedure: ResourceType<ProcedureRecord> = {
+export const procedure: ResourceType<ProcedureSpec> = {
   type: "procedure",
   appliesOnce: true,
   runsOnMacos: true,
@@ -17,31 +17,31 @@ export const procedure: ResourceType<ProcedureRecord> = {
   query: "what verify reads, or its exit status",
   docs: PROCEDURE_DOCS,
   // Made from a parcel's manifest, never read from a role's.
-  schema: z.custom<ProcedureRecord>(() => false),
+  schema: z.custom<ProcedureSpec>(() => false),
   problems: () => [],
   runs,
   claims: () => [],
   // What a step made is not ours to take away: its rollback is.
   stands: () => true,
   removal: () => null,
-  queries: (record) => {
-    if (record.verify === null) return NO_QUERIES;
-    const verification = verificationOf(record.verify);
+  queries: (spec) => {
+    if (spec.verify === null) return NO_QUERIES;
+    const verification = verificationOf(spec.verify);
     if (verification.kind === "facts") return verification.queries;
-    return { ...NO_QUERIES, checks: [{ key: record.id, step: stepOf(record, verification.run) }] };
+    return { ...NO_QUERIES, checks: [{ key: spec.id, step: stepOf(spec, verification.run) }] };
   },
-  observe: ({ record }, facts) => observe(record, facts),
-  compare: ({ record }, facts) => compare(record, facts),
-  actions: ({ record }) => [
+  observe: ({ spec }, facts) => observe(spec, facts),
+  compare: ({ spec }, facts) => compare(spec, facts),
+  actions: ({ spec }) => [
     {
-      ...{ name: "apply", operations: [runStep(record, record.apply, true)], timeoutMs: null },
-      undo: record.rollback === null ? null : [runStep(record, record.rollback, false)],
+      ...{ name: "apply", operations: [runStep(spec, spec.apply, true)], timeoutMs: null },
+      undo: spec.rollback === null ? null : [runStep(spec, spec.rollback, false)],
     },
   ],
-  evidence: ({ record }, facts) => evidence(record, facts),
+  evidence: ({ spec }, facts) => evidence(spec, facts),
 };
 
-function runs({ apply, verify, rollback, run_as }: ProcedureRecord): readonly RunText[] {
+function runs({ apply, verify, rollback, run_as }: ProcedureSpec): readonly RunText[] {
   const as = run_as ?? "root";
   const verification = verify === null ? null : verificationOf(verify);
   return [
@@ -51,45 +51,45 @@ function runs({ apply, verify, rollback, run_as }: ProcedureRecord): readonly Ru
   ];
 }
 
-function runStep(record: ProcedureRecord, run: string, passes: boolean) {
-  const { id: check, backup, verify } = record;
+function runStep(spec: ProcedureSpec, run: string, passes: boolean) {
+  const { id: check, backup, verify } = spec;
   const ships = verify === null || verificationOf(verify).kind === "facts";
-  return { do: "run-step", step: stepOf(record, run), backup: passes ? backup : [], check, passes, ships } as const;
+  return { do: "run-step", step: stepOf(spec, run), backup: passes ? backup : [], check, passes, ships } as const;
 }
 
-function stepOf({ shell, run_as: runAs, parcel, node, payload }: ProcedureRecord, run: string): StepText {
+function stepOf({ shell, run_as: runAs, parcel, node, payload }: ProcedureSpec, run: string): StepText {
   return { run, shell, runAs, parcel, node, payload };
 }
 
 /** undefined: the node was not asked. */
-function readingOf(record: ProcedureRecord, facts: NodeFacts): Reading | CheckFact | undefined {
-  if (record.verify === null) return undefined;
-  const verification = verificationOf(record.verify);
-  return verification.kind === "facts" ? verification.read(facts) : facts.checks.get(record.id);
+function readingOf(spec: ProcedureSpec, facts: NodeFacts): Reading | CheckFact | undefined {
+  if (spec.verify === null) return undefined;
+  const verification = verificationOf(spec.verify);
+  return verification.kind === "facts" ? verification.read(facts) : facts.checks.get(spec.id);
 }
 
-function observe(record: ProcedureRecord, facts: NodeFacts): Observed | null {
-  const reading = readingOf(record, facts);
+function observe(spec: ProcedureSpec, facts: NodeFacts): Observed | null {
+  const reading = readingOf(spec, facts);
   if (reading === undefined) return null;
   if ("holds" in reading) return { found: reading.found };
   return reading.kind === "ran" ? { verify_exit: reading.exit, output: reading.output } : null;
 }
 
-function compare(record: ProcedureRecord, facts: NodeFacts): Finding | null {
+function compare(spec: ProcedureSpec, facts: NodeFacts): Finding | null {
   const run = (reason: string, params: Finding["params"]): Finding => ({
-    ...{ verb: "run", severity: record.verify === null ? "warn" : "drift", reasons: [reason] },
-    params: { run: record.apply, ...params },
+    ...{ verb: "run", severity: spec.verify === null ? "warn" : "drift", reasons: [reason] },
+    params: { run: spec.apply, ...params },
   });
-  if (record.verify === null) return run("not-verifiable", {});
-  const reading = readingOf(record, facts);
+  if (spec.verify === null) return run("not-verifiable", {});
+  const reading = readingOf(spec, facts);
   if (reading === undefined) return unsatisfiable("not-observed");
   if ("holds" in reading) return reading.holds ? null : run("verify-fails", { found: reading.found });
   if (reading.kind === "payload-missing") return run("payload-missing", {});
   return reading.exit === 0 ? null : run("verify-fails", { verify_exit: reading.exit });
 }
 
-function evidence(record: ProcedureRecord, facts: NodeFacts): string {
-  const reading = readingOf(record, facts);
+function evidence(spec: ProcedureSpec, facts: NodeFacts): string {
+  const reading = readingOf(spec, facts);
   if (reading === undefined) return "none";
   const said = "holds" in reading ? reading.found : reading.kind === "ran" ? reading.output : "";
   return said === "" ? "none" : said.slice(0, OUTPUT_LIMIT);

@@ -1,11 +1,11 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { agentService, HOLDER } from "../../model/node/terminals.ts";
-import type { Finding, ResourceRecord } from "../contract.ts";
+import type { Finding, ResourceSpec } from "../contract.ts";
 import { sharedObstacle } from "./session-guard.ts";
 
 /** The server itself: its socket, and sessions on it that nobody declared, which are shown and left alone (DESIGN §3.6). */
 export function compareHolder(
-  { home, fleet }: ResourceRecord & { readonly home: string; readonly fleet: string },
+  { home, fleet }: ResourceSpec & { readonly home: string; readonly fleet: string },
   facts: NodeFacts,
 ): Finding | null {
   const obstacle = sharedObstacle(home, facts);

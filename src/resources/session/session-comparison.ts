@@ -1,12 +1,12 @@
 import { type NodeFacts, STABLE_AFTER_MS, type UnitFact } from "../../model/node/node-facts.ts";
 import { agentService } from "../../model/node/terminals.ts";
-import type { CompareContext, Finding, ResourceRecord } from "../contract.ts";
+import type { CompareContext, Finding, ResourceSpec } from "../contract.ts";
 import { overridingFiles } from "../overriding-files.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { sharedObstacle } from "./session-guard.ts";
 
-export interface ComparedSession extends ResourceRecord {
+export interface ComparedSession extends ResourceSpec {
   readonly name: string;
   readonly state: "started" | "stopped" | "disabled";
   readonly fleet: string;
@@ -18,35 +18,35 @@ export interface ComparedSession extends ResourceRecord {
 const RESTARTS_IN_A_ROW = 3;
 
 /** Whether the agent's service runs as it is declared, and the session of its name is that of this very run (DESIGN §3.6). */
-export function compareSession(record: ComparedSession, facts: NodeFacts, context: CompareContext): Finding | null {
-  const obstacle = sharedObstacle(record.home, facts);
+export function compareSession(spec: ComparedSession, facts: NodeFacts, context: CompareContext): Finding | null {
+  const obstacle = sharedObstacle(spec.home, facts);
   if (obstacle !== null) return obstacle;
-  const key = agentService(record.name);
+  const key = agentService(spec.name);
   const unit = facts.units.get(key);
   if (unit === undefined || !unit.reachable) return unsatisfiable("not-observed");
   const [overriding] = overridingFiles(unit, context);
   if (overriding !== undefined) return unsatisfiable("ownership-mismatch", overriding);
-  const found = facts.terminals?.sessions.find(({ name }) => name === record.name);
+  const found = facts.terminals?.sessions.find(({ name }) => name === spec.name);
   const because = [...changedFiles(context), ...(facts.pending.get(key)?.because ?? [])];
-  const isEnding = because.length > 0 || record.state !== "started";
-  if (found !== undefined && isForeign(found, record, unit, isEnding)) return unsatisfiable("ownership-mismatch");
-  if (record.state !== "started") return toStop(record.state, unit);
+  const isEnding = because.length > 0 || spec.state !== "started";
+  if (found !== undefined && isForeign(found, spec, unit, isEnding)) return unsatisfiable("ownership-mismatch");
+  if (spec.state !== "started") return toStop(spec.state, unit);
   if (!isUp(unit)) return restart(["missing-session", ...downReasons(unit)], because);
   if (because.length > 0) return restart(["projection-drift", "restart-due"], because);
   // The holder's resource brings the socket back; until then nobody knows what is there.
   if (facts.terminals?.server === "silent") return unsatisfiable("missing-session", "server-silent");
   if (found === undefined) return restart(["missing-session"], []);
   if (isCrashLooping(unit)) return restart(["missing-session", "crash-loop"], []);
-  return found.projection === record.projection ? null : restart(["projection-drift"], []);
+  return found.projection === spec.projection ? null : restart(["projection-drift"], []);
 }
 
 type Session = NonNullable<NodeFacts["terminals"]>["sessions"][number];
 
 /** A session that an earlier run of the agent left behind goes by itself; of one that runs there is only one. */
-function isForeign({ fleet, run }: Session, record: ComparedSession, unit: UnitFact, isEnding: boolean): boolean {
+function isForeign({ fleet, run }: Session, spec: ComparedSession, unit: UnitFact, isEnding: boolean): boolean {
   // After an adoption, or when the fleet gets its first id, the agent's own session carries the previous id until it restarts.
   if (isEnding && fleet !== "" && (run === unit.invocation || !isUp(unit))) return false;
-  return (record.fleet !== "" && fleet !== record.fleet) || (isUp(unit) && run !== unit.invocation);
+  return (spec.fleet !== "" && fleet !== spec.fleet) || (isUp(unit) && run !== unit.invocation);
 }
 
 function isUp({ activeState }: UnitFact): boolean {
@@ -62,7 +62,7 @@ function toStop(state: "stopped" | "disabled", { activeState }: UnitFact): Findi
 
 /** All files of the agent are read when it starts. */
 function changedFiles({ siblings, changingIds }: CompareContext): readonly string[] {
-  return siblings.flatMap((one) => (declaredPath(one) !== null && changingIds.has(one.record.id) ? one.record.id : []));
+  return siblings.flatMap((one) => (declaredPath(one) !== null && changingIds.has(one.spec.id) ? one.spec.id : []));
 }
 
 function downReasons({ loadState, activeState, result }: UnitFact): readonly string[] {

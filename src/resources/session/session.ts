@@ -14,7 +14,7 @@ import { SESSION_DOCS } from "./session-docs.ts";
 import { PRIVATE_DIRECTORIES } from "./session-guard.ts";
 
 /** A running agent with its terminal; of {@link HOLDER}, the server that draws them. */
-export interface SessionRecord extends ComparedSession {
+export interface SessionSpec extends ComparedSession {
   readonly type: "session";
   /** What it was asked to run, and as whom; empty: of the server's own. */
   readonly command: string;
@@ -33,10 +33,10 @@ const schema = z
     user: z.string().default(""),
     home: absolutePath.default("/var/lib/rollcall-agents").describe("Where the agents' logins have their homes."),
   })
-  .transform((written): SessionRecord => ({ ...written, id: written.id ?? `session:${written.name}` }));
+  .transform((written): SessionSpec => ({ ...written, id: written.id ?? `session:${written.name}` }));
 
 /** What systemd alone cannot know of an agent: whether its tmux session is there, and whose it is (DESIGN §3.6). */
-export const session: ResourceType<SessionRecord> = {
+export const session: ResourceType<SessionSpec> = {
   type: "session",
   summary: "A running agent, with the tmux session in which it is seen.",
   query:
@@ -56,13 +56,13 @@ export const session: ResourceType<SessionRecord> = {
     units: [...new Set([serviceOf(name), TERMINALS_SERVICE])].map((unit) => ({ name: unit, user: null })),
     paths: [...PRIVATE_DIRECTORIES, TERMINALS_DIRECTORY, home].map((path) => ({ path, hash: false, entries: false })),
   }),
-  observe: ({ record }, facts) => observe(record, facts),
-  compare: ({ record }, facts, context) =>
-    record.name === HOLDER ? compareHolder(record, facts) : compareSession(record, facts, context),
+  observe: ({ spec }, facts) => observe(spec, facts),
+  compare: ({ spec }, facts, context) =>
+    spec.name === HOLDER ? compareHolder(spec, facts) : compareSession(spec, facts, context),
   actions: (resource, finding) => singleAction(finding.verb, operations(resource, finding)),
-  trigger: ({ record, role }, other) =>
-    record.state === "started" && record.name !== HOLDER && other.role === role && declaredPath(other) !== null
-      ? { unit: { name: serviceOf(record.name), user: null }, how: "restart" }
+  trigger: ({ spec, role }, other) =>
+    spec.state === "started" && spec.name !== HOLDER && other.role === role && declaredPath(other) !== null
+      ? { unit: { name: serviceOf(spec.name), user: null }, how: "restart" }
       : null,
   interrupts: dueRestart,
 };
@@ -71,8 +71,8 @@ function serviceOf(name: string): string {
   return name === HOLDER ? TERMINALS_SERVICE : agentService(name);
 }
 
-function operations({ record }: Declared<SessionRecord>, { verb, params }: Finding): readonly NodeOperation[] {
-  const unit = { name: serviceOf(record.name), user: null };
+function operations({ spec }: Declared<SessionSpec>, { verb, params }: Finding): readonly NodeOperation[] {
+  const unit = { name: serviceOf(spec.name), user: null };
   if (verb === "stop") return [{ do: "stop-unit", unit }];
   if (params.reload === true) return [{ do: "reload-unit", unit }];
   return [
@@ -81,7 +81,7 @@ function operations({ record }: Declared<SessionRecord>, { verb, params }: Findi
   ];
 }
 
-function observe({ name }: SessionRecord, { terminals, units }: NodeFacts): Observed | null {
+function observe({ name }: SessionSpec, { terminals, units }: NodeFacts): Observed | null {
   const unit = units.get(serviceOf(name));
   if (terminals === null || unit === undefined) return { active: null };
   const own = terminals.sessions.find((one) => one.name === name);

@@ -43,7 +43,7 @@ const schema = z
   })
   .transform(withDefaultId);
 
-type SysctlRecord = z.output<typeof schema>;
+type SysctlSpec = z.output<typeof schema>;
 
 const LIVE = defineProbe({
   name: "sysctl",
@@ -87,17 +87,17 @@ fi`,
   },
 });
 
-function procPath({ name }: SysctlRecord): string {
+function procPath({ name }: SysctlSpec): string {
   return `/proc/sys/${name.replace(/[./]/g, (sign) => (sign === "." ? "/" : "."))}`;
 }
 
 /** The last file wins at boot, and this name sorts after the usual `99-…`. */
-function fileOf({ name, value, state }: SysctlRecord): RegularFile {
+function fileOf({ name, value, state }: SysctlSpec): RegularFile {
   const path = `/etc/sysctl.d/zz-rollcall-${name.replaceAll("/", "_")}.conf`;
   return generatedFile(path, state === "absent" ? null : `${name} = ${value}\n`);
 }
 
-export const sysctl: ResourceType<SysctlRecord> = {
+export const sysctl: ResourceType<SysctlSpec> = {
   type: "sysctl",
   summary: "A kernel parameter, set now and at every boot.",
   query: "one grep over /proc/sys; sha256sum of the files in /etc/sysctl.d",
@@ -123,34 +123,34 @@ export const sysctl: ResourceType<SysctlRecord> = {
     ],
   },
   schema,
-  problems: ({ record }) => requiredWhenPresent(record, "value"),
-  claims: (record) => [`path:${fileOf(record).path}`],
+  problems: ({ spec }) => requiredWhenPresent(spec, "value"),
+  claims: (spec) => [`path:${fileOf(spec).path}`],
   mayLockOut: ({ name }) => name.startsWith("net."),
-  stands: ({ record }, facts) => standsAt(fileOf(record).path, facts),
+  stands: ({ spec }, facts) => standsAt(fileOf(spec).path, facts),
   removal: ({ name, state }) => (state === "absent" ? null : { name, state: "absent" }),
-  queries: (record) => ({
-    ...pathQueries(fileOf(record).path, { hash: true }),
-    probes: coupledPaths(procPath(record)).map((key) => ({ probe: LIVE, key })),
+  queries: (spec) => ({
+    ...pathQueries(fileOf(spec).path, { hash: true }),
+    probes: coupledPaths(procPath(spec)).map((key) => ({ probe: LIVE, key })),
   }),
-  observe: ({ record }, facts) => ({
-    value: liveValue(procPath(record), facts) ?? null,
-    persistent: standsAt(fileOf(record).path, facts),
+  observe: ({ spec }, facts) => ({
+    value: liveValue(procPath(spec), facts) ?? null,
+    persistent: standsAt(fileOf(spec).path, facts),
   }),
   compare,
-  actions: ({ record }, { verb }) =>
+  actions: ({ spec }, { verb }) =>
     singleAction(verb, [
-      ...(verb === "remove" ? [] : [setLive({ path: procPath(record), value: record.value ?? "" })]),
-      putRegularFile(fileOf(record)),
+      ...(verb === "remove" ? [] : [setLive({ path: procPath(spec), value: spec.value ?? "" })]),
+      putRegularFile(fileOf(spec)),
     ]),
   describe: ({ value }, { verb }) => (verb === "write" ? `= ${value}` : ""),
-  seed: (node, record, isLeaving) => seedRegularFile(node, fileOf(record).path, isLeaving),
+  seed: (node, spec, isLeaving) => seedRegularFile(node, fileOf(spec).path, isLeaving),
 };
 
-function compare({ record }: Declared<SysctlRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
-  const stored = compareRegularFile(fileOf(record), facts, context);
-  if (record.state === "absent") return stored;
-  const live = liveValue(procPath(record), facts);
+function compare({ spec }: Declared<SysctlSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+  const stored = compareRegularFile(fileOf(spec), facts, context);
+  if (spec.state === "absent") return stored;
+  const live = liveValue(procPath(spec), facts);
   if (live === undefined && !context.earlierDrift) return unsatisfiable("unknown-parameter");
-  const isLive = live === WRITE_ONLY || (live !== undefined && isSameValue(record.name, record.value ?? "", live));
+  const isLive = live === WRITE_ONLY || (live !== undefined && isSameValue(spec.name, spec.value ?? "", live));
   return stored ?? (isLive ? null : drifted("write", ["live-value"]));
 }

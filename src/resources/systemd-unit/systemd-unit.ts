@@ -17,7 +17,7 @@ import { unitProblems } from "./unit-problems.ts";
 import { exists, isCrashLooping, isMasked, isUp } from "./unit-state.ts";
 import { triggerOf } from "./unit-triggers.ts";
 
-export interface UnitRecord {
+export interface UnitSpec {
   readonly type: "systemd_unit";
   readonly id: string;
   /** With its suffix: `caddy.service`, `backup@home.timer`. */
@@ -68,10 +68,10 @@ const schema = z
       ),
     user: account.optional().describe("User whose systemd manager runs the unit. Default: the system manager."),
   })
-  .transform((written): UnitRecord => ({ ...written, id: written.id ?? `systemd_unit:${written.name}` }));
+  .transform((written): UnitSpec => ({ ...written, id: written.id ?? `systemd_unit:${written.name}` }));
 
 /** A unit of systemd, of the system or of a user (host-state §2, §3; DESIGN §3.2). */
-export const systemdUnit: ResourceType<UnitRecord> = {
+export const systemdUnit: ResourceType<UnitSpec> = {
   type: "systemd_unit",
   alwaysHashed: ["restart_on", "reload_on"],
   summary: "A systemd unit: started or stopped, enabled at boot or not, restarted when its files change.",
@@ -80,26 +80,26 @@ export const systemdUnit: ResourceType<UnitRecord> = {
   schema,
   problems: (resource, siblings) => unitProblems(resource, siblings),
   needs: ({ unit_file, user }) => ({ paths: [unit_file], accounts: [user] }),
-  claims: (record) => [`unit:${unitKey(unitName(record))}`],
-  stands: ({ record }, facts) => stands(unitFact(record, facts), facts),
+  claims: (spec) => [`unit:${unitKey(unitName(spec))}`],
+  stands: ({ spec }, facts) => stands(unitFact(spec, facts), facts),
   removal,
-  queries: (record) => ({
+  queries: (spec) => ({
     ...NO_QUERIES,
-    units: [unitName(record)],
+    units: [unitName(spec)],
     paths: [
-      ...(record.unit_file === undefined ? [] : [{ path: record.unit_file, hash: false, entries: false }]),
-      ...linkQueries(record),
+      ...(spec.unit_file === undefined ? [] : [{ path: spec.unit_file, hash: false, entries: false }]),
+      ...linkQueries(spec),
     ],
   }),
-  observe: ({ record }, facts) => observe(record, facts),
-  compare: (resource, facts, context) => compareUnit(resource, unitKey(unitName(resource.record)), facts, context),
+  observe: ({ spec }, facts) => observe(spec, facts),
+  compare: (resource, facts, context) => compareUnit(resource, unitKey(unitName(resource.spec)), facts, context),
   runs: validationRuns,
   actions: (resource, finding, facts) => [
-    ...validation(resource.record, finding),
+    ...validation(resource.spec, finding),
     ...singleAction(finding.verb, operations(resource, finding, facts)),
   ],
   trigger: (resource, other, facts, siblings) =>
-    triggerOf(resource.record, resource.role, other, unitFact(resource.record, facts), siblings),
+    triggerOf(resource.spec, resource.role, other, unitFact(resource.spec, facts), siblings),
   unit: unitName,
   agrees: (one, other) => agreeExceptFor(one, other, "restart_on", "reload_on", "validate"),
   interrupts: (change) => (change.verb === "stop" ? "stop" : dueRestart(change)),
@@ -110,7 +110,7 @@ export const systemdUnit: ResourceType<UnitRecord> = {
 };
 
 /** A step of its own: when it fails the restart has not begun, so the rollback does not restart the service either. */
-function validation({ validate }: UnitRecord, { verb }: Finding): readonly Action[] {
+function validation({ validate }: UnitSpec, { verb }: Finding): readonly Action[] {
   return validate === undefined || verb !== "start"
     ? []
     : singleAction("validate", [{ do: "validate-unit", run: validate }]);
@@ -123,7 +123,7 @@ function stands(fact: UnitFact | undefined, { owned }: NodeFacts): boolean {
 }
 
 /** Only what was declared is taken back: a unit that was never said to run at boot is not disabled. */
-function removal({ name, user, state, enabled }: UnitRecord): Readonly<Record<string, string>> | null {
+function removal({ name, user, state, enabled }: UnitSpec): Readonly<Record<string, string>> | null {
   if (state !== "started" && enabled !== true) return null;
   return {
     name,
@@ -133,32 +133,32 @@ function removal({ name, user, state, enabled }: UnitRecord): Readonly<Record<st
   };
 }
 
-function observe(record: UnitRecord, facts: NodeFacts): Observed | null {
-  const fact = unitFact(record, facts);
+function observe(spec: UnitSpec, facts: NodeFacts): Observed | null {
+  const fact = unitFact(spec, facts);
   // Not known is not stopped: a second agent would be started (pitfall 16).
   if (fact === undefined || !fact.reachable)
     return { active: null, enabled: null, unit_file_present: null, active_state: "unknown" };
-  const pending = facts.pending.get(unitKey(unitName(record)));
+  const pending = facts.pending.get(unitKey(unitName(spec)));
   if (!exists(fact) && !isUp(fact) && pending === undefined) return null;
   return {
     active: isUp(fact),
     enabled: fact.unitFileState === "enabled",
-    unit_file_present: isUnitFilePresent(record, fact, facts),
+    unit_file_present: isUnitFilePresent(spec, fact, facts),
     active_state: fact.activeState,
     sub_state: fact.subState,
     unit_file_state: fact.unitFileState,
     ...(fact.loadState === "loaded" ? {} : { load_state: fact.loadState }),
     ...(fact.result === "success" || fact.result === "" ? {} : { result: fact.result }),
-    ...(fact.id === record.name || fact.id === "" ? {} : { alias_of: fact.id }),
+    ...(fact.id === spec.name || fact.id === "" ? {} : { alias_of: fact.id }),
     ...(isCrashLooping(fact) ? { restarts: fact.restarts } : {}),
     ...(fact.needDaemonReload ? { needs_daemon_reload: true } : {}),
     ...(pending === undefined ? {} : { pending: { how: pending.how, because: pending.because } }),
   };
 }
 
-function isUnitFilePresent(record: UnitRecord, fact: UnitFact, facts: NodeFacts): boolean {
-  if (record.unit_file === undefined) return fact.fragmentPath !== "";
-  const path = facts.paths.get(record.unit_file);
+function isUnitFilePresent(spec: UnitSpec, fact: UnitFact, facts: NodeFacts): boolean {
+  if (spec.unit_file === undefined) return fact.fragmentPath !== "";
+  const path = facts.paths.get(spec.unit_file);
   return path !== undefined && path.found !== null;
 }
 
@@ -166,8 +166,8 @@ function isUnitFilePresent(record: UnitRecord, fact: UnitFact, facts: NodeFacts)
  * Enabled before it is started, since a oneshot that nothing refers to yet is forgotten when it ends; stopped before it is
  * disabled, since that may take away the alias by which it is named. Daemon-reloads are placed by the plan, once a run.
  */
-function operations({ record }: Declared<UnitRecord>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
-  const unit = unitName(record);
+function operations({ spec }: Declared<UnitSpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+  const unit = unitName(spec);
   const { verb, params, reasons } = finding;
   const anew = reasons.includes("enablement-due") ? { anew: true } : {};
   const enabling: NodeOperation = { do: "enable-unit", unit, ...anew };
@@ -191,10 +191,10 @@ function stateOperation({ verb, params }: Finding, unit: UnitName): NodeOperatio
   return { do: params.reload === true ? "reload-unit" : "start-unit", unit };
 }
 
-function unitName(record: UnitRecord): UnitName {
-  return { name: record.name, user: record.user ?? null };
+function unitName(spec: UnitSpec): UnitName {
+  return { name: spec.name, user: spec.user ?? null };
 }
 
-function unitFact(record: UnitRecord, facts: NodeFacts): UnitFact | undefined {
-  return facts.units.get(unitKey(unitName(record)));
+function unitFact(spec: UnitSpec, facts: NodeFacts): UnitFact | undefined {
+  return facts.units.get(unitKey(unitName(spec)));
 }

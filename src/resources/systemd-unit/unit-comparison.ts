@@ -1,6 +1,6 @@
 import type { NodeFacts, UnitFact } from "../../model/node/node-facts.ts";
 import { unitKey } from "../../model/node/node-query.ts";
-import type { CompareContext, Declared, Finding, ResourceRecord } from "../contract.ts";
+import type { CompareContext, Declared, Finding, ResourceSpec } from "../contract.ts";
 import { overridingFiles } from "../overriding-files.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { hasOtherLinks } from "./install-links.ts";
@@ -28,7 +28,7 @@ import {
   type TriggeredUnit,
 } from "./unit-triggers.ts";
 
-type ComparedUnit = ResourceRecord & TriggeredUnit & { readonly enabled?: boolean | undefined };
+type ComparedUnit = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
 
 interface Due {
   readonly how: "restart" | "reload";
@@ -42,45 +42,43 @@ export function compareUnit(
   facts: NodeFacts,
   context: CompareContext,
 ): Finding | null {
-  const { record, role } = resource;
+  const { spec, role } = resource;
   const fact = facts.units.get(key);
   if (fact === undefined) return unsatisfiable("not-observed");
-  if (!fact.reachable) return unreachable(record, facts, context);
-  const due = joinDue(pendingDue(record, key, facts), dueInThisRun(record, role, fact, context));
-  const [obstacle, ...details] = obstacles(record, fact, facts, context, due);
+  if (!fact.reachable) return unreachable(spec, facts, context);
+  const due = joinDue(pendingDue(spec, key, facts), dueInThisRun(spec, role, fact, context));
+  const [obstacle, ...details] = obstacles(spec, fact, facts, context, due);
   if (obstacle !== undefined) return unsatisfiable(obstacle, ...details);
   return (
-    difference(record, fact, due, facts, context) ??
-    failedParts(record, fact, facts) ??
-    overridden(record, fact, context)
+    difference(spec, fact, due, facts, context) ?? failedParts(spec, fact, facts) ?? overridden(spec, fact, context)
   );
 }
 
 /** A unit that only groups others, such as Debian's postgresql.service, stays active while all of them have failed. */
-function failedParts(record: ComparedUnit, fact: UnitFact, facts: NodeFacts): Finding | null {
-  if (record.state !== "started" || fact.subState === "running") return null;
-  const user = record.user ?? null;
+function failedParts(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): Finding | null {
+  if (spec.state !== "started" || fact.subState === "running") return null;
+  const user = spec.user ?? null;
   const units = (fact.parts ?? []).filter((name) => facts.units.get(unitKey({ name, user }))?.activeState === "failed");
   return units.length === 0 ? null : { verb: "noop", severity: "drift", reasons: ["part-failed"], params: { units } };
 }
 
 /** Shown alone: what was declared once and is kept would stop the role else. */
-function overridden(record: ComparedUnit, fact: UnitFact, context: CompareContext): Finding | null {
-  const paths = wants(record) ? overridingFiles(fact, context) : [];
+function overridden(spec: ComparedUnit, fact: UnitFact, context: CompareContext): Finding | null {
+  const paths = wants(spec) ? overridingFiles(fact, context) : [];
   return paths.length === 0 ? null : { verb: "noop", severity: "warn", reasons: ["overridden"], params: { paths } };
 }
 
 /** Nothing is known of the unit; a manager that something before it may bring up is asked again by starting the unit. */
-function unreachable(record: ComparedUnit, facts: NodeFacts, context: CompareContext): Finding {
+function unreachable(spec: ComparedUnit, facts: NodeFacts, context: CompareContext): Finding {
   if (!facts.identity.has.has("systemd")) return unsatisfiable("no-systemd");
-  if (!context.earlierDrift || !wants(record)) return unsatisfiable("manager-unreachable");
-  const params = record.enabled === undefined ? {} : { enable: record.enabled };
-  if (record.state === "started") return { verb: "start", severity: "drift", reasons: ["manager-unreachable"], params };
+  if (!context.earlierDrift || !wants(spec)) return unsatisfiable("manager-unreachable");
+  const params = spec.enabled === undefined ? {} : { enable: spec.enabled };
+  if (spec.state === "started") return { verb: "start", severity: "drift", reasons: ["manager-unreachable"], params };
   return { verb: "enable", severity: "drift", reasons: ["manager-unreachable"], params: {} };
 }
 
-function pendingDue(record: ComparedUnit, key: string, facts: NodeFacts): Due | null {
-  return record.state === "started" ? (facts.pending.get(key) ?? null) : null;
+function pendingDue(spec: ComparedUnit, key: string, facts: NodeFacts): Due | null {
+  return spec.state === "started" ? (facts.pending.get(key) ?? null) : null;
 }
 
 function joinDue(left: Due | null, right: Due | null): Due | null {
@@ -91,92 +89,92 @@ function joinDue(left: Due | null, right: Due | null): Due | null {
 
 /** What no action of ours would end, or what must not be acted on. */
 function obstacles(
-  record: ComparedUnit,
+  spec: ComparedUnit,
   fact: UnitFact,
   facts: NodeFacts,
   context: CompareContext,
   due: Due | null,
 ): readonly string[] {
-  const ownFileChanges = changesOwnFile(record, fact, context);
+  const ownFileChanges = changesOwnFile(spec, fact, context);
   const fileMayCome = ownFileChanges || (isFileGone(fact) && bringsUnits(context));
-  if (wants(record)) {
+  if (wants(spec)) {
     if (isMasked(fact) && !changingPaths(context).some((path) => endsMask(path, fact.fragmentPath)))
       return ["unit-masked"];
     if (!exists(fact) && !context.earlierDrift) return ["unit-not-found"];
     // What the manager refused may have been mended since, by a run that was cut off before it said so.
     if (isMalformed(fact) && !ownFileChanges && !fact.needDaemonReload) return [fact.loadState];
-    if (isUnitFileMissing(record, facts, context)) return ["unit-file-missing"];
+    if (isUnitFileMissing(spec, facts, context)) return ["unit-file-missing"];
   }
-  if (record.enabled === true && cannotBeEnabled(fact) && !fileMayCome) {
+  if (spec.enabled === true && cannotBeEnabled(fact) && !fileMayCome) {
     return ["cannot-be-enabled", ...(fact.unitFileState === "" ? [] : [fact.unitFileState])];
   }
-  return record.state === "started" && due === null && !ownFileChanges ? hindrances(record, fact) : [];
+  return spec.state === "started" && due === null && !ownFileChanges ? hindrances(spec, fact) : [];
 }
 
 /** Why a unit that is to run cannot be told to, as long as nothing about it changes. */
-function hindrances(record: ComparedUnit, fact: UnitFact): readonly string[] {
+function hindrances(spec: ComparedUnit, fact: UnitFact): readonly string[] {
   if (isCrashLooping(fact)) return ["crash-loop", ...(fact.result === "success" ? [] : [fact.result])];
   if (fact.activeState === "activating" && !isOneshotAtWork(fact)) return ["activating"];
-  return leavesNoTrace(fact) && record.enabled !== true ? ["oneshot-leaves-no-trace"] : [];
+  return leavesNoTrace(fact) && spec.enabled !== true ? ["oneshot-leaves-no-trace"] : [];
 }
 
 function difference(
-  record: ComparedUnit,
+  spec: ComparedUnit,
   fact: UnitFact,
   due: Due | null,
   facts: NodeFacts,
   context: CompareContext,
 ): Finding | null {
-  const state = stateReasons(record, fact, context);
-  const enablement = enablementReasons(record, fact, context, due, facts);
-  const stale = isStale(record, fact, context) ? ["daemon-reload-needed"] : [];
+  const state = stateReasons(spec, fact, context);
+  const enablement = enablementReasons(spec, fact, context, due, facts);
+  const stale = isStale(spec, fact, context) ? ["daemon-reload-needed"] : [];
   const reasons = [...new Set([...state, ...(due === null ? [] : [`${due.how}-due`]), ...stale, ...enablement])];
-  if (reasons.length === 0) return atWork(record, fact);
+  if (reasons.length === 0) return atWork(spec, fact);
   const params = {
     ...(due === null ? {} : { [due.how]: true, because: due.because }),
     ...(stale.length > 0 ? { daemon_reload: true } : {}),
   };
-  if (record.state === undefined || state.length + stale.length + (due === null ? 0 : 1) === 0) {
-    return { verb: record.enabled === true ? "enable" : "disable", severity: "drift", reasons, params };
+  if (spec.state === undefined || state.length + stale.length + (due === null ? 0 : 1) === 0) {
+    return { verb: spec.enabled === true ? "enable" : "disable", severity: "drift", reasons, params };
   }
-  const verb = record.state === "started" ? "start" : "stop";
-  const enable = enablement.length > 0 ? { enable: record.enabled } : {};
+  const verb = spec.state === "started" ? "start" : "stop";
+  const enable = enablement.length > 0 ? { enable: spec.enabled } : {};
   return { verb, severity: "drift", reasons, params: { ...params, ...enable } };
 }
 
-function stateReasons(record: ComparedUnit, fact: UnitFact, context: CompareContext): readonly string[] {
-  if (record.state === undefined) return [];
-  if (record.state === "started") return notStarted(fact);
+function stateReasons(spec: ComparedUnit, fact: UnitFact, context: CompareContext): readonly string[] {
+  if (spec.state === undefined) return [];
+  if (spec.state === "started") return notStarted(fact);
   return arrives(fact, context) ? ["not-found"] : notStopped(fact);
 }
 
 function enablementReasons(
-  record: ComparedUnit,
+  spec: ComparedUnit,
   fact: UnitFact,
   context: CompareContext,
   due: Due | null,
   facts: NodeFacts,
 ): readonly string[] {
-  if (record.enabled === undefined) return [];
-  if (record.enabled) {
+  if (spec.enabled === undefined) return [];
+  if (spec.enabled) {
     const reasons = notEnabled(fact);
-    return reasons.length === 0 && installMayDiffer(record, fact, context, due, facts) ? ["enablement-due"] : reasons;
+    return reasons.length === 0 && installMayDiffer(spec, fact, context, due, facts) ? ["enablement-due"] : reasons;
   }
   return arrives(fact, context) || (isFileGone(fact) && bringsUnits(context)) ? ["not-found"] : notDisabled(fact);
 }
 
 /** Its links follow from the [Install] that it was enabled with: another unit file, in this run or in one that was cut off, may say otherwise. */
 function installMayDiffer(
-  record: ComparedUnit,
+  spec: ComparedUnit,
   fact: UnitFact,
   context: CompareContext,
   due: Due | null,
   facts: NodeFacts,
 ): boolean {
-  if (changesOwnFile(record, fact, context)) return true;
-  const files = ownUnitFiles(record, fact, context.siblings);
-  if (files.some(({ record: { id } }) => due?.because.includes(id) === true)) return true;
-  return hasOtherLinks(record, fact, files, facts);
+  if (changesOwnFile(spec, fact, context)) return true;
+  const files = ownUnitFiles(spec, fact, context.siblings);
+  if (files.some(({ spec: { id } }) => due?.because.includes(id) === true)) return true;
+  return hasOtherLinks(spec, fact, files, facts);
 }
 
 /**
@@ -196,27 +194,27 @@ function mayBringUnits(claim: string): boolean {
 }
 
 /** Shown, and not acted on: it is doing what was asked, and is not done yet (pitfall 1). */
-function atWork(record: ComparedUnit, fact: UnitFact): Finding | null {
-  if (record.state !== "started" || !isOneshotAtWork(fact)) return null;
+function atWork(spec: ComparedUnit, fact: UnitFact): Finding | null {
+  if (spec.state !== "started" || !isOneshotAtWork(fact)) return null;
   return { verb: "noop", severity: "warn", reasons: ["activating"], params: {} };
 }
 
 /** The manager still holds what a file of this role said before: a run was cut off between writing and reloading. */
-function isStale(record: ComparedUnit, fact: UnitFact, context: CompareContext): boolean {
+function isStale(spec: ComparedUnit, fact: UnitFact, context: CompareContext): boolean {
   if (!isOutdated(fact)) return false;
-  return record.unit_file !== undefined || ownUnitFiles(record, fact, context.siblings).length > 0;
+  return spec.unit_file !== undefined || ownUnitFiles(spec, fact, context.siblings).length > 0;
 }
 
-function isUnitFileMissing(record: ComparedUnit, facts: NodeFacts, context: CompareContext): boolean {
-  if (record.unit_file === undefined || context.earlierDrift) return false;
-  return facts.paths.get(record.unit_file)?.found === null;
+function isUnitFileMissing(spec: ComparedUnit, facts: NodeFacts, context: CompareContext): boolean {
+  if (spec.unit_file === undefined || context.earlierDrift) return false;
+  return facts.paths.get(spec.unit_file)?.found === null;
 }
 
-function changesOwnFile(record: ComparedUnit, fact: UnitFact, context: CompareContext): boolean {
-  return changingPaths(context).some((path) => isOwnUnitFile(path, record, fact));
+function changesOwnFile(spec: ComparedUnit, fact: UnitFact, context: CompareContext): boolean {
+  return changingPaths(context).some((path) => isOwnUnitFile(path, spec, fact));
 }
 
 /** Is something to run, or to run at boot? What is to be down may as well not exist. */
-function wants(record: ComparedUnit): boolean {
-  return record.state === "started" || record.enabled === true;
+function wants(spec: ComparedUnit): boolean {
+  return spec.state === "started" || spec.enabled === true;
 }

@@ -1,51 +1,51 @@
-import type { Declared, Problem, ResourceRecord } from "../contract.ts";
+import type { Declared, Problem, ResourceSpec } from "../contract.ts";
 import { declaredPath, isDeclaredPresent, wholeContent } from "../paths/declared-path.ts";
 import { error } from "../paths/path-problems.ts";
 import { readUnitSettings } from "./unit-settings.ts";
 import { isOwnUnitFile, type TriggeredUnit, triggerOf } from "./unit-triggers.ts";
 
-type UnitDeclaration = ResourceRecord & TriggeredUnit & { readonly enabled?: boolean | undefined };
+type UnitDeclaration = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
 
 /** Settings of [Install] that let a unit be enabled. */
 const INSTALL = ["WantedBy", "RequiredBy", "UpheldBy", "Alias", "Also"].map((key) => `Install.${key}`);
 
 /** What the schema of a unit cannot say (DESIGN §3.2). */
 export function unitProblems(resource: Declared<UnitDeclaration>, siblings: readonly Declared[]): readonly Problem[] {
-  const place = siblings.findIndex((sibling) => sibling.record.id === resource.record.id);
+  const place = siblings.findIndex((sibling) => sibling.spec.id === resource.spec.id);
   const earlier = place === -1 ? siblings : siblings.slice(0, place);
   const later = place === -1 ? [] : siblings.slice(place + 1);
   return [
-    ...nameProblems(resource.record),
-    ...listProblems(resource.record, siblings),
+    ...nameProblems(resource.spec),
+    ...listProblems(resource.spec, siblings),
     ...orderProblems(resource, siblings, later),
-    ...unitFileProblems(resource.record, earlier),
-    ...installProblems(resource.record, siblings),
+    ...unitFileProblems(resource.spec, earlier),
+    ...installProblems(resource.spec, siblings),
   ];
 }
 
-function nameProblems(record: UnitDeclaration): readonly Problem[] {
+function nameProblems(spec: UnitDeclaration): readonly Problem[] {
   const problems: Problem[] = [];
-  if (/@\.[a-z]+$/.test(record.name)) {
-    const hint = `name an instance, such as ${record.name.replace("@", "@main")}`;
-    problems.push(error("template-unit", "name", `${record.name} is a template, which cannot run itself`, hint));
+  if (/@\.[a-z]+$/.test(spec.name)) {
+    const hint = `name an instance, such as ${spec.name.replace("@", "@main")}`;
+    problems.push(error("template-unit", "name", `${spec.name} is a template, which cannot run itself`, hint));
   }
-  if (record.state === undefined && record.enabled === undefined) {
+  if (spec.state === undefined && spec.enabled === undefined) {
     const hint = "write state: started or stopped, enabled: true or false, or both";
-    problems.push(error("nothing-declared", "", `${record.name} declares neither state nor enabled`, hint));
+    problems.push(error("nothing-declared", "", `${spec.name} declares neither state nor enabled`, hint));
   }
   return problems;
 }
 
-function listProblems(record: UnitDeclaration, siblings: readonly Declared[]): readonly Problem[] {
-  const ids = new Set(siblings.map((sibling) => sibling.record.id));
+function listProblems(spec: UnitDeclaration, siblings: readonly Declared[]): readonly Problem[] {
+  const ids = new Set(siblings.map((sibling) => sibling.spec.id));
   return (["restart_on", "reload_on"] as const).flatMap((list) => {
-    if (record[list].length > 0 && record.state !== "started") {
+    if (spec[list].length > 0 && spec.state !== "started") {
       const message = `${list} needs state: started, because rollcall restarts only units that must run`;
       return [error("trigger-without-start", list, message, `write state: started, or remove ${list}`)];
     }
-    return record[list].flatMap((id, index) => {
-      if (ids.has(id) && id !== record.id) return [];
-      const message = id === record.id ? "a unit cannot restart itself" : `no resource of this role has the id ${id}`;
+    return spec[list].flatMap((id, index) => {
+      if (ids.has(id) && id !== spec.id) return [];
+      const message = id === spec.id ? "a unit cannot restart itself" : `no resource of this role has the id ${id}`;
       const meant = [...ids].find((known) => known.endsWith(`:${id}`));
       const hint = meant === undefined ? "name the id of a resource above in this role" : `did you mean ${meant}?`;
       return [error("unknown-resource", `${list}.${index}`, message, hint)];
@@ -59,44 +59,41 @@ function orderProblems(
   siblings: readonly Declared[],
   later: readonly Declared[],
 ): readonly Problem[] {
-  const { record, role } = resource;
+  const { spec, role } = resource;
   return later
-    .filter((other) => triggerOf(record, role, other, undefined, siblings) !== null)
-    .map(({ record: { id } }) => {
-      const message = `${id} comes after ${record.name}, which needs it at start`;
-      return error("trigger-after-unit", "name", message, `move ${record.id} below ${id}`);
+    .filter((other) => triggerOf(spec, role, other, undefined, siblings) !== null)
+    .map(({ spec: { id } }) => {
+      const message = `${id} comes after ${spec.name}, which needs it at start`;
+      return error("trigger-after-unit", "name", message, `move ${spec.id} below ${id}`);
     });
 }
 
 /** `unit_file` is a file of this role, or one that a package above it ships (DESIGN §3.2 [over]). */
-function unitFileProblems(record: UnitDeclaration, earlier: readonly Declared[]): readonly Problem[] {
-  if (record.unit_file === undefined) return [];
+function unitFileProblems(spec: UnitDeclaration, earlier: readonly Declared[]): readonly Problem[] {
+  if (spec.unit_file === undefined) return [];
   const present = earlier.filter(isDeclaredPresent);
   const known = present.some(
-    (other) => ["package", "download", "git"].includes(other.record.type) || declaredPath(other) === record.unit_file,
+    (other) => ["package", "download", "git"].includes(other.spec.type) || declaredPath(other) === spec.unit_file,
   );
   if (known) return [];
-  const message = `${record.unit_file} is neither a file above in this role nor shipped by a package above`;
+  const message = `${spec.unit_file} is neither a file above in this role nor shipped by a package above`;
   return [
     error("broken-unit-file", "unit_file", message, "declare the file, or the package that ships it, above the unit"),
   ];
 }
 
 /** The role ships the unit's file, so it can be said now that enabling would never change anything (pitfall 8). */
-function installProblems(record: UnitDeclaration, siblings: readonly Declared[]): readonly Problem[] {
-  if (record.enabled !== true) return [];
+function installProblems(spec: UnitDeclaration, siblings: readonly Declared[]): readonly Problem[] {
+  if (spec.enabled !== true) return [];
   const fragment = siblings.find((sibling) => {
     const path = declaredPath(sibling);
     return (
-      wholeContent(sibling) !== null &&
-      path !== null &&
-      !path.endsWith(".conf") &&
-      isOwnUnitFile(path, record, undefined)
+      wholeContent(sibling) !== null && path !== null && !path.endsWith(".conf") && isOwnUnitFile(path, spec, undefined)
     );
   });
   if (fragment === undefined || fragment.content === null) return [];
   const settings = readUnitSettings(fragment.content);
   if (INSTALL.some((key) => (settings.get(key) ?? []).length > 0)) return [];
   const hint = "add an [Install] section with WantedBy=, or remove enabled";
-  return [error("not-installable", "enabled", `${fragment.record.id} has no [Install] section to enable`, hint)];
+  return [error("not-installable", "enabled", `${fragment.spec.id} has no [Install] section to enable`, hint)];
 }

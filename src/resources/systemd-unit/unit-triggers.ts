@@ -35,10 +35,10 @@ export function triggerOf(
   if (unit.state !== "started") return null;
   const named = { name: unit.name, user: unit.user ?? null };
   const sameRole = other.role === role;
-  if (sameRole && unit.restart_on.includes(other.record.id)) return { unit: named, how: "restart" };
-  const noticed = noticeFor(unit.name, other.record);
+  if (sameRole && unit.restart_on.includes(other.spec.id)) return { unit: named, how: "restart" };
+  const noticed = noticeFor(unit.name, other.spec);
   if (noticed !== null) return { unit: named, how: noticed };
-  if (sameRole && unit.reload_on.includes(other.record.id)) return { unit: named, how: "reload" };
+  if (sameRole && unit.reload_on.includes(other.spec.id)) return { unit: named, how: "reload" };
   const path = declaredPath(other);
   if (path === null) return null;
   if ((isRead ?? readAtStart(unit, fact, siblings))(path)) return { unit: named, how: "restart" };
@@ -57,10 +57,10 @@ export function dueInThisRun(
   if (unit.state !== "started") return null;
   const isRead = readAtStart(unit, fact, context.siblings);
   const due = context.siblings
-    .filter((sibling) => context.changingIds.has(sibling.record.id))
+    .filter((sibling) => context.changingIds.has(sibling.spec.id))
     .flatMap((sibling) => {
       const trigger = triggerOf(unit, role, sibling, fact, context.siblings, isRead);
-      return trigger === null ? [] : [{ how: trigger.how, id: sibling.record.id, path: declaredPath(sibling) }];
+      return trigger === null ? [] : [{ how: trigger.how, id: sibling.spec.id, path: declaredPath(sibling) }];
     });
   const known = new Set(due.map(({ path }) => path));
   const elsewhere = changingPaths(context).filter((path) => !known.has(path) && isRead(path));
@@ -107,11 +107,11 @@ function isUnseen(unit: TriggeredUnit, fact: UnitFact | undefined, siblings: rea
 }
 
 function standsAbove(other: Declared, unit: TriggeredUnit, siblings: readonly Declared[]): boolean {
-  const isUnit = ({ record }: Declared): boolean =>
-    record.type === "systemd_unit" && "name" in record && record.name === unit.name;
+  const isUnit = ({ spec }: Declared): boolean =>
+    spec.type === "systemd_unit" && "name" in spec && spec.name === unit.name;
   const place = siblings.findIndex(isUnit);
-  const package_ = siblings.findIndex(({ record }) => record.type === "package");
-  const own = siblings.findIndex(({ record }) => record.id === other.record.id);
+  const package_ = siblings.findIndex(({ spec }) => spec.type === "package");
+  const own = siblings.findIndex(({ spec }) => spec.id === other.spec.id);
   return other.content !== null && package_ !== -1 && package_ < place && own !== -1 && own < place;
 }
 

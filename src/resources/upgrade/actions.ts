@@ -1,7 +1,7 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { Action } from "../contract.ts";
 import type { Runtime } from "./runtimes/contract.ts";
-import type { ActionName, UpgradeRecord } from "./upgrade-record.ts";
+import type { ActionName, UpgradeSpec } from "./upgrade-spec.ts";
 
 /** What a node is at, for who watches an upgrade: the words of the source. */
 export type Phase = "PREPARING" | "STOPPED" | "MUTATING" | "STARTING" | "VERIFYING";
@@ -10,10 +10,10 @@ export type Phase = "PREPARING" | "STOPPED" | "MUTATING" | "STARTING" | "VERIFYI
 interface UpgradeAction {
   readonly phase: Phase;
   /** How long one of its programs may run, milliseconds, where the profile says nothing else. */
-  timeoutMs(runtime: Runtime, upgrade: UpgradeRecord, facts: NodeFacts): number;
-  operations(runtime: Runtime, upgrade: UpgradeRecord): Action["operations"];
+  timeoutMs(runtime: Runtime, upgrade: UpgradeSpec, facts: NodeFacts): number;
+  operations(runtime: Runtime, upgrade: UpgradeSpec): Action["operations"];
   /** Run newest first: stop, files, then definitions read again and the old version started. */
-  undo(runtime: Runtime, upgrade: UpgradeRecord): Action["operations"];
+  undo(runtime: Runtime, upgrade: UpgradeSpec): Action["operations"];
 }
 
 const SECOND = 1000;

@@ -2,13 +2,13 @@ import type { Artifact } from "../../model/upgrade-operation.ts";
 import { CONTAINER_FUNCTIONS } from "../../shell/functions/containers.ts";
 import { quote } from "../../shell/text.ts";
 import script from "./container-report.sh";
-import type { ServiceRecord } from "./upgrade-record.ts";
+import type { ServiceSpec } from "./upgrade-spec.ts";
 
 /**
  * The version of a running container, as `versionSaid` reads it. Without a command it is what the image calls itself, in the label that
  * images have for it.
  */
-export function containerVersion(name: string, { versionCommand }: Pick<ServiceRecord, "versionCommand">): string {
+export function containerVersion(name: string, { versionCommand }: Pick<ServiceSpec, "versionCommand">): string {
   const state = "{{if .State.Running}}current{{else}}none{{end}}";
   const ask = (template: string) => `timeout 20 docker container inspect -f '${template}' ${name} 2>/dev/null`;
   if (versionCommand === null)

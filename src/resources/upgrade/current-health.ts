@@ -1,10 +1,10 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import { quote } from "../../shell/text.ts";
-import type { UpgradeRecord } from "./upgrade-record.ts";
+import type { UpgradeSpec } from "./upgrade-spec.ts";
 
 /** Runs the profile's health checks with every check and audit. A failure is retried once, in case the service is just starting. */
-export function healthChecks({ profile, health }: UpgradeRecord): readonly CheckQuery[] {
+export function healthChecks({ profile, health }: UpgradeSpec): readonly CheckQuery[] {
   const commands = [health.application, health.sync].filter((command) => command !== null);
   if (commands.length === 0) return [];
   const run = `passes() {
@@ -21,7 +21,7 @@ done`;
   ];
 }
 
-export function isServiceUnhealthy({ profile }: UpgradeRecord, { checks }: NodeFacts): boolean {
+export function isServiceUnhealthy({ profile }: UpgradeSpec, { checks }: NodeFacts): boolean {
   const fact = checks.get(`service-health:${profile}`);
   return fact?.kind === "ran" && fact.output.endsWith("unhealthy");
 }

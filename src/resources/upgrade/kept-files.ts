@@ -1,29 +1,29 @@
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Artifact, UpgradeOperation } from "../../model/upgrade-operation.ts";
 import { UNWATCHED } from "../../model/upgrade-operation.ts";
-import type { UpgradeRecord } from "./upgrade-record.ts";
+import type { UpgradeSpec } from "./upgrade-spec.ts";
 
 /** Of the upgrade, as its effects name it. */
-export function backupOf({ parcel, direction }: UpgradeRecord): string {
+export function backupOf({ parcel, direction }: UpgradeSpec): string {
   return `${parcel}/${direction}`;
 }
 
 /** There as long as nobody has seen the new version healthy. */
-export function unwatchedPath(upgrade: UpgradeRecord): string {
+export function unwatchedPath(upgrade: UpgradeSpec): string {
   return `${STATE_DIRECTORY}/upgrade-backup/${backupOf(upgrade)}/${UNWATCHED}`;
 }
 
 /** All configs of the service, changed by the upgrade or not. */
-export function configPaths({ configs, kept }: Pick<UpgradeRecord, "configs" | "kept">): readonly string[] {
+export function configPaths({ configs, kept }: Pick<UpgradeSpec, "configs" | "kept">): readonly string[] {
   return [...new Set([...configs.map(({ path }) => path), ...kept])];
 }
 
 /** The artifacts that tell whether the node has the right binary or image. */
-export function expectedArtifacts({ artifacts, baseArtifacts }: UpgradeRecord): readonly Artifact[] {
+export function expectedArtifacts({ artifacts, baseArtifacts }: UpgradeSpec): readonly Artifact[] {
   return baseArtifacts ?? artifacts;
 }
 
-export function backupOperation(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeOperation {
+export function backupOperation(upgrade: UpgradeSpec, paths: readonly string[]): UpgradeOperation {
   const { application, sync } = upgrade.health;
   const hasBaseline = upgrade.direction === "forward" && (application ?? sync) !== null;
   return {
@@ -37,7 +37,7 @@ export function backupOperation(upgrade: UpgradeRecord, paths: readonly string[]
 }
 
 /** Stages the backup for `rollout rollback`, which may come long after the upgrade. */
-export function restoreOperation(upgrade: UpgradeRecord, paths: readonly string[]): UpgradeOperation {
+export function restoreOperation(upgrade: UpgradeSpec, paths: readonly string[]): UpgradeOperation {
   const { parcel, program, configs, overwritesEdits } = upgrade;
   const unedited = paths.map((path) => ({
     path,

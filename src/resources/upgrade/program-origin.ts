@@ -5,7 +5,7 @@ import { answerTo } from "../../model/node/probe.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import packageOf from "../../shell/functions/package-of.sh";
 import { defineProbe } from "../../simulation/assumptions.ts";
-import type { UpgradeRecord } from "./upgrade-record.ts";
+import type { UpgradeSpec } from "./upgrade-spec.ts";
 
 const OWNING_PACKAGE = defineProbe({
   name: "owningpackage",
@@ -16,24 +16,24 @@ done`,
   simulate: () => [],
 });
 
-export function packageQuery({ program }: UpgradeRecord): ProbeQuery {
+export function packageQuery({ program }: UpgradeSpec): ProbeQuery {
   return { probe: OWNING_PACKAGE, key: program };
 }
 
 /** One line if a package owns the program, because an upgrade refuses to replace such a file. */
-export function packageNotes(upgrade: UpgradeRecord, facts: NodeFacts): readonly string[] {
+export function packageNotes(upgrade: UpgradeSpec, facts: NodeFacts): readonly string[] {
   return answerTo(packageQuery(upgrade), facts)
     .filter((name) => /^[\w.+-]{1,100}$/.test(name))
     .slice(0, 1)
     .map((name) => `${upgrade.program} belongs to the package ${name}`);
 }
 
-export function backupManifest({ parcel }: UpgradeRecord): string {
+export function backupManifest({ parcel }: UpgradeSpec): string {
   return `${STATE_DIRECTORY}/upgrade-backup/${parcel}/forward/manifest.json`;
 }
 
 /** The checksum that the program had before the upgrade; null if the node has no backup. */
-export function checksumBefore(upgrade: UpgradeRecord, facts: NodeFacts): string | null {
+export function checksumBefore(upgrade: UpgradeSpec, facts: NodeFacts): string | null {
   const bytes = facts.texts.get(backupManifest(upgrade));
   const manifest = bytes ? parseJson(new TextDecoder().decode(bytes)) : null;
   const sum: unknown =

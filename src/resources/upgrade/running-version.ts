@@ -2,7 +2,7 @@ import type { CheckFact, NodeFacts } from "../../model/node/node-facts.ts";
 import type { CheckQuery } from "../../model/node/node-query.ts";
 import { setVersionCommand } from "../../shell/functions/version-command.ts";
 import { quote } from "../../shell/text.ts";
-import type { ServiceRecord } from "./upgrade-record.ts";
+import type { ServiceSpec } from "./upgrade-spec.ts";
 
 /** What a running service says of itself. */
 export interface VersionSaid {
@@ -17,7 +17,7 @@ export interface VersionSaid {
  * The version of what runs, not of what lies on the disk (DESIGN §3.5): where the command names the program and the process still runs the
  * file that was replaced, that one is run in its place.
  */
-export function versionCheck({ profile, program, versionCommand }: ServiceRecord, service: string): CheckQuery {
+export function versionCheck({ profile, program, versionCommand }: ServiceSpec, service: string): CheckQuery {
   const run = `pid=$(systemctl show --value -p MainPID -- ${quote(service)})
 program=${quote(program)} file=$program process=none
 if [ "\${pid:-0}" != 0 ]; then
@@ -53,7 +53,7 @@ fi`;
 
 /** null: the node was not asked. */
 export function versionSaid(
-  { profile }: Pick<ServiceRecord, "profile">,
+  { profile }: Pick<ServiceSpec, "profile">,
   { checks }: Pick<NodeFacts, "checks">,
 ): VersionSaid | null {
   return parse(checks.get(`version:${profile}`));

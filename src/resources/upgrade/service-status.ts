@@ -2,7 +2,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { unwatchedPath } from "./kept-files.ts";
 import type { VersionSaid } from "./running-version.ts";
 import type { ServiceStatus } from "./runtimes/contract.ts";
-import { UNSEEN, type UpgradeRecord } from "./upgrade-record.ts";
+import { UNSEEN, type UpgradeSpec } from "./upgrade-spec.ts";
 import { namesVersion, versionIn } from "./version-text.ts";
 
 /** What a runtime has read of a service that runs its profile. */
@@ -16,7 +16,7 @@ interface ServiceSeen {
 }
 
 /** The comparison that is the same for every runtime. */
-export function serviceStatus(upgrade: UpgradeRecord, seen: ServiceSeen, facts: NodeFacts): ServiceStatus {
+export function serviceStatus(upgrade: UpgradeSpec, seen: ServiceSeen, facts: NodeFacts): ServiceStatus {
   const { said, isReplaced, isRunning } = seen;
   const version = said === null ? null : versionIn(said.output);
   const of = (obstacle: string | null, differs: readonly string[]): ServiceStatus => ({ obstacle, differs, version });
@@ -46,13 +46,13 @@ export function serviceStatus(upgrade: UpgradeRecord, seen: ServiceSeen, facts: 
 }
 
 /** Configs alone go only to the version that they were written for. Without a printed version, the binary's checksum decides. */
-function qualifies(upgrade: UpgradeRecord, { isReplaced }: ServiceSeen, printed: string | null): boolean {
+function qualifies(upgrade: UpgradeSpec, { isReplaced }: ServiceSeen, printed: string | null): boolean {
   if (isReplaced) return true;
   if (upgrade.artifacts.length > 0) return printed === null || mayStartFrom(printed, upgrade);
   return printed === null ? upgrade.baseArtifacts === undefined : namesVersion(printed, upgrade.version);
 }
 
 /** Also what a killed run has installed already. */
-function mayStartFrom(printed: string, { sources, version }: UpgradeRecord): boolean {
+function mayStartFrom(printed: string, { sources, version }: UpgradeSpec): boolean {
   return sources === null || [...sources, version].some((one) => namesVersion(printed, one));
 }

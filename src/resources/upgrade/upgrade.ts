@@ -8,10 +8,10 @@ import { healthChecks, isServiceUnhealthy } from "./current-health.ts";
 import type { Runtime, ServiceStatus } from "./runtimes/contract.ts";
 import { runtimeOf } from "./runtimes/index.ts";
 import { UPGRADE_DOCS } from "./upgrade-docs.ts";
-import { ACTION_NAMES, GLANCE_MS, UNSEEN, type UpgradeRecord } from "./upgrade-record.ts";
+import { ACTION_NAMES, GLANCE_MS, UNSEEN, type UpgradeSpec } from "./upgrade-spec.ts";
 
 /** A new version of a running service, in place (DESIGN §3.5): eight actions, each with its time-out and its way back. */
-export const upgrade: ResourceType<UpgradeRecord> = {
+export const upgrade: ResourceType<UpgradeSpec> = {
   type: "upgrade",
   appliesOnce: true,
   replay: replayService,
@@ -19,55 +19,55 @@ export const upgrade: ResourceType<UpgradeRecord> = {
   query: "checksums of program and configs, the state of the service, and the version of the running process",
   docs: UPGRADE_DOCS,
   // Made from a parcel and a profile, never read from a role's manifest.
-  schema: z.custom<UpgradeRecord>(() => false),
+  schema: z.custom<UpgradeSpec>(() => false),
   problems: () => [],
   needs: ({ program, kept }) => ({ paths: [program, ...kept] }),
-  claims: (record) => runtimeOf(record.runtime).claims(record),
+  claims: (spec) => runtimeOf(spec.runtime).claims(spec),
   stands: () => true,
   removal: () => null,
-  queries: (record) => {
-    const own = runtimeOf(record.runtime).queries(record);
-    return { ...own, checks: [...own.checks, ...healthChecks(record)] };
+  queries: (spec) => {
+    const own = runtimeOf(spec.runtime).queries(spec);
+    return { ...own, checks: [...own.checks, ...healthChecks(spec)] };
   },
-  observe: ({ record }, facts) => {
-    const { version, differs, obstacle } = statusOf(record, facts);
+  observe: ({ spec }, facts) => {
+    const { version, differs, obstacle } = statusOf(spec, facts);
     return { version, differs: obstacle === null ? differs : [obstacle] };
   },
-  compare: ({ record }, facts) => compare(record, facts),
-  actions: ({ record }, { verb }, facts) => {
-    const actions = actionsOf(runtimeOf(record.runtime), record, facts);
+  compare: ({ spec }, facts) => compare(spec, facts),
+  actions: ({ spec }, { verb }, facts) => {
+    const actions = actionsOf(runtimeOf(spec.runtime), spec, facts);
     // Nothing is done to the service, and all of it can still be taken back.
     return verb === "run" ? actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] })) : actions;
   },
-  presupposes: (record) => runtimeOf(record.runtime).presupposes(record),
+  presupposes: (spec) => runtimeOf(spec.runtime).presupposes(spec),
   interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null),
-  forVisit: (record, { undoes, isCanary, overwritesEdits = false }) => {
+  forVisit: (spec, { undoes, isCanary, overwritesEdits = false }) => {
     // Nobody waits a second time for what ran there before.
-    const waitMs = undoes ? GLANCE_MS : record.health.waitMs * (isCanary ? 2 : 1);
-    return { ...record, overwritesEdits, direction: undoes ? "back" : "forward", health: { ...record.health, waitMs } };
+    const waitMs = undoes ? GLANCE_MS : spec.health.waitMs * (isCanary ? 2 : 1);
+    return { ...spec, overwritesEdits, direction: undoes ? "back" : "forward", health: { ...spec.health, waitMs } };
   },
-  evidence: ({ record }, facts) => {
-    const { version, notes = [] } = statusOf(record, facts);
-    return [version === null ? `${record.program} is the declared one` : `runs ${version}`, ...notes].join("; ");
+  evidence: ({ spec }, facts) => {
+    const { version, notes = [] } = statusOf(spec, facts);
+    return [version === null ? `${spec.program} is the declared one` : `runs ${version}`, ...notes].join("; ");
   },
 };
 
-function statusOf(record: UpgradeRecord, facts: NodeFacts): ServiceStatus {
-  return runtimeOf(record.runtime).status(record, facts);
+function statusOf(spec: UpgradeSpec, facts: NodeFacts): ServiceStatus {
+  return runtimeOf(spec.runtime).status(spec, facts);
 }
 
-function compare(record: UpgradeRecord, facts: NodeFacts): Finding | null {
-  const { obstacle, differs, version, notes = [] } = statusOf(record, facts);
+function compare(spec: UpgradeSpec, facts: NodeFacts): Finding | null {
+  const { obstacle, differs, version, notes = [] } = statusOf(spec, facts);
   const reason = notes.length === 0 ? {} : { reason: notes.join("; ") };
   if (obstacle !== null) return { ...unsatisfiable(obstacle), params: { version, ...reason } };
   if (differs.length === 0)
-    return record.direction === "forward" && isServiceUnhealthy(record, facts) ? unsatisfiable("unhealthy") : null;
+    return spec.direction === "forward" && isServiceUnhealthy(spec, facts) ? unsatisfiable("unhealthy") : null;
   if (differs.every((reason) => reason === UNSEEN))
     return { verb: "run", severity: "drift", reasons: differs, params: { version } };
-  const to = record.direction === "back" ? "the version before" : record.version;
-  const [service = ""] = runtimeOf(record.runtime).claims(record);
+  const to = spec.direction === "back" ? "the version before" : spec.version;
+  const [service = ""] = runtimeOf(spec.runtime).claims(spec);
   const params = {
-    ...{ from: version, to, program: record.program, service: service.slice(service.indexOf(":") + 1) },
+    ...{ from: version, to, program: spec.program, service: service.slice(service.indexOf(":") + 1) },
     ...reason,
   };
   return { verb: "upgrade", severity: "drift", reasons: differs, params };
@@ -76,7 +76,7 @@ function compare(record: UpgradeRecord, facts: NodeFacts): Finding | null {
 const WATCH = "watch_health";
 
 /** The same for every runtime; a test adds one of its own. */
-export function actionsOf(runtime: Runtime, own: UpgradeRecord, facts: NodeFacts): readonly Action[] {
+export function actionsOf(runtime: Runtime, own: UpgradeSpec, facts: NodeFacts): readonly Action[] {
   const actions = ACTION_NAMES.map((name): Action => {
     const { phase, timeoutMs, operations, undo } = UPGRADE_ACTIONS[name];
     return {

@@ -32,45 +32,45 @@ export function keyObstacle({ authorized_keys: keys }: KeyHolder, login: Login):
 
 /** The key files that must change, each with the reason. */
 export function differingKeyFiles(
-  record: KeyHolder,
+  spec: KeyHolder,
   login: Login,
   facts: NodeFacts,
 ): readonly { readonly file: KeyFile; readonly reason: string }[] {
-  const declared = record.authorized_keys?.map((key) => key.trim());
+  const declared = spec.authorized_keys?.map((key) => key.trim());
   if (declared === undefined) return [];
   return login.own.flatMap((file, index) => {
     const { path, keys } = file;
     if (keys === null) return { file, reason: "key-files" };
     if (index > 0) return keys.every((key) => declared.includes(key)) ? [] : { file, reason: "key-files" };
     if (!isSameSet(declared, keys))
-      return { file, reason: path === defaultKeyFile(record) ? "authorized_keys" : "key-files" };
-    const isRefused = [...ownDirectory(record, path), path].some((one) =>
-      violatesStrictModes(record.name, one, login, facts),
+      return { file, reason: path === defaultKeyFile(spec) ? "authorized_keys" : "key-files" };
+    const isRefused = [...ownDirectory(spec, path), path].some((one) =>
+      violatesStrictModes(spec.name, one, login, facts),
     );
     return isRefused && keys.length > 0 ? { file, reason: "key-permissions" } : [];
   });
 }
 
 /** The directory of a key file, if it is below the account's home. */
-function ownDirectory(record: KeyHolder, path: string): readonly string[] {
-  return directoryOf(path).startsWith(`${defaultHome(record)}/`) ? [directoryOf(path)] : [];
+function ownDirectory(spec: KeyHolder, path: string): readonly string[] {
+  return directoryOf(path).startsWith(`${defaultHome(spec)}/`) ? [directoryOf(path)] : [];
 }
 
 export function keyOperations(
-  record: KeyHolder,
+  spec: KeyHolder,
   account: Account | null,
   login: Login,
   facts: NodeFacts,
 ): readonly NodeOperation[] {
   const [first] = login.own;
-  if (record.authorized_keys === undefined || first === undefined) return [];
-  const differing = differingKeyFiles(record, login, facts).map(({ file }) => file);
+  if (spec.authorized_keys === undefined || first === undefined) return [];
+  const differing = differingKeyFiles(spec, login, facts).map(({ file }) => file);
   const others = differing.filter((file) => file !== first);
-  const text = record.authorized_keys.map((key) => `${key}\n`).join("");
+  const text = spec.authorized_keys.map((key) => `${key}\n`).join("");
   // useradd may copy keys from /etc/skel, so a new account always gets its file.
   const isWritten = account === null || differing.includes(first);
   return [
-    ...(isWritten ? writeKeyFile(record, record.group ?? account?.group ?? record.name, first.path, text, facts) : []),
+    ...(isWritten ? writeKeyFile(spec, spec.group ?? account?.group ?? spec.name, first.path, text, facts) : []),
     ...others.map(({ path }): NodeOperation => ({ do: "remove-file", path })),
   ];
 }

@@ -18,7 +18,7 @@ import type { Login } from "./login.ts";
 import { defaultHome, defaultKeyFile, loginOf, loginQuery, otherCredentials, refusals } from "./login.ts";
 import { USER_DOCS } from "./user-docs.ts";
 
-export interface UserRecord {
+export interface UserSpec {
   readonly type: "user";
   readonly id: string;
   readonly name: string;
@@ -87,12 +87,12 @@ const schema = z
       .describe("All public keys that may log in as it, in full. Not managed when left out."),
     state: presence,
   })
-  .transform((written): UserRecord => ({ ...written, id: written.id ?? `user:${written.name}` }));
+  .transform((written): UserSpec => ({ ...written, id: written.id ?? `user:${written.name}` }));
 
 const PRIMARY_GROUP = "primary group ";
 
 /** A local account. Accounts of a directory service are not managed. */
-export const user: ResourceType<UserRecord> = {
+export const user: ResourceType<UserSpec> = {
   type: "user",
   alwaysHashed: ["system", "state"],
   provides: "account",
@@ -101,17 +101,17 @@ export const user: ResourceType<UserRecord> = {
   docs: USER_DOCS,
   schema,
   problems,
-  needs: (record, facts) => ({
+  needs: (spec, facts) => ({
     paths: [
-      record.home ?? accountOf(record.name, facts)?.home ?? defaultHome(record),
-      record.shell,
-      ...(record.authorized_keys === undefined ? [] : loginOf(record, facts).own.map(({ path }) => path)),
+      spec.home ?? accountOf(spec.name, facts)?.home ?? defaultHome(spec),
+      spec.shell,
+      ...(spec.authorized_keys === undefined ? [] : loginOf(spec, facts).own.map(({ path }) => path)),
     ],
-    groups: record.groups ?? [],
+    groups: spec.groups ?? [],
   }),
-  claims: (record) => [
-    `user:${record.name}`,
-    ...(record.authorized_keys === undefined ? [] : [`path:${defaultKeyFile(record)}`]),
+  claims: (spec) => [
+    `user:${spec.name}`,
+    ...(spec.authorized_keys === undefined ? [] : [`path:${defaultKeyFile(spec)}`]),
   ],
   grants: ({ group: primary, groups = [], authorized_keys = [] }) => [
     ...(primary === undefined ? [] : [`${PRIMARY_GROUP}${primary}`]),
@@ -123,45 +123,42 @@ export const user: ResourceType<UserRecord> = {
     if (grant.startsWith(PRIMARY_GROUP)) return group !== undefined;
     return grant.startsWith("group ") ? groups !== undefined && append !== true : authorized_keys !== undefined;
   },
-  admitsLogin: (record, facts) => {
-    const account = accountOf(record.name, facts) ?? null;
-    if (account === null || record.name === "root") return false;
-    return (
-      !/\/(nologin|false)$/.test(account.shell) || loginOf(record, facts).own.some(({ keys }) => keys?.length !== 0)
-    );
+  admitsLogin: (spec, facts) => {
+    const account = accountOf(spec.name, facts) ?? null;
+    if (account === null || spec.name === "root") return false;
+    return !/\/(nologin|false)$/.test(account.shell) || loginOf(spec, facts).own.some(({ keys }) => keys?.length !== 0);
   },
   mayLockOut: () => true,
   readsEarlier: ({ authorized_keys }) => authorized_keys !== undefined,
   agrees: (one, other) => agreeExceptFor(one, other, "groups", "append", "system"),
-  stands: ({ record }, facts) => (accountOf(record.name, facts) ?? null) !== null,
+  stands: ({ spec }, facts) => (accountOf(spec.name, facts) ?? null) !== null,
   removal: ({ name, state }) => (state === "absent" ? null : name === "root" ? "stays" : { name, state: "absent" }),
   queries,
   observe,
   compare,
-  describe: (_record, { params }) =>
+  describe: (_spec, { params }) =>
     ["uid", "home", "shell"].flatMap((key) => (params[key] === undefined ? [] : `${key} ${params[key]}`)).join(", "),
   actions: (resource, finding, facts) => singleAction(finding.verb, operations(resource, finding, facts)),
 };
 
-function queries(record: UserRecord): NodeQueries {
-  if (record.authorized_keys === undefined && record.state === "present")
-    return { ...NO_QUERIES, texts: ACCOUNT_FILES };
-  const file = defaultKeyFile(record);
+function queries(spec: UserSpec): NodeQueries {
+  if (spec.authorized_keys === undefined && spec.state === "present") return { ...NO_QUERIES, texts: ACCOUNT_FILES };
+  const file = defaultKeyFile(spec);
   return {
     ...NO_QUERIES,
     texts: [...ACCOUNT_FILES, file],
-    paths: [defaultHome(record), directoryOf(file), file].map((path) => ({ path, hash: false, entries: false })),
-    probes: [loginQuery(record)],
+    paths: [defaultHome(spec), directoryOf(file), file].map((path) => ({ path, hash: false, entries: false })),
+    probes: [loginQuery(spec)],
   };
 }
 
-function problems({ record }: Declared<UserRecord>): readonly Problem[] {
-  if (record.state === "absent" && record.name === "root") {
+function problems({ spec }: Declared<UserSpec>): readonly Problem[] {
+  if (spec.state === "absent" && spec.name === "root") {
     const hint = "to keep root out, declare authorized_keys: []";
     return [{ code: "not-ours", severity: "error", key: "state", message: "root cannot be removed", hint }];
   }
   // An error would invalidate a whole fleet that an earlier release accepted. The comparison blocks this account alone.
-  return (record.authorized_keys ?? []).flatMap((key, index): Problem[] => {
+  return (spec.authorized_keys ?? []).flatMap((key, index): Problem[] => {
     if (isCompleteKey(key)) return [];
     const message = "this public key is truncated or damaged, so the account cannot be applied";
     const hint = "copy the whole line from the .pub file again";
@@ -170,51 +167,50 @@ function problems({ record }: Declared<UserRecord>): readonly Problem[] {
 }
 
 /** Only lines that are public keys are reported, whatever else the files hold. */
-function observe({ record }: Declared<UserRecord>, facts: NodeFacts): Observed | null {
-  const found = accountOf(record.name, facts);
+function observe({ spec }: Declared<UserSpec>, facts: NodeFacts): Observed | null {
+  const found = accountOf(spec.name, facts);
   if (found === undefined) return { exists: null };
   if (found === null) return null;
   const { uid, home, shell, groups } = found;
-  const lines = loginOf(record, facts).own.flatMap(({ keys }) => keys ?? []);
+  const lines = loginOf(spec, facts).own.flatMap(({ keys }) => keys ?? []);
   const keys = lines.filter((key) => publicKey.safeParse(key).success);
   return {
     exists: true,
-    ...(record.uid === undefined ? {} : { uid }),
-    ...(record.group === undefined ? {} : { group: found.group }),
-    ...(record.comment === undefined ? {} : { comment: found.comment }),
+    ...(spec.uid === undefined ? {} : { uid }),
+    ...(spec.group === undefined ? {} : { group: found.group }),
+    ...(spec.comment === undefined ? {} : { comment: found.comment }),
     home,
     shell,
     groups,
-    ...(record.authorized_keys === undefined ? {} : { authorized_keys: keys }),
+    ...(spec.authorized_keys === undefined ? {} : { authorized_keys: keys }),
   };
 }
 
 /** Each role requires its own groups and keeps those that another role of the node gives the account. */
-function withSharedGroups(record: UserRecord, found: Account, { everyResource = [] }: CompareContext): UserRecord {
-  if (record.groups === undefined) return record;
+function withSharedGroups(spec: UserSpec, found: Account, { everyResource = [] }: CompareContext): UserSpec {
+  if (spec.groups === undefined) return spec;
   const shared = everyResource
-    .map((other) => other.record as UserRecord)
-    .flatMap(({ type, name, groups = [] }) => (type === record.type && name === record.name ? groups : []));
-  return { ...record, groups: [...new Set([...record.groups, ...shared.filter((one) => found.groups.includes(one))])] };
+    .map((other) => other.spec as UserSpec)
+    .flatMap(({ type, name, groups = [] }) => (type === spec.type && name === spec.name ? groups : []));
+  return { ...spec, groups: [...new Set([...spec.groups, ...shared.filter((one) => found.groups.includes(one))])] };
 }
 
-function compare({ record }: Declared<UserRecord>, facts: NodeFacts, context: CompareContext): Finding | null {
-  const found = accountOf(record.name, facts);
+function compare({ spec }: Declared<UserSpec>, facts: NodeFacts, context: CompareContext): Finding | null {
+  const found = accountOf(spec.name, facts);
   if (found === undefined) return unsatisfiable("not-observed");
-  const login = loginOf(record, facts);
-  if (record.state === "absent") return compareAbsent(record.name, found, login, context);
-  const obstacle = keyObstacle(record, login);
+  const login = loginOf(spec, facts);
+  if (spec.state === "absent") return compareAbsent(spec.name, found, login, context);
+  const obstacle = keyObstacle(spec, login);
   if (obstacle !== null) return obstacle;
-  const { uid, group, comment, home, shell, groups, authorized_keys } = record;
+  const { uid, group, comment, home, shell, groups, authorized_keys } = spec;
   if (found === null) {
     const params = stated({ uid, group, comment, home, shell, groups, authorized_keys });
     return { verb: "install", severity: "drift", reasons: ["missing"], params };
   }
-  if (home === undefined && authorized_keys !== undefined && found.home !== defaultHome(record))
+  if (home === undefined && authorized_keys !== undefined && found.home !== defaultHome(spec))
     return unsatisfiable("home-elsewhere");
   return (
-    difference(withSharedGroups(record, found, context), found, login, facts) ??
-    loginWarning(record, found, login, facts)
+    difference(withSharedGroups(spec, found, context), found, login, facts) ?? loginWarning(spec, found, login, facts)
   );
 }
 
@@ -228,8 +224,8 @@ function compareAbsent(name: string, found: Account | null, login: Login, contex
   return warning("processes-remain", text);
 }
 
-function difference(record: UserRecord, found: Account, login: Login, facts: NodeFacts): Finding | null {
-  const { uid, group, comment, home, shell, groups, append, authorized_keys } = record;
+function difference(spec: UserSpec, found: Account, login: Login, facts: NodeFacts): Finding | null {
+  const { uid, group, comment, home, shell, groups, append, authorized_keys } = spec;
   const wantedGroups = [...(groups ?? []), ...(append === true ? found.groups : [])];
   const differing = stated({
     uid: uid === found.uid ? undefined : uid,
@@ -239,7 +235,7 @@ function difference(record: UserRecord, found: Account, login: Login, facts: Nod
     shell: shell === found.shell ? undefined : shell,
     groups: isSameSet(wantedGroups, found.groups) ? undefined : groups,
   });
-  const keys = new Set(differingKeyFiles(record, login, facts).map(({ reason }) => reason));
+  const keys = new Set(differingKeyFiles(spec, login, facts).map(({ reason }) => reason));
   const isLocked = (authorized_keys ?? []).length > 0 && login.is("usepam", "no") && login.is("password", "unset");
   const reasons = [...Object.keys(differing), ...keys, ...(isLocked ? ["account-locked"] : [])];
   if (reasons.length === 0) return null;
@@ -248,8 +244,8 @@ function difference(record: UserRecord, found: Account, login: Login, facts: Nod
 }
 
 /** Differences between the declared keys and the real logins that only a change of sshd's policy can remove. */
-function loginWarning(record: UserRecord, found: Account, login: Login, facts: NodeFacts): Finding | null {
-  const { name, authorized_keys: keys } = record;
+function loginWarning(spec: UserSpec, found: Account, login: Login, facts: NodeFacts): Finding | null {
+  const { name, authorized_keys: keys } = spec;
   if (keys === undefined) return null;
   const refused = keys.length === 0 ? [] : refusals(name, found, login, facts);
   const others = otherCredentials(name, keys, login);
@@ -270,10 +266,10 @@ function stated(params: Readonly<Record<string, unknown>>): Readonly<Record<stri
 
 const ACCOUNT_REASONS = ["missing", "uid", "group", "comment", "home", "shell", "groups", "account-locked"];
 
-function operations({ record }: Declared<UserRecord>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
-  const { name, system, uid, group, comment, home = null, shell = null, append, authorized_keys } = record;
+function operations({ spec }: Declared<UserSpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
+  const { name, system, uid, group, comment, home = null, shell = null, append, authorized_keys } = spec;
   const groups = (finding.params.groups as readonly string[] | undefined) ?? null;
-  const login = loginOf(record, facts);
+  const login = loginOf(spec, facts);
   if (finding.verb === "remove") return removalOperations(name, finding, login, facts);
   const setAccount: NodeOperation = {
     do: "set-account",
@@ -282,7 +278,7 @@ function operations({ record }: Declared<UserRecord>, finding: Finding, facts: N
     home,
     shell,
     groups,
-    needsHome: (record.create_home ?? !system) || authorized_keys !== undefined,
+    needsHome: (spec.create_home ?? !system) || authorized_keys !== undefined,
     ...(uid === undefined ? {} : { uid }),
     ...(group === undefined ? {} : { group }),
     ...(comment === undefined ? {} : { comment }),
@@ -291,6 +287,6 @@ function operations({ record }: Declared<UserRecord>, finding: Finding, facts: N
   };
   return [
     ...(finding.reasons.some((reason) => ACCOUNT_REASONS.includes(reason)) ? [setAccount] : []),
-    ...keyOperations(record, accountOf(name, facts) ?? null, login, facts),
+    ...keyOperations(spec, accountOf(name, facts) ?? null, login, facts),
   ];
 }

@@ -95,7 +95,7 @@ export function declaredFor(agent: Agent | null, resources: readonly Written[]):
   const role = ownerOf(unitId("agent", agent?.name ?? HOLDER));
   return resources.map((written) => ({
     role,
-    record: resourceType(written.type).schema.parse(written),
+    spec: resourceType(written.type).schema.parse(written),
     content: typeof written.content === "string" ? contentOf(written.content) : null,
     codeOf: driftCode(written.type),
   }));

@@ -58,7 +58,7 @@ it("accepts YAML that has one meaning", () => {
   );
   expect(diagnostics).toEqual([]);
   expect(state?.nodes[0]?.vars.b).toEqual({ text: "1", n: 1 });
-  expect(state?.roles.get("web")?.resources[1]?.record).toMatchObject({
+  expect(state?.roles.get("web")?.resources[1]?.spec).toMatchObject({
     path: "/b",
     mode: "0640",
     create_only: true,

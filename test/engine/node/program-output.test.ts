@@ -9,7 +9,7 @@ function work(whyHeld = null) {
   const hashes = new Map([["salt", new Set([historyHash("salt", OLD)])]]);
   return {
     node: { name: "n1" },
-    everyRole: [{ resources: [{ record: { type: "health", id: "health:a" } }] }],
+    everyRole: [{ resources: [{ spec: { type: "health", id: "health:a" } }] }],
     earlierSecrets: { known: ["current-value"], unknown: new Map([["n1", { whyHeld, hashes }]]) },
   };
 }

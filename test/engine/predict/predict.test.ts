@@ -46,7 +46,7 @@ async function found(node: MemoryNode, after: DesiredState) {
     const { entries } = observation.observed;
     items.set(
       unit,
-      entries.map(({ role, resource, finding }) => [role.name, resource.record.id, finding.verb, finding.reasons]),
+      entries.map(({ role, resource, finding }) => [role.name, resource.spec.id, finding.verb, finding.reasons]),
     );
     await convergeNode(observation.observed, context);
   }

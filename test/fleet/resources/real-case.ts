@@ -51,7 +51,7 @@ export function realCases(type: string): RealCase[] {
 export function roleOf(one: RealCase): Role {
   const resources = one.declared.map((written) => declare(written));
   for (const resource of resources) {
-    const problems = resourceType(resource.record.type).problems(resource, resources);
+    const problems = resourceType(resource.spec.type).problems(resource, resources);
     const errors = problems.filter(({ severity }) => severity === "error");
     if (errors.length > 0) throw new Error(`${one.name}: ${errors.map(({ message }) => message).join("; ")}`);
   }
@@ -66,13 +66,13 @@ export function roleOf(one: RealCase): Role {
     onRelease: "keep",
     reboot: "never",
     rollout: {},
-    resources: resources.map((resource) => resourceType(resource.record.type).bind?.(resource, binding) ?? resource),
+    resources: resources.map((resource) => resourceType(resource.spec.type).bind?.(resource, binding) ?? resource),
     digest: "",
   };
 }
 
 export function queriesOf(role: Role): NodeQueries {
-  return mergeQueries(role.resources.map(({ record }) => resourceType(record.type).queries(record)));
+  return mergeQueries(role.resources.map(({ spec }) => resourceType(spec.type).queries(spec)));
 }
 
 export function compareRole(role: Role, facts: NodeFacts): readonly DriftEntry[] {
@@ -82,5 +82,5 @@ export function compareRole(role: Role, facts: NodeFacts): readonly DriftEntry[]
 /** `id: verb reasons`, with the severity before the verb when it is not drift. */
 export function brief({ resource, finding }: DriftEntry): string {
   const severity = finding.severity === "drift" ? "" : `${finding.severity} `;
-  return `${resource.record.id}: ${severity}${finding.verb} ${finding.reasons.join(" ")}`;
+  return `${resource.spec.id}: ${severity}${finding.verb} ${finding.reasons.join(" ")}`;
 }

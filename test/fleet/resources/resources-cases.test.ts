@@ -58,8 +58,8 @@ async function play(one: RealCase): Promise<void> {
   const again = await client.change(steps, queries, one.health_wait ?? 0);
   expect(outcomes(again.steps)).toEqual(steps.map(() => "done"));
   for (const resource of role.resources) {
-    const { observe } = resourceType(resource.record.type);
-    expect(observe(resource, again.facts), resource.record.id).toEqual(observe(resource, first.facts));
+    const { observe } = resourceType(resource.spec.type);
+    expect(observe(resource, again.facts), resource.spec.id).toEqual(observe(resource, first.facts));
   }
   await hold(one);
 }

@@ -53,7 +53,7 @@ function imported(tasks: readonly string[], more: Readonly<Record<string, string
     ...report,
     text: writes.map(({ text }) => Buffer.from(text).toString()).join(""),
     on: (node: string) =>
-      variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared.record),
+      variants.flatMap((byNode) => byNode.get(node)?.role.value.resources ?? []).map(({ declared }) => declared.spec),
     node: (name: string) => parse(String(writes.find(({ path }) => path === `roster/nodes/${name}.yaml`)?.text)),
     again: () => importPlaybooks(request, inventory, files).writes,
   };
@@ -246,7 +246,7 @@ it("leaves omitted groups unmanaged, and tells apart the commands of a loop", ()
     `{ user: { name: "{{ item.n }}", groups: "{{ item.g | default(omit) }}" }, loop: [{ n: a }, { n: b, g: [adm] }] }`,
     `{ cron: { name: "${"long ".repeat(12)}{{ item }}", job: "{{ item }}" }, loop: [a, b] }`,
   ]);
-  expect(on("a").map((record) => record.groups ?? record.type)).toEqual(["user", ["adm"], "command", "command"]);
+  expect(on("a").map((spec) => spec.groups ?? spec.type)).toEqual(["user", ["adm"], "command", "command"]);
 });
 
 it.each([

@@ -65,7 +65,7 @@ it("a secret in a file is named and never copied, and a service restarts for its
   );
   const role = expandRoles(draft).variants.get("web-01")?.get("a")?.role.value;
   expect(role).toMatchObject({ mode: "observe" });
-  expect(role?.resources.map(({ declared }) => declared.record)).toMatchObject([
+  expect(role?.resources.map(({ declared }) => declared.spec)).toMatchObject([
     { id: "package:caddy" },
     { id: "file:/etc/caddy/Caddyfile", mode: "0775", owner: "root", group: "caddy" },
     { name: "caddy.service", state: "started", enabled: true, restart_on: ["file:/etc/caddy/Caddyfile"] },

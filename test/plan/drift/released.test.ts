@@ -72,7 +72,7 @@ describe("what is released", () => {
     ["a package that begins alike", { type: "package", name: "libc6" }, { type: "package", name: "libc6-dev" }],
   ];
   it.each(other)("is what stands beside %s", (_what, was, now) => {
-    const record = owned(was);
-    expect(releasedItems([record], rolesWith(now)).released.map((entry) => entry.owned)).toEqual([record]);
+    const spec = owned(was);
+    expect(releasedItems([spec], rolesWith(now)).released.map((entry) => entry.owned)).toEqual([spec]);
   });
 });

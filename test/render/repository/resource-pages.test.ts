@@ -86,7 +86,7 @@ describe.each(RESOURCE_CATALOGUE.map(({ type }) => type))("the page of %s", (nam
     for (const field of fields)
       expect(field, field.key).toMatchObject({ meaning: expect.stringMatching(/^\S.{10,}$/) });
     const [written] = parse(type.docs.example, { schema: "failsafe" });
-    const record = declare(written).record as unknown as Record<string, unknown>;
+    const record = declare(written).spec as unknown as Record<string, unknown>;
     for (const { key, fallback } of fields) {
       const plain = typeof record[key] === "string" ? record[key] : JSON.stringify(record[key]);
       if (fallback !== null && !(key in written)) expect(plain, key).toBe(fallback);

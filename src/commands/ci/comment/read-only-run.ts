@@ -53,7 +53,7 @@ export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
   };
   const withholds = (node: string, resource: Declared): boolean => {
     if (secretRefsOf(resource).length > 0) return true;
-    const { checks, texts } = resourceType(resource.record.type).queries(resource.record, NO_SECRETS);
+    const { checks, texts } = resourceType(resource.spec.type).queries(resource.spec, NO_SECRETS);
     return checks.length > 0 || texts.some((path) => !known.get(node)?.queries.texts.includes(path));
   };
   return {

@@ -3,7 +3,7 @@ import type { NodeFacts } from "../../../model/node/node-facts.ts";
 import type { NodeOperation } from "../../../model/node/node-operation.ts";
 import type { CheckQuery, NodeQueries, UnitName } from "../../../model/node/node-query.ts";
 import type { ArtifactProblem } from "../artifact.ts";
-import type { RuntimeSettings, ServiceRecord, UpgradeRecord } from "../upgrade-record.ts";
+import type { RuntimeSettings, ServiceSpec, UpgradeSpec } from "../upgrade-spec.ts";
 
 /** How a node's service stands, for the comparison. */
 export interface ServiceStatus {
@@ -35,33 +35,33 @@ export interface Runtime {
   addressProblem(url: string): ArtifactProblem | null;
 
   /** What tells the version of the running service, under `version:<profile>`. */
-  versionCheck(service: ServiceRecord): CheckQuery;
-  queries(upgrade: UpgradeRecord): NodeQueries;
-  status(upgrade: UpgradeRecord, facts: NodeFacts): ServiceStatus;
+  versionCheck(service: ServiceSpec): CheckQuery;
+  queries(upgrade: UpgradeSpec): NodeQueries;
+  status(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus;
   /** What a role has brought before. */
-  presupposes(upgrade: UpgradeRecord): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
+  presupposes(upgrade: UpgradeSpec): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
   /** First the service that is away meanwhile, then the files that change: claims such as `unit:api.service`. */
-  claims(upgrade: UpgradeRecord): readonly string[];
+  claims(upgrade: UpgradeSpec): readonly string[];
   /** As long as the service itself may take to start and to stop, milliseconds. */
-  startMs(upgrade: UpgradeRecord, facts: NodeFacts): number;
-  stopMs(upgrade: UpgradeRecord, facts: NodeFacts): number;
+  startMs(upgrade: UpgradeSpec, facts: NodeFacts): number;
+  stopMs(upgrade: UpgradeSpec, facts: NodeFacts): number;
 
-  backUp(upgrade: UpgradeRecord): Operations;
-  acquire(upgrade: UpgradeRecord): Operations;
-  discard(upgrade: UpgradeRecord): Operations;
-  verify(upgrade: UpgradeRecord): Operations;
-  stop(upgrade: UpgradeRecord): Operations;
-  install(upgrade: UpgradeRecord): Operations;
-  writeConfigs(upgrade: UpgradeRecord): Operations;
-  reload(upgrade: UpgradeRecord): Operations;
-  start(upgrade: UpgradeRecord): Operations;
+  backUp(upgrade: UpgradeSpec): Operations;
+  acquire(upgrade: UpgradeSpec): Operations;
+  discard(upgrade: UpgradeSpec): Operations;
+  verify(upgrade: UpgradeSpec): Operations;
+  stop(upgrade: UpgradeSpec): Operations;
+  install(upgrade: UpgradeSpec): Operations;
+  writeConfigs(upgrade: UpgradeSpec): Operations;
+  reload(upgrade: UpgradeSpec): Operations;
+  start(upgrade: UpgradeSpec): Operations;
   /** Watches it after the start, until it is healthy or not. */
-  watch(upgrade: UpgradeRecord): Operations;
+  watch(upgrade: UpgradeSpec): Operations;
 
-  undoInstall(upgrade: UpgradeRecord): Operations;
-  undoConfigs(upgrade: UpgradeRecord): Operations;
+  undoInstall(upgrade: UpgradeSpec): Operations;
+  undoConfigs(upgrade: UpgradeSpec): Operations;
   /** Stops what the upgrade has started. */
-  undoStart(upgrade: UpgradeRecord): Operations;
+  undoStart(upgrade: UpgradeSpec): Operations;
   /** Starts what the upgrade has stopped; definitions are read again first, as they were put back. */
-  undoStop(upgrade: UpgradeRecord): Operations;
+  undoStop(upgrade: UpgradeSpec): Operations;
 }

@@ -13,7 +13,7 @@ import {
 } from "../kept-files.ts";
 import { versionSaid } from "../running-version.ts";
 import { serviceStatus } from "../service-status.ts";
-import { GLANCE_MS, type RuntimeSettings, type UpgradeRecord } from "../upgrade-record.ts";
+import { GLANCE_MS, type RuntimeSettings, type UpgradeSpec } from "../upgrade-spec.ts";
 import type { Runtime, ServiceStatus } from "./contract.ts";
 
 interface DockerSettings extends RuntimeSettings {
@@ -104,11 +104,11 @@ function nameOf(runtime: RuntimeSettings): string {
   return (runtime as DockerSettings).container;
 }
 
-function named(upgrade: UpgradeRecord): { readonly container: string; readonly backup: string } {
+function named(upgrade: UpgradeSpec): { readonly container: string; readonly backup: string } {
   return { container: nameOf(upgrade.runtime), backup: backupOf(upgrade) };
 }
 
-function replaced(upgrade: UpgradeRecord): ReturnType<typeof named> & { readonly from: string | null } {
+function replaced(upgrade: UpgradeSpec): ReturnType<typeof named> & { readonly from: string | null } {
   return { ...named(upgrade), from: upgrade.direction === "back" ? `${upgrade.parcel}/forward` : null };
 }
 
@@ -127,7 +127,7 @@ function ask(profile: string, key: string, run: string): CheckQuery {
   return { key, step: { run, shell: "sh", runAs: null, parcel: profile, node: "", payload: null } };
 }
 
-function reportOf(upgrade: UpgradeRecord): CheckQuery {
+function reportOf(upgrade: UpgradeSpec): CheckQuery {
   const { runtime, profile } = upgrade;
   const name = nameOf(runtime);
   return ask(profile, `container:${name}`, containerReport(name, expectedArtifacts(upgrade)));
@@ -144,7 +144,7 @@ interface ContainerSeen {
 }
 
 /** null: not asked, or the answer is cut off. */
-function seenOf({ runtime }: UpgradeRecord, { checks }: Pick<NodeFacts, "checks">): ContainerSeen | null {
+function seenOf({ runtime }: UpgradeSpec, { checks }: Pick<NodeFacts, "checks">): ContainerSeen | null {
   const fact = checks.get(`container:${nameOf(runtime)}`);
   if (fact?.kind !== "ran") return null;
   const [, words = "", ...notes] = fact.output.split("\n");
@@ -153,7 +153,7 @@ function seenOf({ runtime }: UpgradeRecord, { checks }: Pick<NodeFacts, "checks"
   return { state, sha256, stopMs: (Number(stop) || 0) * 1000, notes: notes.filter((line) => line !== "") };
 }
 
-function readStatus(upgrade: UpgradeRecord, facts: NodeFacts): ServiceStatus {
+function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   const seen = seenOf(upgrade, facts);
   const of = (obstacle: string): ServiceStatus => ({ obstacle, differs: [], version: null });
   if (seen === null || seen.state === "silent") return of("not-observed");

@@ -1,4 +1,4 @@
-import type { RuntimeSettings } from "../upgrade-record.ts";
+import type { RuntimeSettings } from "../upgrade-spec.ts";
 import type { Runtime } from "./contract.ts";
 import { docker } from "./docker.ts";
 import { systemd } from "./systemd.ts";

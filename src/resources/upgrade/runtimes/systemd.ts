@@ -18,7 +18,7 @@ import {
 import { backupManifest, checksumBefore, packageNotes, packageQuery } from "../program-origin.ts";
 import { versionCheck, versionSaid } from "../running-version.ts";
 import { serviceStatus } from "../service-status.ts";
-import { GLANCE_MS, type RuntimeSettings, type UpgradeRecord } from "../upgrade-record.ts";
+import { GLANCE_MS, type RuntimeSettings, type UpgradeSpec } from "../upgrade-spec.ts";
 import { versionIn } from "../version-text.ts";
 import type { Runtime, ServiceStatus } from "./contract.ts";
 
@@ -105,20 +105,20 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
   ],
 };
 
-function unitOf({ runtime }: Pick<UpgradeRecord, "runtime">): UnitName {
+function unitOf({ runtime }: Pick<UpgradeSpec, "runtime">): UnitName {
   return { name: (runtime as SystemdSettings).service, user: null };
 }
 
-function factOf(upgrade: UpgradeRecord, facts: NodeFacts): UnitFact | undefined {
+function factOf(upgrade: UpgradeSpec, facts: NodeFacts): UnitFact | undefined {
   return facts.units.get(unitOf(upgrade).name);
 }
 
-function keptPaths(upgrade: Pick<UpgradeRecord, "program" | "configs" | "kept">): readonly string[] {
+function keptPaths(upgrade: Pick<UpgradeSpec, "program" | "configs" | "kept">): readonly string[] {
   return [upgrade.program, ...configPaths(upgrade)];
 }
 
 /** The declared checksum is the archive's, so the node notes that of the binary when it unpacks it. */
-function unpackedSums(upgrade: UpgradeRecord): readonly string[] {
+function unpackedSums(upgrade: UpgradeSpec): readonly string[] {
   return expectedArtifacts(upgrade).flatMap((one) =>
     one.member === undefined ? [] : `${STATE_DIRECTORY}/${unpackedSumFile(one)}`,
   );
@@ -127,7 +127,7 @@ function unpackedSums(upgrade: UpgradeRecord): readonly string[] {
 /** Running: what the service manager has not given up. */
 const RUNNING = new Set(["active", "reloading", "activating"]);
 
-function readStatus(upgrade: UpgradeRecord, facts: NodeFacts): ServiceStatus {
+function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   const unit = factOf(upgrade, facts);
   const said = versionSaid(upgrade, facts);
   const file = facts.paths.get(upgrade.program)?.found ?? null;

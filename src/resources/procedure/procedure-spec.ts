@@ -2,7 +2,7 @@ import type { Payload, StepText } from "../../model/node/step.ts";
 import type { VerifyReader } from "./verify.ts";
 
 /** What a parcel does on one node (DESIGN §3.3): apply runs where verify fails, and verify says whether it worked. */
-export interface ProcedureRecord {
+export interface ProcedureSpec {
   readonly type: "procedure";
   readonly id: string;
   readonly confirm: boolean;

@@ -20,12 +20,12 @@ export interface RuntimeSettings {
 }
 
 /** A config file that an upgrade changes: shown and read by itself, and written by the upgrade while the service is down. */
-export interface UpgradeConfigRecord {
+export interface UpgradeConfigSpec {
   readonly type: "upgrade_config";
   readonly id: string;
   readonly path: string;
   /** `back`: what was there before is put in place again, whatever it was. */
-  readonly direction: UpgradeRecord["direction"];
+  readonly direction: UpgradeSpec["direction"];
 }
 
 /** Milliseconds: long enough to see a program that ends at once, where nobody waits for its health. */
@@ -35,7 +35,7 @@ export const GLANCE_MS = 3000;
 export const UNSEEN = "health-unknown";
 
 /** A running service, as its profile describes it. */
-export interface ServiceRecord {
+export interface ServiceSpec {
   readonly profile: string;
   readonly runtime: RuntimeSettings;
   /** The program's path on the node. */
@@ -45,7 +45,7 @@ export interface ServiceRecord {
 }
 
 /** What an upgrade asks of one node (DESIGN §3.5): parcel and profile joined, config files rendered. */
-export interface UpgradeRecord extends ServiceRecord {
+export interface UpgradeSpec extends ServiceSpec {
   readonly type: "upgrade";
   /** `upgrade:api`. */
   readonly id: string;

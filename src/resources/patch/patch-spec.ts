@@ -1,4 +1,4 @@
-export interface PatchRecord {
+export interface PatchSpec {
   readonly type: "patch";
   readonly id: string;
   /** Where the node keeps the result, relative to its state directory. */
