@@ -120,13 +120,13 @@ async function endedWave(directory: string, name: string | null) {
   const { claimIn, claimFile, handedNodes } = await import("../commands/ci/shards/handed-files.ts");
   const handed = handedNodes(await handedFile(directory, name ?? (await findWaveName(directory))));
   const claims = handed.shards.map(async (nodes, index) =>
-    claimIn(await smallText(join(directory, claimFile(index + 1)), nodes.length * MOST_A_NODE)),
+    claimIn(await smallText(join(directory, claimFile(index + 1)), nodes.length * MAX_BYTES_PER_NODE)),
   );
   return { handed, claims: await Promise.all(claims) };
 }
 
 /** Bytes that a job may say of one node, on average. */
-const MOST_A_NODE = 256 * 1024;
+const MAX_BYTES_PER_NODE = 256 * 1024;
 
 /** The fleet with the workflow's event, run and repository on GitHub. Secrets of nodes are masked for later steps too. */
 async function inWorkflow(fleet: Fleet, command: Command) {

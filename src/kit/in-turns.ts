@@ -3,13 +3,13 @@ export interface Turns<Item> {
   readonly limit: number;
   readonly groupOf: (item: Item) => string;
   /** At one time, of one group. */
-  readonly most: (group: string) => number;
+  readonly max: (group: string) => number;
 }
 
 /** Runs `work` over all items in their order, as soon as there is a place for each among all and among its group. */
 export async function inTurns<Item>(
   items: readonly Item[],
-  { limit, groupOf, most }: Turns<Item>,
+  { limit, groupOf, max }: Turns<Item>,
   work: (item: Item) => Promise<void>,
 ): Promise<void> {
   const waiting = [...items];
@@ -32,6 +32,6 @@ export async function inTurns<Item>(
   }
 
   function isFree(group: string): boolean {
-    return (atWork.get(group) ?? 0) < Math.max(1, most(group));
+    return (atWork.get(group) ?? 0) < Math.max(1, max(group));
   }
 }

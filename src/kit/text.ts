@@ -1,7 +1,7 @@
 /** Names, and how many more there are: `a, b, c and 4 more`. */
-export function some(names: readonly string[], most = 3, between = ", "): string {
-  const shown = names.slice(0, most).join(between);
-  return names.length > most ? `${shown} and ${names.length - most} more` : shown;
+export function some(names: readonly string[], max = 3, between = ", "): string {
+  const shown = names.slice(0, max).join(between);
+  return names.length > max ? `${shown} and ${names.length - max} more` : shown;
 }
 
 /** `1 node`, `2 nodes`. */

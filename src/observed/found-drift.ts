@@ -103,12 +103,12 @@ function newestIn(text: string): ReadonlyMap<string, string> {
 const SEGMENT = "drift";
 
 /** Events of one node in one log. */
-const MOST_KEPT = 50;
+const MAX_KEPT = 50;
 
-const MOST_NAMED = 10;
+const MAX_NAMED = 10;
 
 function eventOf({ at, node, items }: FoundDrift, finder: Finder): NewRolloutEvent {
-  const names = items.slice(0, MOST_NAMED).map((item) => itemName(item).slice(0, 200));
+  const names = items.slice(0, MAX_NAMED).map((item) => itemName(item).slice(0, 200));
   return { event: "drift-found", node, items: names, more: items.length - names.length, at, ...finder };
 }
 
@@ -119,7 +119,7 @@ function withoutOldest(text: string): string {
     .reverse()
     .filter((line) => {
       const [, node = ""] = NODE.exec(line) ?? [];
-      left.set(node, (left.get(node) ?? MOST_KEPT) - 1);
+      left.set(node, (left.get(node) ?? MAX_KEPT) - 1);
       return line === "" || (left.get(node) ?? 0) >= 0;
     });
   return kept.reverse().join("\n");

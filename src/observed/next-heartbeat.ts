@@ -19,14 +19,14 @@ export function nextHeartbeat(before: Heartbeat | undefined, attempt: Attempt): 
     observed_at: answered ? at : (before?.observed_at ?? null),
     attempted_at: at,
     outcome: outcome.outcome,
-    message: outcome.message.slice(0, MOST_WORDS),
+    message: outcome.message.slice(0, MAX_WORDS),
     failing_since: answered ? null : (before?.failing_since ?? at),
     recheck: attempt.recheck,
     ...(Object.keys(driftAudits).length > 0 && { drift_audits: driftAudits }),
   };
 }
 
-const MOST_WORDS = 4000;
+const MAX_WORDS = 4000;
 
 /** Milliseconds that two clocks may differ. */
 const CLOCK_TOLERANCE = 5 * 60_000;

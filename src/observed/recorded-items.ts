@@ -62,13 +62,13 @@ function withoutHashes(item: DriftItem | RecordedItem): RecordedItem {
   const there = Object.entries(item.observed.vars).filter(([name]) => name.length <= LONGEST_NAME);
   // Whatever the repository does not say in clear itself may be a secret, whatever form it has.
   const vars = there
-    .slice(0, MOST_VARIABLES)
+    .slice(0, MAX_VARIABLES)
     .map(([name, value]) => [name, Object.hasOwn(declared, name) && declared[name] === value ? value : "hidden"]);
   return { ...item, observed: { ...item.observed, vars: Object.fromEntries(vars) } };
 }
 
 /** Names are whatever the node says, and the record keeps them. */
-const MOST_VARIABLES = 100;
+const MAX_VARIABLES = 100;
 const LONGEST_NAME = 100;
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -7,7 +7,7 @@ export interface History {
   /** The newest commit on the first-parent line of `head` (HEAD by default) that changed a file at or under one of these paths; null: none did. */
   newestChange(paths: readonly string[], head?: string): Promise<string | null>;
   /** Commits of `head`'s first-parent line, after `since`, that changed desired files: newest first, at most `most`, full ids. */
-  changes(since: string, head: string, most: number): Promise<readonly string[]>;
+  changes(since: string, head: string, max: number): Promise<readonly string[]>;
   /** The files that `head` changed since it left `since`, in a directory named from the repository's root. Null if git cannot tell. */
   changedFiles(since: string, head: string, directory: string): Promise<readonly ChangedFile[] | null>;
   /** A commit that merges `head` into `base`, made anew and on no branch; null: they conflict, or this git cannot (before 2.38). */

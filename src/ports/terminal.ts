@@ -5,8 +5,8 @@ import type { NodeFailure } from "./transport.ts";
 export interface Terminal {
   /** This process's own terminal becomes that of the program, to its end. Gives its exit status. */
   attach(target: NodeTarget, line: string): Promise<number | NodeFailure>;
-  /** What the program printed, at most {@link READ_AT_MOST} characters from its end. */
+  /** What the program printed, at most {@link MAX_READ_BYTES} characters from its end. */
   read(target: NodeTarget, line: string): Promise<{ readonly exitCode: number; readonly text: string } | NodeFailure>;
 }
 
-export const READ_AT_MOST = 1_000_000;
+export const MAX_READ_BYTES = 1_000_000;

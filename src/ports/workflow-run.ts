@@ -30,7 +30,7 @@ export interface WorkflowRun {
 export const SUMMARY_LIMIT = 1_048_576;
 
 /** GitHub shows so many errors, and as many warnings, a step. */
-export const MOST_ANNOTATIONS = 10;
+export const MAX_ANNOTATIONS = 10;
 
 export interface Annotation {
   readonly level: "error" | "warning" | "notice";

@@ -15,7 +15,7 @@ import { undoFunctions } from "./undo/prepare-undo.ts";
 const PROGRESS_LINES = 250;
 
 /** How many run folders are let grow, and how many are left then. */
-const RUNS_AT_MOST = 12;
+const MAX_RUNS = 12;
 const RUNS_KEPT = 4;
 
 /**
@@ -44,7 +44,7 @@ ${functions}
 rc_perform() {
 trap : HUP PIPE
 rc_begin_run
-rc_prune ${RUNS_AT_MOST} ${RUNS_KEPT}
+rc_prune ${MAX_RUNS} ${RUNS_KEPT}
 rc_sweep
 rc_detail=''
 if rc_save_overwritten && rc_prepare_undo; then

@@ -9,7 +9,7 @@ import { quote } from "./text.ts";
 
 type Placed = Extract<NodeOperation, { do: "write-file" | "make-directory" | "note-pending" }>;
 /** All names of a batch must fit into the arguments of one program. */
-const STEPS_AT_MOST = 200;
+const MAX_STEPS = 200;
 
 type Directory = Extract<NodeOperation, { do: "make-directory" }>;
 
@@ -66,7 +66,7 @@ function inBatches(steps: readonly Step[]): readonly Batch[] {
       last !== undefined &&
       kind !== null &&
       kind === last.kind &&
-      last.indexes.length < STEPS_AT_MOST &&
+      last.indexes.length < MAX_STEPS &&
       !paths.some((path) => last.taken.has(path));
     const batch = joins ? last : { kind, indexes: [], taken: new Set<string>() };
     if (!joins) batches.push(batch);

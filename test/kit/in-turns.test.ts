@@ -7,7 +7,7 @@ const turn = () => new Promise((resolve) => setImmediate(resolve));
 async function together(items: readonly string[], limit: number, most: Readonly<Record<string, number>>) {
   const atWork = new Set<string>();
   const seen: string[] = [];
-  const turns = { limit, groupOf: (item: string) => item.charAt(0), most: (group: string) => most[group] ?? 99 };
+  const turns = { limit, groupOf: (item: string) => item.charAt(0), max: (group: string) => most[group] ?? 99 };
   await inTurns(items, turns, async (item) => {
     atWork.add(item);
     seen.push([...atWork].join(" "));

@@ -32,7 +32,7 @@ it("judges any text without an exception", () => {
 });
 
 /** Steps of the judge's loop. Known steps need fewer than 40; each takes a few microseconds. */
-const MOST_WORK = 25_000;
+const MAX_WORK = 25_000;
 
 it("stays within bounds however many branches a step has", () => {
   const branches = Array.from({ length: 40 }, (_, at) => `test -f /a${at} || x${at}=$(cat /b${at})`).join("; ");
@@ -46,7 +46,7 @@ it("stays within bounds however many branches a step has", () => {
     `${"sudo ".repeat(5000)}true`,
     "exec ".repeat(9000),
   ])
-    expect(judgeShell(text, "verify", "sh").work.steps).toBeLessThan(MOST_WORK);
+    expect(judgeShell(text, "verify", "sh").work.steps).toBeLessThan(MAX_WORK);
 });
 
 it("needs little work for the steps that people write", () => {

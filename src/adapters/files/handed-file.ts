@@ -22,9 +22,9 @@ export async function findWaveName(directory: string): Promise<string> {
 }
 
 /** null: it is not there, or larger than so many bytes. */
-export async function smallText(path: string, most: number): Promise<string | null> {
+export async function smallText(path: string, max: number): Promise<string | null> {
   try {
-    return (await stat(path)).size > most ? null : await readFile(path, "utf8");
+    return (await stat(path)).size > max ? null : await readFile(path, "utf8");
   } catch {
     return null;
   }

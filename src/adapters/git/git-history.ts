@@ -21,8 +21,8 @@ export function gitHistory(directory: string): History {
       const stored = paths.flatMap((path) => [path, path.replace(/\.yaml$/, ".yml")]);
       return (await askGit(root, "rev-list", "--first-parent", "--max-count=1", head, "--", ...stored)) || null;
     },
-    async changes(since, head, most) {
-      const range = ["--first-parent", `--max-count=${most}`, `${since}..${head}`, "--", ...DESIRED_DIRECTORIES];
+    async changes(since, head, max) {
+      const range = ["--first-parent", `--max-count=${max}`, `${since}..${head}`, "--", ...DESIRED_DIRECTORIES];
       return (await demandGit(root, ["rev-list", ...range])).toString().split("\n").filter(Boolean);
     },
     changedFiles: (since, head, path) => changedFiles(root, since, head, path),

@@ -123,7 +123,7 @@ async function fleetFileAt(directory: string, commit: string, filesAt: FilesAt):
   return (await readBlobs(directory, [entry.id])).get(entry.id);
 }
 
-const MOST_EDITS = 100;
+const MAX_EDITS = 100;
 
 export async function fleetFileEdits(
   directory: string,
@@ -132,7 +132,7 @@ export async function fleetFileEdits(
   filesAt: FilesAt,
 ): Promise<readonly FleetFileEdit[]> {
   // Without --full-history, git skips a merged branch whose fleet.yaml equals that of main.
-  const options = ["--full-history", `--max-count=${MOST_EDITS}`, "--end-of-options"];
+  const options = ["--full-history", `--max-count=${MAX_EDITS}`, "--end-of-options"];
   const listed = await askGit(directory, "rev-list", ...options, `${since}..${head}`, "--", ...STORED_NAMES);
   const edits: FleetFileEdit[] = [];
   for (const commit of (listed ?? "").split("\n").filter(Boolean)) {

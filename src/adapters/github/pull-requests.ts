@@ -17,7 +17,7 @@ type PullRequests = Pick<
 >;
 
 /** GitHub lists no more files of a pull request. */
-const MOST_FILES = 3000;
+const MAX_FILES = 3000;
 
 export function pullRequests({ client, place }: Repo): PullRequests {
   const { pulls, repos } = client.rest;
@@ -68,7 +68,7 @@ export function pullRequests({ client, place }: Repo): PullRequests {
           data.map(async ({ number, title }) => {
             const files = await client.paginate(pulls.listFiles, { ...place, ...PAGE, pull_number: number });
             const names = new Set(files.flatMap((one) => [one.filename, one.previous_filename ?? one.filename]));
-            return { number, title, files: [...names].sort(), complete: files.length < MOST_FILES };
+            return { number, title, files: [...names].sort(), complete: files.length < MAX_FILES };
           }),
         );
       }),

@@ -8,7 +8,7 @@ export interface Raced {
 }
 
 /** How often a lost race is run again before it is said that it was lost. */
-const MOST_TRIES = 24;
+const MAX_TRIES = 24;
 
 /** Runs `attempt` (told its number, from 1) until it is not raced, with drawn pauses, so that those who met do not meet again. */
 export async function untilWon<Answer extends { readonly kind: string }>(
@@ -17,8 +17,8 @@ export async function untilWon<Answer extends { readonly kind: string }>(
   for (let number = 1; ; number++) {
     const answer = await attempt(number);
     if (!isRaced(answer)) return answer as Exclude<Answer, Raced>;
-    if (number === MOST_TRIES) {
-      const message = `other writers pushed first ${MOST_TRIES} times: ${answer.words}`;
+    if (number === MAX_TRIES) {
+      const message = `other writers pushed first ${MAX_TRIES} times: ${answer.words}`;
       return {
         kind: "failed",
         code: "race-lost",

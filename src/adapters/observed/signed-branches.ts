@@ -38,7 +38,7 @@ export const UNSIGNED: StateSigning = {
 };
 
 /** Commits that are passed over before it is said that nobody with a listed key wrote here. */
-const MOST_FOREIGN = 1000;
+const MAX_FOREIGN = 1000;
 
 export class SignedBranches {
   readonly #directory: string;
@@ -61,7 +61,7 @@ export class SignedBranches {
     const rules = await this.#signing.rules();
     if (tip === null || rules.signers === null) return { commit: tip, foreign: [] };
     const foreign: ForeignCommit[] = [];
-    for (let commit: string | undefined = tip; commit !== undefined && foreign.length < MOST_FOREIGN; ) {
+    for (let commit: string | undefined = tip; commit !== undefined && foreign.length < MAX_FOREIGN; ) {
       const why = await this.#objectionTo(commit, { ...rules, signers: rules.signers });
       if (why === null) return { commit, foreign };
       foreign.push({ commit, why });
@@ -141,7 +141,7 @@ export class SignedBranches {
   async #reached(commit: string, ref: string): Promise<boolean> {
     if (await isHere(this.#directory, commit)) return true;
     if (!(await hasRemote(this.#directory))) return false;
-    await fetchRefs(this.#directory, [ref], [`--deepen=${MOST_FOREIGN}`]);
+    await fetchRefs(this.#directory, [ref], [`--deepen=${MAX_FOREIGN}`]);
     return isHere(this.#directory, commit);
   }
 

@@ -13,7 +13,7 @@ export interface ToolAnswer {
 }
 
 /** More than any of their answers; a file of allowed signers cannot make more of them. */
-const MOST_OUTPUT = 1024 * 1024;
+const MAX_OUTPUT = 1024 * 1024;
 
 /** `ssh-keygen` or `ssh-add`: it is ended after `limit` milliseconds. */
 export async function runTool(
@@ -28,7 +28,7 @@ export async function runTool(
     ["err", child.stderr],
   ] as const) {
     stream.setEncoding("utf8").on("data", (text: string) => {
-      if (texts[name].length < MOST_OUTPUT) texts[name] += text;
+      if (texts[name].length < MAX_OUTPUT) texts[name] += text;
     });
   }
   // It may end before it has read all; its exit status tells.

@@ -8,10 +8,10 @@ export type Purpose = "rollcall-parcel" | "git";
 const LIMIT = 10_000;
 
 /** Larger than any signature, of certificates too. */
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 
 /** One key may stand in more lines than these; the others are not tried. */
-const MOST_LINES = 10;
+const MAX_LINES = 10;
 
 export const parcelVerifier: SignatureVerifier = {
   verify: (statement, signature, signers) => verifySignature("rollcall-parcel", { statement, signature, signers }),
@@ -26,10 +26,10 @@ export interface Signature {
 
 export async function verifySignature(purpose: Purpose, given: Signature): Promise<SignatureVerdict> {
   const { statement, signature } = given;
-  if (signature.length > MOST_BYTES) return UNREADABLE;
+  if (signature.length > MAX_BYTES) return UNREADABLE;
   const list = new TextDecoder().decode(given.signers).split("\n");
   let limit: string | undefined;
-  for (let tried = 0; tried < MOST_LINES; tried++) {
+  for (let tried = 0; tried < MAX_LINES; tried++) {
     const answer = await tryFirstLine(purpose, { statement, signature, signers: list.join("\n") });
     if ("signer" in answer) return { kind: "good", signer: answer.signer };
     // ssh-keygen looks no further than the first line of a key, which may be for another purpose or have expired.

@@ -3,7 +3,7 @@ import { type ConnectFailure, connectFailure, isFailure } from "./connect-failur
 import type { Link } from "./link.ts";
 
 /** Connections kept open between a node's round trips; beyond that the one idle for longest is closed. */
-const IDLE_AT_MOST = 200;
+const MAX_IDLE = 200;
 /** Connections of nodes that go through one bastion at one time: each is a channel of its connection. */
 const THROUGH_ONE_BASTION = 64;
 
@@ -127,7 +127,7 @@ export function connectionPool<Kind extends Link>(connect: Connect<Kind>): Conne
         open.set(entry.key, entry);
         for (const wake of waiting.splice(0)) wake();
         const idle = [...open.values()].filter(({ users }) => users === 0);
-        for (const surplus of idle.slice(0, Math.max(0, idle.length - IDLE_AT_MOST))) drop(surplus);
+        for (const surplus of idle.slice(0, Math.max(0, idle.length - MAX_IDLE))) drop(surplus);
       },
     };
   };

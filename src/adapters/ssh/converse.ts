@@ -17,7 +17,7 @@ export interface Conversation {
   /** All that the exchange may take: a node that goes on dripping bytes must not hold up the run. */
   readonly longestMs: number;
   /** Bytes that the answer may have, noise included: a node that sends more is cut off, so that none exhausts the controller's memory. */
-  readonly mostBytes: number;
+  readonly maxBytes: number;
   readonly onStep: (index: number) => void;
 }
 
@@ -109,13 +109,13 @@ function answerTo(talk: Conversation): Answer {
   const errors = stderrKeeper();
   let received = 0;
   const progress = (): Progress => {
-    if (received > talk.mostBytes) return "overflow";
+    if (received > talk.maxBytes) return "overflow";
     return reader.isComplete() ? "complete" : reader.hasBegun() ? "begun" : "noise";
   };
   const take = (piece: Buffer, keep: (text: string) => void): void => {
     if (listener === null) return;
     received += piece.length;
-    if (received <= talk.mostBytes) keep(piece.toString("latin1"));
+    if (received <= talk.maxBytes) keep(piece.toString("latin1"));
     listener(progress());
   };
   return {

@@ -1,5 +1,5 @@
 import type { NodeTarget } from "../../model/node/node.ts";
-import { READ_AT_MOST, type Terminal } from "../../ports/terminal.ts";
+import { MAX_READ_BYTES, type Terminal } from "../../ports/terminal.ts";
 import type { NodeFailure } from "../../ports/transport.ts";
 import { isFailure } from "./connect-failure.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
@@ -13,7 +13,7 @@ export function sshTerminal(options: ConnectionOptions): Terminal {
       withLink(options, target, async (link) => {
         let text = "";
         const take = (piece: Buffer): void => {
-          text = (text + piece.toString("latin1")).slice(-READ_AT_MOST);
+          text = (text + piece.toString("latin1")).slice(-MAX_READ_BYTES);
         };
         const session = await link.run(line, target.connectTimeoutMs, { out: take, err: take });
         if ("why" in session) return { kind: "failure", outcome: "unsupported-node", message: session.detail };

@@ -83,7 +83,7 @@ async function askReadOnly(
   const limits = {
     idleTimeoutMs: target.stepTimeoutMs,
     longestMs: Math.min(longestCheckMs(queries), target.visitTimeoutMs),
-    mostBytes: longestAnswer(queries),
+    maxBytes: longestAnswer(queries),
   };
   const talk = { boundary, script: scriptOf({ boundary }), ...limits, onStep: () => {} };
   const reply = await withUploads(pool, target, uploadsOf(queries.payloads, talk.script), () =>
@@ -189,7 +189,7 @@ async function change(
   const limits = {
     idleTimeoutMs: longestSilenceMs(request),
     longestMs: target.visitTimeoutMs + (request.healthWait?.ms ?? 0),
-    mostBytes: longestAnswer(request.queries, request.steps.length),
+    maxBytes: longestAnswer(request.queries, request.steps.length),
   };
   const reply = await withUploads(pool, target, uploadsOf(request, script), () =>
     ask(pool, target, { boundary, script, ...limits, onStep }),
@@ -232,7 +232,7 @@ async function upload(pool: ConnectionPool, target: NodeTarget, content: FileCon
     upload: content,
     idleTimeoutMs: target.stepTimeoutMs,
     longestMs: target.visitTimeoutMs,
-    mostBytes: longestAnswer(NO_QUERIES),
+    maxBytes: longestAnswer(NO_QUERIES),
     onStep: () => {},
   });
   if ("kind" in reply) return reply;

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Download } from "../../ports/download.ts";
 
 /** The download is held in memory until the run ends. */
-const MOST_BYTES = 150 * 1024 * 1024;
+const MAX_BYTES = 150 * 1024 * 1024;
 const WITHIN_MS = 10 * 60_000;
 
 /** Each program once a run, however many nodes want it. */
@@ -24,7 +24,7 @@ async function fetchFile({ url, sha256 }: Parameters<Download>[0]): ReturnType<D
     const what = /^text\/html/.test(type) ? "got a web page " : "";
     if (!response.ok) return `${url}: ${what}(status ${response.status})`;
     const bytes = await boundedBytes(response);
-    if (bytes === null) return `${url}: larger than ${MOST_BYTES / 1024 / 1024} MB`;
+    if (bytes === null) return `${url}: larger than ${MAX_BYTES / 1024 / 1024} MB`;
     const found = createHash("sha256").update(bytes).digest("hex");
     return found === sha256
       ? { sha256, size: bytes.length, bytes: () => bytes }
@@ -40,7 +40,7 @@ async function boundedBytes({ body }: Response): Promise<Uint8Array | null> {
   let size = 0;
   for await (const piece of body ?? []) {
     size += piece.length;
-    if (size > MOST_BYTES) return null;
+    if (size > MAX_BYTES) return null;
     pieces.push(piece);
   }
   return Buffer.concat(pieces);

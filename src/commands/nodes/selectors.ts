@@ -130,8 +130,8 @@ function namesWhere(state: DesiredState, fits: (node: Node) => boolean): Readonl
 }
 
 /** More names than this are no help, and a fleet may have thousands. */
-const MOST_NAMES = 12;
+const MAX_NAMES = 12;
 
 function nearOr(written: string, known: readonly string[], here: string, none: string): string {
-  return meant(written, known, `${here}: ${some(known, MOST_NAMES) || none}`);
+  return meant(written, known, `${here}: ${some(known, MAX_NAMES) || none}`);
 }

@@ -65,7 +65,7 @@ interface MadeFrom {
 export type PlanAnswer = Planned | { readonly refusal: Refusal; readonly exitCode: number };
 
 /** More old commits than these are not read: what is older than them all is shown as unknown. */
-const MOST_COMMITS = 8;
+const MAX_COMMITS = 8;
 
 /**
  * `plan.v1` of the working tree (DESIGN §5, §6): from git and the record alone, unless nodes may be asked. Repository files
@@ -173,7 +173,7 @@ async function planned(
   const known = withoutMachines(withCurrentNodeNames(observedState, state.nodes), replaced);
   const head = sourceOf(state);
   const sources = [...(base.side === null ? [] : [sourceOfThen(base.side.state, former)]), head];
-  for (const commit of olderCommits(visits, sources, known).slice(0, MOST_COMMITS)) {
+  for (const commit of olderCommits(visits, sources, known).slice(0, MAX_COMMITS)) {
     const files = await repository.at(commit);
     const older = files === undefined ? null : loadDesired(files).state;
     if (older !== null) sources.push(sourceOfThen(older, former));

@@ -39,7 +39,7 @@ export type ReconcilePorts = Pick<Ports, "repository" | "store" | "open" | "sign
 };
 
 /** In one log. Where something waits for long, the oldest are left out. */
-const MOST_REVIEWS = 100;
+const MAX_REVIEWS = 100;
 
 /** The run may go on, past these gates by unit. */
 export type Judgement = Pick<RolloutRun, "escapes" | "reviews">;
@@ -228,7 +228,7 @@ async function carryOut(
     remark: overrideRemark({ reason, stateLost }, isMeant, recorded === null),
     interrupted,
     ...judged,
-    reviews: [...(judged?.reviews ?? []), ...(recorded?.pull_requests ?? [])].slice(0, MOST_REVIEWS),
+    reviews: [...(judged?.reviews ?? []), ...(recorded?.pull_requests ?? [])].slice(0, MAX_REVIEWS),
     ...missing,
     ...(done !== null && { done }),
     ...(shards !== undefined && { shards: { size: shards.size, take: (wave: HandedWave) => void waves.push(wave) } }),

@@ -10,7 +10,7 @@ import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Ports } from "../ports.ts";
 
 /** Older changes than so many count as one. */
-const MOST = 100;
+const MAX = 100;
 
 interface Taking {
   readonly now: DesiredFiles;
@@ -69,7 +69,7 @@ async function leftWith(
   const current = rolesIn(now);
   const open = new Set(losing);
   let after = current;
-  for (const commit of [...(await history.changes(since, "HEAD", MOST)), since]) {
+  for (const commit of [...(await history.changes(since, "HEAD", MAX)), since]) {
     const then = await repository.at(commit);
     if (then === undefined) break;
     const before = rolesIn(then);

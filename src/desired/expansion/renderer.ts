@@ -89,17 +89,17 @@ export class Renderer {
   }
 
   #render(template: Template, values: Globals): Value {
-    for (let round = 0; round < MOST_NODE_LISTS; round++) {
+    for (let round = 0; round < MAX_NODE_LISTS; round++) {
       const rendering = template.render({ ...values, _nodes: this.#nodeLists });
       if ("value" in rendering) return rendering.value;
       const nodes = this.#nodesOf(rendering.selectors);
       this.#nodeLists = { ...this.#nodeLists, [JSON.stringify(rendering.selectors)]: nodes };
     }
-    throw limitError(`asks for more than ${MOST_NODE_LISTS} lists of nodes`);
+    throw limitError(`asks for more than ${MAX_NODE_LISTS} lists of nodes`);
   }
 }
 
-const MOST_NODE_LISTS = 200;
+const MAX_NODE_LISTS = 200;
 
 function templateSource(content: FileContent, file: string): TemplateSource {
   if (content.size > LONGEST_OUTPUT) throw limitError("is larger than 4 MiB");

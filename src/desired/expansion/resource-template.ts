@@ -19,7 +19,7 @@ import type { Renderer } from "./renderer.ts";
 import { isConstant, type Scope } from "./scope.ts";
 import { writtenForm } from "./written-form.ts";
 
-const MOST_ITEMS = 5000;
+const MAX_ITEMS = 5000;
 
 /** One entry of the `resources` of a role with `syntax: jinja`. Nodes with equal results share the same objects. */
 export class ResourceTemplate {
@@ -137,7 +137,7 @@ export class ResourceTemplate {
           'Write a list, or "{{ name }}" with the name of one.',
         ),
       );
-    if (items.length > MOST_ITEMS) throw errorAt(origin, limitError(`loops over more than ${MOST_ITEMS} items`));
+    if (items.length > MAX_ITEMS) throw errorAt(origin, limitError(`loops over more than ${MAX_ITEMS} items`));
     return items;
   }
 

@@ -3,7 +3,7 @@ import { KNOWN_HOSTS } from "../layout.ts";
 import { problemOf } from "../problem-at.ts";
 import type { Rule } from "./rule.ts";
 
-const MOST_SHOWN = 20;
+const MAX_SHOWN = 20;
 
 /** OpenSSH skips what it cannot read, so the other lines still work and these are warnings. */
 export const readableHostKeys: Rule = ({ files }) => {
@@ -27,5 +27,5 @@ export const readableHostKeys: Rule = ({ files }) => {
     .flatMap((line, index) =>
       /^\s*(#|$)/.test(line) || knownHostsLines(line).length > 0 ? [] : { ...unreadable, line: index + 1 },
     )
-    .slice(0, MOST_SHOWN);
+    .slice(0, MAX_SHOWN);
 };

@@ -33,7 +33,7 @@ export function withMaskedFailures(transport: Transport, { redact }: Pick<Secret
 }
 
 /** Longest text of an event or an outcome in the record, characters. */
-const WORDS_MOST = 4000;
+const MAX_WORDS = 4000;
 
 /**
  * An event or an outcome as it is recorded: what somebody said is masked and bounded. Names, digests and codes stay: they are in the open, and
@@ -42,7 +42,7 @@ const WORDS_MOST = 4000;
 export function recordedWords<Value extends object>(value: Value, secrets: Pick<Secrets, "redact">): Value {
   const said = Object.entries(value).flatMap(([key, text]) =>
     (key === "message" || key === "reason") && typeof text === "string"
-      ? [[key, secrets.redact(text).slice(0, WORDS_MOST)]]
+      ? [[key, secrets.redact(text).slice(0, MAX_WORDS)]]
       : [],
   );
   return { ...value, ...Object.fromEntries(said) };

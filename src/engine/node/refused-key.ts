@@ -41,7 +41,7 @@ export class KeyTrial {
   others(
     nodes: ReadonlyMap<string, Node>,
     { heartbeats }: Pick<ObservedState, "heartbeats">,
-    most: number,
+    max: number,
   ): readonly string[] {
     const outcomes = [...this.#outcomes.values()];
     const refusals = outcomes.filter(({ outcome }) => outcome === "auth-failed").length;
@@ -51,7 +51,7 @@ export class KeyTrial {
     const left = [...nodes.values()].filter(
       ({ name, down }) => down === null && !this.#outcomes.has(name) && !isUnreachable(name),
     );
-    if (left.length > 0 && refusals < ENOUGH) return left.slice(0, most).map(({ name }) => name);
+    if (left.length > 0 && refusals < ENOUGH) return left.slice(0, max).map(({ name }) => name);
     keyMustOpenSome(outcomes);
     return [];
   }

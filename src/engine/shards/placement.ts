@@ -3,7 +3,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 
 /** How many jobs GitHub starts for one matrix. */
-const MOST_SHARDS = 256;
+const MAX_SHARDS = 256;
 
 /**
  * A wave in parts for processes that know nothing of each other. Each has a range of the hash of names, so that a node stays
@@ -14,7 +14,7 @@ export function placed(
   targets: readonly UnitTarget[],
   { size, parallel, interrupts }: { readonly size: number; readonly parallel: number; readonly interrupts: boolean },
 ): readonly (readonly UnitTarget[])[] {
-  const count = Math.min(Math.ceil(targets.length / size), parallel, MOST_SHARDS);
+  const count = Math.min(Math.ceil(targets.length / size), parallel, MAX_SHARDS);
   const byClass = [...groupBy(targets, (target) => target.class)].flatMap(([ofClass, members]) => {
     const parts = groupBy(members, ({ node }) => placeOf(node, count));
     const together = [...parts.values()].reduce((sum, part) => sum + atOnce(part), 0);

@@ -47,7 +47,7 @@ function formReason(word: string): string | null {
 const NAME_LIMIT = 120;
 const VALUE_LIMIT = 4096;
 /** `Environment=DB=x:y`: so many signs of a line are taken for the one between a name and its value. */
-const MOST_PAIRS = 8;
+const MAX_PAIRS = 8;
 
 interface Pair {
   readonly name: string;
@@ -64,7 +64,7 @@ function pairs(line: string): readonly Pair[] {
 }
 
 function signedPairs(text: string): readonly Pair[] {
-  return [...text.matchAll(/[:=]/g)].slice(0, MOST_PAIRS).map(({ index }) => {
+  return [...text.matchAll(/[:=]/g)].slice(0, MAX_PAIRS).map(({ index }) => {
     const [name = ""] = text
       .slice(0, index)
       .trim()

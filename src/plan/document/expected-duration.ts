@@ -43,12 +43,12 @@ export function expectedDuration(
       items.some(({ verb, basis }) => verb === "start" && basis === "unknown") ? nodes : [],
     ),
   );
-  const { limit, groupOf, most } = turnsOf([unit], state.fleet.rollout.parallel, (node) => !fresh.has(node));
+  const { limit, groupOf, max } = turnsOf([unit], state.fleet.rollout.parallel, (node) => !fresh.has(node));
   const turns = waves.map((wave) =>
     Math.max(
       wave.length / limit,
       ...[...groupBy(wave, (node) => groupOf({ node }))].map(
-        ([group, nodes]) => nodes.length / Math.max(1, most(group)),
+        ([group, nodes]) => nodes.length / Math.max(1, max(group)),
       ),
     ),
   );

@@ -18,7 +18,7 @@ export function turnsOf(
       cached(groups, node, () =>
         paced.length > 0 && isInterrupted(node) ? (classes.get(node) ?? UNLIMITED) : UNLIMITED,
       ),
-    most: (name) =>
+    max: (name) =>
       cached(limits, name, () =>
         Math.min(...paced.map(({ targets }) => Math.floor(targets.filter((one) => one.class === name).length / 4))),
       ),

@@ -171,8 +171,8 @@ function hintOf(unit: string, cells: readonly Pending[]): string {
 export function commandFor(head: string, nodes: readonly string[], unit: string): string {
   // `node show` takes one.
   if (head.split(" ")[1] === "node") return `${head} ${nodes[0]}`;
-  if (nodes.length <= MOST_NAMED) return [head, ...nodes].join(" ");
+  if (nodes.length <= MAX_NAMED) return [head, ...nodes].join(" ");
   return head.endsWith(` ${unit}`) ? head : `${head} --unit ${unit}`;
 }
 
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;

@@ -174,10 +174,10 @@ export function nextCommands({
   // Until then every other command is about what main has.
   if (toMain !== null) return [toMain];
   const commands = [...units, ...unreachable, ...verdicts].flatMap(({ hint }) => (hint === "" ? [] : [hint]));
-  return [...new Set(commands)].slice(0, MOST_COMMANDS);
+  return [...new Set(commands)].slice(0, MAX_COMMANDS);
 }
 
-const MOST_COMMANDS = 5;
+const MAX_COMMANDS = 5;
 
 function nodesOf(findings: readonly Finding[]): number {
   return new Set(findings.map(({ node }) => node)).size;

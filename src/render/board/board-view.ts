@@ -42,7 +42,7 @@ export interface BoardBlock {
 }
 
 /** More lines than this in one state are only counted. */
-const MOST_LINES = 12;
+const MAX_LINES = 12;
 
 /**
  * `lasting`: only what stays the same while nothing changes its meaning, for a page that is committed (DESIGN §4). What a node
@@ -152,7 +152,7 @@ function pendingWords({ next, enforced }: BoardUnit, lasting: boolean): (pending
 
 function folded(unit: string, words: readonly NodeWords[]): readonly BoardLine[] {
   const groups = sameWords(words);
-  const shown = groups.length > MOST_LINES ? groups.slice(0, MOST_LINES - 1) : groups;
+  const shown = groups.length > MAX_LINES ? groups.slice(0, MAX_LINES - 1) : groups;
   const rest = groups.slice(shown.length);
   return [...shown.map((group) => lineOf(group, unit)), ...(rest.length === 0 ? [] : [restLine(rest)])];
 }

@@ -35,7 +35,7 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
 function unreachableLines(board: Board, paint: Paint): readonly string[] {
   const unreachable = unreachableNote(board);
   if (unreachable.length === 0) return [];
-  const shown = unreachable.slice(0, MOST_UNREACHABLE);
+  const shown = unreachable.slice(0, MAX_UNREACHABLE);
   const rows = shown.map((one) => [
     one.node,
     visible(describeUnreachable(one, false)),
@@ -50,7 +50,7 @@ function unreachableLines(board: Board, paint: Paint): readonly string[] {
   ];
 }
 
-const MOST_UNREACHABLE = 20;
+const MAX_UNREACHABLE = 20;
 
 function top({ generation, desired, at: then, observed, damaged }: Board, paint: Paint): readonly string[] {
   const at = desired.commit === null ? "" : ` at ${desired.commit.slice(0, 7)}`;
@@ -77,11 +77,11 @@ export function standsOn({ source, branch, unmerged, refused }: Board["desired"]
   ];
 }
 
-const MOST_DAMAGED = 5;
+const MAX_DAMAGED = 5;
 
 function damagedLines(damaged: Board["damaged"]): readonly string[] {
   const lines = damaged
-    .slice(0, MOST_DAMAGED)
+    .slice(0, MAX_DAMAGED)
     .map(({ path, message }) => `ignored in the observed state: ${path}: ${message}`);
   const left = damaged.length - lines.length;
   return left > 0 ? [...lines, `and ${left} more: rollcall board --json`] : lines;

@@ -35,7 +35,7 @@ function colourOf(node: NodeStatus | undefined, paint: Paint): (text: string) =>
   return behind || node?.contact !== "ok" ? paint.yellow : (text) => text;
 }
 
-const MOST_ITEMS = 20;
+const MAX_ITEMS = 20;
 
 /** `node show`: who it is, what it has, since when and by whom, and what differed when it was last read. */
 export function renderNode(node: NodeStatus, paint: Paint): string {
@@ -53,8 +53,7 @@ export function renderNode(node: NodeStatus, paint: Paint): string {
     ["labels", labels.join(", ")],
     ["aliases", node.aliases.join(", ")],
   ];
-  const more =
-    items.length > MOST_ITEMS ? [`  and ${items.length - MOST_ITEMS} more: rollcall check ${node.node}`] : [];
+  const more = items.length > MAX_ITEMS ? [`  and ${items.length - MAX_ITEMS} more: rollcall check ${node.node}`] : [];
   return [
     paint.bold(node.node),
     ...columns(
@@ -69,7 +68,7 @@ export function renderNode(node: NodeStatus, paint: Paint): string {
     ...(items.length === 0 ? [] : ["", paint.yellow(`  ${plural(items.length, "difference")} when it was last read:`)]),
     ...columns(
       items
-        .slice(0, MOST_ITEMS)
+        .slice(0, MAX_ITEMS)
         .map(({ role, resource, action_to_apply }) => [role, resource.id, action_to_apply.verb].map(visible)),
       "    ",
     ),

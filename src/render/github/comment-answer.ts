@@ -1,7 +1,7 @@
 import { fenced, markdownCode, markdownText } from "../text/markdown-text.ts";
 
 /** GitHub takes 65,536; an answer that long is one that nobody reads. */
-const MOST_CHARACTERS = 20_000;
+const MAX_CHARACTERS = 20_000;
 
 /** The first line of the one answer to a comment: the same event twice finds it. */
 export function answerMark(comment: number): string {
@@ -34,6 +34,6 @@ export function renderCommandTable(rows: readonly { readonly usage: string; read
 
 function printedLines(text: string): string {
   const shown =
-    text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}\n… see the run's log for the rest` : text;
+    text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}\n… see the run's log for the rest` : text;
   return fenced(shown.trimEnd().split("\n"), "text").join("\n");
 }

@@ -31,7 +31,7 @@ export interface RolloutIssueView extends MergeRow {
 }
 
 /** Lines of each list: far below GitHub's limit whatever their texts are. */
-const MOST = 50;
+const MAX = 50;
 
 /** Rollout id in a tracking issue's first line; undefined: it is none. */
 export function readRolloutMark(mark: string): string | undefined {
@@ -62,13 +62,13 @@ export function rolloutIssue(view: RolloutIssueView): IssueText {
     `${view.applied} of ${view.targets} applied.`,
     "",
     ...view.wavesOf
-      .slice(0, MOST)
+      .slice(0, MAX)
       .map((nodes, wave) => waveLine(nodes, wave, view.standing === "applied" ? null : view.wave)),
-    ...(view.wavesOf.length > MOST ? [`- and ${view.wavesOf.length - MOST} more waves`] : []),
-    ...(view.failed.length === 0 ? [] : ["", "Failed:", "", ...view.failed.slice(0, MOST).map(failureLine)]),
-    ...(view.failed.length > MOST ? [`- and ${view.failed.length - MOST} more, see the artifact`] : []),
+    ...(view.wavesOf.length > MAX ? [`- and ${view.wavesOf.length - MAX} more waves`] : []),
+    ...(view.failed.length === 0 ? [] : ["", "Failed:", "", ...view.failed.slice(0, MAX).map(failureLine)]),
+    ...(view.failed.length > MAX ? [`- and ${view.failed.length - MAX} more, see the artifact`] : []),
     ...view.escapes
-      .slice(-MOST)
+      .slice(-MAX)
       .map(
         ({ gate, reason, by }) =>
           `\n**OVERRIDE** past ${markdownText(gate)}: "${markdownText(cut(reason, 300))}" (${markdownText(by)})`,
@@ -161,8 +161,8 @@ export function resolvedText(mark: string, words: string, run: string | null): s
 function refusalLines({ code, message, hint, escalations, notes, run }: RefusalView): readonly string[] {
   return [
     `**Not applied: ${code}.** ${markdownText(cut(message, 1000))}. No node was changed.`,
-    ...escalationLines({ escalations: escalations.slice(0, MOST), accepted: null }),
-    ...(escalations.length > MOST ? [`- and ${escalations.length - MOST} more`] : []),
+    ...escalationLines({ escalations: escalations.slice(0, MAX), accepted: null }),
+    ...(escalations.length > MAX ? [`- and ${escalations.length - MAX} more`] : []),
     ...(notes.length === 0 ? [] : ["", ...notes.slice(0, 20).map((note) => `- ${markdownText(cut(note, 300))}`)]),
     "",
     `next: ${markdownText(cut(hint, 1000))}`,

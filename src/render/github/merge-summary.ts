@@ -50,7 +50,7 @@ export interface ReportProblem {
 }
 
 /** Rows of each list; the artifact has all. */
-const MOST = 100;
+const MAX = 100;
 
 export function mergeSummary(view: MergeView): string {
   const { generation, commit, standing, todo, rows, pullRequests, notes } = view;
@@ -78,7 +78,7 @@ function table(rows: readonly MergeRow[]): readonly string[] {
   return [
     "| unit | status | wave | applied | failed | |",
     "|---|---|--:|--:|--:|---|",
-    ...rows.slice(0, MOST).map((row) => {
+    ...rows.slice(0, MAX).map((row) => {
       const wave = row.wave === null ? "" : `${row.wave} of ${row.waves}`;
       const cells = [
         markdownCode(row.unit),
@@ -90,7 +90,7 @@ function table(rows: readonly MergeRow[]): readonly string[] {
       ];
       return `| ${cells.join(" | ")} |`;
     }),
-    ...(rows.length > MOST ? ["", `and ${rows.length - MOST} more units`] : []),
+    ...(rows.length > MAX ? ["", `and ${rows.length - MAX} more units`] : []),
   ];
 }
 
@@ -150,6 +150,6 @@ function problemLines({ problems }: MergeView): readonly string[] {
 }
 
 function bounded(lines: readonly string[], lead = ""): readonly string[] {
-  const more = lines.length - MOST;
-  return more <= 0 ? lines : [...lines.slice(0, MOST), `${lead}and ${more} more, see the artifact`];
+  const more = lines.length - MAX;
+  return more <= 0 ? lines : [...lines.slice(0, MAX), `${lead}and ${more} more, see the artifact`];
 }

@@ -90,7 +90,7 @@ function wholeUnit(unit: BoardUnit, held: readonly GroupWords[]): Cause {
   const stopped = pending.filter(({ reason }) => reason === standing);
   const moments = (held.length > 0 ? held : stopped).flatMap(({ since }) => since ?? []);
   const isFailed = standing === "failed" && held.length > 0;
-  const reasons = isFailed ? held.slice(0, MOST_REASONS).map(({ what }) => what) : [next.detail];
+  const reasons = isFailed ? held.slice(0, MAX_REASONS).map(({ what }) => what) : [next.detail];
   const others = pending.length - held.reduce((sum, { nodes }) => sum + nodes.length, 0);
   return {
     ...{ subject: unit.unit, what: isFailed ? boardBlock(unit, true).standing : STATUS_LABELS[standing], units: [] },
@@ -102,7 +102,7 @@ function wholeUnit(unit: BoardUnit, held: readonly GroupWords[]): Cause {
   };
 }
 
-const MOST_REASONS = 3;
+const MAX_REASONS = 3;
 
 function merged(causes: readonly Cause[]): Cause {
   const [first] = causes as readonly [Cause, ...Cause[]];
@@ -126,7 +126,7 @@ function silence(unreachable: PageView["silent"]): readonly Cause[] {
     ...{ what: what === "" ? "not checked lately" : nodes.length === 1 ? "does not answer" : "do not answer" },
     ...{ units: [], since },
     // One of many tells what is wrong with all.
-    hint: forAll(hint, nodes.length <= MOST_NAMED ? nodes : nodes.slice(0, 1), ""),
+    hint: forAll(hint, nodes.length <= MAX_NAMED ? nodes : nodes.slice(0, 1), ""),
   }));
 }
 
@@ -147,11 +147,11 @@ function nameless(hint: string, node: string): string {
     .join(" ");
 }
 
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;
 
 function damage({ damaged }: Board): readonly Cause[] {
   if (damaged.length === 0) return [];
-  const why = damaged.slice(0, MOST_REASONS).map(({ path, message }) => `${path}: ${message}`);
+  const why = damaged.slice(0, MAX_REASONS).map(({ path, message }) => `${path}: ${message}`);
   const what = `${plural(damaged.length, "file")} cannot be read and ${damaged.length === 1 ? "is" : "are"} ignored`;
   return [{ subject: "the observed state", what, units: [], since: null, why, hint: "" }];
 }

@@ -8,7 +8,7 @@ import { type Html, html, NOTHING } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { number, when } from "./words.ts";
 
-const MOST_ROWS = 60;
+const MAX_ROWS = 60;
 
 /** What differed when nodes were last read, each difference once with all its nodes, the most common first. */
 export function differences({ nodes, asideReason }: PageView): Html {
@@ -25,7 +25,7 @@ export function differences({ nodes, asideReason }: PageView): Html {
   const groups = [...groupBy(items, ({ unit, name, verb, why }) => JSON.stringify([unit, name, verb, why])).values()];
   const rows = groups
     .sort((a, b) => b.length - a.length)
-    .slice(0, MOST_ROWS)
+    .slice(0, MAX_ROWS)
     .map((group) => {
       const [{ unit, name, verb, why }] = group as [(typeof group)[number]];
       const since = firstSeen(group.map(({ item }) => item));

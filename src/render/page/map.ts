@@ -10,15 +10,15 @@ import { type Column, strip } from "./strip.ts";
 import { number } from "./words.ts";
 
 /** So many nodes have a column each; more stand together by class. */
-const MOST_COLUMNS = 10;
-const MOST_CLASSES = 8;
+const MAX_COLUMNS = 10;
+const MAX_CLASSES = 8;
 
 /** Of all columns of classes together, in pixels. */
 const MAP_WIDTH = 680;
 
 /** Units by nodes: the four states as four numbers, never added, and where the exceptions are. */
 export function mapSection({ board, nodes }: PageView): Html {
-  const few = nodes.length <= MOST_COLUMNS;
+  const few = nodes.length <= MAX_COLUMNS;
   const columns = few ? nodes.map(({ node }) => ({ name: node, nodes: [node], width: 0 })) : classes(nodes);
   const kinds = groupBy(board.units, ({ enforced, kind }) => (enforced ? KINDS[kind] : "Only observed, never changed"));
   return html`<section id=where><h2>What is where</h2>
@@ -42,7 +42,7 @@ function classes(nodes: readonly NodeStatus[]): readonly Column[] {
   const all = [...groupBy(nodes, (node) => node.class)]
     .map(([name, own]) => ({ name, nodes: own.map(({ node }) => node).sort() }))
     .sort((a, b) => b.nodes.length - a.nodes.length);
-  const rest = all.length > MOST_CLASSES ? all.splice(MOST_CLASSES - 1) : [];
+  const rest = all.length > MAX_CLASSES ? all.splice(MAX_CLASSES - 1) : [];
   const others = { name: `${rest.length} other classes`, nodes: rest.flatMap((one) => one.nodes) };
   const columns = rest.length === 0 ? all : [...all, others];
   // A class of a thousand times the nodes is not a thousand times as wide.

@@ -9,10 +9,10 @@ import type { PageView } from "./page-view.ts";
 import { number, when } from "./words.ts";
 
 /** So many nodes have a line each; of more, those that stand alike are named together. */
-const MOST_LINES = 500;
+const MAX_LINES = 500;
 
 export function nodes({ nodes: all }: PageView, causes: readonly Cause[]): Html {
-  const body = all.length <= MOST_LINES ? table(all, causes) : alike(all);
+  const body = all.length <= MAX_LINES ? table(all, causes) : alike(all);
   return html`<section id=nodes><h2>Nodes</h2>
 ${body}</section>
 `;

@@ -12,19 +12,19 @@ export function goingOn({ board, rollouts }: PageView, causes: readonly Cause[])
   const next = movingOn(board);
   const waiting = html`<article><h3>Next run</h3><p>${next
     .map(({ unit }) => unit)
-    .slice(0, MOST_UNITS)
+    .slice(0, MAX_UNITS)
     .join(
       ", ",
-    )}${next.length > MOST_UNITS ? ` and ${next.length - MOST_UNITS} more units` : ""}</p>${commands("rollcall reconcile")}</article>`;
+    )}${next.length > MAX_UNITS ? ` and ${next.length - MAX_UNITS} more units` : ""}</p>${commands("rollcall reconcile")}</article>`;
   return html`<section id=now><h2>In progress</h2>
-${open.slice(0, MOST_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? NOTHING : waiting}${
+${open.slice(0, MAX_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? NOTHING : waiting}${
   open.length + next.length === 0 ? html`<p class=dim>No rollout is open.</p>` : NOTHING
 }</section>
 `;
 }
 
-const MOST_OPEN = 6;
-const MOST_UNITS = 6;
+const MAX_OPEN = 6;
+const MAX_UNITS = 6;
 
 function isOpen({ id, over }: RolloutView, { units }: Board): boolean {
   return !over && units.some(({ rollout }) => rollout?.id === id);
@@ -64,13 +64,13 @@ function bar({ begun, ended, failed }: WaveView, span: Pick<RolloutView, "begun"
   return html`<svg width=${WIDTH} height=10 aria-hidden=true><rect class=${kind} x=${x} width=${width} height=10 rx=2 /></svg>`;
 }
 
-const MOST_ROLLOUTS = 12;
+const MAX_ROLLOUTS = 12;
 
 /** As far back as the record has them. */
 export function latest({ rollouts }: PageView): Html {
   if (rollouts.length === 0) return NOTHING;
   const rows = rollouts
-    .slice(0, MOST_ROLLOUTS)
+    .slice(0, MAX_ROLLOUTS)
     .map(({ unit, generation, commit, by, begun, last, state, over, waves }) => {
       const nodes = plural(new Set(waves.flatMap((wave) => wave.nodes)).size, "node");
       const end = over ? html` ${when(last)}` : NOTHING;

@@ -1,7 +1,7 @@
 import { manifestOf } from "../../desired/layout.ts";
 import { some } from "../../kit/text.ts";
 import type { PlanDecision, PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
-import { type Annotation, MOST_ANNOTATIONS } from "../../ports/workflow-run.ts";
+import { type Annotation, MAX_ANNOTATIONS } from "../../ports/workflow-run.ts";
 
 /**
  * What stands beside the lines of the change (DESIGN §6): what blocks as errors, decisions and warnings as warnings, the most
@@ -30,8 +30,8 @@ function ofDecision({ code, unit, nodes, text }: PlanDecision): Annotation {
 }
 
 function bounded(all: readonly Annotation[], level: Annotation["level"]): readonly Annotation[] {
-  if (all.length <= MOST_ANNOTATIONS) return all;
-  const shown = all.slice(0, MOST_ANNOTATIONS - 1);
+  if (all.length <= MAX_ANNOTATIONS) return all;
+  const shown = all.slice(0, MAX_ANNOTATIONS - 1);
   const text = `and ${all.length - shown.length} more; see the job's summary for all`;
   return [...shown, { level, text }];
 }

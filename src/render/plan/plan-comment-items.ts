@@ -157,11 +157,11 @@ function contentBlock({ content, resource }: PlannedItem, detail: Telling): read
 }
 
 /** Half of a hunk could pass for all of it. Of one that is too long by itself the beginning is shown. */
-function wholeHunks(lines: readonly string[], most: number): readonly string[] {
-  if (lines.length <= most) return lines;
-  const next = lines.findLastIndex((line, at) => at <= most && line.startsWith("@@ "));
+function wholeHunks(lines: readonly string[], max: number): readonly string[] {
+  if (lines.length <= max) return lines;
+  const next = lines.findLastIndex((line, at) => at <= max && line.startsWith("@@ "));
   const first = lines.findIndex((line) => line.startsWith("@@ "));
-  return lines.slice(0, next > first ? next : most);
+  return lines.slice(0, next > first ? next : max);
 }
 
 function contentWords(content: Exclude<PlannedContent, { status: "text" }>): string {

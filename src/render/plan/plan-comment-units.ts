@@ -126,7 +126,7 @@ function unitSection(unit: PlannedUnit, unusual: readonly Fact[], detail: Detail
 }
 
 /** One for each architecture, and what the author says. */
-const MOST_NOTES = 6;
+const MAX_NOTES = 6;
 
 function waveFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
   const { waves, reasons, after } = unit;
@@ -157,7 +157,7 @@ function changeFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
   ]);
   const mayLockOut = unit.groups.some(({ items }) => items.some(({ guarded }) => guarded));
   facts.push(["If it fails", `${sentence(rollback.on_failure, detail)}.`, rollback.automatic !== true || mayLockOut]);
-  for (const note of unit.notes.slice(0, MOST_NOTES)) facts.push(["Note", `${sentence(note, detail)}.`, true]);
+  for (const note of unit.notes.slice(0, MAX_NOTES)) facts.push(["Note", `${sentence(note, detail)}.`, true]);
   return facts;
 }
 

@@ -3,10 +3,10 @@ import type { PlanCounts, PlanDocument, PlannedItem, PlannedUnit } from "../../m
 import { restartOf } from "../../plan/document/blast-radius.ts";
 
 /** Names beyond these are counted; the document has all. */
-const MOST_NAMES = 12;
+const MAX_NAMES = 12;
 
 export function namesWords(names: readonly string[]): string {
-  return some(names, MOST_NAMES, " ");
+  return some(names, MAX_NAMES, " ");
 }
 
 const COUNTED: Readonly<Record<keyof PlanCounts, string>> = {

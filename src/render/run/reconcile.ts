@@ -126,7 +126,7 @@ function unitLines(
   const failed = own.filter(({ outcome }) => !OUTCOMES[outcome].good);
   const remarked = own.filter(({ outcome, message }) => outcome === "converged" && message !== "");
   const alike = [...groupBy(failed, outcomeWords)];
-  const shown = alike.slice(0, MOST_FAILED);
+  const shown = alike.slice(0, MAX_FAILED);
   const more = alike.length - shown.length;
   const said = failed.map((one) => `${one.node} ${outcomeWords(one)}`);
   const isSaid = unit.standing === "silent" && failed.length > 0;
@@ -144,7 +144,7 @@ function unitLines(
 }
 
 /** More failures that differ are in the document, and on the status screen of the rollout. */
-const MOST_FAILED = 10;
+const MAX_FAILED = 10;
 
 /** `said`: what the lines before have said already. */
 export function statusLines({ detail, hint }: UnitView, said: readonly string[], paint: Paint): readonly string[] {

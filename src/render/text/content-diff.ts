@@ -3,7 +3,7 @@ import type { Paint } from "./colour.ts";
 import { visible } from "./printable.ts";
 
 /** Lines of one diff on a terminal; the document has all of them. */
-const MOST_LINES = 400;
+const MAX_LINES = 400;
 
 /**
  * A comparison for people, a line each. Every line of a diff stands behind a bar, since what a node wrote must not be taken
@@ -13,7 +13,7 @@ export function contentLines(comparison: ContentComparison, paint: Paint): reado
   const bar = paint.dim("│");
   if (comparison.status !== "text") return [`${bar} ${paint.dim(visible(contentSentence(comparison)))}`];
   const lines = comparison.diff.replace(/\n$/, "").split("\n");
-  const shown = lines.slice(0, MOST_LINES).map((line) => `${bar} ${painted(line, paint)}`);
+  const shown = lines.slice(0, MAX_LINES).map((line) => `${bar} ${painted(line, paint)}`);
   const more = lines.length - shown.length;
   return more === 0 ? shown : [...shown, `${bar} ${paint.dim(`… ${more} more lines; use --json to see all`)}`];
 }

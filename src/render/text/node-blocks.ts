@@ -16,7 +16,7 @@ export interface NodeBlock {
 /** More nodes than this that would print the same are one block. */
 const APART = 3;
 /** Names in the first line of a group; the document has all. */
-const MOST_NAMES = 12;
+const MAX_NAMES = 12;
 
 /**
  * Blocks in order; nodes of one class that have the same to say, word for word, say it once, in the place of the first:
@@ -40,7 +40,7 @@ function firstLine(group: readonly NodeBlock[], paint: Paint): string {
     const count = block.count === "" ? "" : ` (${block.count})`;
     return `${paint.bold(block.node)}  ${block.outcome}${count}${message}`;
   }
-  const names = group.slice(0, MOST_NAMES).map(({ node }) => node);
+  const names = group.slice(0, MAX_NAMES).map(({ node }) => node);
   const more = group.length > names.length ? ` and ${group.length - names.length} more` : "";
   const count = block.count === "" ? "" : ` · ${block.count} on each of ${group.length}`;
   return `${block.class} · ${paint.bold(names.join(" "))}${more}  ${block.outcome}${count}${message}`;

@@ -1,7 +1,7 @@
 import { compareText } from "../../kit/compare-text.ts";
 
 /** Parts of one line before the rest is only counted. */
-const MOST_PARTS = 6;
+const MAX_PARTS = 6;
 /** So many in a row are written as their ends. */
 const RUN = 4;
 
@@ -9,14 +9,14 @@ const RUN = 4;
  * Node names on one line: runs of numbered ones as their ends, `web-01 … web-12`, and what does not fit as a number, `and 40
  * more`. What stands between two ends is all there: a name that is missing splits the run.
  */
-export function nodeNames(names: readonly string[], most = MOST_PARTS): string {
+export function nodeNames(names: readonly string[], max = MAX_PARTS): string {
   if (names.length < 2) return names.join();
   const runs = runsOf(names);
   const parts = runs.flatMap((run) => (run.length >= RUN ? [`${run[0]} … ${run.at(-1)}`] : run));
-  if (parts.length <= most) return parts.join(" ");
-  const shown = parts.slice(0, most - 1);
+  if (parts.length <= max) return parts.join(" ");
+  const shown = parts.slice(0, max - 1);
   const told = runs.flatMap((run) => (run.length >= RUN ? [run.length] : run.map(() => 1)));
-  const left = names.length - told.slice(0, most - 1).reduce((sum, count) => sum + count, 0);
+  const left = names.length - told.slice(0, max - 1).reduce((sum, count) => sum + count, 0);
   return `${shown.join(" ")} and ${left} more`;
 }
 

@@ -24,7 +24,7 @@ export interface DirectoryContent extends StatedAttributes {
 
 /** A plan does not know what a directory contains, so this name represents it. */
 const STAND_IN = "(every undeclared entry)";
-const MOST_ENTRIES = 5000;
+const MAX_ENTRIES = 5000;
 
 const ENTRIES = defineProbe({
   name: "entries",
@@ -38,7 +38,7 @@ const ENTRIES = defineProbe({
 /** A key is OWNER:GROUP:DIRECTORY_MODE:FILE_MODE:PATH. Answers with relative paths, and with `/` if the listing failed. */
 const MISMATCHES = defineProbe({
   name: "mismatches",
-  script: `rc_most=${MOST_ENTRIES}\n${script}`,
+  script: `rc_most=${MAX_ENTRIES}\n${script}`,
   simulate: (node, key) => (node.values.get(`attributes ${key.slice(key.indexOf("/"))}`) === key ? [] : [STAND_IN]),
 });
 
@@ -71,7 +71,7 @@ export function withContent(
   if (found.includes("/")) return unsatisfiable("unreadable");
   const differs = found.some((name) => !except.some((other) => isWithin(`${spec.path}/${name}`, other)));
   const reasons = [...(purges.length > 0 ? ["undeclared-entries"] : []), ...(differs ? ["nested-attributes"] : [])];
-  if (reasons.length === 0) return own ?? (found.length < MOST_ENTRIES ? null : unsatisfiable("unreadable"));
+  if (reasons.length === 0) return own ?? (found.length < MAX_ENTRIES ? null : unsatisfiable("unreadable"));
   return drifted(own?.verb ?? "write", [...(own?.reasons ?? []), ...reasons], {
     ...own?.params,
     purges: purges.length > 0 ? purges : undefined,
@@ -98,7 +98,7 @@ function undeclaredNames(path: string, names: readonly string[], context: Compar
   return names
     .filter((name) => !kept.has(name))
     .sort()
-    .slice(0, MOST_ENTRIES);
+    .slice(0, MAX_ENTRIES);
 }
 
 export function contentOperations(spec: DirectoryContent, { params }: Finding): readonly NodeOperation[] {

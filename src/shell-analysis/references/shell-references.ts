@@ -26,7 +26,7 @@ interface Place {
 }
 
 /** Nobody writes more of them. */
-const MOST_CALLERS = 12;
+const MAX_CALLERS = 12;
 
 /** A program from here is found by its name alone. */
 const ON_PATH = /^(\/usr)?(\/local)?\/s?bin\//;
@@ -79,7 +79,7 @@ function call(words: readonly string[], place: Place, found: References): void {
   }
   if (!isBuiltin(name) && !place.own.has(name) && !name.startsWith("$")) found.programs.add(name);
   if (name.includes("/")) readFile(name, place, found);
-  const inner = place.callers < MOST_CALLERS ? innerCommand(name, args) : undefined;
+  const inner = place.callers < MAX_CALLERS ? innerCommand(name, args) : undefined;
   const inside = { ...place, callers: place.callers + 1 };
   if (inner?.kind === "text") inText(inner.text, inside, found);
   if (inner?.kind === "words") {

@@ -5,7 +5,7 @@ import { hangs, type World, withStatus } from "../world/world.ts";
 import { BUILTINS, missingInSh } from "./builtins.ts";
 
 /** Deeper than this, a function or a script calls itself. */
-export const MOST_DEPTH = 12;
+export const MAX_DEPTH = 12;
 
 /** A program from here is the one of the tables that has its name. */
 const PROGRAM_DIRECTORY = /^\/(usr|lib)\/(.*\/)?|^\/(.*\/)?s?bin\//;
@@ -40,7 +40,7 @@ function callFunction(
   world: World,
   scope: Scope,
 ): World[] {
-  if (world.depth > MOST_DEPTH) return [endless(world)];
+  if (world.depth > MAX_DEPTH) return [endless(world)];
   const inside = { ...world, positional, depth: world.depth + 1, inFunction: true };
   return scope.evaluator.compound(body, inside, { ...scope, inLoop: false }).map((after) => ({
     ...after,

@@ -1,7 +1,7 @@
 import { parseShell } from "../syntax/parse-shell.ts";
 import type { Evaluator, Scope } from "../world/evaluation.ts";
 import { type World, withStatus } from "../world/world.ts";
-import { callCommand, endless, MOST_DEPTH } from "./call-command.ts";
+import { callCommand, endless, MAX_DEPTH } from "./call-command.ts";
 import { runList, runNode } from "./control-flow.ts";
 
 /** The shell, put together: its parts call each other through this. */
@@ -14,7 +14,7 @@ export const EVALUATOR: Evaluator = {
 };
 
 function runText(text: string, world: World, scope: Scope): World[] {
-  if (world.depth > MOST_DEPTH) return [endless(world)];
+  if (world.depth > MAX_DEPTH) return [endless(world)];
   const parsed = parseShell(text, scope.dialect);
   if (parsed.kind === "fault") return [{ ...withStatus(world, 2, parsed.fault), ending: "exit" }];
   return runList(parsed.script, { ...world, depth: world.depth + 1 }, scope).map((after) => ({

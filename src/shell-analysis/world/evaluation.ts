@@ -51,9 +51,9 @@ export interface Evaluator {
 export interface Work {
   steps: number;
 }
-const MOST_WORLDS = 600;
-const MOST_STEPS = 20_000;
-const MOST_CALLERS = 100;
+const MAX_WORLDS = 600;
+const MAX_STEPS = 20_000;
+const MAX_CALLERS = 100;
 
 /** Thrown out of the deepest command when a step has too many branches, or commands within commands. */
 export class TooManyBranches extends Error {}
@@ -61,7 +61,7 @@ export class TooManyBranches extends Error {}
 /** Goes on in each world that has not ended. Worlds that can no longer go different ways are folded into one when they are many. */
 export function onward(worlds: readonly World[], scope: Scope, next: (world: World) => World[]): World[] {
   let after = worlds.flatMap((world) => (world.ending ? [world] : next(world)));
-  if (after.length > MOST_WORLDS / 2) after = folded(after);
+  if (after.length > MAX_WORLDS / 2) after = folded(after);
   checkWork(after.length, scope);
   return after;
 }
@@ -69,8 +69,7 @@ export function onward(worlds: readonly World[], scope: Scope, next: (world: Wor
 /** To be called wherever worlds may have become more. */
 export function checkWork(worlds: number, scope: Scope): void {
   scope.work.steps += worlds;
-  if (worlds > MOST_WORLDS || scope.work.steps > MOST_STEPS || scope.callers > MOST_CALLERS)
-    throw new TooManyBranches();
+  if (worlds > MAX_WORLDS || scope.work.steps > MAX_STEPS || scope.callers > MAX_CALLERS) throw new TooManyBranches();
 }
 
 function folded(worlds: readonly World[]): World[] {

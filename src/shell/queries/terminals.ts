@@ -11,7 +11,7 @@ const FIELDS = ["@rollcall_fleet", "@rollcall_run", "@rollcall_projection", "ses
 const FORMAT = ["pid", ...FIELDS].map((field) => `#{${field}}`).join("|");
 
 /** More than any node shows; what it says beyond them is not read. */
-const SESSIONS_AT_MOST = 1000;
+const MAX_SESSIONS = 1000;
 
 /**
  * All sessions of the agents' tmux server, in three processes: the server is asked by its own binary, since that of an upgraded package
@@ -37,7 +37,7 @@ export function parseTerminals(section: string | undefined): Terminals | null {
   if (pid === "0") return { server: "off", sessions: [] };
   const lines = said.split("\n");
   if (!lines.includes("end 0")) return { server: "silent", sessions: [] };
-  const sessions = lines.slice(0, SESSIONS_AT_MOST).flatMap((line) => sessionOf(line, pid) ?? []);
+  const sessions = lines.slice(0, MAX_SESSIONS).flatMap((line) => sessionOf(line, pid) ?? []);
   return sessions.includes("foreign")
     ? { server: "foreign", sessions: [] }
     : { server: "on", sessions: sessions.filter((one) => one !== "foreign") };

@@ -31,7 +31,7 @@ export type Place =
   /** Some folder on the way is not there, or is not a folder. */
   | { readonly kind: "no-folder" };
 
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 /** The files of a node. All paths are absolute and plain (see `absolutePath` in the model). */
 export class FileTree {
@@ -116,7 +116,7 @@ export class FileTree {
     const entry = this.get(path);
     if (entry?.type !== "link") return entry;
     const place = this.place(path);
-    if (depth > MOST_LINKS || place.kind !== "place") return undefined;
+    if (depth > MAX_LINKS || place.kind !== "place") return undefined;
     return this.#follow(linkTarget(place.path, entry.target), depth + 1);
   }
 
@@ -129,7 +129,7 @@ export class FileTree {
     const entry = this.#entries.get(path);
     if (entry?.type === "directory") return path;
     if (entry?.type === "link")
-      return depth > MOST_LINKS ? null : this.#realDirectory(linkTarget(path, entry.target), depth + 1);
+      return depth > MAX_LINKS ? null : this.#realDirectory(linkTarget(path, entry.target), depth + 1);
     if (entry !== undefined || !this.#passesLink(path)) return null;
     const parent = this.#realDirectory(directoryOf(path), depth + 1);
     return parent === null ? null : this.#realDirectory(below(parent, lastPart(path)), depth + 1);

@@ -17,13 +17,13 @@ export type Rendering = { readonly value: Value } | { readonly selectors: readon
 export type Globals = Readonly<Record<string, Value | undefined>>;
 
 const INSTRUCTIONS = 3_000_000;
-const MOST_PROGRAMS = 2000;
+const MAX_PROGRAMS = 2000;
 
 let engine: Engine | undefined;
 
 /** `globals._nodes` has the known lists of nodes, by their selectors as JSON. */
 export function run(program: Program, globals: Globals | null): Rendering {
-  if (engine === undefined || engine.programs.size > MOST_PROGRAMS) engine = new Engine();
+  if (engine === undefined || engine.programs.size > MAX_PROGRAMS) engine = new Engine();
   return withTimeLimit(() => {
     engine ??= new Engine();
     return engine.run(program, globals);

@@ -183,8 +183,8 @@ export class FleetDesk {
     return this.#answer(runNodeList(this.#doors()));
   }
 
-  log(about: string | null, most = 50): Promise<Answer> {
-    return this.#answer(runLog(this.#doors(), { about, most }));
+  log(about: string | null, max = 50): Promise<Answer> {
+    return this.#answer(runLog(this.#doors(), { about, most: max }));
   }
 
   events(about: string | null): Promise<Answer> {

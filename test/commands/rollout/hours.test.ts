@@ -92,7 +92,7 @@ it("a role that may reboot takes a quarter of a class at a time, as one that res
   const mostOf = (more: object) => {
     const { state } = loadDesired(textFiles({ ...files, "host-roles/host.yaml": role("one", more) }));
     const [unit] = state === null ? [] : unitsOf(state, EMPTY_OBSERVED_STATE);
-    return unit === undefined ? null : turnsOf([unit], 50, () => true).most("web");
+    return unit === undefined ? null : turnsOf([unit], 50, () => true).max("web");
   };
   expect([mostOf({}), mostOf({ reboot: "if-needed" })]).toEqual([Number.POSITIVE_INFINITY, 2]);
 });

@@ -17,7 +17,7 @@ const DEVICES = new Map<string, () => Uint8Array>([
   ["/dev/urandom", () => randomBytes(DEVICE_BYTES)],
   ["/proc/sys/kernel/random/uuid", () => Buffer.from(`${randomUUID()}\n`)],
 ]);
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 /** When the nodes' clocks stood at 0, milliseconds. */
 const EPOCH = 1_700_000_000_000;
 
@@ -216,7 +216,7 @@ export class NodeFileSystem implements IFileSystem {
   /** Where links lead in the end; there may be nothing there. */
   #target(file: string): string {
     let target = path.resolve("/", file);
-    for (let followed = 0; followed < MOST_LINKS; followed++) {
+    for (let followed = 0; followed < MAX_LINKS; followed++) {
       const place = this.#tree.place(target);
       if (place.kind === "no-folder") return target;
       const entry = this.#tree.get(place.path);

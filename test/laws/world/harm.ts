@@ -62,7 +62,7 @@ export class Harm {
   /** After a run that sent steps of these roles to these nodes. `asked`: somebody named the node and went past the review. */
   done(sent: readonly (readonly [node: string, role: string])[], world: Judged, asked = false): void {
     const { roles, options } = world.declared;
-    const most = options.includes("safe") ? Number.POSITIVE_INFINITY : options.includes("concurrent") ? 2 : 1;
+    const max = options.includes("safe") ? Number.POSITIVE_INFINITY : options.includes("concurrent") ? 2 : 1;
     for (const [node, role] of sent) {
       const text = roles[role]?.text ?? "good-";
       if (!["fails", "cuts", "dies"].includes(effectOf(text)) || world.text(node, role) !== text) continue;
@@ -74,7 +74,7 @@ export class Harm {
       const free = asked || before.includes(node) ? -1 : before.indexOf(GONE);
       const nodes = free < 0 ? [...new Set([...before, node])] : before.with(free, node);
       this.#harmed = new Map([...this.#harmed, [role, { text, nodes, known }]]);
-      if (!asked && nodes.length > Math.max(most, before.length))
+      if (!asked && nodes.length > Math.max(max, before.length))
         this.breaches = [...this.breaches, `${role} harmed ${nodes.join(", ")}, and nobody had decided`];
     }
   }

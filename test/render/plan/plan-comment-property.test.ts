@@ -147,9 +147,9 @@ const trustChange = fc.record({
 });
 
 /** Some parts many times over, so that whole comments do not fit. */
-const many = <T>(one: fc.Arbitrary<T>, most: number) =>
+const many = <T>(one: fc.Arbitrary<T>, max: number) =>
   fc
-    .tuple(fc.array(one, { maxLength: 6 }), fc.integer({ min: 1, max: most }))
+    .tuple(fc.array(one, { maxLength: 6 }), fc.integer({ min: 1, max }))
     .map(([few, times]) => Array.from({ length: times }, () => few).flat());
 
 const document: fc.Arbitrary<PlanDocument> = fc.record({

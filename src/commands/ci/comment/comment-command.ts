@@ -68,7 +68,7 @@ const VERBS = Object.keys(ROWS).filter((verb): verb is Verb => verb !== "plan --
 /** Characters of a command; a longer line is somebody's text and not a command. */
 const LONGEST = 4000;
 /** More nodes than these are a mistake, and a list that nobody would read in the record. */
-const MOST_NODES = 200;
+const MAX_NODES = 200;
 
 /**
  * The command in a comment: its first line, when that begins with `/rollcall`. null: it is not meant for us. Quotes hold
@@ -116,7 +116,7 @@ function aboutUnit(
   const [unit, ...nodes] = given.operands;
   if (unit === undefined) return usage(verb);
   if (verb === "status") return nodes.length === 0 ? { kind: "status", unit } : usage(verb);
-  if (nodes.length > MOST_NODES) return unclear(`${nodes.length} nodes are named; at most ${MOST_NODES} are allowed`);
+  if (nodes.length > MAX_NODES) return unclear(`${nodes.length} nodes are named; at most ${MAX_NODES} are allowed`);
   const { reason, flags } = given;
   return { kind: "word", say: verb, unit, nodes, reason, acceptAlreadyTrue: flags.includes("accept-already-true") };
 }

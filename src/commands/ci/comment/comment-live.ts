@@ -93,15 +93,15 @@ async function unseenCommit({ forge, writtenAt }: CommentEvent, head: string): P
 }
 
 /** More nodes than these are counted. */
-const MOST_UNREAD = 30;
+const MAX_UNREAD = 30;
 
 function liveAnswer(to: number, { document, unread, head }: LivePlan, run: string | null) {
   const asked = document.nodes.filter(({ basis }) => basis === "live").map(({ node }) => node);
   const others = document.nodes.filter(({ basis }) => basis !== "live").map(({ node }) => node);
   const lines = others
-    .slice(0, MOST_UNREAD)
+    .slice(0, MAX_UNREAD)
     .map((node) => `- ${markdownCode(node)}: ${markdownText(unread.get(node) ?? NOT_ASKED)}`);
-  const more = others.length > MOST_UNREAD ? [`- and ${others.length - MOST_UNREAD} more`] : [];
+  const more = others.length > MAX_UNREAD ? [`- and ${others.length - MAX_UNREAD} more`] : [];
   const list = others.length === 0 ? [] : [["Not read:", "", ...lines, ...more].join("\n")];
   const nodes = `${asked.length} of ${plural(document.nodes.length, "node")}`;
   const headline = `**Live plan** of ${markdownCode(head.slice(0, 7))}: ${nodes} read just now, nothing changed. File content on nodes is not shown here.`;

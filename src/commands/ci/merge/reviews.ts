@@ -29,17 +29,17 @@ export interface Reviews {
 }
 
 /** More merges than these in one run are not looked up: what is older counts as not reviewed. */
-const MOST_COMMITS = 100;
+const MAX_COMMITS = 100;
 
 /** Which plans people had seen of what was merged in `since`..`head` (DESIGN §6): as kept on their newest commits. */
 export async function reviewsOf(ports: ReviewPorts, since: string, head: string, branch: string): Promise<Reviews> {
-  const commits = await ports.history.changes(since, head, MOST_COMMITS + 1);
+  const commits = await ports.history.changes(since, head, MAX_COMMITS + 1);
   if (ports.forge === null) return unreachable(ports.forgeProblem);
   const merged = new Map<number, PullRequest>();
   /** The oldest commit of each on main. */
   const begun = new Map<number, string>();
   const unknown: Reviews["unknown"][number][] = [];
-  for (const commit of commits.slice(0, MOST_COMMITS)) {
+  for (const commit of commits.slice(0, MAX_COMMITS)) {
     const answer = await ports.forge.pullRequestsOf(commit);
     if (answer.kind === "failed") return unreachable(answer.message);
     const own = answer.value.filter(({ state, baseBranch }) => state === "merged" && baseBranch === branch);
@@ -49,8 +49,8 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
       begun.set(one.number, commit);
     }
   }
-  const older = commits[MOST_COMMITS];
-  if (older !== undefined) unknown.push({ commit: older, why: `more than ${MOST_COMMITS} merges came at once` });
+  const older = commits[MAX_COMMITS];
+  if (older !== undefined) unknown.push({ commit: older, why: `more than ${MAX_COMMITS} merges came at once` });
   const plans: PlanDocument[] = [];
   for (const pullRequest of merged.values()) {
     const kept = await rememberedPlans(ports.forge, pullRequest.headSha);
@@ -117,8 +117,8 @@ export async function incrementedInPullRequests(
   since: string,
   { commit: head, branch, state }: MergedState,
 ): Promise<boolean> {
-  const changes = await history.changes(since, head, MOST_COMMITS + 1);
-  if (forge === null || changes.length > MOST_COMMITS) return false;
+  const changes = await history.changes(since, head, MAX_COMMITS + 1);
+  if (forge === null || changes.length > MAX_COMMITS) return false;
   for (const commit of changes) {
     const answer = await forge.pullRequestsOf(commit);
     if (answer.kind === "failed")

@@ -42,7 +42,7 @@ export interface PullRequestWish {
 }
 
 /** More open pull requests than these are not compared with. */
-const MOST_OTHERS = 30;
+const MAX_OTHERS = 30;
 
 /**
  * `ci pull-request` (DESIGN §6): what a merge would do, told in one comment, beside the lines and in the summary. 0, or 2 when
@@ -122,7 +122,7 @@ async function wayToNumbers(
 /** Units with the open pull requests that touch the same; a note where they could not be asked. */
 async function comparedWithOthers({ forge, run }: TellingPorts, subject: PullSubject, document: PlanDocument) {
   if (forge === null || subject.into === null || document.units.length === 0) return { document, notes: [] };
-  const others = await forge.openPullRequests(subject.into, MOST_OTHERS);
+  const others = await forge.openPullRequests(subject.into, MAX_OTHERS);
   if (others.kind === "failed") {
     run.annotate({
       level: "warning",

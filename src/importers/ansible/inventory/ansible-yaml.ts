@@ -10,7 +10,7 @@ export interface AnsibleYaml {
   lineAt(offset: number): number;
 }
 
-const MOST_REPAIRS = 500;
+const MAX_REPAIRS = 500;
 
 /** Parses YAML as Ansible does, which does not demand indentation inside brackets and quotes. */
 export function parseAnsibleYaml(written: string): AnsibleYaml | SyntaxProblem {
@@ -24,7 +24,7 @@ export function parseAnsibleYaml(written: string): AnsibleYaml | SyntaxProblem {
     problem ??= { line: place(error.pos[0]).line };
     const next = error.pos[0] + text.slice(error.pos[0]).search(/\S|$/);
     const { line, column } = place(next);
-    if (line <= repaired || round === MOST_REPAIRS || !/^Flow|^Missing closing/.test(error.message)) return problem;
+    if (line <= repaired || round === MAX_REPAIRS || !/^Flow|^Missing closing/.test(error.message)) return problem;
     repaired = line;
     text = text.slice(0, next - column + 1) + " ".repeat(40) + text.slice(next - column + 1);
   }

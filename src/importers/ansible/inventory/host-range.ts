@@ -1,5 +1,5 @@
 /** More hosts than this in one pattern are no fleet, but a slip. */
-const MOST_HOSTS = 10_000;
+const MAX_HOSTS = 10_000;
 
 /** `web[01:03].example.org` → `web01…`, `web02…`, `web03…`; `[a:c]` and a step, `[1:9:2]`, as well. Others stay as they are. */
 export function expandHosts(pattern: string): readonly string[] {
@@ -9,7 +9,7 @@ export function expandHosts(pattern: string): readonly string[] {
   const between = membersOf(first || "0", last, Number(step));
   if (between === null) return [pattern];
   const rest = expandHosts(after);
-  if (between.length * rest.length > MOST_HOSTS) return [pattern];
+  if (between.length * rest.length > MAX_HOSTS) return [pattern];
   return between.flatMap((member) => rest.map((end) => before + member + end));
 }
 
@@ -18,7 +18,7 @@ function membersOf(first: string, last: string, step: number): readonly string[]
   if (isNumber !== /^\d+$/.test(last) || step < 1) return null;
   const [from, to] = isNumber ? [Number(first), Number(last)] : [first.charCodeAt(0), last.charCodeAt(0)];
   const count = Math.floor((to - from) / step) + 1;
-  if (count < 1 || count > MOST_HOSTS) return null;
+  if (count < 1 || count > MAX_HOSTS) return null;
   // A leading zero says how wide the numbers are.
   const width = first.startsWith("0") ? first.length : 0;
   return Array.from({ length: count }, (_, index) => {

@@ -8,7 +8,7 @@ export type NoTextReason = "secret" | "list" | "map" | "expression";
 export type HostText = { readonly text: string } | { readonly reason: NoTextReason };
 
 /** How far one variable may lead to another. */
-const MOST_STEPS = 10;
+const MAX_STEPS = 10;
 
 /**
  * What a variable is for one host. `{{ other }}` is filled in as Ansible would; a filter or a condition is not carried out. What
@@ -18,7 +18,7 @@ export function hostText(name: string, host: string, variables: AnsibleVariables
   if (name === "inventory_hostname") return { text: host };
   if (name === "inventory_hostname_short") return { text: host.split(".")[0] ?? host };
   const value = variables.get(name);
-  if (value === undefined || steps > MOST_STEPS) return { reason: "expression" };
+  if (value === undefined || steps > MAX_STEPS) return { reason: "expression" };
   if (value.kind === "encrypted") return { reason: "secret" };
   if (value.kind !== "text") return { reason: value.kind };
   if (isSuspectedSecret(name, value.text)) return { reason: "secret" };

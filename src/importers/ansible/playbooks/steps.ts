@@ -44,7 +44,7 @@ const INHERITED = [
   "notify",
   "check_mode",
 ];
-const MOST_TASKS = 20_000;
+const MAX_TASKS = 20_000;
 
 /** Flattens the roles, includes and blocks of a play, and follows the variables that its tasks assign. */
 export class PlaySteps {
@@ -160,7 +160,7 @@ export class PlaySteps {
 
   #file(path: string | undefined, outer: Inherited): readonly Step[] {
     if (path === undefined || this.#project.source.kind(path) !== "file") return [];
-    if (outer.files.includes(path) || this.#count > MOST_TASKS)
+    if (outer.files.includes(path) || this.#count > MAX_TASKS)
       untranslatable("the includes are recursive, or too many", "Write a loop with for_each.");
     return this.#tasks(this.#project.document(path), { ...outer, files: [...outer.files, path] });
   }

@@ -5,7 +5,7 @@ import { asList, asMap, asNumber, compare, type FunctionTable, growthLimit } fro
 
 const keys = { secrets: "kept", run: (input: Value): Value => Object.keys(asMap(input)) } as const;
 const items = { secrets: "kept", run: (input: Value): Value => Object.entries(asMap(input)) } as const;
-const MOST_COMBINATIONS = 100_000;
+const MAX_COMBINATIONS = 100_000;
 
 export const COLLECTION_FUNCTIONS: FunctionTable = {
   _keys: keys,
@@ -75,7 +75,7 @@ export const COLLECTION_FUNCTIONS: FunctionTable = {
     secrets: "kept",
     apply(input, others) {
       const lists = [input, ...others].map((list) => asList(list));
-      if (lists.reduce((count, { length }) => count * length, 1) > MOST_COMBINATIONS)
+      if (lists.reduce((count, { length }) => count * length, 1) > MAX_COMBINATIONS)
         throw limitError("produces too many combinations");
       return lists.reduce<Value[][]>((rows, list) => rows.flatMap((row) => list.map((item) => [...row, item])), [[]]);
     },
