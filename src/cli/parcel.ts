@@ -78,7 +78,7 @@ export function addParcelVerbs(program: Command, run: Run): void {
 }
 
 function addRegister(program: Command, run: Run): void {
-  const allowances = STEP_GATES.flatMap(({ name, escape: flag }) =>
+  const allowances = STEP_GATES.flatMap(({ name, overrideFlag: flag }) =>
     flag?.startsWith("--allow-") ? [new Option(flag, `bypass the gate ${name}; needs --reason`)] : [],
   );
   const register = program

@@ -3,7 +3,7 @@ import type { Gate, TargetFacts } from "./contract.ts";
 export const canaryNotATarget: Gate<TargetFacts> = {
   name: "canary-not-a-target",
   blocks: "A canary that is not one of the targets.",
-  escape: null,
+  overrideFlag: null,
   check({ canary, targets }) {
     if (canary === null || targets.length === 0 || targets.some(({ name }) => name === canary)) return [];
     const names = targets.slice(0, 3).map(({ name }) => name);

@@ -63,6 +63,6 @@ export interface Gate<Facts = GateFacts> {
   /** One line for the docs: what it blocks. */
   readonly blocks: string;
   /** The flag of `register` that lets this gate pass, and no other; null: there is none. */
-  readonly escape: string | null;
+  readonly overrideFlag: string | null;
   check(facts: Facts): readonly GateFinding[];
 }

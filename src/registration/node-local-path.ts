@@ -3,7 +3,7 @@ import type { Gate } from "./contract.ts";
 export const nodeLocalPath: Gate = {
   name: "node-local-path",
   blocks: "A path in one person's home (`/home/bob/…`, `/Users/bob/…`, `C:\\Users\\bob\\…`) with more than one target.",
-  escape: "--allow-local-paths",
+  overrideFlag: "--allow-local-paths",
   check: ({ steps, targets }) =>
     targets.length < 2
       ? []

@@ -17,7 +17,7 @@ const ONLY_ON: Readonly<Record<"linux" | "macos", ReadonlySet<string>>> = {
 export const portability: Gate = {
   name: "portability",
   blocks: "A step that some target's operating system cannot run: PowerShell on Linux, `chmod` on Windows.",
-  escape: "--allow-nonportable",
+  overrideFlag: "--allow-nonportable",
   check({ steps, targets }) {
     const systems = [...new Set(targets.map(({ os }) => os))].sort();
     return steps

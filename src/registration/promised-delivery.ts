@@ -29,7 +29,7 @@ function promiseIn(text: string): string | undefined {
 export const promisedDelivery: Gate = {
   name: "promised-delivery",
   blocks: "A title or a step that says that something arrives by itself, while the parcel ships no file.",
-  escape: "--allow-no-payload",
+  overrideFlag: "--allow-no-payload",
   check({ title, steps, payload }) {
     if (payload.size > 0) return [];
     const texts = [{ at: ["title"], text: title }, ...steps];

@@ -4,7 +4,7 @@ import type { Gate } from "./contract.ts";
 export const rollback: Gate = {
   name: "rollback",
   blocks: "A risky parcel without a `rollback` command. If `apply` is a manual instruction, `rollback` may be one too.",
-  escape: "--risk safe",
+  overrideFlag: "--risk safe",
   check({ steps }) {
     if (steps.length === 0) return [];
     const back = steps.find(({ field }) => field === "rollback");

@@ -3,7 +3,7 @@ import type { Gate, TargetFacts } from "./contract.ts";
 export const unknownTarget: Gate<TargetFacts> = {
   name: "unknown-target",
   blocks: "A target that the roster does not know. Correct the name, or give the node an alias.",
-  escape: null,
+  overrideFlag: null,
   check: ({ selectors }) =>
     selectors.flatMap(({ problem }, index) => (problem === null ? [] : { at: ["targets", index], ...problem })),
 };

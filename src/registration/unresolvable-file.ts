@@ -3,7 +3,7 @@ import type { Gate } from "./contract.ts";
 export const unresolvableFile: Gate = {
   name: "unresolvable-file",
   blocks: "A step that uses `$PAYLOAD/x` or a relative path, while the parcel ships no such file.",
-  escape: "--allow-missing-files",
+  overrideFlag: "--allow-missing-files",
   check: ({ steps, payload }) =>
     steps.flatMap((step) => {
       const relative = step.relative.map((path) => ({ path, name: path.replace(/^(\.\/+)+/, "") }));

@@ -3,7 +3,7 @@ import type { Gate, TargetFacts } from "./contract.ts";
 export const zeroTargets: Gate<TargetFacts> = {
   name: "zero-targets",
   blocks: "Targets that exist and have no node.",
-  escape: null,
+  overrideFlag: null,
   check({ selectors, targets }) {
     if (targets.length > 0 || selectors.some(({ problem }) => problem !== null)) return [];
     const written = selectors.map((selector) => selector.written).join(", ");

@@ -143,7 +143,7 @@ export interface Unit {
   /** `if-needed`: a node boots anew after the change when its system asks for it. */
   readonly reboot: "never" | "if-needed";
   /** Gates that were bypassed when it was registered. */
-  readonly escapes: readonly Escape[];
+  readonly escapes: readonly GateOverride[];
   /** All nodes that should have it, by name, declined and claimed ones too; and those that must let go of it. */
   readonly targets: readonly UnitTarget[];
   /** Units that must be applied on a node before this one. */
@@ -163,7 +163,7 @@ export interface GroupPlace {
 }
 
 /** A named bypass of one gate, with its reason: shown wherever the unit is (DESIGN §2). */
-export interface Escape {
+export interface GateOverride {
   readonly gate: string;
   readonly reason: string;
   readonly by: string;

@@ -11,7 +11,7 @@ import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderRecordedApply } from "../../render/run/apply.ts";
-import type { Escape } from "../../render/text/escapes.ts";
+import type { ShownOverride } from "../../render/text/overrides.ts";
 import { fenced } from "../fenced.ts";
 import { leftOutJson } from "../json/checks.ts";
 import { fields } from "../json/fields.ts";
@@ -31,7 +31,7 @@ interface LockedApply {
   /** As the working tree has it. */
   readonly fleet: ChosenFleet;
   readonly selection: Selection;
-  readonly escapes: readonly Escape[];
+  readonly escapes: readonly ShownOverride[];
   /** False: what is applied is the working tree, not main. */
   readonly isMerged: boolean;
   readonly store: (branch: string) => ObservedStore;

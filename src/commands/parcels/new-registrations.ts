@@ -19,7 +19,9 @@ export function newRegistrations(base: DesiredFiles, draft: Draft): readonly Dia
     if (registration === null || base.read(file) !== undefined) return [];
     const facts = gateFacts(value, draft);
     const named = new Set(registration.escapes.map(({ gate }) => gate));
-    const allowed = STEP_GATES.flatMap(({ name, escape: flag }) => (flag !== null && named.has(name) ? [flag] : []));
+    const allowed = STEP_GATES.flatMap(({ name, overrideFlag: flag }) =>
+      flag !== null && named.has(name) ? [flag] : [],
+    );
     const { findings } = passGates({ source, facts, risk }, { allowed, reason: "", by: "" });
     const meant = new Set(facts.targets.map(({ name }) => name));
     const others = registration.targets.filter((name) => !meant.has(name));

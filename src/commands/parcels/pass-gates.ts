@@ -22,7 +22,7 @@ export function passGates(
   const judged = STEP_GATES.map((gate) => ({
     gate,
     found: gate.check(facts),
-    passes: gate.escape !== null && passes.includes(gate.escape),
+    passes: gate.overrideFlag !== null && passes.includes(gate.overrideFlag),
   })).filter(({ found }) => found.length > 0);
   return {
     findings: judged.flatMap((one) =>
@@ -30,13 +30,17 @@ export function passGates(
     ),
     escapes: judged
       .filter((one) => one.passes)
-      .map(({ gate }) => ({ gate: gate.name, reason: gate.escape === "--risk safe" ? "risk: safe" : reason, by })),
+      .map(({ gate }) => ({
+        gate: gate.name,
+        reason: gate.overrideFlag === "--risk safe" ? "risk: safe" : reason,
+        by,
+      })),
   };
 }
 
 function diagnosticOf(
   source: YamlSource,
-  { name, escape: flag }: Gate,
+  { name, overrideFlag: flag }: Gate,
   { at, message, hint }: GateFinding,
 ): Diagnostic {
   const anyway = flag?.startsWith("--allow-") ? ` If it is right as it is: ${flag} --reason "…"` : "";

@@ -42,7 +42,7 @@ export type ReconcilePorts = Pick<Ports, "repository" | "store" | "open" | "sign
 const MAX_REVIEWS = 100;
 
 /** The run may go on, past these gates by unit. */
-export type Judgement = Pick<RolloutRun, "escapes" | "reviews">;
+export type Judgement = Pick<RolloutRun, "overrides" | "reviews">;
 
 /** Who goes along with a merge run, to judge it and to tell others of it (DESIGN §6). */
 export interface Companion {

@@ -52,7 +52,7 @@ export function nextNodes({ asked, next }: StartingPlan): readonly string[] {
 
 /** Gives the number of the first. */
 function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
-  const { commit, actor, state, escapes, reviews, recorder } = context;
+  const { commit, actor, state, overrides, reviews, recorder } = context;
   const { round, strategy, targets, waves, reasons, leftOut } = next;
   recorder.append(unit.id, unit.digest, {
     event: "created",
@@ -64,7 +64,7 @@ function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
     left_out: [...leftOut],
   });
   if (reviews.length > 0) recorder.append(unit.id, unit.digest, { event: "reviewed", pull_requests: reviews });
-  const bypass = escapes.get(unit.id);
+  const bypass = overrides.get(unit.id);
   if (bypass !== undefined) recorder.append(unit.id, unit.digest, { event: "escape", ...bypass });
   return 1;
 }

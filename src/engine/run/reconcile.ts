@@ -44,7 +44,7 @@ export interface ReconcileRequest {
   /** Somebody asked this process to end. */
   readonly interrupted?: () => boolean;
   /** Gates that were bypassed for a unit before this run: recorded with the waves that it forms. */
-  readonly escapes?: RolloutRun["escapes"];
+  readonly overrides?: RolloutRun["overrides"];
   readonly reviews?: RolloutRun["reviews"];
   /** Waves of more nodes than `size` are for other processes: the run ends with the first. Left out: it carries out all itself. */
   readonly shards?: { readonly size: number; readonly take: (wave: HandedWave) => void };
@@ -205,10 +205,10 @@ class Reconciliation {
 
   /** False: the run ends here, whatever is due. */
   async #runRollouts(): Promise<boolean> {
-    const { state, commit, actor, visits, recorder, escapes = new Map(), reviews = [] } = this.#request;
+    const { state, commit, actor, visits, recorder, overrides = new Map(), reviews = [] } = this.#request;
     const onNode = (visit: Visit): void => void this.#visits.push(visit);
     const shared = { visited: this.#visited, canaries: new Map(), stopCheck: this.#stopCheck, run: this.#run, onNode };
-    const context = { state, commit, actor, visits, recorder, escapes, reviews, read: new Set<string>(), ...shared };
+    const context = { state, commit, actor, visits, recorder, overrides, reviews, read: new Set<string>(), ...shared };
     this.#begin();
     for (;;) {
       const { units } = this.#plan();

@@ -21,7 +21,7 @@ export interface RolloutRun {
   readonly stopCheck: StopCheck;
   readonly run: RunContext;
   /** By unit. */
-  readonly escapes: ReadonlyMap<string, RoundEscape>;
+  readonly overrides: ReadonlyMap<string, RoundOverride>;
   /** Pull requests that were merged since the run before. */
   readonly reviews: Extract<RolloutEvent, { event: "reviewed" }>["pull_requests"];
   /** `visitKey` of all that this run has visited. */
@@ -37,7 +37,7 @@ export interface RolloutRun {
 }
 
 /** As much of it as one wave takes, also where another process has the record. */
-export type WaveRun = Omit<RolloutRun, "actor" | "escapes" | "reviews" | "read" | "recorder"> & {
+export type WaveRun = Omit<RolloutRun, "actor" | "overrides" | "reviews" | "read" | "recorder"> & {
   readonly recorder: WaveRecorder;
 };
 
@@ -49,7 +49,7 @@ export type WaveRecorder = Pick<
 > & { readonly observedState: Pick<ObservedState, "rollouts"> };
 
 /** A gate that was bypassed before the rollout began (DESIGN §2). */
-export interface RoundEscape {
+export interface RoundOverride {
   readonly gate: string;
   readonly reason: string;
 }

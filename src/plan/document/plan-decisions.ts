@@ -15,7 +15,7 @@ export function planDecisions(units: readonly PlannedUnit[], leaving: readonly L
     ...lastHealthy(unit),
     ...secondCanary(unit),
     ...canary(unit),
-    ...escapes(unit),
+    ...overrideDecisions(unit),
     ...unprovable(unit),
     ...unknownState(unit),
     ...items(
@@ -98,7 +98,7 @@ function canary({ unit, waves, reasons }: PlannedUnit): PlanDecision[] {
   return (reasons?.warnings ?? []).map((text) => ({ code: "canary", unit, subject: unit, nodes: first.nodes, text }));
 }
 
-function escapes({ unit, escapes: all }: PlannedUnit): PlanDecision[] {
+function overrideDecisions({ unit, escapes: all }: PlannedUnit): PlanDecision[] {
   return all.map(({ gate, reason, by }) => ({
     code: "escape",
     unit,

@@ -11,7 +11,7 @@ import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
 import { attemptsOf, reviewedNodes } from "../fleet/attempts.ts";
 import type { UnitStage } from "../fleet/fleet-plan.ts";
-import { escapesOf, type UnitNext, type UnitPlan } from "../fleet/fleet-plan.ts";
+import { overridesOf, type UnitNext, type UnitPlan } from "../fleet/fleet-plan.ts";
 import { hoursOf } from "../fleet/next-round.ts";
 import type { Availability } from "../stages/availability.ts";
 import { blastRadius, type HealthyByClass, wavesWithRestarts } from "./blast-radius.ts";
@@ -99,7 +99,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     counts: countItems(groups),
     groups,
     supersedes: plan.supersedes.map(({ id, state }) => ({ id, state })),
-    escapes: escapesOf(plan),
+    escapes: overridesOf(plan),
     conflicts: [],
   };
 }

@@ -5,7 +5,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { type Rollout, TERMINAL } from "../rollout/rollout.ts";
 import type { Cell } from "../status/cell.ts";
 import { stopWords } from "../status/rollout-cause.ts";
-import { escapesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
+import { overridesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, unitStatus } from "./unit-status.ts";
 import { unreachableNodes } from "./unreachable-nodes.ts";
 
@@ -77,7 +77,7 @@ function unitOf(plan: UnitPlan): BoardUnit {
     rollout: rollout === null ? null : rolloutOf(rollout),
     next: { kind: next.kind, detail, hint, waiting_on: next.kind === "waiting" ? [...next.on] : [] },
     warnings: warningsOf(next, rollout),
-    escapes: escapesOf(plan),
+    escapes: overridesOf(plan),
     ignored: (rollout?.ignored ?? []).map(({ event, why }) => ({ event, why })),
   };
 }

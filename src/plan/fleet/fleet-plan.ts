@@ -1,6 +1,6 @@
 import type { SkipReason, StrategyName, WaveReasons } from "../../model/observed/rollout-event.ts";
 import type { Kin } from "../../strategies/contract.ts";
-import type { Escape, Unit } from "../../units/contract.ts";
+import type { GateOverride, Unit } from "../../units/contract.ts";
 import type { Holder } from "../rollout/holder.ts";
 import type { Rollout, RolloutState } from "../rollout/rollout.ts";
 import type { Cell } from "../status/cell.ts";
@@ -81,7 +81,7 @@ export interface UnitPlan {
 }
 
 /** Of its registration and of its rollout so far: shown wherever the unit is. */
-export function escapesOf({ unit, rollout }: Pick<UnitPlan, "unit" | "rollout">): Escape[] {
+export function overridesOf({ unit, rollout }: Pick<UnitPlan, "unit" | "rollout">): GateOverride[] {
   return [...unit.escapes, ...(rollout?.escapes ?? [])].map(({ gate, reason, by, at }) => ({ gate, reason, by, at }));
 }
 

@@ -1,6 +1,6 @@
-import type { Escape } from "../../units/contract.ts";
+import type { GateOverride } from "../../units/contract.ts";
 import type { RolloutState } from "../rollout/rollout.ts";
-import { escapesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
+import { overridesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
 import { type UnitStatus, unitStatus } from "./unit-status.ts";
 
 /** How a unit stands when a run has ended. */
@@ -15,7 +15,7 @@ export interface ReconciledUnit extends UnitStatus {
   readonly next: UnitNext["kind"];
   readonly applied: number;
   readonly targets: number;
-  readonly escapes: readonly Escape[];
+  readonly escapes: readonly GateOverride[];
 }
 
 /** `plan`: with `silentStay`, so that nobody is sent to run again what would only meet silence. */
@@ -31,7 +31,7 @@ export function unitAfter(plan: UnitPlan): ReconciledUnit {
     ...unitStatus(plan),
     applied: cells.filter(({ state }) => state === "applied").length,
     targets: cells.length,
-    escapes: escapesOf(plan),
+    escapes: overridesOf(plan),
   };
 }
 

@@ -65,7 +65,7 @@ export function mergeSummary(view: MergeView): string {
     ...escalationLines(view),
     ...(rows.length === 0 ? [] : ["", ...table(rows)]),
     ...rows.flatMap(failures),
-    ...escapeLines(rows),
+    ...overrideLines(rows),
     ...movedLines(view),
     ...(merges === "" ? [] : ["", `Merged: ${merges}`]),
     ...(notes.length === 0 ? [] : ["", ...bounded(notes).map((note) => `- ${markdownText(note)}`)]),
@@ -103,7 +103,7 @@ export function failureLine({ node, outcome, message }: MergeRow["failed"][numbe
   return `- ${markdownCode(node)} **${markdownText(outcome)}** ${markdownText(cut(message, 400))}`.trimEnd();
 }
 
-function escapeLines(rows: readonly MergeRow[]): readonly string[] {
+function overrideLines(rows: readonly MergeRow[]): readonly string[] {
   const told = rows.flatMap(({ unit, escapes }) =>
     escapes.map(
       ({ gate, reason, by }) =>

@@ -25,7 +25,7 @@ export function parcelPages(): ReadonlyMap<string, string> {
 
 /** For docs/parcels.md. */
 export function gateTable(): string {
-  const rows = [...TARGET_GATES, ...STEP_GATES].map(({ name, blocks, escape: flag }) => [
+  const rows = [...TARGET_GATES, ...STEP_GATES].map(({ name, blocks, overrideFlag: flag }) => [
     code(name),
     blocks,
     flag === null ? "–" : code(flag),

@@ -4,7 +4,7 @@ import { plural, some } from "../../kit/text.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
 import { diagnosticLines } from "../text/diagnostics.ts";
-import { escapeLines } from "../text/escapes.ts";
+import { overrideLines } from "../text/overrides.ts";
 import { visible } from "../text/printable.ts";
 import { renderEdit } from "./edit.ts";
 
@@ -28,5 +28,5 @@ export function renderRegistration(parcel: RegisteredParcel, paint: Paint): stri
     ...(signer === null ? [] : [`signed by ${visible(signer)}`]),
     renderEdit(generation, writes, paint),
   ];
-  return escapeLines(registration.escapes, paint) + lines.join("\n");
+  return overrideLines(registration.escapes, paint) + lines.join("\n");
 }

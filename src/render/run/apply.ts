@@ -1,7 +1,7 @@
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { Paint } from "../text/colour.ts";
-import { type Escape, escapeLines } from "../text/escapes.ts";
 import { nodeNames } from "../text/node-names.ts";
+import { overrideLines, type ShownOverride } from "../text/overrides.ts";
 import { visible } from "../text/printable.ts";
 import { type FleetResult, type FleetView, renderApply } from "./fleet-result.ts";
 import { type StopView, statusLines, stopLine, type UnitView, unitCells, unrecordedLines } from "./reconcile.ts";
@@ -14,7 +14,7 @@ export interface RecordedApplyView extends FleetResult {
   readonly despiteVerdict: readonly string[];
   readonly stopped: StopView | null;
   readonly unrecorded: readonly string[];
-  readonly escapes: readonly Escape[];
+  readonly escapes: readonly ShownOverride[];
   /** From whom the lock was taken, and why; null: it was free. */
   readonly tookOver: string | null;
 }
@@ -35,5 +35,5 @@ export function renderRecordedApply(view: RecordedApplyView, fleet: FleetView, p
     ...unrecordedLines(unrecorded).map((line) => paint.red(line)),
   ];
   const lines = (list: readonly string[]): string => list.map((line) => `${line}\n`).join("");
-  return [escapeLines(view.escapes, paint), lines(before), renderApply(view, fleet, paint), lines(after)].join("");
+  return [overrideLines(view.escapes, paint), lines(before), renderApply(view, fleet, paint), lines(after)].join("");
 }

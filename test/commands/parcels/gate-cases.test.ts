@@ -32,7 +32,7 @@ const PARCEL = {
 };
 
 const GATES = [...TARGET_GATES, ...STEP_GATES];
-const FLAGS = GATES.flatMap(({ escape: flag }) => (flag === null ? [] : [flag]));
+const FLAGS = GATES.flatMap(({ overrideFlag: flag }) => (flag === null ? [] : [flag]));
 
 type Case = z.output<typeof caseSchema>;
 
@@ -81,7 +81,7 @@ describe.each(suites)("$file", ({ cases }) => {
 });
 
 function expectOnlyItsOwnFlag(one: Case, gate: string): void {
-  const own = GATES.find(({ name }) => name === gate)?.escape ?? null;
+  const own = GATES.find(({ name }) => name === gate)?.overrideFlag ?? null;
   // rollout-model/3.no-other-escape
   expect(
     codes(

@@ -108,7 +108,7 @@ export class MergeReport implements Companion {
       );
     const reason = this.#accept ?? "";
     return {
-      escapes: new Map(escalations.map(({ unit }) => [unit, { gate: "escalation", reason }])),
+      overrides: new Map(escalations.map(({ unit }) => [unit, { gate: "escalation", reason }])),
       reviews: check.pullRequests.map(({ number, headSha, approvals }) => ({
         number,
         approved_by: approvals?.flatMap(({ by, commit }) => (commit === headSha ? [by] : [])) ?? null,
