@@ -1,7 +1,7 @@
 import type { Fleet } from "../desired/desired-state.ts";
 import type { RunContext } from "../engine/node/run-context.ts";
 import type { Notice } from "../model/document/cloud-event.ts";
-import type { News } from "../plan/rollout/rollout-news.ts";
+import type { Notification } from "../plan/rollout/notifications.ts";
 import { cloudEvent } from "../render/telemetry/cloud-events.ts";
 import type { CommandResult } from "./result.ts";
 
@@ -22,15 +22,15 @@ export class Notifier {
     this.#run = run;
   }
 
-  tell(news: readonly News[]): void {
+  notify(notifications: readonly Notification[]): void {
     const { notify } = this.#fleet;
-    for (const one of news)
+    for (const one of notifications)
       if (notify !== null && (one.type === "rollcall.audit.completed" || notify.on.some((word) => isAbout(word, one))))
         this.#sent = this.#sent.then(async (trouble) => trouble ?? (await this.#post(notify.url, one)));
   }
 
   /** The answer of a run, with a line where somebody could not be told. */
-  async told(answer: CommandResult): Promise<CommandResult> {
+  async withDeliveryResult(answer: CommandResult): Promise<CommandResult> {
     this.#until = this.#run.clock.now().getTime() + LAST_WORDS_MS;
     const trouble = await this.#sent;
     if (trouble === null) return answer;
@@ -39,18 +39,18 @@ export class Notifier {
     return { ...answer, document, text: (paint) => `${answer.text(paint).trimEnd()}\n${line}\n` };
   }
 
-  async #post(reference: string, news: News): Promise<string | null> {
+  async #post(reference: string, notification: Notification): Promise<string | null> {
     const { secrets, webhook, clock } = this.#run;
     if (webhook === undefined) return null;
     if (clock.now().getTime() > this.#until) return "it answers too slowly";
     const url = await secrets.resolve(reference, this.#fleet.secrets);
     if (url.kind === "absent") return `this run does not have ${reference}`;
     if (url.kind === "problem") return url.message;
-    return webhook(url.value, cloudEvent(news, this.#fleet));
+    return webhook(url.value, cloudEvent(notification, this.#fleet));
   }
 }
 
-function isAbout(word: Notice, { type }: News): boolean {
+function isAbout(word: Notice, { type }: Notification): boolean {
   if (word === "phase_changed") return type === "rollcall.node.upgrade_phase_changed";
   return type === (word === "incident" ? "rollcall.incident" : `rollcall.rollout.${word}`);
 }

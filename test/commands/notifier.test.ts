@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Notifier } from "../../src/commands/notifier.ts";
 import { loadDesired } from "../../src/desired/load-desired.ts";
-import type { News } from "../../src/plan/rollout/rollout-news.ts";
+import type { Notification } from "../../src/plan/rollout/notifications.ts";
 import { PLAIN } from "../../src/render/text/colour.ts";
 import { textFiles } from "../desired/text-files.ts";
 import { givenSecrets } from "../engine/given-secrets.ts";
@@ -23,9 +23,9 @@ it("a webhook that takes its time does not keep a run, and with it the fleet's l
     secrets: givenSecrets({ "env:HOOK_URL": "https://x" }),
   });
   const time = "2026-11-30T10:00:00Z";
-  const news: News = { id: "1", type: "rollcall.rollout.failed", subject: "x", time, data: {} };
-  notifier.tell(Array.from({ length: 500 }, () => news));
-  const { document, text } = await notifier.told({ exitCode: 0, document: {}, text: () => "done\n" });
+  const notification: Notification = { id: "1", type: "rollcall.rollout.failed", subject: "x", time, data: {} };
+  notifier.notify(Array.from({ length: 500 }, () => notification));
+  const { document, text } = await notifier.withDeliveryResult({ exitCode: 0, document: {}, text: () => "done\n" });
   expect(nowMs).toBeLessThan(60_000);
   expect(document).toEqual({ notify_failed: "it answers too slowly" });
   expect(text(PLAIN)).toBe("done\nwarn notify-failed: the webhook was not notified: it answers too slowly\n");

@@ -75,6 +75,6 @@ export class CommitFiles {
 }
 
 /** What of the wished writes would change anything. */
-export function newsIn(files: ObservedFiles, wished: ObservedWrites): ObservedWrites {
+export function changedWrites(files: ObservedFiles, wished: ObservedWrites): ObservedWrites {
   return new Map([...wished].filter(([path, text]) => (files.read(path) ?? null) !== text));
 }

@@ -19,7 +19,7 @@ import { parentsOf } from "../git/git-objects.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
 import { readerOf } from "../git/open-reader.ts";
 import { buildCommits, type NewCommit } from "./build-commits.ts";
-import { CommitFiles, newsIn } from "./commit-files.ts";
+import { CommitFiles, changedWrites } from "./commit-files.ts";
 import { free, GitHeldLock, type LockPorts } from "./held-lock.ts";
 import { isKnownDead } from "./holder-process.ts";
 import { epochOf, lockCommit, lockHolder, newLock, readLock, type SeenLock } from "./lock-commit.ts";
@@ -168,7 +168,7 @@ async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Pr
 }
 
 function writesOf({ target, edit }: Wish, files: ObservedFiles): ObservedWrites {
-  return newsIn(files, target === "live" ? edit(files) : withBranchFormat(files, edit(files)));
+  return changedWrites(files, target === "live" ? edit(files) : withBranchFormat(files, edit(files)));
 }
 
 interface Renewal {

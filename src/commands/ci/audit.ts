@@ -11,7 +11,7 @@ import { WHOLE_FLEET } from "../nodes/selectors.ts";
 import { readBoard } from "../plan/read-board.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT } from "../result.ts";
-import { Reporter, untoldLines } from "./github-reporter.ts";
+import { Reporter, reportProblemLines } from "./github-reporter.ts";
 import { AUDIT_ISSUE, IssueSync } from "./issue-sync.ts";
 
 type CiAuditPorts = AuditPorts & Pick<Ports, "run" | "forge" | "forgeProblem" | "clock">;
@@ -53,7 +53,7 @@ async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited)
     text: (paint) =>
       [
         ...(ofMain ? [] : ["not on the main branch: nothing is reported on GitHub"]),
-        ...untoldLines(problems, paint),
+        ...reportProblemLines(problems, paint),
         answer.text(paint),
       ].join("\n"),
   };
@@ -82,5 +82,5 @@ async function keepPage(ports: CiAuditPorts, { secrets }: RunContext): Promise<v
 
 /** What the refs could not say, the issue did: then somebody knows, and only the record is broken. */
 function exitOf(exitCode: number, recorded: boolean | null, told: boolean): number {
-  return exitCode === EXIT.untold && recorded === false && told ? EXIT.notObserved : exitCode;
+  return exitCode === EXIT.unreported && recorded === false && told ? EXIT.notObserved : exitCode;
 }

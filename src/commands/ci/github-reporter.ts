@@ -27,7 +27,7 @@ export class Reporter {
   }
 
   /** null: it could not be told. */
-  async tell<T>(what: string, ask: (forge: Forge) => Answered<T>): Promise<T | null> {
+  async report<T>(what: string, ask: (forge: Forge) => Answered<T>): Promise<T | null> {
     if (this.#forge === null) return null;
     if (this.#failed >= this.#patience) {
       this.#left += 1;
@@ -59,7 +59,7 @@ export class Reporter {
   }
 }
 
-export function untoldLines(problems: readonly ReportProblem[], paint: Paint): readonly string[] {
+export function reportProblemLines(problems: readonly ReportProblem[], paint: Paint): readonly string[] {
   const label = paint.yellow("not reported");
   return problems.map(({ what, code, message, hint }) => `${label} ${what}: ${code}: ${message}; ${hint}`);
 }

@@ -77,7 +77,7 @@ export class IssueSync {
     const now = this.#clock.now().getTime();
     if (!last && now - (this.#edited.get(mark) ?? Number.NEGATIVE_INFINITY) < EDIT_EVERY) return true;
     this.#edited.set(mark, now);
-    const changed = await this.#reporter.tell<ForgeIssue | "ended">(what, async (forge) => {
+    const changed = await this.#reporter.report<ForgeIssue | "ended">(what, async (forge) => {
       const answer = await forge.updateIssue(there.number, { title, body, state });
       return answer.kind === "failed" && ENDED.has(answer.code) ? { kind: "ok", value: "ended" } : answer;
     });
@@ -92,10 +92,10 @@ export class IssueSync {
     if (title === null) return;
     const labels = [...new Set([ROLLCALL_LABEL, this.#kind.label])];
     for (const label of this.#labelled ? [] : labels)
-      await this.#reporter.tell(`the label ${label.name}`, (forge) => forge.ensureLabel(label));
+      await this.#reporter.report(`the label ${label.name}`, (forge) => forge.ensureLabel(label));
     this.#labelled = true;
     const names = labels.map(({ name }) => name);
-    const made = await this.#reporter.tell(what, (forge) => forge.createIssue({ title, body, labels: names }));
+    const made = await this.#reporter.report(what, (forge) => forge.createIssue({ title, body, labels: names }));
     if (made === null) return;
     this.#edited.set(mark, this.#clock.now().getTime());
     this.#known = null;
@@ -115,7 +115,7 @@ export class IssueSync {
     if (this.#known !== null) return this.#known;
     const { label, reopens } = this.#kind;
     const search = { label: label.name, mark: null, state: reopens ? "all" : "open" } as const;
-    const found = await this.#reporter.tell("reading the issues", (forge) => forge.findIssues(search));
+    const found = await this.#reporter.report("reading the issues", (forge) => forge.findIssues(search));
     if (found === null) return null;
     this.#known = new Map();
     for (const issue of found) {

@@ -88,7 +88,7 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
     lock: held.lock,
     nodes: fleet.state.nodes,
     isMain: commit !== null,
-    tell: (news) => notifier.tell(news),
+    notify: (notifications) => notifier.notify(notifications),
   });
   // What reconcile refuses to carry out, an apply does not either: it would take the fleet back by another door.
   const stale =
@@ -112,7 +112,7 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   if (result.kind === "refused") return refused(tooEarly(result), EXIT.refused);
   const applied = withoutSetAside(result, state, clock.now());
   const told = { ...applied, escapes, tookOver: held.tookOver };
-  return notifier.told({
+  return notifier.withDeliveryResult({
     exitCode: recordedExit(result),
     document: {
       ...applyJson(applied),

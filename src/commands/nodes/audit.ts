@@ -4,7 +4,7 @@ import type { NodeWork } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
-import type { News } from "../../plan/rollout/rollout-news.ts";
+import type { Notification } from "../../plan/rollout/notifications.ts";
 import { renderAudit } from "../../render/audit/audit.ts";
 import type { Paint } from "../../render/text/colour.ts";
 import { auditJson } from "../json/checks.ts";
@@ -49,13 +49,16 @@ export async function runAudit(
       text: (paint: Paint) => renderAudit(audited, view, paint),
     };
     const notifier = new Notifier(state.fleet, run);
-    notifier.tell([auditNews(audited, run)]);
-    return notifier.told(await told({ view: audited, answer, run, ofMain: objection === null }));
+    notifier.notify([auditNotification(audited, run)]);
+    return notifier.withDeliveryResult(await told({ view: audited, answer, run, ofMain: objection === null }));
   });
 }
 
 /** Told after each audit: who expects it notices when audits stop. */
-function auditNews({ outcomes, corrective, unread }: Audited["view"], { runId, clock }: RunContext): News {
+function auditNotification(
+  { outcomes, corrective, unread }: Audited["view"],
+  { runId, clock }: RunContext,
+): Notification {
   const data = { run_id: runId, nodes: outcomes.length, drift: corrective.length, not_observed: unread.length };
   return { id: `${runId}/audit`, type: "rollcall.audit.completed", time: clock.now().toISOString(), data };
 }
@@ -103,7 +106,7 @@ function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): numbe
   const { corrective, intentional, hadObservedState, recorded, damaged } = result;
   // Without a record nobody can tell whose doing it is.
   const drift = corrective.length > 0 || (!hadObservedState && intentional.length > 0);
-  if (drift && recorded.ok === false) return EXIT.untold;
+  if (drift && recorded.ok === false) return EXIT.unreported;
   // What is damaged on observed-live was written anew by this audit.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
   if (unread.length > 0 || nothing !== null || broken || recorded.ok === false) return EXIT.notObserved;

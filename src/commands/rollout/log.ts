@@ -1,6 +1,6 @@
 import { parseUnit } from "../../model/unit.ts";
 import { logEntries } from "../../plan/rollout/log-entries.ts";
-import { newsOf } from "../../plan/rollout/rollout-news.ts";
+import { notificationsOf } from "../../plan/rollout/notifications.ts";
 import { renderLog } from "../../render/run/log.ts";
 import { cloudEvent } from "../../render/telemetry/cloud-events.ts";
 import { fields } from "../json/fields.ts";
@@ -45,10 +45,10 @@ export async function runEvents(ports: BoardPorts, about: string | null): Promis
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
   const events = [...read.observedState.rollouts.values()]
-    .flatMap((log) => newsOf(log))
+    .flatMap((log) => notificationsOf(log))
     .filter(({ subject, data }) => about === null || about === subject || about === data.unit)
     .sort((a, b) => Date.parse(a.time) - Date.parse(b.time))
-    .map((news) => cloudEvent(news, read.state.fleet));
+    .map((notification) => cloudEvent(notification, read.state.fleet));
   return {
     exitCode: EXIT.ok,
     document: events,

@@ -12,7 +12,7 @@ import { rolloutId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
 import type { ReconciledUnit } from "../../plan/fleet/unit-after.ts";
-import type { News } from "../../plan/rollout/rollout-news.ts";
+import type { Notification } from "../../plan/rollout/notifications.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { Lineage, RepositoryStatus } from "../../ports/repository.ts";
@@ -22,7 +22,7 @@ import { fenced } from "../fenced.ts";
 import { leftToJobsJson, reconcileJson } from "../json/runs.ts";
 import { type MergedState, mergedState } from "../merged-state.ts";
 import { Notifier } from "../notifier.ts";
-import { withPhaseNews } from "../phase-news.ts";
+import { withPhaseNotifications } from "../phase-notifications.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { withTrustedParcels } from "../trusted-parcels.ts";
@@ -166,8 +166,8 @@ async function carryOut(
   const { commit } = merged;
   let { state } = merged;
   const notifier = new Notifier(state.fleet, plain);
-  const tell = (news: readonly News[]) => notifier.tell(news);
-  const run = { ...plain, progress: withPhaseNews(plain.progress, { ...plain, tell }) };
+  const notify = (notifications: readonly Notification[]) => notifier.notify(notifications);
+  const run = { ...plain, progress: withPhaseNotifications(plain.progress, { ...plain, notify }) };
   const recorder = await RunRecorder.open(store, {
     runId: run.runId,
     actor,
@@ -177,7 +177,7 @@ async function carryOut(
     nodes: merged.state.nodes,
     isMain: true,
     pages: (observedState) => observedPages({ ...merged, state }, observedState, run.clock.now()),
-    tell,
+    notify,
   });
   const done = ending === undefined ? null : await collected(ending, recorder, lock);
   const { files } = merged;
@@ -239,7 +239,7 @@ async function carryOut(
     shards !== undefined && result.stopped === null ? await leftToJobs(waves, shards, lock, run.clock) : null;
   // Whoever ran it again meanwhile would find the lock taken.
   const units = left === null ? result.units : result.units.map((unit) => ({ ...unit, hint: "" }));
-  return notifier.told({
+  return notifier.withDeliveryResult({
     exitCode: left === null ? reconcileExit(result) : EXIT.ok,
     document: {
       ...reconcileJson({ ...result, units }),

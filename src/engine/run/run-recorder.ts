@@ -25,7 +25,7 @@ import {
 } from "../../observed/recorded-change.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { forgotten } from "../../observed/stored-files.ts";
-import { type News, newsOfRun } from "../../plan/rollout/rollout-news.ts";
+import { type Notification, runNotifications } from "../../plan/rollout/notifications.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type {
   HeldLock,
@@ -54,7 +54,7 @@ export interface RecorderContext {
   /** Pages that are made from the record, by their path; left out: none is written. */
   readonly pages?: (observedState: ObservedState) => ReadonlyMap<string, string>;
   /** Is told what this run did, as soon as it is recorded. */
-  readonly tell?: (news: readonly News[]) => void;
+  readonly notify?: (notifications: readonly Notification[]) => void;
 }
 
 /** Who is on a branch alone says nothing of those who are on main. */
@@ -221,18 +221,18 @@ export class RunRecorder {
     );
     if (answer.kind === "recorded" || answer.kind === "unchanged") {
       this.#refresh(answer.files, taken);
-      this.#tell();
+      this.#notify();
     }
     return answer;
   }
 
-  #tell(): void {
-    const { tell, runId } = this.#context;
-    if (tell === undefined) return;
+  #notify(): void {
+    const { notify, runId } = this.#context;
+    if (notify === undefined) return;
     for (const [id, log] of this.#logs) {
-      const { news, own } = newsOfRun(this.#known.rollouts.get(id) ?? [], runId, log.told);
+      const { notifications, own } = runNotifications(this.#known.rollouts.get(id) ?? [], runId, log.told);
       log.told = own;
-      if (news.length > 0) tell(news);
+      if (notifications.length > 0) notify(notifications);
     }
   }
 

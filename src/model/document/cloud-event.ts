@@ -1,7 +1,7 @@
 import * as z from "zod";
 
 /** What others can be told of (upgrade-rollout §22). */
-const ROLLOUT_NEWS = [
+const ROLLOUT_NOTICES = [
   "started",
   "progress",
   "paused",
@@ -11,9 +11,9 @@ const ROLLOUT_NEWS = [
   "rollback_completed",
 ] as const;
 /** What `notify.on` may name. */
-export const NOTICES = [...ROLLOUT_NEWS, "incident", "phase_changed"] as const;
+export const NOTICES = [...ROLLOUT_NOTICES, "incident", "phase_changed"] as const;
 export type Notice = (typeof NOTICES)[number];
-const NODE_NEWS = ["upgrade_started", "upgrade_completed", "upgrade_phase_changed"] as const;
+const NODE_NOTICES = ["upgrade_started", "upgrade_completed", "upgrade_phase_changed"] as const;
 
 /** CloudEvents 1.0, in their JSON format. */
 export const cloudEventSchema = z.strictObject({
@@ -23,8 +23,8 @@ export const cloudEventSchema = z.strictObject({
   /** The fleet: where it lives, else its identity; `rollcall` where it has none. */
   source: z.string().min(1),
   type: z.enum([
-    ...ROLLOUT_NEWS.map((news) => `rollcall.rollout.${news}` as const),
-    ...NODE_NEWS.map((news) => `rollcall.node.${news}` as const),
+    ...ROLLOUT_NOTICES.map((news) => `rollcall.rollout.${news}` as const),
+    ...NODE_NOTICES.map((news) => `rollcall.node.${news}` as const),
     "rollcall.incident",
     "rollcall.audit.completed",
   ]),

@@ -2,8 +2,8 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
+import { progressOf } from "../../plan/rollout/notifications.ts";
 import { type Rollout, type RolloutNodeState, TERMINAL } from "../../plan/rollout/rollout.ts";
-import { progressOf } from "../../plan/rollout/rollout-news.ts";
 
 type Labels = Readonly<Record<string, string>>;
 interface Sample {

@@ -7,7 +7,7 @@ import { runRolloutStatus } from "../../rollout/rollout-read.ts";
 import { type OperatorCommand, runRolloutSignal } from "../../rollout/rollout-signal.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";
 import type { Posting } from "../plan/post-plan.ts";
-import { type PullRequestPorts, planAndTell } from "../plan/pull-request.ts";
+import { type PullRequestPorts, planAndReport } from "../plan/pull-request.ts";
 import { bumped } from "./bump.ts";
 import { COMMAND_ROWS, type CommentCommand } from "./comment-command.ts";
 import { type CommentEvent, cannot, changeOf, commentEvent, posted, said, troubleOf } from "./comment-event.ts";
@@ -141,7 +141,7 @@ async function askForLive(ports: CiCommentPorts, heard: CommentEvent): Promise<C
 async function replanned(ports: CiCommentPorts, heard: CommentEvent, { scheduleMs }: CommentWish): Promise<Outcome> {
   const change = await changeOf(heard, ports.commits, "rollcall plan, on main");
   if ("exitCode" in change) return printed(NO_PLAN, change);
-  const result = await planAndTell(ports, change, { fromRun: true, scheduleMs });
+  const result = await planAndReport(ports, change, { fromRun: true, scheduleMs });
   const { comment } = result.document as { readonly comment?: Posting };
   if (comment === undefined) return printed(NO_PLAN, result);
   if (comment.kind === "failed") return printed(NO_PLAN, cannot("not-posted", comment.problem, "comment again"));

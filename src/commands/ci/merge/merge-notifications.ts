@@ -24,7 +24,7 @@ import type { Reporter } from "../github-reporter.ts";
 import type { IssueSync } from "../issue-sync.ts";
 import { rolloutView } from "./merge-rows.ts";
 
-export interface TellingPorts {
+export interface ReportingPorts {
   readonly reporter: Reporter;
   readonly issues: IssueSync;
   /** The run's page. */
@@ -37,9 +37,9 @@ export interface TellingPorts {
 
 /** What a merge run writes on GitHub: issues and comments (DESIGN §6). */
 export class MergeNotifications {
-  readonly #ports: TellingPorts;
+  readonly #ports: ReportingPorts;
 
-  constructor(ports: TellingPorts) {
+  constructor(ports: ReportingPorts) {
     this.#ports = ports;
   }
 
@@ -69,7 +69,7 @@ export class MergeNotifications {
 
   async commitStatus(commit: string, state: CommitState, description: string): Promise<void> {
     const { reporter, page, redact } = this.#ports;
-    await reporter.tell("the commit status", (forge) =>
+    await reporter.report("the commit status", (forge) =>
       forge.setCommitStatus(commit, { state, description: redact(description), url: page }),
     );
   }
@@ -80,7 +80,7 @@ export class MergeNotifications {
     for (const { id, unit, round, state } of plans.flatMap(({ rollout }) => rollout ?? [])) {
       if (!rollouts.get(id)?.some(({ run_id }) => run_id === runId())) continue;
       const status = { state: DEPLOYMENT_STATES[state], description: `${id}, round ${round}: ${state}`, url: page };
-      await reporter.tell(`the deployment of ${unit}`, (forge) => forge.setDeployment(commit, unit, status));
+      await reporter.report(`the deployment of ${unit}`, (forge) => forge.setDeployment(commit, unit, status));
     }
   }
 
@@ -114,7 +114,7 @@ export class MergeNotifications {
 
   /** One comment of its kind under a pull request; `isNew`: made where there is none. */
   async #comment(number: number, body: string, isNew: boolean): Promise<void> {
-    await this.#ports.reporter.tell(`the comment on #${number}`, async (forge) => {
+    await this.#ports.reporter.report(`the comment on #${number}`, async (forge) => {
       const before = await forge.findComment(number, ESCALATION_MARK);
       if (before.kind === "failed" || before.value?.body === body) return before;
       if (before.value !== null) return forge.updateComment(before.value.id, body);

@@ -10,7 +10,7 @@ import { reportProblemJson, reviewJson } from "../../json/ci.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../../result.ts";
 import { type ReconcileOptions, type ReconcilePorts, runReconcile } from "../../rollout/reconcile.ts";
-import { Reporter, untoldLines } from "../github-reporter.ts";
+import { Reporter, reportProblemLines } from "../github-reporter.ts";
 import { ALL_ISSUES, IssueSync } from "../issue-sync.ts";
 import { OUTPUTS_MISSING, WaveJobs, type WaveOptions } from "../shards/wave-jobs.ts";
 import { MergeNotifications } from "./merge-notifications.ts";
@@ -166,5 +166,5 @@ function lastWords(report: MergeReport, { exitCode }: CommandResult, refusal: Re
 
 /** The last lines are those of the run itself: what to do next. */
 function textOf(result: CommandResult, problems: readonly ReportProblem[], paint: Paint): string {
-  return [...untoldLines(problems, paint), result.text(paint)].join("\n");
+  return [...reportProblemLines(problems, paint), result.text(paint)].join("\n");
 }

@@ -32,7 +32,7 @@ import { mayForgePlan, WORKFLOW_CHANGED } from "./workflow-changes.ts";
 export type PullRequestPorts = Omit<PlanPorts, "open"> &
   Pick<Ports, "history" | "commits" | "event" | "run" | "forge" | "forgeProblem">;
 
-type TellingPorts = Omit<PullRequestPorts, "event">;
+type ReportingPorts = Omit<PullRequestPorts, "event">;
 
 export interface PullRequestWish {
   /** After the pull request's own run, which may not write: told, and nothing is judged. */
@@ -54,11 +54,11 @@ export async function runCiPullRequest(ports: PullRequestPorts, wish: PullReques
   if (answer.kind === "refused")
     return told(run, refused(answer.refusal, exitOf(answer.refusal)), answer.refusal.message);
   if (answer.kind === "nothing") return nothing(answer.why);
-  return planAndTell(ports, answer.subject, wish);
+  return planAndReport(ports, answer.subject, wish);
 }
 
 /** The plan of one subject, told everywhere; also for who asks for it anew. */
-export async function planAndTell(
+export async function planAndReport(
   ports: PullRequestPorts,
   subject: PullSubject,
   wish: PullRequestWish,
@@ -68,7 +68,7 @@ export async function planAndTell(
   if ("refusal" in planned) return told(run, refused(planned.refusal, planned.exitCode), planned.refusal.message);
   const { document, notes } = await comparedWithOthers(ports, subject, planned.document);
   const frame = { ...frameOf(ports, subject, document), notes: [...subject.notes, ...notes] };
-  const posting = await tellPullRequest(ports, subject, document, frame);
+  const posting = await reportToPullRequest(ports, subject, document, frame);
   if (posting.kind === "failed") run.annotate({ level: "warning", text: `the plan comment: ${posting.problem}` });
   const trouble = [
     ...notes,
@@ -84,7 +84,7 @@ export async function planAndTell(
   return resultOf(document, posting, wish);
 }
 
-async function plannedAs(ports: TellingPorts, subject: PullSubject, { scheduleMs }: PullRequestWish) {
+async function plannedAs(ports: ReportingPorts, subject: PullSubject, { scheduleMs }: PullRequestWish) {
   const { merge, base } = subject;
   const { history, simulator, signatures, clock, repository } = ports;
   // The record that the base names: a change must not choose whose word it is planned by.
@@ -120,7 +120,7 @@ async function wayToNumbers(
 }
 
 /** Units with the open pull requests that touch the same; a note where they could not be asked. */
-async function comparedWithOthers({ forge, run }: TellingPorts, subject: PullSubject, document: PlanDocument) {
+async function comparedWithOthers({ forge, run }: ReportingPorts, subject: PullSubject, document: PlanDocument) {
   if (forge === null || subject.into === null || document.units.length === 0) return { document, notes: [] };
   const others = await forge.openPullRequests(subject.into, MAX_OTHERS);
   if (others.kind === "failed") {
@@ -138,7 +138,7 @@ async function comparedWithOthers({ forge, run }: TellingPorts, subject: PullSub
   return { document: withConflicts(document, rest), notes: [] };
 }
 
-function frameOf({ run }: TellingPorts, subject: PullSubject, document: PlanDocument): PlanFrame {
+function frameOf({ run }: ReportingPorts, subject: PullSubject, document: PlanDocument): PlanFrame {
   const { base, head, merge, notes } = subject;
   const digest = sha256Hex(stableJson(document));
   return {
@@ -150,8 +150,8 @@ function frameOf({ run }: TellingPorts, subject: PullSubject, document: PlanDocu
   };
 }
 
-async function tellPullRequest(
-  ports: TellingPorts,
+async function reportToPullRequest(
+  ports: ReportingPorts,
   { number, teller, head }: PullSubject,
   document: PlanDocument,
   frame: PlanFrame,
@@ -183,7 +183,7 @@ async function tellPullRequest(
 }
 
 /** Once people can see it; without it the merge run takes the change for one that nobody reviewed. */
-async function keepPlan({ run }: TellingPorts, forge: Forge, mark: PlanMark): Promise<void> {
+async function keepPlan({ run }: ReportingPorts, forge: Forge, mark: PlanMark): Promise<void> {
   const kept = await rememberPlan(forge, mark);
   if (kept.kind === "ok") return;
   const text = `the plan could not be saved, so the merge will count as not reviewed: ${kept.code}: ${kept.message}`;
@@ -191,7 +191,7 @@ async function keepPlan({ run }: TellingPorts, forge: Forge, mark: PlanMark): Pr
 }
 
 async function previousPlanOf(
-  ports: TellingPorts,
+  ports: ReportingPorts,
   known: ForgeComment | null,
   document: PlanDocument,
   { mark }: PlanFrame,

@@ -7,7 +7,7 @@ import type { Rollout, RolloutState } from "./rollout.ts";
 import type { Draft } from "./rollout-draft.ts";
 
 /** A change that is worth telling others. */
-export type News = Pick<CloudEvent, "id" | "type" | "subject" | "time" | "data">;
+export type Notification = Pick<CloudEvent, "id" | "type" | "subject" | "time" | "data">;
 
 const NEWS_OF: Readonly<Partial<Record<RolloutState, CloudEvent["type"]>>> = {
   paused: "rollcall.rollout.paused",
@@ -25,8 +25,8 @@ const INCIDENTS: Readonly<Partial<Record<OutcomeCode, string>>> = {
 };
 
 /** What an event log has to tell, in its order; `from`: nothing of events before this place in it. Pure and linear. */
-export function newsOf(events: readonly RolloutEvent[], from = 0): readonly News[] {
-  const found: News[] = [];
+export function notificationsOf(events: readonly RolloutEvent[], from = 0): readonly Notification[] {
+  const found: Notification[] = [];
   let draft: Draft | null = null;
   let state: RolloutState | null = null;
   events.forEach((event, index) => {
@@ -46,20 +46,20 @@ export function newsOf(events: readonly RolloutEvent[], from = 0): readonly News
  * What a run has added to a log since others were `told` of so many of its events; `own`: how many they are now. What operators said before goes
  * along with the first thing that a run does after it.
  */
-export function newsOfRun(events: readonly RolloutEvent[], runId: string, told: number) {
+export function runNotifications(events: readonly RolloutEvent[], runId: string, told: number) {
   const own = events.flatMap(({ run_id }, index) => (run_id === runId ? [index] : []));
   const first = own[told];
-  if (first === undefined) return { news: [], own: own.length };
+  if (first === undefined) return { notifications: [], own: own.length };
   const before = events.findLastIndex(({ event }, index) => index < first && event !== "signal");
-  return { news: newsOf(events, before + 1), own: own.length };
+  return { notifications: notificationsOf(events, before + 1), own: own.length };
 }
 
 function toldBy(
   event: RolloutEvent,
   draft: Draft,
   change: { readonly isFirst: boolean; readonly before: RolloutState | null; readonly state: RolloutState },
-): readonly News[] {
-  const news = (type: CloudEvent["type"], subject: string, data: CloudEvent["data"]): News => ({
+): readonly Notification[] {
+  const news = (type: CloudEvent["type"], subject: string, data: CloudEvent["data"]): Notification => ({
     ...{ id: `${draft.id}/${event.seq}/${type}`, type, subject, time: event.at },
     data: { rollout: draft.id, unit: draft.unit, run_id: event.run_id, actor: event.actor, ...data },
   });

@@ -1,5 +1,5 @@
 import type { ProgressEvent } from "../model/progress-event.ts";
-import type { News } from "../plan/rollout/rollout-news.ts";
+import type { Notification } from "../plan/rollout/notifications.ts";
 import type { Clock } from "../ports/clock.ts";
 import type { Progress } from "../ports/progress.ts";
 
@@ -9,14 +9,14 @@ const ENDS: Readonly<Partial<Record<string, string>>> = {
   "failed-rollback": "FAILED_ROLLBACK",
 };
 
-interface Telling {
+interface NotifyingRun {
   readonly runId: string;
   readonly clock: Clock;
-  readonly tell: (news: readonly News[]) => void;
+  readonly notify: (notifications: readonly Notification[]) => void;
 }
 
 /** The same progress, and each change of a node's phase told (DESIGN §3.5). Nodes that are not upgraded have none. */
-export function withPhaseNews(progress: Progress, { runId, clock, tell }: Telling): Progress {
+export function withPhaseNotifications(progress: Progress, { runId, clock, notify }: NotifyingRun): Progress {
   const phases = new Map<string, string>();
   let unit = "";
   let count = 0;
@@ -34,7 +34,7 @@ export function withPhaseNews(progress: Progress, { runId, clock, tell }: Tellin
       phases.set(node, phase);
       const type = "rollcall.node.upgrade_phase_changed";
       const data = { node, unit, phase, run_id: runId };
-      tell([{ id: `${runId}/phase/${++count}`, type, subject: node, time: clock.now().toISOString(), data }]);
+      notify([{ id: `${runId}/phase/${++count}`, type, subject: node, time: clock.now().toISOString(), data }]);
     },
     end: () => progress.end(),
   };
