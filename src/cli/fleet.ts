@@ -40,7 +40,7 @@ type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
  * The real adapters for the fleet repository in `folder`. Nothing is read before a command asks; SSH is not even loaded.
  * `heard` is told each secret that a run over nodes looks up.
  */
-export function fleetAt(directory: string, heard: (secret: string) => void = () => {}) {
+export function fleetAt(directory: string, onSecret: (secret: string) => void = () => {}) {
   const runId = newRunId(systemClock.now());
   const signing = stateSigning(
     (path) => fileOfMain(directory, path),
@@ -60,7 +60,7 @@ export function fleetAt(directory: string, heard: (secret: string) => void = () 
     const { postEvent } = await import("../adapters/system/webhook.ts");
     const { terminalProgress } = await import("../adapters/system/terminal-progress.ts");
     const commits = (): readonly string[] => (main === null ? ["HEAD"] : ["HEAD", main.commit]);
-    const secrets = runSecrets({ root: directory, environment: givenEnvironment(), heard }, commits);
+    const secrets = runSecrets({ root: directory, environment: givenEnvironment(), onSecret }, commits);
     const progress = await terminalProgress(process.stderr);
     const fetcher = download();
     const way = { knownHostsFile: `${directory}/roster/known_hosts`, environment: givenEnvironment(), ...more };

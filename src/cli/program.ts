@@ -9,7 +9,6 @@ import { addGitHubSetup, addWorkflows } from "./github.ts";
 import { addImportCommands } from "./import.ts";
 import { addMigrate, advisingMigration } from "./migrate.ts";
 import { addNodeVerbs } from "./nodes.ts";
-import { otherWord } from "./other-words.ts";
 import { answer, answerFailure, type Run } from "./output.ts";
 import { addParcelVerbs, addProof } from "./parcel.ts";
 import { addPlanVerbs } from "./plan.ts";
@@ -18,6 +17,7 @@ import { addRolloutVerbs } from "./rollout.ts";
 import { addBootstrap } from "./roster/bootstrap.ts";
 import { addRosterVerbs } from "./roster.ts";
 import { addSecretCommands } from "./secret.ts";
+import { suggestCommand } from "./suggest-command.ts";
 
 export { answerFailure };
 
@@ -50,7 +50,7 @@ export async function runProgram(argv: readonly string[], version: string): Prom
   } catch (error) {
     if (!(error instanceof CommanderError)) return answerFailure(error, json);
     if (error.exitCode === 0) return;
-    const known = error.code === "commander.unknownCommand" ? otherWord(program.args) : undefined;
+    const known = error.code === "commander.unknownCommand" ? suggestCommand(program.args) : undefined;
     // What looks alike is no help where the meaning is known.
     const message = error.message.replace(known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g, "");
     const shown = error.code === "commander.help" ? "a command is missing" : message;

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { NodeFlags } from "../commands/roster/node-edit.ts";
-import type { UnitWordFlags } from "../commands/roster/node-statements.ts";
+import type { UnitStatementFlags } from "../commands/roster/node-statements.ts";
 import { addAgentEdits } from "./agents.ts";
 import { addDeprecatedNodeFlags } from "./deprecated.ts";
 import type { Fleet } from "./fleet.ts";
@@ -146,10 +146,10 @@ function addWriter(node: Command, run: Run, verb: "add" | "set", description: st
 
 /** What people say of a node or of one unit on it (DESIGN §3, §5). */
 function addStatements(node: Command, run: Run): void {
-  addUnitWord(node, run, "decline", "exclude this node from a unit")
+  addUnitStatement(node, run, "decline", "exclude this node from a unit")
     .option("--reason <text>", "reason, shown on the board")
     .option("--remove", "undo it", false);
-  addUnitWord(node, run, "claim", "confirm by hand that the current version is in place")
+  addUnitStatement(node, run, "claim", "confirm by hand that the current version is in place")
     .option("--note <text>", "what was done, shown on the board")
     .option("--remove", "undo it", false);
   node
@@ -199,9 +199,9 @@ function addAdopt(node: Command, run: Run): void {
     );
 }
 
-type UnitFlags = Omit<UnitWordFlags, "generation"> & Guard & { readonly by?: string };
+type UnitFlags = Omit<UnitStatementFlags, "generation"> & Guard & { readonly by?: string };
 
-function addUnitWord(node: Command, run: Run, verb: "decline" | "claim", description: string): Command {
+function addUnitStatement(node: Command, run: Run, verb: "decline" | "claim", description: string): Command {
   return node
     .command(verb)
     .description(description)
@@ -211,10 +211,10 @@ function addUnitWord(node: Command, run: Run, verb: "decline" | "claim", descrip
     .option("--by <who>", "name of the operator (default: you)")
     .action(
       run(async (fleet, name: string, unit: string, options: UnitFlags) => {
-        const { runUnitWord } = await import("../commands/roster/node-statements.ts");
+        const { runUnitStatement } = await import("../commands/roster/node-statements.ts");
         const { generation = null } = options;
         const word = { name, unit, ...options, generation, ...(await speaker(fleet, options.by)) };
-        return runUnitWord(fleet, verb, word);
+        return runUnitStatement(fleet, verb, word);
       }),
     );
 }

@@ -3,7 +3,13 @@ import { parse } from "yaml";
 import type { DesiredState } from "../../src/desired/desired-state.ts";
 import { guardedEdit } from "../../src/desired/edit/guarded-edit.ts";
 import { parseNodeChanges } from "../../src/desired/edit/node-change.ts";
-import { claimUnit, markDown, markUp, sayOfUnit, withdrawStatement } from "../../src/desired/edit/node-statements.ts";
+import {
+  addUnitStatementEdit,
+  claimUnit,
+  markDown,
+  markUp,
+  withdrawStatement,
+} from "../../src/desired/edit/node-statements.ts";
 import { loadDesired } from "../../src/desired/load-desired.ts";
 import { declarationOf } from "../../src/units/index.ts";
 import { parcelFiles } from "../units/parcel-files.ts";
@@ -26,7 +32,8 @@ function run(text: string, edit: Edit, generation = 42) {
   return { ok, text: after === null ? null : String(after), codes: diagnostics.map(({ code }) => code), diagnostics };
 }
 
-const decline = (unit: string, reason: string): Edit => sayOfUnit("a", { kind: "decline", unit, reason, ...SPEAKER });
+const decline = (unit: string, reason: string): Edit =>
+  addUnitStatementEdit("a", { kind: "decline", unit, reason, ...SPEAKER });
 const claim = (unit: string, note: string): Edit => claimUnit("a", { unit, note, ...SPEAKER }, digestOf);
 /** Of `role("web")`, as far as a claim has it. */
 const WEB = loadDesired(textFiles({ "roster/fleet.yaml": FLEET, "host-roles/web.yaml": role("web") }))

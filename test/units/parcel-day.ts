@@ -1,5 +1,5 @@
 import { debianNode } from "../../src/adapters/memory/debian-node.ts";
-import type { Word } from "../../src/commands/rollout/rollout-signal.ts";
+import type { OperatorSignal } from "../../src/commands/rollout/rollout-signal.ts";
 import { sha256Hex } from "../../src/kit/digest.ts";
 import type { MemoryNode } from "../../src/simulation/memory-node.ts";
 import { type Answer, FleetDesk, fleetFiles } from "../commands/rollout/fleet-desk.ts";
@@ -108,7 +108,7 @@ export class Day {
     this.#edit("roster/fleet.yaml", { withdrawn: [...this.#withdrawn].map((parcel) => ({ parcel, ...said })) });
   }
 
-  async signal(say: Word["say"], id: Id): Promise<void> {
+  async signal(say: OperatorSignal["say"], id: Id): Promise<void> {
     await this.desk.signal(say, `parcel:${id}`, { reason: "looked at it" });
   }
 
@@ -135,7 +135,7 @@ export class Day {
     else if (verb === "parcel withdraw") this.withdraw(PARCELS.find((id) => id === words[2]) ?? null);
     else if (verb === "rollout retry" || verb === "rollout start" || verb === "rollout resume") {
       const acceptAlreadyTrue = words.includes("--accept-already-true");
-      const say = words[1] as Word["say"];
+      const say = words[1] as OperatorSignal["say"];
       await this.desk.signal(say, unit ?? "", { nodes, acceptAlreadyTrue, reason: "looked at it" });
     } else if (verb === "audit") await this.run(() => this.desk.audit());
     else if (verb !== "check") throw new Error(`the board says ${command}`);

@@ -19,7 +19,7 @@ export interface SecretOptions {
   readonly root: string;
   readonly environment: NodeJS.ProcessEnv;
   /** Is told each value that is looked up. */
-  readonly heard?: (value: string) => void;
+  readonly onSecret?: (value: string) => void;
 }
 
 export function openSecrets(options: SecretOptions): Secrets {
@@ -32,7 +32,7 @@ export function openSecrets(options: SecretOptions): Secrets {
     if (resolution.kind === "value") {
       if (await isOwn(resolution.value)) return ownCredential(secretRefText(ref));
       values.add(resolution.value);
-      options.heard?.(resolution.value);
+      options.onSecret?.(resolution.value);
     }
     return resolution;
   };

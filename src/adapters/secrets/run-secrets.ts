@@ -31,7 +31,7 @@ export function runSecrets(options: SecretOptions, commits: () => readonly strin
     },
     mayRestore: (reference) => restorable.includes(reference),
     maskAlso(form) {
-      if (!forms.has(form)) options.heard?.(form);
+      if (!forms.has(form)) options.onSecret?.(form);
       forms.add(form);
     },
     hash: (value) => keyedHash(key, value),

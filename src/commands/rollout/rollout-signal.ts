@@ -25,7 +25,7 @@ import {
 } from "./rollout-view.ts";
 
 /** An operator's signal to one rollout (DESIGN §3.4). */
-export interface Word {
+export interface OperatorSignal {
   /** `role:edge`, or one rollout of it, `role:edge@0123456789ab`. */
   readonly unit: string;
   /** `start` begins a canceled or failed one again. */
@@ -38,8 +38,8 @@ export interface Word {
   readonly runId: string;
 }
 
-export interface OperatorCommand extends Omit<Word, "say"> {
-  readonly say: Word["say"] | "promote";
+export interface OperatorCommand extends Omit<OperatorSignal, "say"> {
+  readonly say: OperatorSignal["say"] | "promote";
 }
 
 /**
@@ -77,14 +77,14 @@ export async function runRolloutSignal(
 }
 
 /** A node that was renamed since has its former name in the log. */
-function asLogged(word: Word, taker: ReturnType<typeof takerOf>, { aliases }: RolloutView): Word {
-  if (word.nodes.length === 0 || taker === null || isRefusal(taker)) return word;
+function asLogged(signal: OperatorSignal, taker: ReturnType<typeof takerOf>, { aliases }: RolloutView): OperatorSignal {
+  if (signal.nodes.length === 0 || taker === null || isRefusal(taker)) return signal;
   const known = new Set([...taker.nodes.keys(), ...namesToRetry(taker), ...taker.skipped]);
   const logged = (name: string) => aliases.get(name)?.find((alias) => known.has(alias)) ?? name;
-  return { ...word, nodes: word.nodes.map((name) => (known.has(name) ? name : logged(name))) };
+  return { ...signal, nodes: signal.nodes.map((name) => (known.has(name) ? name : logged(name))) };
 }
 
-function whyOneWay({ say }: Word, { unit }: NamedUnit, { reversible, wanted }: RolloutView): Refusal | null {
+function whyOneWay({ say }: OperatorSignal, { unit }: NamedUnit, { reversible, wanted }: RolloutView): Refusal | null {
   if (say !== "rollback" || isKept(unit) || reversible?.has(unit) !== false) return null;
   return wanted?.has(unit) === true ? ONE_WAY : notAsked(unit);
 }
@@ -103,14 +103,19 @@ const notAsked = (unit: string): Refusal => ({
 });
 
 /** What holds a unit is taken back where it was said, whichever version main has by now. */
-function takerOf({ say }: Word, named: NamedUnit, rollouts: readonly Rollout[], wanted: RolloutView["wanted"]) {
+function takerOf(
+  { say }: OperatorSignal,
+  named: NamedUnit,
+  rollouts: readonly Rollout[],
+  wanted: RolloutView["wanted"],
+) {
   const chosen = chosenRollout(named, rollouts, wanted);
   if (!HOLDS.has(say) || (chosen !== null && isRefusal(chosen))) return chosen;
   return holderOf(rollouts) ?? chosen;
 }
 
 /** What stops a unit as a whole, and what takes that back. */
-const HOLDS: ReadonlySet<Word["say"]> = new Set(["pause", "cancel", "resume", "start"]);
+const HOLDS: ReadonlySet<OperatorSignal["say"]> = new Set(["pause", "cancel", "resume", "start"]);
 
 type Verdict =
   | { readonly kind: "say"; readonly rollout: Rollout }
@@ -121,22 +126,22 @@ type Verdict =
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
 function verdictOn(
-  word: Word,
+  signal: OperatorSignal,
   rollout: Rollout | Refusal | null,
   { wanted, units }: RolloutView,
   unit: string,
 ): Verdict {
   if (rollout !== null && isRefusal(rollout)) return { kind: "refused", refusal: rollout };
   const declared = units.get(unit);
-  if (word.say === "start" && declared?.startsByHand === true) {
+  if (signal.say === "start" && declared?.startsByHand === true) {
     if (rollout === null) return { kind: "start-early", unit, digest: declared.digest };
     if (rollout.hold !== null && rollout.wave === 0 && rollout.round === 1) return { kind: "say", rollout };
   }
-  if (word.say === "start") return verdictOnStart(rollout, wanted, unit);
+  if (signal.say === "start") return verdictOnStart(rollout, wanted, unit);
   const answer = signalAnswer(rollout, {
-    signal: word.say,
-    nodes: word.nodes,
-    acceptAlreadyTrue: word.acceptAlreadyTrue,
+    signal: signal.say,
+    nodes: signal.nodes,
+    acceptAlreadyTrue: signal.acceptAlreadyTrue,
     mayBeClaimed: declared?.provable === false,
   });
   if (answer.allowed && rollout !== null) return { kind: "say", rollout };
@@ -168,20 +173,25 @@ function verdictOnStart(rollout: Rollout | null, wanted: RolloutView["wanted"], 
 function said(
   files: ObservedFiles,
   { unit, digest }: Pick<Rollout, "unit" | "digest">,
-  word: Word,
+  signal: OperatorSignal,
   now: Date,
 ): ObservedWrites {
-  return appendEvents(files, unit, digest, word.runId, [eventOf(word, now)]);
+  return appendEvents(files, unit, digest, signal.runId, [eventOf(signal, now)]);
 }
 
-function eventOf({ say, nodes, reason, acceptAlreadyTrue, by, runId }: Word, now: Date): NewRolloutEvent {
+function eventOf({ say, nodes, reason, acceptAlreadyTrue, by, runId }: OperatorSignal, now: Date): NewRolloutEvent {
   const shared = { at: now.toISOString(), run_id: runId, actor: by };
   if (say === "start") return { event: "start-requested", reason, ...shared };
   const heard = { signal: say, nodes: [...nodes], reason, accept_already_true: acceptAlreadyTrue };
   return { event: "signal", ...heard, ...shared };
 }
 
-function answerOf(word: Word, verdict: Verdict, record: WriteResult, wanted: RolloutView["wanted"]): CommandResult {
+function answerOf(
+  signal: OperatorSignal,
+  verdict: Verdict,
+  record: WriteResult,
+  wanted: RolloutView["wanted"],
+): CommandResult {
   if (record.kind === "failed") {
     const { code, message, hint } = record;
     return refused({ code, message, hint }, EXIT.failed);
@@ -193,7 +203,7 @@ function answerOf(word: Word, verdict: Verdict, record: WriteResult, wanted: Rol
     const message = "started; the next run applies it";
     return {
       exitCode: EXIT.ok,
-      document: { recorded: true, id, signal: word.say, message },
+      document: { recorded: true, id, signal: signal.say, message },
       text: () => `${id}: ${message}\n`,
     };
   }
@@ -201,34 +211,34 @@ function answerOf(word: Word, verdict: Verdict, record: WriteResult, wanted: Rol
     const { id, message } = verdict;
     return {
       exitCode: EXIT.ok,
-      document: { recorded: false, id, signal: word.say, message },
+      document: { recorded: false, id, signal: signal.say, message },
       text: () => `${id}: ${message}\n`,
     };
   }
   const before = verdict.rollout;
   const after = rolloutsOf(record.files, before.unit).find(({ id }) => id === before.id) ?? before;
   const current = isCurrent(after, wanted);
-  const effect = effectOf(word, before, current);
+  const effect = effectOf(signal, before, current);
   return {
     exitCode: EXIT.ok,
     document: {
       recorded: true,
       id: before.id,
-      signal: word.say,
-      nodes: word.nodes,
-      reason: word.reason,
-      by: word.by,
+      signal: signal.say,
+      nodes: signal.nodes,
+      reason: signal.reason,
+      by: signal.by,
       state_before: before.state,
       state: after.state,
       current,
       message: effect,
     },
-    text: (paint) => renderSignalled({ word, before, after, effect }, paint),
+    text: (paint) => renderSignalled({ word: signal, before, after, effect }, paint),
   };
 }
 
 /** What will happen, and when. */
-function effectOf({ say, nodes }: Word, { failures }: Rollout, current: boolean | null): string {
+function effectOf({ say, nodes }: OperatorSignal, { failures }: Rollout, current: boolean | null): string {
   if (current === false && !HOLDS.has(say))
     return "main has another version: the next run ends this rollout, unless a run is working on it";
   const [failed] = nodes.length > 0 ? nodes : failures.keys();
@@ -238,7 +248,7 @@ function effectOf({ say, nodes }: Word, { failures }: Rollout, current: boolean 
 
 const ON_ITS_WAY = "an active run applies it before its next wave, otherwise the next run does";
 
-const EFFECTS: Readonly<Record<Word["say"], string>> = {
+const EFFECTS: Readonly<Record<OperatorSignal["say"], string>> = {
   pause: "no further wave starts until resume; an active run finishes its wave",
   cancel: "no further wave starts until start; an active run finishes its wave, and applied changes stay",
   resume: ON_ITS_WAY,
@@ -250,7 +260,7 @@ const EFFECTS: Readonly<Record<Word["say"], string>> = {
   "approve-canary": ON_ITS_WAY,
 };
 
-function usageOf({ say, nodes, reason, acceptAlreadyTrue }: Word): Refusal | null {
+function usageOf({ say, nodes, reason, acceptAlreadyTrue }: OperatorSignal): Refusal | null {
   if (nodes.length > 0 && say !== "skip" && say !== "retry")
     return {
       code: "usage",

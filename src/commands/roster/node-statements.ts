@@ -1,13 +1,13 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import {
+  addUnitStatementEdit,
   adoptNode,
   claimUnit,
   forgetAdoption,
   markDown,
   markUp,
   type Speaker,
-  sayOfUnit,
-  type UnitWord,
+  type UnitStatement,
   withdrawStatement,
 } from "../../desired/edit/node-statements.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
@@ -16,7 +16,7 @@ import { declarationOf } from "../../units/index.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
-export interface UnitWordFlags {
+export interface UnitStatementFlags {
   readonly generation: number | null;
   /** Of a decline. */
   readonly reason?: string;
@@ -26,21 +26,22 @@ export interface UnitWordFlags {
   readonly remove: boolean;
 }
 
-interface UnitWordEdit extends UnitWordFlags, Speaker {
+interface UnitStatementEdit extends UnitStatementFlags, Speaker {
   readonly name: string;
   readonly unit: string;
 }
 
 /** `node decline NODE UNIT --reason …`, `node claim NODE UNIT --note …`; `--remove` takes it back (DESIGN §3, §5). */
-export async function runUnitWord(
+export async function runUnitStatement(
   { editor, repository }: { readonly editor: DesiredEditor; readonly repository: Pick<Repository, "main" | "at"> },
-  kind: UnitWord["kind"],
-  { name, unit, reason = "", note = "", by, at, generation, remove }: UnitWordEdit,
+  kind: UnitStatement["kind"],
+  { name, unit, reason = "", note = "", by, at, generation, remove }: UnitStatementEdit,
 ): Promise<CommandResult> {
   const guard = { generation };
   if (remove) return runEdit(editor, guard, withdrawStatement(name, kind, unit));
   if ((kind === "decline" ? reason : note).trim() === "") return refused(WORDS_MISSING[kind], EXIT.usage);
-  if (kind === "decline") return runEdit(editor, guard, sayOfUnit(name, { kind, unit, reason: reason.trim(), by, at }));
+  if (kind === "decline")
+    return runEdit(editor, guard, addUnitStatementEdit(name, { kind, unit, reason: reason.trim(), by, at }));
   // A claim is about what is merged, whatever a branch makes of it. Without a main branch the working tree is all there is.
   const main = await repository.main();
   const merged = main === null ? undefined : await repository.at(main.commit);
@@ -101,7 +102,7 @@ const WORDS_MISSING = {
     message: "a claim needs --note",
     hint: 'say what was done and how it was checked: --note "moved by hand"',
   },
-} as const satisfies Record<UnitWord["kind"], Refusal>;
+} as const satisfies Record<UnitStatement["kind"], Refusal>;
 
 const DOWN_REASON: Refusal = {
   code: "reason-missing",

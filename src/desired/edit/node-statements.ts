@@ -22,13 +22,13 @@ export interface Speaker {
  * An operator's statement about one unit of a node (DESIGN §3): it is declined with a reason, or claimed to be in place. Saying it
  * again replaces what was said.
  */
-export type UnitWord =
+export type UnitStatement =
   | ({ readonly kind: "decline"; readonly unit: string; readonly reason: string } & Speaker)
   | ({ readonly kind: "claim"; readonly unit: string; readonly digest: string; readonly note: string } & Speaker);
 
 const LISTS = { decline: "declines", claim: "claims" } as const;
 
-export function sayOfUnit(name: string, { kind, ...record }: UnitWord): Edit {
+export function addUnitStatementEdit(name: string, { kind, ...record }: UnitStatement): Edit {
   return (files) => {
     const problem = files.read(nodeFile(name)) === undefined ? null : unknownUnit(record.unit, name, files);
     if (problem !== null) return refuse(nodeFile(name), problem);
@@ -50,7 +50,7 @@ export function claimUnit(
     const { state } = loadDesired(merged ?? files);
     const digest = state === null ? undefined : digestOf(unit, state);
     if (digest !== undefined)
-      return sayOfUnit(name, { kind: "claim", unit, digest: digest.slice(0, 12), ...said })(files);
+      return addUnitStatementEdit(name, { kind: "claim", unit, digest: digest.slice(0, 12), ...said })(files);
     const problem = unknownUnit(unit, name, files) ?? {
       code: "unit-not-merged",
       message: `main does not declare ${unit} yet, so there is nothing to claim`,
@@ -61,7 +61,7 @@ export function claimUnit(
 }
 
 /** Takes it back. What was said of a unit that is gone since can still be taken back. */
-export function withdrawStatement(name: string, kind: UnitWord["kind"], unit: string): Edit {
+export function withdrawStatement(name: string, kind: UnitStatement["kind"], unit: string): Edit {
   return (files) => {
     const node = readDraft(files).nodes.find(({ stem }) => stem === name);
     const said = node?.value[LISTS[kind]].some((one) => one.unit === unit) ?? false;

@@ -56,7 +56,7 @@ async function runTogether(plans: readonly StartingPlan[], context: RolloutRun):
   const begun = new Set<(typeof parts)[number]>();
   const others = `, with ${plural(waves.length - 1, "other unit")},`;
   if (first !== undefined && (await first.record("starts", others))) {
-    for (const wave of waves) wave.heed();
+    for (const wave of waves) wave.applySignals();
     const units = waves.map(({ unit }) => unit);
     const turns = turnsOf(units, run.parallel, (node) => visits.interrupts(units, node));
     await inTurns(targets, turns, async ({ node }) => {

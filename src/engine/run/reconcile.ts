@@ -8,7 +8,7 @@ import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "../../plan/flee
 import { finishedParcels, planFleet, visitKey } from "../../plan/fleet/planner.ts";
 import { type ReconciledUnit, unfinishedNodes, unitAfter } from "../../plan/fleet/unit-after.ts";
 import { groupsRolledBack } from "../../plan/groups/groups.ts";
-import { wordsHeard } from "../../plan/rollout/holder.ts";
+import { countSignals } from "../../plan/rollout/holder.ts";
 import { courseOf, type UnitCourse } from "../../plan/rollout/progress.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type HandedWave, handOut, isForOthers } from "../shards/hand-out.ts";
@@ -153,16 +153,16 @@ class Reconciliation {
       this.#markReconciled([]);
     // Once more, with the last board; after a lost lock the record is another run's.
     const isOurs = this.#stopCheck.stop?.reason !== "lock-lost";
-    const heard = this.#heard;
+    const signalCount = this.#signalCount;
     await Promise.all([
       isOurs && this.#pushObservedState(`chore(reconcile): generation ${state.fleet.generation} ends`),
       this.#request.visits.forgetRollbacks(this.#run),
     ]);
-    return isThrough && this.#stopCheck.stop === null && this.#heard !== heard;
+    return isThrough && this.#stopCheck.stop === null && this.#signalCount !== signalCount;
   }
 
-  get #heard(): number {
-    return wordsHeard(this.#request.recorder.observedState, this.#run.runId);
+  get #signalCount(): number {
+    return countSignals(this.#request.recorder.observedState, this.#run.runId);
   }
 
   /** `reviews`: of what it asks for, for whatever begins in a later run. */
@@ -222,7 +222,7 @@ class Reconciliation {
       if (back.length > 0) continue;
       const plans = this.#starting(units);
       if (plans.length === 0) return true;
-      const end = await this.#carryOut(plans, { ...context, drains: context, heard: this.#heard });
+      const end = await this.#carryOut(plans, { ...context, drains: context, signalCount: this.#signalCount });
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
       if (end === "silent") for (const plan of plans) await this.#findAnswering(plan);
     }

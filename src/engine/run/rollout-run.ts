@@ -28,8 +28,8 @@ export interface RolloutRun {
   readonly visited: Set<string>;
   /** Nodes that were read before a unit was brought there that requires others. */
   readonly read: Set<string>;
-  /** `wordsHeard` when this was planned. */
-  readonly heard: number;
+  /** `countSignals` when this was planned. */
+  readonly signalCount: number;
   /** By unit: where this run changed something for further waves to rest on. */
   readonly canaries: Map<string, readonly Applied[]>;
   /** Called for each node once its outcome is known. */

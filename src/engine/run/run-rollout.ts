@@ -7,7 +7,7 @@ import { rotatedSecrets, secretChange } from "../../observed/recorded-items.ts";
 import { holdsAll } from "../../plan/fleet/next-round.ts";
 import { visitKey } from "../../plan/fleet/planner.ts";
 import { turnsOf } from "../../plan/fleet/turns.ts";
-import { isOnHold, wordsHeard } from "../../plan/rollout/holder.ts";
+import { countSignals, isOnHold } from "../../plan/rollout/holder.ts";
 import { Availability } from "../../plan/stages/availability.ts";
 import type { Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
@@ -64,7 +64,7 @@ export class RunningWave {
     if (able === null) return true;
     const begun = new Set<string>();
     if (await this.record("starts")) {
-      this.heed();
+      this.applySignals();
       await inTurns(
         able,
         turnsOf([this.unit], this.#context.run.parallel, (node) => this.#context.visits.interrupts([this.unit], node)),
@@ -113,7 +113,7 @@ export class RunningWave {
     if (!this.isHeld && (await stopCheck.mayGoOn())) {
       this.#begin(targets, () => null);
       const isRecorded = await this.record("starts");
-      this.heed();
+      this.applySignals();
       if (isRecorded && !this.isHeld) return true;
     }
     this.close(targets);
@@ -341,9 +341,9 @@ export class RunningWave {
   }
 
   /** Before its first node: any word may change what is due, so that nothing begins, and the run plans anew. */
-  heed(): void {
-    const { recorder, run, heard } = this.#context;
-    this.#isOutdated = wordsHeard(recorder.observedState, run.runId) !== heard;
+  applySignals(): void {
+    const { recorder, run, signalCount } = this.#context;
+    this.#isOutdated = countSignals(recorder.observedState, run.runId) !== signalCount;
     this.isHeld ||= this.#isOutdated;
   }
 }

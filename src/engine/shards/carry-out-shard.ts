@@ -51,7 +51,7 @@ export async function carryOutShard(
     observedState: { rollouts: new Map() },
   };
   const onNode = (visit: Visit): void => void done.push(visit);
-  const alone = { visited: new Set<string>(), heard: 0, canaries: new Map() };
+  const alone = { visited: new Set<string>(), signalCount: 0, canaries: new Map() };
   const context = { ...{ state, commit, visits, stopCheck, run, recorder, onNode }, ...alone };
   run.progress.event({ kind: "begin", task: "reconcile", nodes });
   await new RunningWave(plan, { number: 1, nodes }, context).run();

@@ -19,7 +19,7 @@ function isHolder(rollout: Rollout): rollout is Holder {
 type Logs = Pick<ObservedState, "rollouts">;
 
 /** How many words of operators the record has, to whichever unit; this run's own do not count. */
-export function wordsHeard({ rollouts }: Logs, runId: string): number {
+export function countSignals({ rollouts }: Logs, runId: string): number {
   let words = 0;
   for (const events of rollouts.values())
     for (const { event, run_id: by } of events)

@@ -25,7 +25,7 @@ import {
   runRolloutNodes,
   runRolloutStatus,
 } from "../../../src/commands/rollout/rollout-read.ts";
-import { runRolloutSignal, type Word } from "../../../src/commands/rollout/rollout-signal.ts";
+import { type OperatorSignal, runRolloutSignal } from "../../../src/commands/rollout/rollout-signal.ts";
 import { runNodeList, runNodeShow } from "../../../src/commands/roster/node-read.ts";
 import type { CloudEvent } from "../../../src/model/document/cloud-event.ts";
 import type { ProgressEvent } from "../../../src/model/progress-event.ts";
@@ -211,7 +211,7 @@ export class FleetDesk {
     return this.#answer(runRolloutNodes(this.#doors(), unit));
   }
 
-  signal(say: Word["say"], unit: string, more: Partial<Word> = {}): Promise<Answer> {
+  signal(say: OperatorSignal["say"], unit: string, more: Partial<OperatorSignal> = {}): Promise<Answer> {
     const word = {
       say,
       unit,

@@ -2,7 +2,7 @@ import { MemoryRefs } from "../../../src/adapters/memory/observed/memory-refs.ts
 import { MemoryStore } from "../../../src/adapters/memory/observed/memory-store.ts";
 import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import type { CommandResult } from "../../../src/commands/result.ts";
-import type { Word } from "../../../src/commands/rollout/rollout-signal.ts";
+import type { OperatorSignal } from "../../../src/commands/rollout/rollout-signal.ts";
 import type { RolloutPorts } from "../../../src/commands/rollout/rollout-view.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
@@ -73,7 +73,7 @@ async function nobodyAsks(): Promise<never> {
   throw new Error("nobody asks");
 }
 
-export function word(say: Word["say"], more: Partial<Word> = {}): Word {
+export function word(say: OperatorSignal["say"], more: Partial<OperatorSignal> = {}): OperatorSignal {
   const rest = { nodes: [], reason: null, acceptAlreadyTrue: false, by: "octocat", runId: "run-2" };
   return { unit: "role:edge", say, ...rest, ...more };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { StoreFault } from "../../../src/adapters/memory/observed/store-faults.ts";
 import { runRolloutStatus } from "../../../src/commands/rollout/rollout-read.ts";
-import { runRolloutSignal, type Word } from "../../../src/commands/rollout/rollout-signal.ts";
+import { type OperatorSignal, runRolloutSignal } from "../../../src/commands/rollout/rollout-signal.ts";
 import type { NewRolloutEvent, RolloutEventBody } from "../../../src/model/observed/rollout-event.ts";
 import { appendEvents } from "../../../src/observed/append-events.ts";
 import { begin, signal, succeed, unplaced, wave } from "../../plan/rollout/rollout-log.ts";
@@ -88,7 +88,7 @@ describe("rollout signals", () => {
     expect(events(refs).filter(({ event }) => event === "signal")).toHaveLength(1);
   });
 
-  it.each<[string, Word, number, string]>([
+  it.each<[string, OperatorSignal, number, string]>([
     ["of a state that does not admit it", word("resume"), 2, "wrong-state"],
     ["rollback", word("rollback"), 2, "revert-instead"],
     ["of a node that has not failed", word("retry", { nodes: ["zz"] }), 2, "wrong-node-state"],

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runUnitWord } from "../../../src/commands/roster/node-statements.ts";
+import { runUnitStatement } from "../../../src/commands/roster/node-statements.ts";
 
 const untouched = () => Promise.reject(new Error("nothing is read or written"));
 
@@ -9,6 +9,6 @@ it("a decline without a reason is refused before anything is read", async () => 
   const word = { name: "n1", unit: "role:web", by: "octocat", at: "2026-11-06", generation: null, remove: false };
   for (const reason of [undefined, "", " "]) {
     const said = reason === undefined ? word : { ...word, reason };
-    expect(await runUnitWord(doors, "decline", said)).toMatchObject({ exitCode: 64, document: { ok: false } });
+    expect(await runUnitStatement(doors, "decline", said)).toMatchObject({ exitCode: 64, document: { ok: false } });
   }
 });

@@ -8,7 +8,7 @@ import { WHOLE_FLEET } from "../../../src/commands/nodes/selectors.ts";
 import type { Ports } from "../../../src/commands/ports.ts";
 import type { CommandResult } from "../../../src/commands/result.ts";
 import { type ReconcileOptions, runReconcile } from "../../../src/commands/rollout/reconcile.ts";
-import { runRolloutSignal, type Word } from "../../../src/commands/rollout/rollout-signal.ts";
+import { type OperatorSignal, runRolloutSignal } from "../../../src/commands/rollout/rollout-signal.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import type { Board } from "../../../src/model/document/board.ts";
@@ -161,7 +161,7 @@ export class World {
     return known.get(role) ?? null;
   }
 
-  async signal(say: Word["say"], role: string, nodes: readonly string[] = []): Promise<CommandResult> {
+  async signal(say: OperatorSignal["say"], role: string, nodes: readonly string[] = []): Promise<CommandResult> {
     this.#tick();
     const store = new MemoryStore(this.refs, this.#clock);
     const doors = { repository: checkoutOf(this.history), store: () => store, clock: this.#clock };

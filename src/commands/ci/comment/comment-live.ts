@@ -32,20 +32,20 @@ type CiLivePorts = CommentPorts & Omit<PlanPorts, "open"> & Pick<Ports, "open"> 
  * {@link guardedRun}; what the pull request wrote is data. One answer of its own. 0 answered · 1 not to be had.
  */
 export async function runCiLiveComment(ports: CiLivePorts): Promise<CommandResult> {
-  const heard = await commentEvent(ports);
-  if ("exitCode" in heard) return heard;
-  if (heard.command.kind !== "plan" || !heard.command.live || !heard.onPullRequest)
+  const event = await commentEvent(ports);
+  if ("exitCode" in event) return event;
+  if (event.command.kind !== "plan" || !event.command.live || !event.onPullRequest)
     return nothing("it does not ask for a live plan");
-  const outcome = await livePlan(ports, heard);
-  await heard.forge.react(heard.comment, "exitCode" in outcome ? "-1" : "+1");
+  const outcome = await livePlan(ports, event);
+  await event.forge.react(event.comment, "exitCode" in outcome ? "-1" : "+1");
   if ("exitCode" in outcome) {
     const output = outcome.text(PLAIN);
-    return posted(heard, { to: heard.comment, headline: "No live plan:", output, after: [] }, outcome);
+    return posted(event, { to: event.comment, headline: "No live plan:", output, after: [] }, outcome);
   }
   await ports.run.document("plan-live.json", outcome.document);
-  const answer = liveAnswer(heard.comment, outcome, ports.run.url);
-  const result = said(EXIT.ok, { answered: true, live: true }, `posted the live plan of #${heard.number}`);
-  return posted(heard, answer, result);
+  const answer = liveAnswer(event.comment, outcome, ports.run.url);
+  const result = said(EXIT.ok, { answered: true, live: true }, `posted the live plan of #${event.number}`);
+  return posted(event, answer, result);
 }
 
 interface LivePlan {
@@ -54,12 +54,12 @@ interface LivePlan {
   readonly head: string;
 }
 
-async function livePlan(ports: CiLivePorts, heard: CommentEvent): Promise<LivePlan | CommandResult> {
+async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePlan | CommandResult> {
   try {
-    const change = await changeOf(heard, ports.commits, "rollcall plan --live, on main");
+    const change = await changeOf(event, ports.commits, "rollcall plan --live, on main");
     if ("exitCode" in change) return change;
     const { merge, base, head } = change;
-    const unseen = await unseenCommit(heard, head);
+    const unseen = await unseenCommit(event, head);
     if (unseen !== null) return unseen;
     const main = await mergedState(ports.repository);
     if ("exitCode" in main) return { ...main, exitCode: EXIT.failed };

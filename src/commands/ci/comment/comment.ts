@@ -37,23 +37,23 @@ const MOVES_ON: ReadonlySet<OperatorCommand["say"]> = new Set([
  * not be reached · 2 refused, as `rollout` refuses.
  */
 export async function runCiComment(ports: CiCommentPorts, wish: CommentWish): Promise<CommandResult> {
-  const heard = await commentEvent(ports);
-  if ("exitCode" in heard) return heard;
-  await heard.forge.react(heard.comment, "eyes");
-  if (heard.command.kind === "plan" && heard.command.live) return askForLive(ports, heard);
-  const outcome = await carriedOut(ports, heard, wish);
+  const event = await commentEvent(ports);
+  if ("exitCode" in event) return event;
+  await event.forge.react(event.comment, "eyes");
+  if (event.command.kind === "plan" && event.command.live) return askForLive(ports, event);
+  const outcome = await carriedOut(ports, event, wish);
   const { exitCode } = outcome.result;
-  await heard.forge.react(heard.comment, exitCode === EXIT.ok ? "+1" : "-1");
+  await event.forge.react(event.comment, exitCode === EXIT.ok ? "+1" : "-1");
   const { headline, output, after, result } = outcome;
-  return posted(heard, { to: heard.comment, headline, output, after }, result);
+  return posted(event, { to: event.comment, headline, output, after }, result);
 }
 
 interface Outcome extends Omit<CommentAnswer, "to"> {
   readonly result: CommandResult;
 }
 
-async function carriedOut(ports: CiCommentPorts, heard: CommentEvent, wish: CommentWish): Promise<Outcome> {
-  const { command } = heard;
+async function carriedOut(ports: CiCommentPorts, event: CommentEvent, wish: CommentWish): Promise<Outcome> {
+  const { command } = event;
   try {
     switch (command.kind) {
       case "help": {
@@ -68,18 +68,18 @@ async function carriedOut(ports: CiCommentPorts, heard: CommentEvent, wish: Comm
       case "unclear":
         return unclear(command);
       case "plan":
-        return heard.onPullRequest ? await replanned(ports, heard, wish) : notHere("plan");
+        return event.onPullRequest ? await replanned(ports, event, wish) : notHere("plan");
       case "status":
         return printed(`\`status\` of ${markdownCode(command.unit)}:`, await runRolloutStatus(ports, command.unit));
       case "run":
-        return await handedOn(ports, heard, command);
+        return await handedOn(ports, event, command);
       case "bump": {
-        if (!heard.onPullRequest) return notHere("bump");
-        const { result, after } = await bumped(ports, heard);
+        if (!event.onPullRequest) return notHere("bump");
+        const { result, after } = await bumped(ports, event);
         return { ...printed(result.exitCode === EXIT.ok ? "`bump`:" : "`bump` failed:", result), after };
       }
       case "word":
-        return await signalled(ports, heard, command);
+        return await signalled(ports, event, command);
     }
   } catch (error) {
     return printed("The command failed:", troubleOf(error));
@@ -127,19 +127,19 @@ async function signalled(
 }
 
 /** Reading nodes needs their key, which this job does not have: the next one does, and posts the answer. */
-async function askForLive(ports: CiCommentPorts, heard: CommentEvent): Promise<CommandResult> {
-  if (!heard.onPullRequest) {
+async function askForLive(ports: CiCommentPorts, event: CommentEvent): Promise<CommandResult> {
+  if (!event.onPullRequest) {
     const { result, ...answer } = notHere("plan");
-    await heard.forge.react(heard.comment, "-1");
-    return posted(heard, { to: heard.comment, ...answer }, result);
+    await event.forge.react(event.comment, "-1");
+    return posted(event, { to: event.comment, ...answer }, result);
   }
   await ports.run.output("live", "true");
-  return said(EXIT.ok, { answered: false, live: true }, `a live plan of #${heard.number} follows in the next job`);
+  return said(EXIT.ok, { answered: false, live: true }, `a live plan of #${event.number} follows in the next job`);
 }
 
 /** `ci pull-request` once more, from the trial merge as data. */
-async function replanned(ports: CiCommentPorts, heard: CommentEvent, { scheduleMs }: CommentWish): Promise<Outcome> {
-  const change = await changeOf(heard, ports.commits, "rollcall plan, on main");
+async function replanned(ports: CiCommentPorts, event: CommentEvent, { scheduleMs }: CommentWish): Promise<Outcome> {
+  const change = await changeOf(event, ports.commits, "rollcall plan, on main");
   if ("exitCode" in change) return printed(NO_PLAN, change);
   const result = await planAndReport(ports, change, { fromRun: true, scheduleMs });
   const { comment } = result.document as { readonly comment?: Posting };

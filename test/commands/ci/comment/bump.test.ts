@@ -29,8 +29,8 @@ async function bumpAfter(merged: Parameters<PullRequestTrial["commit"]>[0]) {
     store: () => new MemoryStore(new MemoryRefs(), clock),
     branch: branchEditor(directory, repository, clock),
   };
-  const heard = { forge: trial.forge.forge, number: trial.number, author: "hubot" } as Parameters<typeof bumped>[1];
-  const answer = () => bumped(doors, heard);
+  const event = { forge: trial.forge.forge, number: trial.number, author: "hubot" } as Parameters<typeof bumped>[1];
+  const answer = () => bumped(doors, event);
   const merge = () => trial.remote.git("merge-tree", "--write-tree", "main", "topic");
   return { trial, head, answer, merge };
 }

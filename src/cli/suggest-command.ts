@@ -34,6 +34,6 @@ const OTHER_WORDS: Readonly<Record<string, string>> = {
 };
 
 /** `words`: as they were typed, without options. */
-export function otherWord([verb = "", under = ""]: readonly string[]): string | undefined {
+export function suggestCommand([verb = "", under = ""]: readonly string[]): string | undefined {
   return [`${verb} ${under}`, verb].flatMap((word) => (Object.hasOwn(OTHER_WORDS, word) ? OTHER_WORDS[word] : []))[0];
 }
