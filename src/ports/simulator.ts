@@ -1,5 +1,5 @@
 import type { OwnedResource } from "../model/node/owned-resource.ts";
-import type { ImaginedFault, SimulatedPrerequisites } from "../model/node/simulated-machine.ts";
+import type { SimulatedFault, SimulatedPrerequisites } from "../model/node/simulated-machine.ts";
 import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { Clock } from "./clock.ts";
 import type { ObservedFiles, ObservedStore } from "./observed-store.ts";
@@ -10,9 +10,9 @@ import type { Transport } from "./transport.ts";
  * second time what would happen. Nothing real is touched; the same needs give the same machine.
  */
 export interface Simulator {
-  imagine(needs: SimulatedPrerequisites): SimulatedMachine;
+  assume(needs: SimulatedPrerequisites): SimulatedMachine;
   /** Reaches them by name. */
-  transport(machines: ReadonlyMap<string, SimulatedMachine>, faults: readonly ImaginedFault[]): Transport;
+  transport(machines: ReadonlyMap<string, SimulatedMachine>, faults: readonly SimulatedFault[]): Transport;
   /** A record that begins as these refs and is kept nowhere. */
   store(observed: ObservedFiles, live: ObservedFiles, clock: Clock): ObservedStore;
 }

@@ -1,7 +1,7 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import type { OwnedResource } from "../../model/node/owned-resource.ts";
-import type { ImaginedFault, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
+import type { SimulatedFault, SimulatedPrerequisites } from "../../model/node/simulated-machine.ts";
 import type { ObservedFiles } from "../../ports/observed-store.ts";
 import type { SimulatedMachine, Simulator } from "../../ports/simulator.ts";
 import type { Transport } from "../../ports/transport.ts";
@@ -28,7 +28,7 @@ class Machine implements SimulatedMachine {
 
 /** Imagined machines are nodes in memory. */
 export const memorySimulator: Simulator = {
-  imagine: (needs) => new Machine(needs),
+  assume: (needs) => new Machine(needs),
   transport: (machines, faults) => {
     const fleet = new Map([...machines].map(([name, machine]) => [name, nodeOf(machine)]));
     const reach = (fault: readonly Fault[]) => new MemoryTransport(fleet, fault);
@@ -68,7 +68,7 @@ function nodeOf(machine: SimulatedMachine): MemoryNode {
   return machine.node;
 }
 
-function connectionFault(fault: ImaginedFault): Fault[] {
+function connectionFault(fault: SimulatedFault): Fault[] {
   const { node } = fault;
   switch (fault.kind) {
     case "unreachable":
@@ -84,7 +84,7 @@ function connectionFault(fault: ImaginedFault): Fault[] {
 }
 
 /** Which step it is, is known only once there are steps. */
-function stepFault(fault: ImaginedFault, target: NodeTarget, request: ChangeRequest): Fault[] {
+function stepFault(fault: SimulatedFault, target: NodeTarget, request: ChangeRequest): Fault[] {
   if (fault.kind !== "fails" || fault.node !== target.name) return [];
   const step = request.steps.findIndex(({ resource }) => fault.resource === null || fault.resource === resource);
   if (step === -1) return [];

@@ -29,14 +29,18 @@ export async function contentDiffs(
 }
 
 async function diffsOf(observed: ObservedNode, run: RunContext, labels?: SideLabels): Promise<readonly ContentDiff[]> {
-  const contents = comparableContents(observed.entries, observed.facts, labels?.isImagined === true);
+  const contents = comparableContents(observed.entries, observed.facts, labels?.isSimulated === true);
   const wanted = wantedTexts(contents);
-  const reading = await readTexts(observed, labels?.isImagined ? wanted : [...wanted, ...wanted.map(historyPath)], run);
+  const reading = await readTexts(
+    observed,
+    labels?.isSimulated ? wanted : [...wanted, ...wanted.map(historyPath)],
+    run,
+  );
   return contents.map((content) => {
     const { role, resource } = content;
     const hidden = whyHidden(content, reading, observed);
     const compared = withoutExposed(comparison({ ...content, hidden }, reading, labels), observed.work.exposedSecrets);
-    const shown = labels?.isImagined === true ? compared : withoutSecrets(compared, run.secrets.redact);
+    const shown = labels?.isSimulated === true ? compared : withoutSecrets(compared, run.secrets.redact);
     return { node: observed.work.node.name, role, resource, ...shown };
   });
 }
@@ -92,7 +96,7 @@ const missing = new WeakMap<FileContent, { readonly path: string; readonly compa
 
 function comparison(content: ComparableContent, reading: Reading, labels?: SideLabels): ContentComparison {
   const { path, declared, onNode } = content;
-  if (declared === null || onNode !== null || labels?.isImagined !== true) return compare(content, reading, labels);
+  if (declared === null || onNode !== null || labels?.isSimulated !== true) return compare(content, reading, labels);
   const known = missing.get(declared);
   if (known?.path === path) return known.compared;
   const compared = compare(content, reading, labels);

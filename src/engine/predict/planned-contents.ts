@@ -5,7 +5,7 @@ import { contentDiffs } from "../node/content-diffs.ts";
 import type { NodeObservation } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
-const IMAGINED: SideLabels = { before: "last applied", after: "this change", isImagined: true };
+const SIMULATED: SideLabels = { before: "last applied", after: "this change", isSimulated: true };
 
 /** By {@link contentKey}. */
 export type PlannedContents = ReadonlyMap<string, PlannedContent>;
@@ -14,8 +14,8 @@ export type PlannedContents = ReadonlyMap<string, PlannedContent>;
  * What the content of files would become, on a machine that was made up. Where the plan knows the bytes they are what the node
  * proved; where it does not, it says so and shows nothing (DESIGN §6).
  */
-export async function imaginedContents(observation: NodeObservation, run: RunContext): Promise<PlannedContents> {
-  const diffs = await contentDiffs([observation], run, IMAGINED);
+export async function simulatedContents(observation: NodeObservation, run: RunContext): Promise<PlannedContents> {
+  const diffs = await contentDiffs([observation], run, SIMULATED);
   return byKey(diffs, (diff) =>
     diff.status === "unread"
       ? { status: "changed", message: "current content on the node is unknown; it will be overwritten" }

@@ -27,12 +27,12 @@ import type { RunContext } from "../node/run-context.ts";
 import { convergeNode } from "../visit/converge-node.ts";
 import type { RoleGround } from "./known-state.ts";
 import { groundAssignments } from "./known-state.ts";
-import { contentKey, imaginedContents } from "./planned-contents.ts";
+import { contentKey, simulatedContents } from "./planned-contents.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
-import { imaginedRun, imaginedWork } from "./simulated-run.ts";
+import { simulatedRun, simulatedWork } from "./simulated-run.ts";
 
 /** One node, and all that is known of it that bears on what would be done. */
-export interface Imagination {
+export interface NodeSimulationInput {
   readonly node: string;
   readonly visits: readonly ExpectedVisit[];
   readonly grounds: readonly RoleGround[];
@@ -52,7 +52,7 @@ interface Known {
 }
 
 /** A node made up as it is known. */
-interface MadeUp {
+interface SimulatedNode {
   readonly node: Node;
   readonly machine: SimulatedMachine;
   readonly run: RunContext;
@@ -60,25 +60,25 @@ interface MadeUp {
 }
 
 /** undefined: the roster has no such node. */
-export async function madeUp(
-  imagined: Imagination,
+export async function simulateNode(
+  simulated: NodeSimulationInput,
   input: Omit<PredictionInput, "record">,
   machineId: string | null,
-): Promise<MadeUp | undefined> {
-  const node = input.head.nodes.get(imagined.node);
+): Promise<SimulatedNode | undefined> {
+  const node = input.head.nodes.get(simulated.node);
   if (node === undefined) return undefined;
-  const before = groundAssignments(imagined.node, imagined.grounds, input.sources);
-  const owned = imagined.left.flatMap(leftBehind);
+  const before = groundAssignments(simulated.node, simulated.grounds, input.sources);
+  const owned = simulated.left.flatMap(leftBehind);
   const gone = releasedItems(owned, []).released.flatMap((entry) => entry.gone ?? []);
   const after = [...assignmentsOf(node, input.head.state), { resources: gone }];
-  const machine = input.simulator.imagine(simulatedPrerequisites({ name: node.name, machineId }, before, after));
+  const machine = input.simulator.assume(simulatedPrerequisites({ name: node.name, machineId }, before, after));
   seedSimulation(machine.node, before, after);
   // An older state may know it by another name.
   const names = [...input.sources, input.head].flatMap(({ nodes }) => nodes.get(node.name)?.name ?? []);
-  const run = imaginedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
-  const beyond = await makeAsProved(imagined, input, run);
-  machine.owns(owned, imagined.adopted);
-  for (const { resource, declared, observed } of imagined.grounds.flatMap(({ drift }) => drift))
+  const run = simulatedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
+  const beyond = await makeAsProved(simulated, input, run);
+  machine.owns(owned, simulated.adopted);
+  for (const { resource, declared, observed } of simulated.grounds.flatMap(({ drift }) => drift))
     resourceType(resource.type).replay?.(
       machine.node,
       valuesOf(declared),
@@ -86,7 +86,7 @@ export async function madeUp(
     );
   const proved = [...before.flatMap((role) => role.resources), ...gone];
   const known = {
-    grounds: new Map(imagined.grounds.map((ground) => [ground.role, ground])),
+    grounds: new Map(simulated.grounds.map((ground) => [ground.role, ground])),
     claimed: new Set(proved.flatMap(claimsOf)),
     applied: proved,
     beyond,
@@ -95,16 +95,16 @@ export async function madeUp(
 }
 
 /** Visits it for one unit after the other, as a run would. */
-export async function predictNode(imagined: Imagination, input: PredictionInput): Promise<NodePrediction> {
+export async function predictNode(simulated: NodeSimulationInput, input: PredictionInput): Promise<NodePrediction> {
   const prediction = new Map<string, readonly PlannedItem[]>();
-  const made = await madeUp(imagined, input, null);
+  const made = await simulateNode(simulated, input, null);
   if (made === undefined) return prediction;
   const { node, run, known } = made;
   const exposedSecrets = [input.head, ...input.sources].flatMap(({ state }) => state.exposedSecrets);
-  const whole = { ...imaginedWork(input.head.state, node, null), exposedSecrets };
+  const whole = { ...simulatedWork(input.head.state, node, null), exposedSecrets };
   /** As the last visit left it. */
   let facts: NodeFacts | null = null;
-  for (const [index, { unit }] of imagined.visits.entries()) {
+  for (const [index, { unit }] of simulated.visits.entries()) {
     const role = ownerOf(unit);
     const work = workOn(whole, new Set([role]));
     const observation: NodeObservation =
@@ -112,9 +112,9 @@ export async function predictNode(imagined: Imagination, input: PredictionInput)
         ? await observeNode(work, run)
         : { kind: "observed", observed: observedNode(work, facts, input.now, input.now) };
     if (observation.kind === "left") continue;
-    const contents = await imaginedContents(observation, run);
+    const contents = await simulatedContents(observation, run);
     prediction.set(unit, itemsOf(observation.observed, role, known, contents));
-    if (index === imagined.visits.length - 1) break;
+    if (index === simulated.visits.length - 1) break;
     const { after } = await convergeNode(observation.observed, run);
     facts = after?.facts ?? null;
   }
@@ -131,7 +131,7 @@ function leftBehind({ unit, proved }: Marker): OwnedResource[] {
 
 /** Runs our own apply for each source; what it cannot do on an imagined machine is returned. */
 async function makeAsProved(
-  { node, grounds }: Imagination,
+  { node, grounds }: NodeSimulationInput,
   { sources }: Pick<PredictionInput, "sources">,
   run: RunContext,
 ): Promise<ReadonlyMap<string, DriftEntry>> {
@@ -142,7 +142,7 @@ async function makeAsProved(
     const declared = source?.nodes.get(node);
     const only = new Set(grounds.filter((ground) => ground.source === index).map(({ role }) => role));
     if (source === undefined || declared === undefined || only.size === 0) continue;
-    const work = enforced(imaginedWork(source.state, declared, only));
+    const work = enforced(simulatedWork(source.state, declared, only));
     const applied = await applyAndObserve(await observeNode(work, run), run);
     // The roles were applied together, so a later one may have made a restart due in an earlier one.
     const isRestartDue = applied.kind === "observed" && applied.observed.facts.pending.size > 0;
@@ -169,7 +169,7 @@ function itemsOf(
   { entries, work, facts }: ObservedNode,
   role: string,
   known: Known,
-  contents: Awaited<ReturnType<typeof imaginedContents>>,
+  contents: Awaited<ReturnType<typeof simulatedContents>>,
 ): readonly PlannedItem[] {
   const ground = known.grounds.get(role);
   const drift = new Map((ground?.drift ?? []).map((item) => [itemKey(item), item]));

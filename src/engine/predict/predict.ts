@@ -1,7 +1,7 @@
 import { ownerOf } from "../../model/unit.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { type RoleGround, roleGrounds, validMarkers } from "./known-state.ts";
-import { type Imagination, predictNode } from "./predict-node.ts";
+import { type NodeSimulationInput, predictNode } from "./predict-node.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 
 /**
@@ -13,9 +13,9 @@ export async function predict(
   input: PredictionInput,
 ): Promise<ReadonlyMap<string, NodePrediction>> {
   // Of nodes that are alike no more is kept than their names: they are many, and large.
-  const kinds = new Map<string, { readonly first: Imagination; readonly nodes: string[] }>();
+  const kinds = new Map<string, { readonly first: NodeSimulationInput; readonly nodes: string[] }>();
   for (const [node, expected] of visits) {
-    const { key, imagination: one } = imagination(node, expected, input);
+    const { key, nodeSimulationInput: one } = nodeSimulationInput(node, expected, input);
     const alike = kinds.get(key) ?? { first: one, nodes: [] };
     alike.nodes.push(node);
     kinds.set(key, alike);
@@ -28,11 +28,11 @@ export async function predict(
   return predictions;
 }
 
-export function imagination(
+export function nodeSimulationInput(
   node: string,
   visits: readonly ExpectedVisit[],
   { head, sources, observedState }: PredictionInput,
-): { readonly key: string; readonly imagination: Imagination } {
+): { readonly key: string; readonly nodeSimulationInput: NodeSimulationInput } {
   const grounds = roleGrounds(node, sources, observedState);
   const known = new Set(grounds.map(({ role }) => role));
   const markers = [...validMarkers(node, observedState).values()];
@@ -63,7 +63,7 @@ export function imagination(
   const resources = left.map(({ unit, proved }) => [unit, proved?.resources]);
   // Keys of these stand in one order, since each is made in one place: sorting them for 10,000 nodes would cost more than the plan.
   const key = JSON.stringify([visits, wanted, moves, grounds.map(groundKey), resources, adopted]);
-  return { key, imagination: { node, visits, grounds, left, adopted } };
+  return { key, nodeSimulationInput: { node, visits, grounds, left, adopted } };
 }
 
 /** Names of nodes and times differ between nodes that are alike. */

@@ -9,10 +9,10 @@ import type { SimulatedMachine } from "../../ports/simulator.ts";
 import { type ReconcileResult, reconcile } from "../run/reconcile.ts";
 import { RunRecorder } from "../run/run-recorder.ts";
 import { Visits } from "../visit/visits.ts";
-import { imagination } from "./predict.ts";
-import { madeUp } from "./predict-node.ts";
+import { nodeSimulationInput } from "./predict.ts";
+import { simulateNode } from "./predict-node.ts";
 import type { PredictionInput } from "./prediction.ts";
-import { IMAGINED_SECRETS, imaginedRun } from "./simulated-run.ts";
+import { SIMULATED_SECRETS, simulatedRun } from "./simulated-run.ts";
 
 export interface SimulationInput extends PredictionInput {
   readonly state: DesiredState;
@@ -42,7 +42,7 @@ interface SimulatedRun {
  * touched. After a kill the next run goes on, as it would be dispatched.
  */
 export async function simulate(input: SimulationInput): Promise<Simulation> {
-  const machines = await imaginedFleet(input);
+  const machines = await simulatedFleet(input);
   const clock = { now: () => input.now };
   const store = input.simulator.store(input.observed, input.live, clock);
   const { killedAfterWave } = input.faults;
@@ -55,12 +55,16 @@ export async function simulate(input: SimulationInput): Promise<Simulation> {
   return { runs, observedState: readObservedState(observed, live) };
 }
 
-async function imaginedFleet(input: SimulationInput): Promise<ReadonlyMap<string, SimulatedMachine>> {
+async function simulatedFleet(input: SimulationInput): Promise<ReadonlyMap<string, SimulatedMachine>> {
   const machines = new Map<string, SimulatedMachine>();
   for (const { name, machineId } of input.state.nodes) {
     const known =
       input.observedState.reports.get(name)?.machine_id ?? input.observedState.states.get(name)?.machine_id ?? null;
-    const made = await madeUp(imagination(name, [], input).imagination, input, machineId ?? known);
+    const made = await simulateNode(
+      nodeSimulationInput(name, [], input).nodeSimulationInput,
+      input,
+      machineId ?? known,
+    );
     if (made !== undefined) machines.set(name, made.machine);
   }
   return machines;
@@ -80,7 +84,7 @@ async function oneRun(
   const takeOver = runId === "run-1" ? null : "the simulated controller was killed";
   const lock = await store.lock({ holder: "simulation", runId, leaseMs: 600_000, takeOver });
   if (lock.kind === "refused") throw new Error(lock.message);
-  const alone = imaginedRun(simulator.transport(machines, faults.faults), now);
+  const alone = simulatedRun(simulator.transport(machines, faults.faults), now);
   const run = { ...alone, runId, lock: lock.lock, parallel: state.fleet.rollout.parallel };
   const recorder = await RunRecorder.open(store, {
     runId,
@@ -93,7 +97,7 @@ async function oneRun(
   });
   const visits = new Visits({
     state,
-    secrets: IMAGINED_SECRETS,
+    secrets: SIMULATED_SECRETS,
     observedState: recorder.observedState,
     now: run.clock.now(),
   });

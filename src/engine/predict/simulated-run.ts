@@ -6,7 +6,7 @@ import { type NodeWork, nodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 
 /** Stands for every secret: a plan needs none, and gets none (DESIGN §6). The same reference has the same value. */
-export const IMAGINED_SECRETS: SecretValues & Secrets = {
+export const SIMULATED_SECRETS: SecretValues & Secrets = {
   valueOf: secretPlaceholder,
   hash: () => "hidden",
   resolve: async (reference) => ({ kind: "value", value: secretPlaceholder(reference) }),
@@ -16,11 +16,11 @@ export const IMAGINED_SECRETS: SecretValues & Secrets = {
 };
 
 /** What a run over imagined machines has; its time stands still. */
-export function imaginedRun(transport: RunContext["transport"], now: Date): RunContext {
+export function simulatedRun(transport: RunContext["transport"], now: Date): RunContext {
   return {
     runId: "imagined",
     transport,
-    secrets: IMAGINED_SECRETS,
+    secrets: SIMULATED_SECRETS,
     clock: { now: () => now },
     progress: { event: () => {}, end: () => {} },
     parallel: 1,
@@ -28,7 +28,7 @@ export function imaginedRun(transport: RunContext["transport"], now: Date): RunC
 }
 
 /** Work on a node that is up and is the machine it should be: whether it is, is no matter of what would be done to it. */
-export function imaginedWork(state: DesiredState, node: Node, only: ReadonlySet<string> | null): NodeWork {
+export function simulatedWork(state: DesiredState, node: Node, only: ReadonlySet<string> | null): NodeWork {
   const ready: Node = { ...node, os: "linux", machineId: null };
-  return { ...nodeWork(state, ready, only, IMAGINED_SECRETS), letsGo: true };
+  return { ...nodeWork(state, ready, only, SIMULATED_SECRETS), letsGo: true };
 }

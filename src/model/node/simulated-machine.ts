@@ -37,7 +37,7 @@ export interface SimulatedPackage {
 export const SIMULATED_VERSION = "0~imagined";
 
 /** What goes wrong in a simulation. */
-export type ImaginedFault =
+export type SimulatedFault =
   /** The first step about `resource`, or of all, fails. */
   | { readonly kind: "fails"; readonly node: string; readonly resource: string | null }
   | { readonly kind: "unreachable" | "slow" | "drops-link"; readonly node: string };

@@ -1,8 +1,8 @@
-import type { ImaginedFault } from "../../model/node/simulated-machine.ts";
+import type { SimulatedFault } from "../../model/node/simulated-machine.ts";
 
 /** What goes wrong in a simulation (`plan --simulate`). */
 export interface SimulatedFaults {
-  readonly faults: readonly ImaginedFault[];
+  readonly faults: readonly SimulatedFault[];
   /** The controller dies once this wave of any rollout is through; null: it lives. Counted from 0. */
   readonly killedAfterWave: number | null;
 }
@@ -15,7 +15,7 @@ export const FAULT_HINT =
  * which all goes well.
  */
 export function parseFaults(text: string, nodes: ReadonlySet<string>): SimulatedFaults | { readonly problem: string } {
-  const faults: ImaginedFault[] = [];
+  const faults: SimulatedFault[] = [];
   let killedAfterWave: number | null = null;
   for (const phrase of text.split(",").map((part) => part.trim().replace(/\s+/g, " "))) {
     if (phrase === "") continue;
@@ -33,7 +33,7 @@ export function parseFaults(text: string, nodes: ReadonlySet<string>): Simulated
   return { faults, killedAfterWave };
 }
 
-function nodeFault(phrase: string): ImaginedFault | undefined {
+function nodeFault(phrase: string): SimulatedFault | undefined {
   const [, node, what = "", resource] = /^(\S+) (fails|unreachable|slow|drops link)(?: at (.+))?$/.exec(phrase) ?? [];
   if (node === undefined) return undefined;
   if (what === "fails") return { kind: "fails", node, resource: resource ?? null };

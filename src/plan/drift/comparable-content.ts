@@ -30,7 +30,7 @@ export interface ComparableContent {
 export function comparableContents(
   entries: readonly DriftEntry[],
   facts: NodeFacts,
-  isImagined: boolean,
+  isSimulated: boolean,
 ): ComparableContent[] {
   const before = pathsWithSecrets(facts);
   return entries.flatMap(({ role, resource: bound, finding }) => {
@@ -42,7 +42,7 @@ export function comparableContents(
     if (found !== null && found.type !== "file") return [];
     const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
     // The rest of an edited file is the node's, and may be secret. Only a simulated one is shown.
-    if (type.editsPath === true && !isImagined) return editedPart(role.name, resource, path);
+    if (type.editsPath === true && !isSimulated) return editedPart(role.name, resource, path);
     const mayHoldSecrets = before.has(path) || canHoldSecrets(resource);
     return {
       role: role.name,
@@ -50,7 +50,7 @@ export function comparableContents(
       path,
       declared,
       onNode: found === null ? null : { size: found.size, sha256: found.sha256 },
-      hidden: isImagined || found === null ? null : whyHidden(mayHoldSecrets, found.mode, resource),
+      hidden: isSimulated || found === null ? null : whyHidden(mayHoldSecrets, found.mode, resource),
     };
   });
 }

@@ -17,10 +17,10 @@ export interface SideLabels {
   readonly before: string;
   readonly after: string;
   /** Both sides are from git, which shows them to everybody. */
-  readonly isImagined: boolean;
+  readonly isSimulated: boolean;
 }
 
-const NODE_AND_DECLARED: SideLabels = { before: "on the node", after: "declared", isImagined: false };
+const NODE_AND_DECLARED: SideLabels = { before: "on the node", after: "declared", isSimulated: false };
 
 /**
  * What may be shown of two contents: a diff of texts, sizes of anything else. What was read from a node is left out where it
@@ -35,7 +35,7 @@ export function compareContents(
   if (before === BINARY || after === BINARY) {
     return { status: "binary", from_bytes: onNode?.length ?? null, to_bytes: declared?.length ?? null };
   }
-  const secret = hidden ?? (labels.isImagined ? null : secretOnNode(before));
+  const secret = hidden ?? (labels.isSimulated ? null : secretOnNode(before));
   if (secret !== null && after === null) return { status: "withheld", message: secret };
   const side =
     secret === null

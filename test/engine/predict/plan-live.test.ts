@@ -6,7 +6,7 @@ import { parcelVerifier } from "../../../src/adapters/signatures/verify-signatur
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { sourceOf } from "../../../src/engine/predict/known-state.ts";
 import { type PlanItems, planItems } from "../../../src/engine/predict/plan-items.ts";
-import { IMAGINED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
+import { SIMULATED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
 import { desired, fleetSpec, newNode } from "../generated-fleet.ts";
 import { applyUntilKnown } from "../history.ts";
 import { PROPERTY_RUNS, run, runContext } from "../run-in-memory.ts";
@@ -39,7 +39,7 @@ async function planned(before: DesiredState, after: DesiredState, fleet: MemoryF
     signatures: parcelVerifier,
     now: NOW,
   };
-  const live = fleet === null ? null : { run: runContext(new ReadingTransport(fleet)), secrets: IMAGINED_SECRETS };
+  const live = fleet === null ? null : { run: runContext(new ReadingTransport(fleet)), secrets: SIMULATED_SECRETS };
   return planItems(visits, input, live);
 }
 

@@ -8,7 +8,7 @@ import { observeNode } from "../../../src/engine/node/observe-node.ts";
 import { sourceOf } from "../../../src/engine/predict/known-state.ts";
 import { predict } from "../../../src/engine/predict/predict.ts";
 import type { NodePrediction } from "../../../src/engine/predict/prediction.ts";
-import { IMAGINED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
+import { SIMULATED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
 import { convergeNode } from "../../../src/engine/visit/converge-node.ts";
 import type { ObservedState } from "../../../src/observed/observed-state.ts";
 import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
@@ -40,7 +40,7 @@ async function found(node: MemoryNode, after: DesiredState) {
   for (const unit of UNITS) {
     const [web] = after.nodes;
     if (web === undefined) throw new Error("no node");
-    const work = nodeWork(after, web, new Set([unit.slice("role:".length)]), IMAGINED_SECRETS);
+    const work = nodeWork(after, web, new Set([unit.slice("role:".length)]), SIMULATED_SECRETS);
     const observation = await observeNode(work, context);
     if (observation.kind === "left") throw new Error(observation.outcome.message);
     const { entries } = observation.observed;
@@ -165,18 +165,18 @@ describe("many nodes", () => {
       severity: "drift" as const,
     };
     observedState.reports.set("web-7", { ...report, items: [item] });
-    let imagined = 0;
+    let simulated = 0;
     const simulator = {
       ...memorySimulator,
-      imagine: (needs: Parameters<typeof memorySimulator.imagine>[0]) => {
-        imagined += 1;
-        return memorySimulator.imagine(needs);
+      assume: (needs: Parameters<typeof memorySimulator.assume>[0]) => {
+        simulated += 1;
+        return memorySimulator.assume(needs);
       },
     };
     const visits = UNITS.map((unit) => ({ unit, action: "converge" as const }));
     const input = { head: sourceOf(after), sources: [sourceOf(before)], observedState, simulator, now: NOW };
     const predictions = await predict(new Map(after.nodes.map(({ name }) => [name, visits])), input);
-    expect(imagined).toBe(2);
+    expect(simulated).toBe(2);
     expect(predictions.get("web-1")?.get("role:host")).toMatchObject([{ resource: "package:tool", verb: "upgrade" }]);
     expect(predictions.get("web-999")).toBe(predictions.get("web-1"));
     expect(predictions.get("web-7")?.get("role:web")).toMatchObject([

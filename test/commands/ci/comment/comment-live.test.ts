@@ -64,7 +64,7 @@ async function scene({
     issue: { number: pull.number, pull_request: {} },
     comment: { id: comment.id, body, user: { login: "hubot", type: "User" }, created_at: writtenAt },
   });
-  const machine = memorySimulator.imagine({
+  const machine = memorySimulator.assume({
     ...{
       name: "same",
       machineId: null,
