@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import type { AgentCommand } from "../commands/agents/agent-status.ts";
-import type { AgentVerb } from "../desired/agents/agent-edits.ts";
+import type { AgentEditKind } from "../desired/agents/agent-edits.ts";
 import type { Fleet } from "./fleet.ts";
 import { type SelectionFlags, selecting, selection } from "./nodes.ts";
 import { GENERATION, wholeNumber } from "./options.ts";
@@ -15,8 +15,8 @@ const LOOKS = {
 } as const satisfies Record<AgentCommand, string>;
 
 /** The verbs that look at agents (DESIGN §3.6, §5). */
-export function addAgentVerbs(program: Command, run: Run): void {
-  addTerminalVerbs(program, run);
+export function addAgentCommands(program: Command, run: Run): void {
+  addTerminalCommands(program, run);
   for (const verb of ["status", "doctor", "verify"] as const) {
     const command = selecting(program, verb, LOOKS[verb]);
     if (verb === "doctor") command.option("--repo", "check the repository's settings on GitHub instead", false);
@@ -31,7 +31,7 @@ export function addAgentVerbs(program: Command, run: Run): void {
 }
 
 /** `agent attach` and `agent logs`: one agent, to be seen (DESIGN §5). */
-function addTerminalVerbs(program: Command, run: Run): void {
+function addTerminalCommands(program: Command, run: Run): void {
   const agent = program.command("agent").description("attach to a terminal agent, or read its logs");
   agent
     .command("attach")
@@ -68,7 +68,7 @@ const WORDS = "key=value, launch.command=…, env.NAME=value, secret.NAME=env:NA
 /** `node agent …`: what agents a node has, guarded by the generation (DESIGN §3.1, §3.6). */
 export function addAgentEdits(node: Command, run: Run): void {
   const agent = node.command("agent").description("edit the agents of a node");
-  const verb = (name: string, does: AgentVerb, description: string, word?: string): Command => {
+  const verb = (name: string, does: AgentEditKind, description: string, word?: string): Command => {
     const command = agent.command(name).description(description).argument("<node>").argument("<agent>");
     if (name === "add" || name === "set") command.argument("[changes...]", WORDS);
     return command.option(...GENERATION).action(

@@ -28,7 +28,7 @@ interface MergeOptions {
 }
 
 /** DESIGN §6: what the workflows call. */
-export function addCiVerbs(program: Command, run: Run): void {
+export function addCiCommands(program: Command, run: Run): void {
   const ci = program.command("ci").description("commands for the GitHub workflows");
   const verb = (name: string, description: string) =>
     ci.command(name).description(description).option("--output <dir>", "directory for the full documents");

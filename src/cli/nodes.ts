@@ -6,7 +6,7 @@ import { collect, duration } from "./options.ts";
 import type { Run } from "./output.ts";
 
 /** The verbs that go to nodes (DESIGN §5). */
-export function addNodeVerbs(program: Command, run: Run): void {
+export function addNodeCommands(program: Command, run: Run): void {
   selecting(program, "check", "show how nodes differ from the repository, read-only")
     .option("--diff", "also show how file content differs, except secrets", false)
     .action(

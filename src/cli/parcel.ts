@@ -21,7 +21,7 @@ interface NewFlags {
 }
 
 /** A change that happens once: begun, registered, withdrawn (DESIGN §3.3). */
-export function addParcelVerbs(program: Command, run: Run): void {
+export function addParcelCommands(program: Command, run: Run): void {
   const parcel = program.command("parcel").description("create and withdraw parcels, which are one-time changes");
   parcel
     .command("new")
@@ -94,11 +94,11 @@ function addRegister(program: Command, run: Run): void {
     .action(
       run(async (fleet, id: string, flags: RegisterFlags & Record<string, unknown>) => {
         const { runRegister } = await import("../commands/parcels/register.ts");
-        const { wishOf } = await import("../commands/parcels/register-flags.ts");
+        const { registrationOptions } = await import("../commands/parcels/register-flags.ts");
         const { parcelSigner } = await import("../adapters/signatures/sign-parcel.ts");
-        const doors = { ...fleet, signer: parcelSigner(givenEnvironment()) };
+        const ports = { ...fleet, signer: parcelSigner(givenEnvironment()) };
         const allowed = allowances.filter((one) => flags[one.attributeName()] === true).map(({ flags: flag }) => flag);
-        return runRegister(doors, wishOf(id, { ...flags, allowed }, await speaker(fleet, undefined)));
+        return runRegister(ports, registrationOptions(id, { ...flags, allowed }, await speaker(fleet, undefined)));
       }),
     );
   for (const option of allowances) register.addOption(option);

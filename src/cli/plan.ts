@@ -17,7 +17,7 @@ interface BoardFlags {
 }
 
 /** What a merge would do, and how every unit stands (DESIGN §5). */
-export function addPlanVerbs(program: Command, run: Run): void {
+export function addPlanCommands(program: Command, run: Run): void {
   program
     .command("plan")
     .description("show what a merge would do: units, waves and every item; contacts no node")

@@ -2,20 +2,20 @@ import { resolve } from "node:path";
 import { Command, CommanderError, Help, type Option } from "commander";
 import { takeEnvironment } from "../adapters/system/environment.ts";
 import { EXIT, refused } from "../commands/result.ts";
-import { addAgentVerbs } from "./agents.ts";
-import { addCiVerbs } from "./ci.ts";
+import { addAgentCommands } from "./agents.ts";
+import { addCiCommands } from "./ci.ts";
 import { addCompletion } from "./completion.ts";
 import { addGitHubSetup, addWorkflows } from "./github.ts";
 import { addImportCommands } from "./import.ts";
 import { addMigrate, advisingMigration } from "./migrate.ts";
-import { addNodeVerbs } from "./nodes.ts";
+import { addNodeCommands } from "./nodes.ts";
 import { answer, answerFailure, type Run } from "./output.ts";
-import { addParcelVerbs, addProof } from "./parcel.ts";
-import { addPlanVerbs } from "./plan.ts";
-import { addExplain, addGeneratedVerbs, addInit, addValidate } from "./repository.ts";
-import { addRolloutVerbs } from "./rollout.ts";
+import { addParcelCommands, addProof } from "./parcel.ts";
+import { addPlanCommands } from "./plan.ts";
+import { addExplain, addGeneratedCommands, addInit, addValidate } from "./repository.ts";
+import { addRolloutCommands } from "./rollout.ts";
 import { addBootstrap } from "./roster/bootstrap.ts";
-import { addRosterVerbs } from "./roster.ts";
+import { addRosterCommands } from "./roster.ts";
 import { addSecretCommands } from "./secret.ts";
 import { suggestCommand } from "./suggest-command.ts";
 
@@ -54,7 +54,7 @@ export async function runProgram(argv: readonly string[], version: string): Prom
     // What looks alike is no help where the meaning is known.
     const message = error.message.replace(known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g, "");
     const shown = error.code === "commander.help" ? "a command is missing" : message;
-    const hint = known ?? `${["rollcall", ...verbIn(program, argv.slice(2))].join(" ")} --help shows how`;
+    const hint = known ?? `${["rollcall", ...commandPath(program, argv.slice(2))].join(" ")} --help shows how`;
     answer(refused({ code: "usage", message: shown, hint }, EXIT.usage), json);
   }
 }
@@ -72,11 +72,11 @@ function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[
 }
 
 /** The verb that was typed, as far as there is one: `node set`. */
-function verbIn(command: Command, words: readonly string[]): readonly string[] {
+function commandPath(command: Command, words: readonly string[]): readonly string[] {
   const [word, ...rest] = words;
   if (word === undefined) return [];
   const next = command.commands.find((one) => one.name() === word);
-  return next === undefined ? verbIn(command, rest) : [word, ...verbIn(next, rest)];
+  return next === undefined ? commandPath(command, rest) : [word, ...commandPath(next, rest)];
 }
 
 /** As `--help` shows them: what people look for together. */
@@ -106,21 +106,21 @@ export function commandLine(version: string, run: Run): Command {
     .configureOutput({ writeErr: () => {} });
   addInit(program, run);
   addValidate(program, run);
-  addNodeVerbs(program, run);
-  addPlanVerbs(program, run);
-  addRolloutVerbs(program, run);
-  addRosterVerbs(program, run);
+  addNodeCommands(program, run);
+  addPlanCommands(program, run);
+  addRolloutCommands(program, run);
+  addRosterCommands(program, run);
   addSecretCommands(program, run);
   addBootstrap(program, run);
   addImportCommands(program, run);
   addProof(program, run);
-  addParcelVerbs(program, run);
-  addGeneratedVerbs(program, run);
+  addParcelCommands(program, run);
+  addGeneratedCommands(program, run);
   addWorkflows(program, run);
   addGitHubSetup(program, run);
   addMigrate(program, run);
-  addCiVerbs(program, run);
-  addAgentVerbs(program, run);
+  addCiCommands(program, run);
+  addAgentCommands(program, run);
   addCompletion(program, run);
   addExplain(program, run);
   for (const [heading, names] of GROUPS)

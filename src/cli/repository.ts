@@ -74,7 +74,7 @@ export function addValidate(program: Command, run: Run): void {
 }
 
 /** The verbs that write what follows from the code (DESIGN §3, §3.2). */
-export function addGeneratedVerbs(program: Command, run: Run): void {
+export function addGeneratedCommands(program: Command, run: Run): void {
   program
     .command("schemas")
     .description("print the JSON Schemas of the repository's files, for editors")

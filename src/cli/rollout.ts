@@ -5,7 +5,7 @@ import { BUDGET, duration, wholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
 
 /** The merge run, its rollouts and their record (DESIGN §3.4, §4, §5). */
-export function addRolloutVerbs(program: Command, run: Run): void {
+export function addRolloutCommands(program: Command, run: Run): void {
   addReconcile(program, run);
   const rollout = program.command("rollout").description("show and control rollouts");
   rollout

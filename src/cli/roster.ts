@@ -15,7 +15,7 @@ interface Guard {
 }
 
 /** The verbs that change the repository, each guarded by the generation (DESIGN §3.1). */
-export function addRosterVerbs(program: Command, run: Run): void {
+export function addRosterCommands(program: Command, run: Run): void {
   const node = program.command("node").description("list, show and edit the nodes of the roster");
   addReaders(node, run);
   addLeave(node, run);

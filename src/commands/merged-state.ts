@@ -28,8 +28,8 @@ export async function mergedState(repository: Repository): Promise<MergedState |
   }
   const state = loadState(files);
   if (!("exitCode" in state)) return { ...main, state, files };
-  const isMended = !("exitCode" in loadState(await repository.workingTree()));
-  const way = isMended ? wayToMain(await repository.status()) : null;
+  const isFixed = !("exitCode" in loadState(await repository.workingTree()));
+  const way = isFixed ? wayToMain(await repository.status()) : null;
   if (way === null) return { ...state, exitCode: EXIT.refused };
   const message = `the files on ${main.branch} are not valid, and those here are`;
   return refused({ code: "main-invalid", message, hint: `next: ${way}` }, EXIT.refused);

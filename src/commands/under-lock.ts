@@ -4,7 +4,7 @@ import { type CommandResult, EXIT, refused } from "./result.ts";
 /** How long the lock lasts unless it is renewed (DESIGN §4). */
 const LEASE_MS = 600_000;
 
-export interface LockWish {
+export interface LockOptions {
   /** Who, for people. */
   readonly holder: string;
   readonly runId: string;
@@ -15,7 +15,7 @@ export interface LockWish {
 /** Runs `work` while the fleet's lock is held, and lets it go whatever happens. Exit 2 when somebody else has it. */
 export async function underLock(
   store: Pick<ObservedStore, "lock">,
-  wish: LockWish,
+  wish: LockOptions,
   work: (lock: HeldLock, tookOver: string | null) => Promise<CommandResult>,
 ): Promise<CommandResult> {
   const answer = await store.lock({ ...wish, leaseMs: LEASE_MS });

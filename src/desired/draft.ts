@@ -16,7 +16,7 @@ import { nodeGroupSchema } from "./schema/group.ts";
 import { type NodeFile, nodeSchema } from "./schema/node.ts";
 import { type Profile, profileSchema } from "./schema/profile.ts";
 import { withTypedVariables } from "./schema/variables.ts";
-import { LaterSource, readAnew, readYaml, type YamlReading, type YamlSource } from "./yaml/read-yaml.ts";
+import { LaterSource, readUncached, readYaml, type YamlReading, type YamlSource } from "./yaml/read-yaml.ts";
 
 /** A file that its own schema accepts. */
 export interface Entry<Value> {
@@ -153,7 +153,7 @@ function readOnce<Value extends object>(
   };
   const known = checkedFiles.get(content);
   if (known?.path === path) return whole(known.value as Value);
-  const read = judged(readAnew(path, content), stem, check);
+  const read = judged(readUncached(path, content), stem, check);
   if (read.value === null || read.diagnostics.length > 0) return read;
   const { value } = read.value;
   checkedFiles.set(content, { path, value });

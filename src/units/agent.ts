@@ -9,8 +9,8 @@ import { HOLDER } from "../model/node/terminals.ts";
 import { ownerOf, unitId } from "../model/unit.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import { agentResources, declaredFor, holderResources, type Written } from "./agents/agent-resources.ts";
+import { CONTINUOUS_CONDUCT } from "./continuous-conduct.ts";
 import type { Assignment, Conduct, Declaration, Unit, UnitKind, UnitTarget } from "./contract.ts";
-import { KEPT_STATE } from "./kept-state.ts";
 import { unitTarget } from "./unit-target.ts";
 
 /**
@@ -98,7 +98,7 @@ function unitOf({ agents, targets, digest }: Group, { rollout, defaults }: Fleet
     ...{ digest, spec: digest, secrets: secretsOf(agents), enforced: true, risk: "risky", strategy: "waves" },
     policy: { canary: null, concurrent: false, failureThreshold: rollout.failureThreshold },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
-    ...KEPT_STATE,
+    ...CONTINUOUS_CONDUCT,
     confirmWaitMs: defaults.confirmWaitMs,
     ...(agent === null ? { rollback: "it leaves a node with its last agent" } : { independent: true }),
     targets,

@@ -14,6 +14,6 @@ export function kindOf(unit: string): UnitKind | undefined {
 }
 
 /** A state that nodes keep, and that git takes back; else it happens once. */
-export function isKept(unit: string): boolean {
+export function isContinuous(unit: string): boolean {
   return kindOf(unit)?.releases === true;
 }

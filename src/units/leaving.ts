@@ -8,8 +8,8 @@ import type { NodeReport } from "../model/observed/node-record.ts";
 import { parseUnit, unitId } from "../model/unit.ts";
 import type { ObservedState } from "../observed/observed-state.ts";
 import { unitOfItem } from "../observed/recorded-items.ts";
+import { CONTINUOUS_CONDUCT } from "./continuous-conduct.ts";
 import type { Unit, UnitTarget } from "./contract.ts";
-import { KEPT_STATE } from "./kept-state.ts";
 import { KINDS, kindOf } from "./kinds.ts";
 import { unitTarget } from "./unit-target.ts";
 
@@ -104,7 +104,7 @@ function goneUnit(id: string, targets: readonly UnitTarget[], { rollout, default
   return [
     {
       ...{ id, kind, digest, spec: digest, targets, title: "manifest deleted", version: null },
-      ...{ ...KEPT_STATE, secrets: [], requires: [], enforced: true },
+      ...{ ...CONTINUOUS_CONDUCT, secrets: [], requires: [], enforced: true },
       ...{ risk: "risky", strategy: "waves", confirmWaitMs: defaults.confirmWaitMs },
       policy: { canary: null, concurrent: false, failureThreshold: rollout.failureThreshold },
       pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },

@@ -12,8 +12,8 @@ import type { Declared } from "../resources/contract.ts";
 import { isHealthCheck } from "../resources/health-check.ts";
 import { resourceType } from "../resources/index.ts";
 import { secretRefsOf } from "../resources/marked-secrets.ts";
+import { CONTINUOUS_CONDUCT } from "./continuous-conduct.ts";
 import type { Assignment, EarlierState, Unit, UnitKind, UnitTarget } from "./contract.ts";
-import { KEPT_STATE } from "./kept-state.ts";
 import { anonymousDigest, roleNodeDigest } from "./node-digest.ts";
 import { unitTarget } from "./unit-target.ts";
 
@@ -143,7 +143,7 @@ function unitOf(role: Role, spec: string, targets: readonly UnitTarget[], { roll
       failureThreshold: failureThreshold ?? rollout.failureThreshold,
     },
     pace: { parallel: parallel ?? rollout.parallel, hours: hours ?? rollout.hours, interrupts: isAway(role) },
-    ...KEPT_STATE,
+    ...CONTINUOUS_CONDUCT,
     reboot: role.reboot,
     onFailure: role.rollout.onFailure ?? rollout.onFailure,
     confirmWaitMs: defaults.confirmWaitMs,

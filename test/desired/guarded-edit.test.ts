@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type EditGuard, guardedEdit, type Wish } from "../../src/desired/edit/guarded-edit.ts";
+import { type EditGuard, type EditRequest, guardedEdit } from "../../src/desired/edit/guarded-edit.ts";
 import { parseNodeChanges } from "../../src/desired/edit/node-change.ts";
 import { addNode, removeNode, renameNode, setNode } from "../../src/desired/edit/node-edits.ts";
 import type { DesiredFiles } from "../../src/ports/desired-files.ts";
@@ -14,7 +14,7 @@ const files = {
 };
 const FRESH = "7c1f0a3b5d7e9f10";
 const NOTHING = () => ({ writes: [] });
-type Edit = (files: DesiredFiles) => Wish;
+type Edit = (files: DesiredFiles) => EditRequest;
 
 function run(edit: Edit, guard: Partial<EditGuard> = {}, more: Record<string, string> = {}) {
   const { diagnostics, ...rest } = guardedEdit(

@@ -3,8 +3,8 @@ import { sha256Hex } from "../../src/kit/digest.ts";
 import { textContent } from "../../src/model/text-content.ts";
 import { ownerOf, unitId } from "../../src/model/unit.ts";
 import { resourceType } from "../../src/resources/index.ts";
+import { CONTINUOUS_CONDUCT } from "../../src/units/continuous-conduct.ts";
 import type { Conduct, UnitKind } from "../../src/units/contract.ts";
-import { KEPT_STATE } from "../../src/units/kept-state.ts";
 import { unitTarget } from "../../src/units/unit-target.ts";
 
 /** A kind that the product does not have: a node with the var `note_x` gets its value as `/srv/x`, and runs what `run_x` says. */
@@ -23,7 +23,7 @@ export const NOTES: UnitKind = {
         ...{
           secrets: [],
           requires: [],
-          ...KEPT_STATE,
+          ...CONTINUOUS_CONDUCT,
           onFailure,
           confirmWaitMs: 180_000,
           enforced: true,

@@ -56,19 +56,19 @@ const FURTHER: readonly (readonly [RegExp, (world: World, nodes: readonly string
         world.refusedFrom = Number(push);
       },
     ],
-    [/^board$/, (world) => world.ask((doors) => runBoard(doors, { unit: null, markdown: false, page: null }))],
-    [/^check$/, (world) => world.ask((doors) => runCheck(doors, { ...WHOLE_FLEET, diff: false }))],
+    [/^board$/, (world) => world.ask((ports) => runBoard(ports, { unit: null, markdown: false, page: null }))],
+    [/^check$/, (world) => world.ask((ports) => runCheck(ports, { ...WHOLE_FLEET, diff: false }))],
     [
       /^status of (\w+)$/,
-      (world, [unit = ""]) => world.ask((doors) => runRolloutStatus(doors, unitOf(world.declared, unit))),
+      (world, [unit = ""]) => world.ask((ports) => runRolloutStatus(ports, unitOf(world.declared, unit))),
     ],
     [
       /^plan$/,
       (world) =>
-        world.ask((doors) =>
+        world.ask((ports) =>
           runPlan(
             {
-              ...doors,
+              ...ports,
               history: { commit: async () => undefined },
               signatures: null,
               simulator: memorySimulator,

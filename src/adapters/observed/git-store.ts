@@ -38,7 +38,7 @@ export interface GitStoreOptions {
   readonly signing?: StateSigning;
 }
 
-interface Wish {
+interface BranchWrite {
   readonly target: Branch;
   readonly edit: (files: ObservedFiles) => ObservedWrites;
   readonly message: string;
@@ -61,7 +61,7 @@ export function gitObservedStore(
   const parts = { observed: new CommitFiles(directory), live: new CommitFiles(directory) };
   const signed = new SignedBranches(directory, signing);
   const ports: StorePorts = { directory, refs, clock, parts, names, signed, alone: oneAtATime() };
-  const write = (wish: Wish) => ports.alone(() => written(ports, wish));
+  const write = (wish: BranchWrite) => ports.alone(() => written(ports, wish));
   return {
     read: (then) => ports.alone(() => (then === undefined ? readBoth(ports) : readThen(ports, then))),
     record: (edit, { message, lock }) => write({ target: "observed", edit, message, lock, root: false }),
@@ -125,14 +125,14 @@ async function believed({ parts, names, signed }: StorePorts, branch: Branch, ti
   return foreign.length === 0 ? files : { ...files, foreign };
 }
 
-async function written(ports: StorePorts, wish: Wish): Promise<WriteResult> {
+async function written(ports: StorePorts, wish: BranchWrite): Promise<WriteResult> {
   const objection = await ports.signed.objection();
   if (objection !== null) return objection;
   return untilWon<WriteResult>((attempt) => tryToWrite(ports, wish, attempt === 1 ? ports.refs.known() : null));
 }
 
 /** `known`: tips to begin from without a conversation. Where they are outdated, the lease of the push finds it. */
-async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Promise<WriteResult | Raced> {
+async function tryToWrite(ports: StorePorts, wish: BranchWrite, known: Tips | null): Promise<WriteResult | Raced> {
   const { directory, refs, clock, parts, signed } = ports;
   const fetched = known === null ? await refs.fetch() : { kind: "fetched" as const, tips: known };
   if (fetched.kind === "failed") return fetched;
@@ -167,7 +167,7 @@ async function tryToWrite(ports: StorePorts, wish: Wish, known: Tips | null): Pr
   return { kind: "recorded", files: parts[wish.target].advance(files.commit, commit, writes) };
 }
 
-function writesOf({ target, edit }: Wish, files: ObservedFiles): ObservedWrites {
+function writesOf({ target, edit }: BranchWrite, files: ObservedFiles): ObservedWrites {
   return changedWrites(files, target === "live" ? edit(files) : withBranchFormat(files, edit(files)));
 }
 
@@ -192,14 +192,14 @@ async function renewalOf(
 }
 
 /** A new root is also news when nothing else is, as long as there is something before it. */
-async function losesHistory(directory: string, { target, root }: Wish, commit: string | null): Promise<boolean> {
+async function losesHistory(directory: string, { target, root }: BranchWrite, commit: string | null): Promise<boolean> {
   return root && target !== "live" && commit !== null && (await parentsOf(directory, commit)).length > 0;
 }
 
 /** `parent`: the tip, also one that counts for nothing: what was written there stays to be seen, and is outdone. */
 async function commitFor(
   { directory, signed }: StorePorts,
-  { message, root, lock }: Wish,
+  { message, root, lock }: BranchWrite,
   { files, parent }: { readonly files: ObservedFiles; readonly parent: string | null },
   writes: ObservedWrites,
   at: Date,

@@ -22,7 +22,7 @@ import type { StepFacts } from "../../registration/contract.ts";
 import { gateFacts } from "./gate-facts.ts";
 import { passGates } from "./pass-gates.ts";
 
-export interface RegistrationWish
+export interface RegistrationRequest
   extends ManifestChanges,
     Speaker,
     Partial<Pick<EditGuard, "generation" | "branchPoint">> {
@@ -45,7 +45,7 @@ export interface Prepared {
 export type Blocked = { readonly diagnostics: readonly Diagnostic[] };
 
 /** All that `register` writes, the signature apart, or everything that is in its way at once (DESIGN §3.3). */
-export function prepareRegistration(files: DesiredFiles, wish: RegistrationWish): Prepared | Blocked {
+export function prepareRegistration(files: DesiredFiles, wish: RegistrationRequest): Prepared | Blocked {
   const { id, by, at } = wish;
   const path = parcelManifest(id);
   const content = files.read(path);

@@ -1,5 +1,5 @@
 import type { Speaker } from "../../desired/edit/node-statements.ts";
-import type { RegisterWish } from "./register.ts";
+import type { RegisterRequest } from "./register.ts";
 
 /** Options of `register`, as the command line gives them. */
 export interface RegisterFlags {
@@ -13,7 +13,7 @@ export interface RegisterFlags {
   readonly reason?: string;
 }
 
-export function wishOf(id: string, flags: RegisterFlags, speaker: Speaker): RegisterWish {
+export function registrationOptions(id: string, flags: RegisterFlags, speaker: Speaker): RegisterRequest {
   const {
     generation = null,
     key = null,

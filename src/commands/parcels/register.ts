@@ -23,16 +23,16 @@ import { renderDiagnostics } from "../../render/text/diagnostics.ts";
 import { diagnosticJson } from "../json/diagnostics.ts";
 import { fields } from "../json/fields.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { type Blocked, type Prepared, prepareRegistration, type RegistrationWish } from "./prepare-registration.ts";
+import { type Blocked, type Prepared, prepareRegistration, type RegistrationRequest } from "./prepare-registration.ts";
 
-export interface RegisterDoors {
+export interface RegisterPorts {
   readonly editor: DesiredEditor;
   readonly repository: Pick<Repository, "status" | "at">;
   readonly signer: ParcelSigner;
   readonly signatures: SignatureVerifier;
 }
 
-export interface RegisterWish extends RegistrationWish {
+export interface RegisterRequest extends RegistrationRequest {
   readonly generation: number | null;
   /** A key file; null: whatever this machine offers, and none where no signature is needed. */
   readonly key: string | null;
@@ -42,10 +42,10 @@ export interface RegisterWish extends RegistrationWish {
  * `register PARCEL` (DESIGN §3.3, §5): all gates at once, then targets and payload are frozen and the parcel is signed, in one edit
  * with the bump. 0, or 2 when something is in the way; then nothing is written. One that main has already is only signed again.
  */
-export async function runRegister(doors: RegisterDoors, given: RegisterWish): Promise<CommandResult> {
-  const wish = { ...given, branchPoint: generationIn(await doors.editor.branchPoint?.())?.generation };
+export async function runRegister(ports: RegisterPorts, given: RegisterRequest): Promise<CommandResult> {
+  const wish = { ...given, branchPoint: generationIn(await ports.editor.branchPoint?.())?.generation };
   if (wish.allowed.length > 0 && wish.reason.trim() === "") return refused(REASON_MISSING, EXIT.usage);
-  const { repository, editor } = doors;
+  const { repository, editor } = ports;
   const { mainBranch } = await repository.status();
   const main = mainBranch === null ? undefined : await repository.at(mainBranch);
   const first = await editor.exclusively((files, freshId) => ({
@@ -55,7 +55,7 @@ export async function runRegister(doors: RegisterDoors, given: RegisterWish): Pr
   if (first.kind === "busy") return refused({ ...first, code: "busy" }, EXIT.refused);
   const { files, freshId, ...found } = first.result;
   if (!found.outcome.ok || "diagnostics" in found.prepared) return blocked(found.outcome);
-  const signed = await signedBy(doors, found.prepared, { files, main, key: wish.key });
+  const signed = await signedBy(ports, found.prepared, { files, main, key: wish.key });
   if ("problem" in signed) {
     const problem = problemOf(parcelManifest(wish.id), { code: "signature", ...signed.problem });
     return blocked({ ...found.outcome, diagnostics: [problem] });
@@ -100,7 +100,7 @@ interface Beside {
 function attempt(
   files: DesiredFiles,
   { main, freshId, signed }: Beside,
-  wish: RegisterWish,
+  wish: RegisterRequest,
 ): { readonly outcome: EditOutcome; readonly prepared: Prepared | Blocked } {
   const { id, generation } = wish;
   const isMerged = main?.read(registrationFile(id)) !== undefined;
@@ -130,7 +130,7 @@ interface SigningFiles {
 }
 
 async function signedBy(
-  { signer, signatures }: RegisterDoors,
+  { signer, signatures }: RegisterPorts,
   { parcel, fleet }: Prepared,
   { files, main, key }: SigningFiles,
 ): Promise<SignedStatement | { readonly problem: { readonly message: string; readonly hint: string } }> {
@@ -207,7 +207,7 @@ const REASON_MISSING: Refusal = {
  * A parcel that main has never changes again. Its signature may be replaced, as when its signer has left or the fleet has begun to
  * ask for signatures.
  */
-function signAgain(files: DesiredFiles, main: DesiredFiles, wish: RegistrationWish): Prepared | Blocked {
+function signAgain(files: DesiredFiles, main: DesiredFiles, wish: RegistrationRequest): Prepared | Blocked {
   const { id, canary, concurrent, risk, allowed } = wish;
   const changed = parcelFence(main, files).filter(({ file }) => file.startsWith(parcelDirectory(id)));
   if (changed.length > 0) return { diagnostics: changed };

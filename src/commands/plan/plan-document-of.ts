@@ -41,7 +41,7 @@ export type PlanPorts = Pick<Ports, "repository" | "simulator" | "clock"> & {
   readonly open: OpenRun | null;
 };
 
-export interface PlanWish {
+export interface PlanRequest {
   /** What the change is compared with, and what nodes are taken to be at; null: main, and what was last reconciled. */
   readonly base: string | null;
   /** Milliseconds between scheduled runs, for who knows them. */
@@ -71,7 +71,7 @@ const MAX_COMMITS = 8;
  * `plan.v1` of the working tree (DESIGN §5, §6): from git and the record alone, unless nodes may be asked. Repository files
  * that are not valid, or a number that is stale against the base, are in its `blocks`.
  */
-export async function planDocumentOf(ports: PlanPorts, wish: PlanWish): Promise<PlanAnswer> {
+export async function planDocumentOf(ports: PlanPorts, wish: PlanRequest): Promise<PlanAnswer> {
   const { repository } = ports;
   const headFiles = await repository.workingTree();
   const draft = readDraft(headFiles);

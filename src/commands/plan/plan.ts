@@ -12,10 +12,10 @@ import { fields } from "../json/fields.ts";
 import { reconcileJson } from "../json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { commitOf, wayToMain } from "../way-to-main.ts";
-import { type PlanAnswer, type Planned, type PlanPorts, type PlanWish, planDocumentOf } from "./plan-document-of.ts";
+import { type PlanAnswer, type Planned, type PlanPorts, type PlanRequest, planDocumentOf } from "./plan-document-of.ts";
 
 /** `plan [--base REF] [--live] [--diff]`: what a merge would do (DESIGN §5). 0, or 2 when something blocks it. */
-export async function runPlan(ports: PlanPorts, wish: PlanWish, view: PlanView): Promise<CommandResult> {
+export async function runPlan(ports: PlanPorts, wish: PlanRequest, view: PlanView): Promise<CommandResult> {
   const answer = await answerOf(ports, wish);
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
   const { document, made } = answer;
@@ -29,7 +29,7 @@ function nextStep(repositoryStatus: RepositoryStatus, { counts }: PlanDocument):
   );
 }
 
-async function answerOf(ports: PlanPorts, wish: PlanWish): Promise<PlanAnswer> {
+async function answerOf(ports: PlanPorts, wish: PlanRequest): Promise<PlanAnswer> {
   const answer = await planDocumentOf(ports, wish);
   return "refusal" in answer || wish.base !== null ? answer : fencedPlan(answer, ports.repository);
 }
@@ -45,7 +45,7 @@ function planResult(document: PlanDocument, view: PlanView): CommandResult {
 /** `plan --simulate FAULTS`: what the merge run would go through; 0, 64 for faults that nobody understands, 2 when blocked. */
 export async function runSimulation(
   ports: Omit<PlanPorts, "open">,
-  wish: PlanWish,
+  wish: PlanRequest,
   text: string,
 ): Promise<CommandResult> {
   const answer = await answerOf({ ...ports, open: null }, wish);

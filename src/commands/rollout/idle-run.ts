@@ -3,7 +3,7 @@ import type { HeldLock, ObservedFiles, ObservedStore, ObservedWrites } from "../
 import type { Transport } from "../../ports/transport.ts";
 
 /** What a run reads through that holds no lock: it ends where something is to be recorded, or a node to be asked. */
-export interface ReadingDoors {
+export interface IdleRunPorts {
   readonly store: ObservedStore;
   readonly run: RunContext & { readonly lock: HeldLock };
   /** Ends the run. */
@@ -19,7 +19,7 @@ class SomethingIsDue extends Error {}
 export async function idleRun<Answer>(
   store: ObservedStore,
   run: RunContext,
-  work: (doors: ReadingDoors) => Promise<Answer>,
+  work: (ports: IdleRunPorts) => Promise<Answer>,
 ): Promise<Answer | null> {
   const due = () => Promise.reject(new SomethingIsDue());
   let seen: ReturnType<ObservedStore["read"]> | undefined;

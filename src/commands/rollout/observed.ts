@@ -8,9 +8,9 @@ import { visible } from "../../render/text/printable.ts";
 import { mergedState } from "../merged-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { type LockWish, underLock } from "../under-lock.ts";
+import { type LockOptions, underLock } from "../under-lock.ts";
 
-export interface CompactOptions extends LockWish {
+export interface CompactOptions extends LockOptions {
   /** Milliseconds for which ended rollouts are kept at least. */
   readonly keepMs: number;
 }

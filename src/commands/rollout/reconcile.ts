@@ -35,7 +35,7 @@ import { replacedNodes } from "./replaced-nodes.ts";
 
 /** `companion`: left out, nobody goes along. */
 export type ReconcilePorts = Pick<Ports, "repository" | "store" | "open" | "signatures" | "interrupted"> & {
-  readonly companion?: Companion;
+  readonly observer?: MergeObserver;
 };
 
 /** In one log. Where something waits for long, the oldest are left out. */
@@ -45,7 +45,7 @@ const MAX_REVIEWS = 100;
 export type Judgement = Pick<RolloutRun, "overrides" | "reviews">;
 
 /** Who goes along with a merge run, to judge it and to tell others of it (DESIGN §6). */
-export interface Companion {
+export interface MergeObserver {
   /** Whether the changes after `since` incremented the generation in commits that main does not have. */
   isIncremented(since: string, merged: MergedState): Promise<boolean>;
   /** After the fence, before any node and any record: why it must not begin, or the gates that it goes past, by unit. */
@@ -120,17 +120,17 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
   const run = ending === undefined ? opened : { ...opened, runId: ending.handed.run_id };
   const store = ports.store(observedBranch);
   if (!takeOverLock && ending === undefined) {
-    const idle = await idleRun(store, run, (doors) => {
-      const { companion } = ports;
-      const sameMerge = companion && {
-        isIncremented: doors.somethingIsDue,
+    const idle = await idleRun(store, run, (readPorts) => {
+      const { observer } = ports;
+      const sameMerge = observer && {
+        isIncremented: readPorts.somethingIsDue,
         judge: (merge: FencedMerge) =>
-          merge.recorded?.commit === merge.commit ? companion.judge(merge) : doors.somethingIsDue(),
-        ended: (result: ReconcileResult) => companion.ended(result),
+          merge.recorded?.commit === merge.commit ? observer.judge(merge) : readPorts.somethingIsDue(),
+        ended: (result: ReconcileResult) => observer.ended(result),
       };
-      const locked = { merged: before, store: doors.store, run: doors.run, lock: doors.run.lock };
-      const ownPorts = { ...ports, ...(sameMerge && { companion: sameMerge }) };
-      return carryOut(ownPorts, options, { ...locked, tookOver: null, repositoryStatus });
+      const locked = { merged: before, store: readPorts.store, run: readPorts.run, lock: readPorts.run.lock };
+      const ownPorts = { ...ports, ...(sameMerge && { observer: sameMerge }) };
+      return runMerge(ownPorts, options, { ...locked, tookOver: null, repositoryStatus });
     });
     if (idle !== null) return idle;
   }
@@ -144,7 +144,7 @@ export async function runReconcile(ports: ReconcilePorts, options: ReconcileOpti
       return refused({ code: "main-moved", message, hint: "run rollcall reconcile again" }, EXIT.refused);
     }
     const context = { ...run, lock, parallel: merged.state.fleet.rollout.parallel };
-    return carryOut(ports, options, { merged, store, run: context, lock, tookOver, repositoryStatus });
+    return runMerge(ports, options, { merged, store, run: context, lock, tookOver, repositoryStatus });
   });
 }
 
@@ -158,8 +158,8 @@ interface Locked {
   readonly repositoryStatus: RepositoryStatus;
 }
 
-async function carryOut(
-  { repository, signatures, interrupted, companion }: ReconcilePorts,
+async function runMerge(
+  { repository, signatures, interrupted, observer }: ReconcilePorts,
   { actor, budgetMs, mainRewritten, stateLost = false, reason, isScheduled = false, shards, ending }: ReconcileOptions,
   { merged, store, run: plain, lock, tookOver, repositoryStatus }: Locked,
 ): Promise<CommandResult> {
@@ -191,7 +191,7 @@ async function carryOut(
   };
   state = await withTrustedParcels(state, trust);
   const recorded = recorder.observedState.reconciled;
-  const inPullRequests = async (since: string) => (await companion?.isIncremented(since, merged)) === true;
+  const inPullRequests = async (since: string) => (await observer?.isIncremented(since, merged)) === true;
   const { refusal, lineage } = await fenced(
     repository,
     { state, commit, files },
@@ -201,13 +201,13 @@ async function carryOut(
   const isMeant = mainRewritten && refusal?.code === "not-descending";
   if (refusal !== null && !isMeant) {
     const here = generationOf(await repository.workingTree())?.generation ?? 0;
-    return refused(mendedHere(refusal, repositoryStatus, here > state.fleet.generation), EXIT.refused);
+    return refused(fixedLocally(refusal, repositoryStatus, here > state.fleet.generation), EXIT.refused);
   }
   const secrets = await secretValues(state, run.secrets);
   if ("kind" in secrets) return refused(secrets, EXIT.refused);
   const stateMissing = stateLost ? null : await missingState(state, recorder.observedState, run);
   if (stateMissing !== null) return refused(stateMissing, EXIT.refused);
-  const judged = await companion?.judge({ ...merged, observedState: recorder.observedState, recorded, lineage });
+  const judged = await observer?.judge({ ...merged, observedState: recorder.observedState, recorded, lineage });
   if (judged !== undefined && "code" in judged) return refused(judged, EXIT.refused);
   const visits = new Visits({ state, secrets, observedState: recorder.observedState, now: run.clock.now() });
   const waves: HandedWave[] = [];
@@ -234,7 +234,7 @@ async function carryOut(
     ...(shards !== undefined && { shards: { size: shards.size, take: (wave: HandedWave) => void waves.push(wave) } }),
   };
   const result = await reconcile(request, run);
-  companion?.ended(result);
+  observer?.ended(result);
   const left =
     shards !== undefined && result.stopped === null ? await leftToJobs(waves, shards, lock, run.clock) : null;
   // Whoever ran it again meanwhile would find the lock taken.
@@ -292,9 +292,9 @@ const OF_HISTORY: ReadonlySet<string> = new Set<MergeRefusal["code"]>([
 ]);
 
 /** A line that mends main does so in this folder only where that stands at main, and did not mend it already. */
-function mendedHere(refusal: Refusal, repositoryStatus: RepositoryStatus, isRaised: boolean): Refusal {
+function fixedLocally(refusal: Refusal, repositoryStatus: RepositoryStatus, isIncremented: boolean): Refusal {
   if (OF_HISTORY.has(refusal.code)) return refusal;
-  const way = isRaised ? wayToMain(repositoryStatus) : null;
+  const way = isIncremented ? wayToMain(repositoryStatus) : null;
   if (way !== null) return { ...refusal, hint: `it is incremented here, and not on main yet: ${way}` };
   return repositoryStatus.behind ? { ...refusal, hint: `git pull first. ${refusal.hint}` } : refusal;
 }

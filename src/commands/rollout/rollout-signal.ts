@@ -7,7 +7,7 @@ import { holderOf } from "../../plan/rollout/holder.ts";
 import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
 import { renderSignalled } from "../../render/run/rollout.ts";
-import { isKept } from "../../units/kinds.ts";
+import { isContinuous } from "../../units/kinds.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
 import { signalGroup } from "./group.ts";
 import { promote } from "./promote.ts";
@@ -85,7 +85,7 @@ function asLogged(signal: OperatorSignal, taker: ReturnType<typeof takerOf>, { a
 }
 
 function whyOneWay({ say }: OperatorSignal, { unit }: NamedUnit, { reversible, wanted }: RolloutView): Refusal | null {
-  if (say !== "rollback" || isKept(unit) || reversible?.has(unit) !== false) return null;
+  if (say !== "rollback" || isContinuous(unit) || reversible?.has(unit) !== false) return null;
   return wanted?.has(unit) === true ? ONE_WAY : notAsked(unit);
 }
 

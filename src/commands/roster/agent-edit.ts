@@ -1,4 +1,4 @@
-import { type AgentVerb, editAgent, parseAgentChanges } from "../../desired/agents/agent-edits.ts";
+import { type AgentEditKind, editAgent, parseAgentChanges } from "../../desired/agents/agent-edits.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
@@ -14,7 +14,7 @@ export interface AgentEdit {
 /** `node agent add|set|remove NODE NAME …` (DESIGN §3.1, §3.6): the edit and the bump, or neither. */
 export async function runAgentEdit(
   editor: DesiredEditor,
-  verb: AgentVerb,
+  verb: AgentEditKind,
   { node, agent, words, generation }: AgentEdit,
 ): Promise<CommandResult> {
   const changes = parseAgentChanges(words);

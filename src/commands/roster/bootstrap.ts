@@ -1,5 +1,5 @@
 import type { Node } from "../../desired/desired-state.ts";
-import type { Wish } from "../../desired/edit/guarded-edit.ts";
+import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { setNode, unknownNode } from "../../desired/edit/node-edits.ts";
 import { type FirstBoot, userData } from "../../desired/edit/user-data.ts";
 import { KNOWN_HOSTS, nodeFile } from "../../desired/layout.ts";
@@ -58,7 +58,7 @@ export async function runBootstrap(
 }
 
 /** A machine that takes the place of another has another id as well. */
-function known({ name, address, port }: Node, key: string): (files: DesiredFiles) => Wish {
+function known({ name, address, port }: Node, key: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const hosts = new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes());
     const write = { path: KNOWN_HOSTS, text: withOnlyKey(hosts, hostName(address, port), key) };

@@ -1,4 +1,4 @@
-import { type EditGuard, type EditOutcome, guardedEdit, type Wish } from "../../desired/edit/guarded-edit.ts";
+import { type EditGuard, type EditOutcome, type EditRequest, guardedEdit } from "../../desired/edit/guarded-edit.ts";
 import { generationIn } from "../../desired/generation-fence.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -11,7 +11,7 @@ import { type CommandResult, EXIT, refused } from "../result.ts";
 export async function runEdit(
   editor: DesiredEditor,
   guard: EditGuard,
-  wish: (files: DesiredFiles, freshId: string) => Wish,
+  wish: (files: DesiredFiles, freshId: string) => EditRequest,
   told: (outcome: EditOutcome) => CommandResult = (outcome) => edited(outcome),
 ): Promise<CommandResult> {
   const branchPoint = generationIn(await editor.branchPoint?.())?.generation;

@@ -1,5 +1,5 @@
 import { newIdentity } from "../../desired/edit/fleet-identity.ts";
-import type { Wish } from "../../desired/edit/guarded-edit.ts";
+import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { FLEET_FILE } from "../../desired/layout.ts";
 import { problemOf } from "../../desired/problem-at.ts";
 import { readYaml } from "../../desired/yaml/read-yaml.ts";
@@ -23,7 +23,7 @@ export async function runNewIdentity(
   return runEdit(editor, { generation }, (files, freshId) => renamed(files, freshId, home));
 }
 
-function renamed(files: DesiredFiles, id: string, home: string | null): Wish {
+function renamed(files: DesiredFiles, id: string, home: string | null): EditRequest {
   const content = files.read(FLEET_FILE);
   const source = content === undefined ? null : readYaml(FLEET_FILE, content).source;
   const text = source === null ? null : newIdentity(source.text, id, home);

@@ -1,4 +1,4 @@
-import { missingVersions } from "../../desired/edit/raise-versions.ts";
+import { missingVersions } from "../../desired/edit/increment-versions.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
 import type { Repository } from "../../ports/repository.ts";

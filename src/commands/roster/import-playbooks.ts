@@ -1,5 +1,5 @@
 import { readFleet } from "../../desired/draft.ts";
-import type { Wish } from "../../desired/edit/guarded-edit.ts";
+import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { importInventory } from "../../importers/ansible/inventory/import-inventory.ts";
 import type { InventoryFile } from "../../importers/ansible/inventory/inventory.ts";
 import { inventoryWithVaultNames } from "../../importers/ansible/inventory/vault-names.ts";
@@ -27,7 +27,7 @@ interface ImportRequest extends PlaybookRequest {
 export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest): Promise<CommandResult> {
   const inventoryFiles = inventoryWithVaultNames(request.inventory, request.source.readVault);
   let report: PlaybookReport | undefined;
-  const wish = (files: DesiredFiles): Wish => {
+  const wish = (files: DesiredFiles): EditRequest => {
     const fleet = readFleet(files);
     if (fleet.value === null) return { diagnostics: fleet.diagnostics };
     const inventory = importInventory(inventoryFiles, fleet.value.value.defaults, request.classes);

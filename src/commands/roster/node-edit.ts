@@ -1,4 +1,4 @@
-import type { Wish } from "../../desired/edit/guarded-edit.ts";
+import type { EditRequest } from "../../desired/edit/guarded-edit.ts";
 import { type NodeChange, parseNodeChanges } from "../../desired/edit/node-change.ts";
 import { addNode, removeNode, renameNode, setNode, withHostKeys } from "../../desired/edit/node-edits.ts";
 import type { DesiredEditor } from "../../ports/desired-editor.ts";
@@ -53,7 +53,7 @@ export async function runNodeRename(
 async function withChanges(
   editor: DesiredEditor,
   { words, generation, next }: Omit<NodeEdit, "name"> & { readonly next?: readonly string[] },
-  wish: (changes: readonly NodeChange[]) => (files: DesiredFiles) => Wish,
+  wish: (changes: readonly NodeChange[]) => (files: DesiredFiles) => EditRequest,
 ): Promise<CommandResult> {
   const changes = parseNodeChanges(words);
   if ("code" in changes) return refused(changes, EXIT.usage);

@@ -1,7 +1,7 @@
 import { readDraft } from "../../desired/draft.ts";
-import type { EditOutcome, Wish } from "../../desired/edit/guarded-edit.ts";
+import type { EditOutcome, EditRequest } from "../../desired/edit/guarded-edit.ts";
+import { incrementVersions } from "../../desired/edit/increment-versions.ts";
 import { overlay } from "../../desired/edit/overlay.ts";
-import { raiseVersions } from "../../desired/edit/raise-versions.ts";
 import { type RevertConflict, undoing } from "../../desired/edit/revert-commit.ts";
 import { generationOf } from "../../desired/generation-fence.ts";
 import { problemOf } from "../../desired/problem-at.ts";
@@ -58,7 +58,7 @@ export async function runRevert(ports: RevertPorts, { what, generation }: Revert
     const { exitCode, ...refusal } = prepared;
     return refused(refusal, exitCode);
   }
-  const writes = raiseVersions(now, prepared.writes);
+  const writes = incrementVersions(now, prepared.writes);
   // Without a wish an edit would be a bump alone.
   if (writes.length === 0) return answerOf(unchanged(now), prepared, hasRemote);
   const guard = { generation };
@@ -75,7 +75,7 @@ function unchanged(now: DesiredFiles): EditOutcome {
 }
 
 /** What was decided from one look is written only where nothing has changed since. */
-function wish(tree: DesiredFiles, seen: DesiredFiles, writes: readonly FileWrite[]): Wish {
+function wish(tree: DesiredFiles, seen: DesiredFiles, writes: readonly FileWrite[]): EditRequest {
   const moved = writes.filter(({ path }) => tree.read(path)?.sha256 !== seen.read(path)?.sha256);
   if (moved.length === 0) return { writes };
   const message = "it changed while the revert was prepared";

@@ -1,7 +1,7 @@
 import { stableJson } from "../../kit/stable-json.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
-import type { Wish } from "../edit/guarded-edit.ts";
+import type { EditRequest } from "../edit/guarded-edit.ts";
 import { NODE_KEY_ORDER } from "../edit/node-change.ts";
 import { refuse, uneditable, unknownNode } from "../edit/node-edits.ts";
 import { addRecord, removeRecord } from "../edit/yaml-records.ts";
@@ -16,7 +16,7 @@ import { flowText, type NestedChange, nestedValue, setNested } from "./yaml-nest
 type AgentValue = { readonly [key: string]: YamlValue };
 
 /** `add` makes it, `set` changes it, `remove` takes it away. */
-export type AgentVerb = "add" | "set" | "remove";
+export type AgentEditKind = "add" | "set" | "remove";
 
 const LIST = { key: "agents", id: "name" } as const;
 const SCALARS = ["user", "class", "runtime", "provider", "model", "enabled", "desired_state"];
@@ -42,8 +42,8 @@ export function parseAgentChanges(words: readonly string[]): readonly NestedChan
 }
 
 /** An edit of one agent of a node; every byte that need not change stays (DESIGN §3.1). */
-export function editAgent(node: string, agent: string, verb: AgentVerb, changes: readonly NestedChange[]) {
-  return (files: DesiredFiles): Wish => {
+export function editAgent(node: string, agent: string, verb: AgentEditKind, changes: readonly NestedChange[]) {
+  return (files: DesiredFiles): EditRequest => {
     const path = nodeFile(node);
     const content = files.read(path);
     if (content === undefined) return refuse(path, unknownNode(node, files));
@@ -63,7 +63,7 @@ export function editAgent(node: string, agent: string, verb: AgentVerb, changes:
 function changedText(
   text: string,
   agent: string,
-  verb: AgentVerb,
+  verb: AgentEditKind,
   changes: readonly NestedChange[],
   after: AgentValue,
 ): NewText {
@@ -76,7 +76,7 @@ function agentsIn(path: string, text: string): string {
   return stableJson(readYaml(path, textContent(text)).source?.value.agents ?? []);
 }
 
-function misnamed(node: string, agent: string, verb: AgentVerb, agents: readonly AgentValue[]): ProblemText {
+function misnamed(node: string, agent: string, verb: AgentEditKind, agents: readonly AgentValue[]): ProblemText {
   if (verb === "add") {
     const hint = `Change it with rollcall node agent set ${node} ${agent}, or choose another name.`;
     return { code: "agent-exists", message: `${node} already has an agent ${agent}`, hint };

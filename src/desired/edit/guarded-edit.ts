@@ -12,7 +12,7 @@ import { overlay } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /** What an edit wants to write, the generation apart, which is raised in what it makes of fleet.yaml; or why it cannot. */
-export type Wish = { readonly writes: readonly FileWrite[] } | { readonly diagnostics: readonly Diagnostic[] };
+export type EditRequest = { readonly writes: readonly FileWrite[] } | { readonly diagnostics: readonly Diagnostic[] };
 
 export interface EditOutcome {
   readonly ok: boolean;
@@ -49,7 +49,7 @@ export function nextGeneration(current: number, { generation, above, branchPoint
 export function guardedEdit(
   files: DesiredFiles,
   guard: EditGuard,
-  wish: (files: DesiredFiles, freshId: string) => Wish,
+  wish: (files: DesiredFiles, freshId: string) => EditRequest,
   freshId: string,
 ): EditOutcome {
   const { generation } = guard;

@@ -11,12 +11,12 @@ import { type ProblemText, problemAt, problemOf } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
 import { changedNodeText, changedValue, newNodeText } from "./edit-node.ts";
-import type { Wish } from "./guarded-edit.ts";
+import type { EditRequest } from "./guarded-edit.ts";
 import type { NodeChange } from "./node-change.ts";
 import { overlay } from "./overlay.ts";
 
 /** `node add`: a file that was not there. */
-export function addNode(name: string, changes: readonly NodeChange[]): (files: DesiredFiles) => Wish {
+export function addNode(name: string, changes: readonly NodeChange[]): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = nodeFile(name);
     if (!nodeName.safeParse(name).success) {
@@ -30,7 +30,7 @@ export function addNode(name: string, changes: readonly NodeChange[]): (files: D
 }
 
 /** `node set`: comments, key order and every byte that need not change stay as they are. */
-export function setNode(name: string, changes: readonly NodeChange[]): (files: DesiredFiles) => Wish {
+export function setNode(name: string, changes: readonly NodeChange[]): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = nodeFile(name);
     const content = files.read(path);
@@ -48,7 +48,7 @@ export function setNode(name: string, changes: readonly NodeChange[]): (files: D
 }
 
 /** `node remove`: refused while another node is reached through it. */
-export function removeNode(name: string): (files: DesiredFiles) => Wish {
+export function removeNode(name: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = nodeFile(name);
     if (files.read(path) === undefined) return refuse(path, unknownNode(name, files));
@@ -68,7 +68,7 @@ export function removeNode(name: string): (files: DesiredFiles) => Wish {
 }
 
 /** `node rename`: the file moves, the old name stays as an alias, and who is reached through it still is. */
-export function renameNode(from: string, to: string): (files: DesiredFiles) => Wish {
+export function renameNode(from: string, to: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const added = addNode(to, [])(files);
     if ("diagnostics" in added) return added;
@@ -91,7 +91,7 @@ export function renameNode(from: string, to: string): (files: DesiredFiles) => W
 }
 
 /** The same edit, with known_hosts in step: a node that moves takes its key along, and one that is removed leaves none. */
-export function withHostKeys(edit: (files: DesiredFiles) => Wish): (files: DesiredFiles) => Wish {
+export function withHostKeys(edit: (files: DesiredFiles) => EditRequest): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const wish = edit(files);
     const known = files.read(KNOWN_HOSTS);

@@ -6,11 +6,11 @@ import { manifestOf, nodeFile, unitOfFile } from "../layout.ts";
 import { loadDesired } from "../load-desired.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
-import type { Wish } from "./guarded-edit.ts";
+import type { EditRequest } from "./guarded-edit.ts";
 import type { NodeChange } from "./node-change.ts";
 import { refuse, setNode } from "./node-edits.ts";
 
-type Edit = (files: DesiredFiles) => Wish;
+type Edit = (files: DesiredFiles) => EditRequest;
 
 /** Who says it and when (RFC 3339, UTC): both come from outside, so that the edit stays a function of its inputs. */
 export interface Speaker {

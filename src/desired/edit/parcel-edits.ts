@@ -6,7 +6,7 @@ import { starterFiles, starterPatch, starterUpgrade } from "../parcels/starter.t
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { parcelId } from "../schema/parcel.ts";
-import type { Wish } from "./guarded-edit.ts";
+import type { EditRequest } from "./guarded-edit.ts";
 import { refuse } from "./node-edits.ts";
 import type { Speaker } from "./node-statements.ts";
 import { putRecord } from "./yaml-records.ts";
@@ -19,7 +19,7 @@ export type DraftKind =
   | { readonly kind: "upgrade"; readonly profile: string | null };
 
 /** `parcel new`. */
-export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (files: DesiredFiles) => Wish {
+export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = parcelManifest(id);
     if (!parcelId.safeParse(id).success) {
@@ -39,7 +39,7 @@ export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (
   };
 }
 
-function upgradeDraft(id: string, asked: string | null, files: DesiredFiles): Wish {
+function upgradeDraft(id: string, asked: string | null, files: DesiredFiles): EditRequest {
   const path = parcelManifest(id);
   const draft = readDraft(files);
   const profiles = [...draft.names.profiles].sort();
@@ -56,7 +56,10 @@ function upgradeDraft(id: string, asked: string | null, files: DesiredFiles): Wi
 }
 
 /** `parcel withdraw`: what nodes have stays; no run brings it to others. */
-export function withdrawParcel(id: string, word: { readonly reason: string } & Speaker): (files: DesiredFiles) => Wish {
+export function withdrawParcel(
+  id: string,
+  word: { readonly reason: string } & Speaker,
+): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = parcelManifest(id);
     if (files.read(path) === undefined) return refuse(path, unknownParcel(id, files));

@@ -50,7 +50,7 @@ const readings = new WeakMap<FileContent, { readonly file: string; readonly read
 export function readYaml(file: string, content: FileContent): YamlReading {
   const known = readings.get(content);
   if (known?.file === file) return known.reading;
-  const reading = readAnew(file, content);
+  const reading = readUncached(file, content);
   readings.set(content, { file, reading });
   return reading;
 }
@@ -85,7 +85,7 @@ export class LaterSource implements YamlSource {
 }
 
 /** The same without remembering it. */
-export function readAnew(file: string, content: FileContent): YamlReading {
+export function readUncached(file: string, content: FileContent): YamlReading {
   const diagnostics: Diagnostic[] = [];
   const decoded = decodeText(file, content, MAX_YAML_SIZE);
   diagnostics.push(...decoded.diagnostics);

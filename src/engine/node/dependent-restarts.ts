@@ -40,7 +40,7 @@ function isUp(resource: Declared, { facts }: Compared): boolean {
 }
 
 /** Which services an apply of these entries restarts in other roles. */
-export function besideKeys(work: NodeWork, entries: readonly DriftEntry[]): ReadonlySet<string> {
+export function servicesRestartedInOtherRoles(work: NodeWork, entries: readonly DriftEntry[]): ReadonlySet<string> {
   return new Set(entries.filter(({ role }) => work.beside.some((one) => one === role)).map(keyOf));
 }
 

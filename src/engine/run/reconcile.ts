@@ -222,13 +222,13 @@ class Reconciliation {
       if (back.length > 0) continue;
       const plans = this.#starting(units);
       if (plans.length === 0) return true;
-      const end = await this.#carryOut(plans, { ...context, drains: context, signalCount: this.#signalCount });
+      const end = await this.#applyPlans(plans, { ...context, drains: context, signalCount: this.#signalCount });
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
       if (end === "silent") for (const plan of plans) await this.#findAnswering(plan);
     }
   }
 
-  async #carryOut(plans: readonly StartingPlan[], context: RolloutRun): Promise<"ended" | "silent" | "handed-out"> {
+  async #applyPlans(plans: readonly StartingPlan[], context: RolloutRun): Promise<"ended" | "silent" | "handed-out"> {
     const { shards } = this.#request;
     const [first] = plans;
     if (shards === undefined || first === undefined || !isForOthers(first, shards.size, context.state))

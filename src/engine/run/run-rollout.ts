@@ -13,7 +13,7 @@ import type { Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withoutSecrets } from "../node/masked.ts";
-import { type Attempt, begunMarker, type CarriedOut, startedEvent } from "../visit/markers.ts";
+import { type Attempt, begunMarker, startedEvent, type VisitResult } from "../visit/markers.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import { copiesEvent, withCopies } from "../visit/reported-copies.ts";
 import type { Applied } from "../visit/visits.ts";
@@ -38,7 +38,7 @@ export class RunningWave {
   readonly #before = new Map<string, Marker | undefined>();
   readonly #canaries: Applied[] = [];
   /** What was true before anything ran, until the wave tells whether that shows anything. */
-  readonly #alreadyTrue: { readonly node: string; readonly done: CarriedOut }[] = [];
+  readonly #alreadyTrue: { readonly node: string; readonly done: VisitResult }[] = [];
   readonly #failed: Kin[] = [];
   readonly #proved: Kin[] = [];
   /** A push that is on its way: there is one at a time. */
@@ -175,7 +175,7 @@ export class RunningWave {
       });
       return;
     }
-    this.visited(target, attempt, await visits.carryOut(this.unit, target, attempt, run));
+    this.visited(target, attempt, await visits.apply(this.unit, target, attempt, run));
     const message = drains && marker?.drained ? await restore(node, drains) : null;
     if (message === null) return;
     // Each further node would stay out of service too.
@@ -202,7 +202,7 @@ export class RunningWave {
     };
   }
 
-  visited(target: RolloutTarget, attempt: Attempt, done: CarriedOut): void {
+  visited(target: RolloutTarget, attempt: Attempt, done: VisitResult): void {
     if (this.#mayShowNothing(done)) {
       this.#alreadyTrue.push({ node: target.node, done });
       return;
@@ -214,7 +214,7 @@ export class RunningWave {
   }
 
   /** As long as no node was seen without it, what was there before would pass for proof (DESIGN §3.3). */
-  #mayShowNothing({ marker }: CarriedOut): boolean {
+  #mayShowNothing({ marker }: VisitResult): boolean {
     const { unit, rollout } = this.#plan;
     if (!unit.mustFailFirst || this.#isProved || rollout?.acceptsAlreadyTrue === true) return false;
     return marker?.result === "converged" && marker.proved?.grade === "already-true";
@@ -245,7 +245,7 @@ export class RunningWave {
     for (const one of await visits.differing(this.unit, earlier, run, alreadyRead)) this.#settle(one.outcome.node, one);
   }
 
-  #settle(node: string, { outcome, marker, newReport, drift, saved = [] }: CarriedOut): void {
+  #settle(node: string, { outcome, marker, newReport, drift, saved = [] }: VisitResult): void {
     const { recorder, onNode, run } = this.#context;
     const { unit } = this.#plan;
     if (marker !== null) recorder.mark(node, marker, marker.machine_id);

@@ -11,7 +11,7 @@ import type { PlannedSteps } from "../../plan/drift/steps.ts";
 import { actedOn } from "../../plan/drift/steps.ts";
 import { authorityToLeave } from "../../plan/status/authority.ts";
 import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
-import { besideKeys } from "../node/dependent-restarts.ts";
+import { servicesRestartedInOtherRoles } from "../node/dependent-restarts.ts";
 import type { NodeWork } from "../node/node-work.ts";
 import { accepted, isTakeover, type ObservedNode, observedNode, queriesOf } from "../node/observe-node.ts";
 import { showableUndo } from "../node/program-output.ts";
@@ -107,7 +107,7 @@ async function convergeOnce(
     const startedAt = run.clock.now();
     const epoch = await token.above(current.facts.fence);
     if (epoch === null) return { outcome: fenced(current), after: null, ...untouched };
-    const watched = besideKeys(current.work, due);
+    const watched = servicesRestartedInOtherRoles(current.work, due);
     const rollbacks = rollbacksOf({ ...pass, steps }, current.facts, earlier, planRollbacks);
     const passes = withPass(earlier, { facts: current.facts, steps, rollbacks });
     const sent = { acted: passes.steps.length > 0, rollbacks, undo: null };
@@ -125,7 +125,7 @@ async function convergeOnce(
     if (answer.kind === "failure") return { outcome: outcomeOf(before.work, answer), after: null, ...untouched };
     const after = observedNode(
       before.work,
-      stillReplaced(before.facts, answer.facts),
+      keepRestartFlags(before.facts, answer.facts),
       startedAt,
       run.clock.now(),
       watched,
@@ -170,7 +170,7 @@ export type StepsDone =
   | { readonly kind: "failure"; readonly message: string };
 
 /** What no difference asks for, such as a reboot or a way back; read again afterwards. */
-export async function carryOutSteps(
+export async function applySteps(
   current: ObservedNode,
   steps: readonly Step[],
   run: RunContext,
@@ -186,7 +186,7 @@ export async function carryOutSteps(
   const after = observedNode(current.work, result.facts, startedAt, run.clock.now());
   if (result.kind === "stale") {
     // The way back does not depend on what the node is like now.
-    if (more.rollBack !== undefined && rounds > 1) return carryOutSteps(after, steps, run, more, rounds - 1);
+    if (more.rollBack !== undefined && rounds > 1) return applySteps(after, steps, run, more, rounds - 1);
     return { kind: "failure", message: "another run changed this node in the meantime" };
   }
   return { kind: "done", results: result.steps, undo: showableUndo(after.work, result.undo), after };
@@ -263,7 +263,7 @@ function change(
 }
 
 /** A round for folders that were emptied proves nothing about services that were found to be dying in the one before. */
-function stillReplaced(before: NodeFacts, after: NodeFacts): NodeFacts {
+function keepRestartFlags(before: NodeFacts, after: NodeFacts): NodeFacts {
   const dying = [...before.units].flatMap(([key, { replaced }]) => (replaced ? [key] : []));
   if (dying.length === 0) return after;
   const units = [...after.units].map(

@@ -16,7 +16,7 @@ import { rolesAtWork } from "../node/node-work.ts";
 import { driftReport, type ObservedNode, observedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type Convergence, convergeNode } from "./converge-node.ts";
-import { type Attempt, type CarriedOut, gradeOf, markerOf } from "./markers.ts";
+import { type Attempt, gradeOf, markerOf, type VisitResult } from "./markers.ts";
 import { verdict } from "./node-verdict.ts";
 import { settledVisit } from "./rollback.ts";
 
@@ -128,11 +128,11 @@ function outcomeFor(
 }
 
 /** `look`: what was read last. */
-export function carriedOut(
+export function visitResult(
   { part: { unit, target, attempt }, outcome, after, rollbacks, saved = [] }: UnitEnd,
   { before: whole, newReport }: { readonly before: ObservedNode; readonly newReport: NewReport | null },
   run: RunContext,
-): CarriedOut {
+): VisitResult {
   const before = ofUnit(whole, unit);
   const first = driftReport(before, run, { dryRun: false, stage: "before" });
   if (after === null) return { outcome, marker: null, newReport, saved, drift: [first] };

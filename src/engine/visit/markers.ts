@@ -30,7 +30,7 @@ export interface Attempt {
   readonly isCanary: boolean;
 }
 
-export interface CarriedOut {
+export interface VisitResult {
   readonly outcome: NodeOutcome;
   /** null: that of the visit's beginning stands, since no run knows its end. */
   readonly marker: Marker | null;

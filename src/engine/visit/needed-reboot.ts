@@ -4,7 +4,7 @@ import { healthCheckIds, passes } from "../node/health-expectation.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import { observedNode, queriesOf } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type Convergence, carryOutSteps } from "./converge-node.ts";
+import { applySteps, type Convergence } from "./converge-node.ts";
 import { verdictAsRead } from "./node-verdict.ts";
 import { waitForHealth } from "./waits.ts";
 
@@ -27,7 +27,7 @@ export async function afterNeededReboot(
   const { work, facts } = after;
   const node = work.node.name;
   const step = { role: "reboot", resource: "reboot", needs: [], operations: [{ do: "reboot" }] } as const;
-  const begun = await carryOutSteps(after, [step], run);
+  const begun = await applySteps(after, [step], run);
   const failed = begun.kind === "failure" ? begun.message : begun.results.find(({ state }) => state !== "done")?.code;
   if (failed !== undefined)
     return { ...ended, outcome: { node, outcome: "failed", message: `the reboot that it needs failed: ${failed}` } };
@@ -45,6 +45,6 @@ export async function afterNeededReboot(
 async function onceHealthy(booted: ObservedNode, before: NodeFacts, run: RunContext): Promise<ObservedNode> {
   const failing = healthCheckIds(booted.work.everyRole).filter((id) => passes(id, before) && !passes(id, booted.facts));
   if (failing.length === 0) return booted;
-  const waited = await carryOutSteps(booted, [], run, waitForHealth(booted.work, failing));
+  const waited = await applySteps(booted, [], run, waitForHealth(booted.work, failing));
   return waited.kind === "done" ? waited.after : booted;
 }

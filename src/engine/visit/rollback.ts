@@ -8,7 +8,7 @@ import { undoDirectory } from "../../shell/undo/undo-directory.ts";
 import type { Unit } from "../../units/contract.ts";
 import { type ObservedNode, observedNode, queriesOf } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { type Convergence, carryOutSteps } from "./converge-node.ts";
+import { applySteps, type Convergence } from "./converge-node.ts";
 
 type Undoable = Pick<Unit, "id" | "recovery">;
 
@@ -108,7 +108,7 @@ async function rolledBack(
   unit: Undoable,
   run: RunContext,
 ): Promise<Convergence> {
-  const goBack = () => carryOutSteps(after, [], run, { rollBack: unit.id });
+  const goBack = () => applySteps(after, [], run, { rollBack: unit.id });
   const first = await goBack();
   // Only its answer may have been lost, and to go back twice is to go back once.
   const taken = first.kind === "failure" ? await goBack() : first;

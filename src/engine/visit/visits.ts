@@ -27,10 +27,10 @@ import {
 } from "../node/observe-node.ts";
 import { KeyTrial } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { carryOutSteps, convergeNode } from "./converge-node.ts";
+import { applySteps, convergeNode } from "./converge-node.ts";
 import { withoutEnd } from "./endless-visits.ts";
-import { asApart, carriedOut, jointVisit, type Part } from "./joint-visit.ts";
-import { type Attempt, type CarriedOut, gradeOf, markerOf, visitKind } from "./markers.ts";
+import { asApart, jointVisit, type Part, visitResult } from "./joint-visit.ts";
+import { type Attempt, gradeOf, markerOf, type VisitResult, visitKind } from "./markers.ts";
 import { afterNeededReboot } from "./needed-reboot.ts";
 import { type NodeCheck, unobservedCheck } from "./node-check.ts";
 import { outputFilter, verdictAsRead } from "./node-verdict.ts";
@@ -138,7 +138,7 @@ export class Visits {
   }
 
   /** Makes it so, or finds it so, and reads it back; or releases it. Never throws for what a node does. */
-  async carryOut(unit: Unit, target: RolloutTarget, attempt: Attempt, run: RunContext): Promise<CarriedOut> {
+  async apply(unit: Unit, target: RolloutTarget, attempt: Attempt, run: RunContext): Promise<VisitResult> {
     const [check] = await this.check([target.node], run);
     const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
     const before = found === null ? null : expectingHealth(found, attempt.earlier, target.digest);
@@ -216,7 +216,7 @@ export class Visits {
     parts: readonly Part[],
     name: string,
     run: RunContext,
-  ): Promise<ReadonlyMap<Part, CarriedOut> | null> {
+  ): Promise<ReadonlyMap<Part, VisitResult> | null> {
     const [check] = await this.check([name], run);
     const met = this.#observed(name, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
     if (check === undefined || met === null || check.outcome !== null) {
@@ -237,7 +237,7 @@ export class Visits {
     const last = after === null ? null : this.#whole(after);
     if (last !== null && !ends.some(({ isSilent }) => isSilent)) this.#keep(name, last, run);
     const whole = { before, newReport: last === null ? check.newReport : newReport(last.observed, run.secrets) };
-    const done = new Map(ends.map((end) => [end.part, carriedOut(end, whole, run)]));
+    const done = new Map(ends.map((end) => [end.part, visitResult(end, whole, run)]));
     for (const [{ unit }, end] of done) this.#keepRollback(unit, name, end);
     return done;
   }
@@ -248,7 +248,7 @@ export class Visits {
     applied: readonly Applied[],
     run: RunContext,
     alreadyRead: Set<string>,
-  ): Promise<readonly CarriedOut[]> {
+  ): Promise<readonly VisitResult[]> {
     for (const { target } of applied) {
       if (!alreadyRead.has(target.node)) this.#checks.delete(target.node);
       alreadyRead.add(target.node);
@@ -257,7 +257,7 @@ export class Visits {
       applied.map(({ target }) => target.node),
       run,
     );
-    const read = applied.map(async ({ target, attempt, rollback }, index): Promise<readonly CarriedOut[]> => {
+    const read = applied.map(async ({ target, attempt, rollback }, index): Promise<readonly VisitResult[]> => {
       const found = this.#observedFor(unit, target.node);
       if (checks[index]?.outcome !== null || found === null) return [];
       const now = verdictAsRead(found, run);
@@ -312,7 +312,7 @@ export class Visits {
       const [check] = await this.check([name], run);
       const observed = this.#observed(name, new Set());
       if (observed === null || check?.outcome) return check?.outcome?.message ?? "it could not be read";
-      const done = await carryOutSteps(
+      const done = await applySteps(
         observed,
         [{ role: what, resource: what, needs: [], operations: [{ do: "run-command", run: text, creates: null }] }],
         run,
@@ -336,7 +336,7 @@ export class Visits {
     });
   }
 
-  #keepRollback({ id }: Unit, node: string, { outcome, rollback }: Pick<CarriedOut, "outcome" | "rollback">): void {
+  #keepRollback({ id }: Unit, node: string, { outcome, rollback }: Pick<VisitResult, "outcome" | "rollback">): void {
     if (outcome.outcome === "converged" && (rollback ?? null) !== null)
       this.#rollbacks.set(node, new Set([...(this.#rollbacks.get(node) ?? []), id]));
   }

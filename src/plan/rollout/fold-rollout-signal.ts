@@ -1,7 +1,7 @@
 import { some } from "../../kit/text.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { isKept } from "../../units/kinds.ts";
+import { isContinuous } from "../../units/kinds.ts";
 import type { Rollout, SignalAnswer, WantedSignal } from "./rollout.ts";
 import type { Draft } from "./rollout-draft.ts";
 
@@ -37,7 +37,7 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
   },
   skip: (rollout, { nodes }) => {
     // What is kept is mended in git: it has no gate that `force` or `skip` could pass.
-    if (isKept(rollout.unit))
+    if (isContinuous(rollout.unit))
       return refuse("parcels-only", "only parcels skip nodes", `rollcall node decline NODE ${rollout.unit}`);
     if (nodes.length === 0) return refuse("node-missing", "skip needs node names", nodesHint(rollout));
     const wrong = nodes.find((node) => !rollout.nodes.has(node) && !rollout.failures.has(node));
@@ -46,13 +46,14 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
     return done === undefined ? null : refuse("wrong-node-state", `${done} already has it`, nodesHint(rollout));
   },
   force: (rollout, wanted) => {
-    if (isKept(rollout.unit)) return refuse("parcels-only", "only parcels have a gate to force", nextSignal(rollout));
+    if (isContinuous(rollout.unit))
+      return refuse("parcels-only", "only parcels have a gate to force", nextSignal(rollout));
     return rollout.forced || (rollout.failures.size === 0 && !hasUnapprovedClaim(rollout, wanted))
       ? refuse("no-gate", "no gate holds it back", nextSignal(rollout))
       : null;
   },
   rollback: (rollout) => {
-    if (isKept(rollout.unit))
+    if (isContinuous(rollout.unit))
       return refuse("revert-instead", "it is rolled back through git", `rollcall revert ${rollout.unit}`);
     return rollout.rolledBack === null ? null : wrongState(rollout, "rollback");
   },

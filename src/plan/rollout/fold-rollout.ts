@@ -1,7 +1,7 @@
 import { hasEnded, OUTCOMES } from "../../model/node/node-outcome.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId } from "../../model/unit.ts";
-import { isKept } from "../../units/kinds.ts";
+import { isContinuous } from "../../units/kinds.ts";
 import { applySignal, namesToRetry, needsReason, signalAnswer } from "./fold-rollout-signal.ts";
 import type { Failure, Rollout, RolloutNode, RolloutState } from "./rollout.ts";
 import type { Draft } from "./rollout-draft.ts";
@@ -107,7 +107,7 @@ function advance(draft: Draft, event: Exclude<RolloutEvent, Created | { event: "
   switch (event.event) {
     case "signal": {
       // The log does not say whether a parcel is verifiable. The command checked that before it wrote the signal.
-      const mayBeClaimed = !isKept(draft.unit);
+      const mayBeClaimed = !isContinuous(draft.unit);
       const wanted = {
         signal: event.signal,
         nodes: event.nodes,
@@ -156,7 +156,7 @@ function moveNode(draft: Draft, event: NodeEvent): void {
   if (event.event === "node-started") begin(draft, event);
   const address = draft.begun.get(event.node)?.address ?? null;
   if (event.event !== "node-started" && address !== null && isEnd(draft, event)) draft.openVisits.delete(address);
-  if (event.event === "node-succeeded") mended(draft, event.node, address);
+  if (event.event === "node-succeeded") fixed(draft, event.node, address);
   if (event.event === "node-failed" && hasEnded(event.outcome)) {
     const { outcome, message, at } = event;
     draft.failures.set(event.node, { node: event.node, address, digest, outcome, message, at });
@@ -175,7 +175,7 @@ function begin(draft: Draft, event: Extract<NodeEvent, { event: "node-started" }
 }
 
 /** Also what it had failed at under another name. */
-function mended(draft: Draft, node: string, address: string | null): void {
+function fixed(draft: Draft, node: string, address: string | null): void {
   for (const [name, failure] of draft.failures)
     if (name === node || (address !== null && failure.address === address)) draft.failures.delete(name);
   draft.due.delete(node);

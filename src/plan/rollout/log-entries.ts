@@ -2,7 +2,7 @@ import { some } from "../../kit/text.ts";
 import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { SECRET_CHANGE } from "../../observed/recorded-items.ts";
-import { isKept } from "../../units/kinds.ts";
+import { isContinuous } from "../../units/kinds.ts";
 
 /** One line of what happened. */
 export interface LogEntry {
@@ -42,7 +42,7 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
   const isLeaving = node === null ? leaving.size > 0 : leaving.has(node);
   const told = wordsOf(
     event,
-    isLeaving ? (isKept(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
+    isLeaving ? (isContinuous(rollout.slice(0, rollout.lastIndexOf("@"))) ? "released" : "rolled back") : null,
   );
   if (told === null) return null;
   const { at, actor } = event;

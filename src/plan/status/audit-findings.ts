@@ -4,7 +4,7 @@ import type { UnitId } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { unitOfItem } from "../../observed/recorded-items.ts";
 import { assignmentsOf } from "../../units/index.ts";
-import { isKept } from "../../units/kinds.ts";
+import { isContinuous } from "../../units/kinds.ts";
 import { ignoredDrift, isExpiredIgnore } from "./ignored-drift.ts";
 import { type AsideFinding, type Finding, modeOf, setAside, statementOn } from "./set-aside.ts";
 
@@ -51,7 +51,7 @@ export function auditFindings(
 
 /** What a parcel did not bring before it was withdrawn, or before a newer one took its place, is nobody's task any more. */
 function isOver(unit: UnitId, node: Node, state: DesiredState): boolean {
-  return !isKept(unit) && !assignmentsOf(node, state).some((one) => one.unit === unit);
+  return !isContinuous(unit) && !assignmentsOf(node, state).some((one) => one.unit === unit);
 }
 
 function isAsked(unit: string, node: Node, state: DesiredState): boolean {

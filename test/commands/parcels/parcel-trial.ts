@@ -6,7 +6,7 @@ import { gitRepository } from "../../../src/adapters/git/git-repository.ts";
 import { parcelSigner } from "../../../src/adapters/signatures/sign-parcel.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
 import { runRegister } from "../../../src/commands/parcels/register.ts";
-import { type RegisterFlags, wishOf } from "../../../src/commands/parcels/register-flags.ts";
+import { type RegisterFlags, registrationOptions } from "../../../src/commands/parcels/register-flags.ts";
 import { runValidate } from "../../../src/commands/repository/validate.ts";
 import type { Diagnostic } from "../../../src/kit/diagnostic.ts";
 import { PLAIN } from "../../../src/render/text/colour.ts";
@@ -58,7 +58,7 @@ export function parcelTrial(signers: string, more = ""): ParcelTrial {
   });
   fleet.git("switch", "--quiet", "--create", "work");
   fleet.write({ "parcels/change/parcel.yaml": PARCEL, "parcels/change/payload/api.conf": "port = 8080\n" });
-  const doors = {
+  const ports = {
     repository: gitRepository(fleet.root),
     editor: desiredEditor(fleet.root),
     signatures: parcelVerifier,
@@ -68,9 +68,9 @@ export function parcelTrial(signers: string, more = ""): ParcelTrial {
     read: (path) => readFileSync(join(fleet.root, path), "utf8"),
     async register(flags, environment = {}) {
       const signer = parcelSigner(environment);
-      return answered(await runRegister({ ...doors, signer }, wishOf("change", flags, AT)));
+      return answered(await runRegister({ ...ports, signer }, registrationOptions("change", flags, AT)));
     },
-    validate: async () => answered(await runValidate(doors, { base: "main" })),
+    validate: async () => answered(await runValidate(ports, { base: "main" })),
   };
 }
 

@@ -13,10 +13,10 @@ interface Simulated {
 it("the first plan of a fleet names the canaries that the run takes, though it reads nodes before", async () => {
   const head = await workingTreeFiles("test/sample-fleet");
   const now = new Date("2026-11-30T10:00:00Z");
-  const doors = doorsOf({ now, arguments: [], base: null, head, observedState: NOTHING_OBSERVED });
+  const ports = doorsOf({ now, arguments: [], base: null, head, observedState: NOTHING_OBSERVED });
   const wish = { base: null, scheduleMs: null };
-  const { units } = (await runPlan(doors, wish, { diff: false })).document as PlanDocument;
-  const { runs } = (await runSimulation(doors, wish, "")).document as Simulated;
+  const { units } = (await runPlan(ports, wish, { diff: false })).document as PlanDocument;
+  const { runs } = (await runSimulation(ports, wish, "")).document as Simulated;
   const waves = runs.flatMap(({ rollouts }) =>
     rollouts.map(({ id, events }) => {
       const created = events.find((event) => event.event === "created");

@@ -18,7 +18,7 @@ const NEWER: Lineage = { shallow: false, descends: true, same: false, newest: nu
 const WISH = { base: null, scheduleMs: null };
 const VIEW = { diff: false };
 
-function doors(
+function ports(
   scenario: typeof raised,
   lineage: Partial<Lineage>,
   over: { merged?: boolean; dirty?: string[]; behind?: string } = {},
@@ -36,8 +36,8 @@ function doors(
   return { doors: { ...plain, repository }, asked };
 }
 
-async function planned(...given: Parameters<typeof doors>) {
-  const { exitCode, document } = await runPlan(doors(...given).doors, WISH, VIEW);
+async function planned(...given: Parameters<typeof ports>) {
+  const { exitCode, document } = await runPlan(ports(...given).doors, WISH, VIEW);
   const { blocks, warnings } = planDocumentSchema.parse(document);
   return { exitCode, blocks, warnings: warnings.map(({ code }) => code) };
 }
@@ -57,7 +57,7 @@ describe("a plan of what is merged", () => {
         },
       ],
     });
-    const { doors: same, asked } = doors(forgotten, {});
+    const { doors: same, asked } = ports(forgotten, {});
     expect((await runSimulation(same, WISH, "")).exitCode).toBe(2);
     expect(asked).toEqual([COMMIT]);
   });
@@ -90,7 +90,7 @@ describe("a plan of what is merged", () => {
   });
 
   it("is fenced against the base alone where one was named", async () => {
-    const { doors: all, asked } = doors(raised, {});
+    const { doors: all, asked } = ports(raised, {});
     expect((await runPlan(all, { base: "base", scheduleMs: null }, VIEW)).exitCode).toBe(0);
     expect(asked).toEqual([]);
   });

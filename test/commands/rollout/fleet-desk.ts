@@ -123,14 +123,14 @@ export class FleetDesk {
   }
 
   plan(): Promise<Answer> {
-    const doors = {
+    const ports = {
       ...this.#doors(),
       history: { commit: async () => undefined },
       simulator: memorySimulator,
       signatures: parcelVerifier,
       open: null,
     };
-    return this.#answer(runPlan(doors, { base: null, scheduleMs: null }, { diff: false }));
+    return this.#answer(runPlan(ports, { base: null, scheduleMs: null }, { diff: false }));
   }
 
   async audit(): Promise<Answer> {
@@ -142,12 +142,12 @@ export class FleetDesk {
 
   /** Whatever kind of unit it is about, `--at` says later what the board says now. */
   async #isRemembered(): Promise<void> {
-    const doors = this.#doors();
+    const ports = this.#doors();
     const applied = async (from: BoardPorts) => {
       const read = await readBoard(from);
       return "board" in read ? read.board.units.map((unit) => [unit.unit, unit.applied]) : read.exitCode;
     };
-    expect(await applied({ ...doors, ...this.#past(this.refs.observed) })).toEqual(await applied(doors));
+    expect(await applied({ ...ports, ...this.#past(this.refs.observed) })).toEqual(await applied(ports));
   }
 
   #past(observed: MemoryBranch): Pick<BoardPorts, "store" | "isPast"> {
@@ -170,9 +170,9 @@ export class FleetDesk {
 
   /** What `--at` says of the moment at which the record was as it is in `observed`. */
   past(observed: MemoryBranch, name: string | null): Promise<Answer> {
-    const doors = { ...this.#doors(), ...this.#past(observed) };
+    const ports = { ...this.#doors(), ...this.#past(observed) };
     const board = { unit: null, markdown: false, page: null };
-    return this.#answer(name === null ? runBoard(doors, board) : runNodeShow(doors, name));
+    return this.#answer(name === null ? runBoard(ports, board) : runNodeShow(ports, name));
   }
 
   ask(fact: string): Promise<Answer> {

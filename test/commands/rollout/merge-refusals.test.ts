@@ -27,9 +27,9 @@ const OPTIONS: ReconcileOptions = {
 
 /** `repository`: what differs from a clean checkout of main. */
 function reconcile(world: World, repository: Partial<Repository> = {}, options: Partial<ReconcileOptions> = {}) {
-  return world.ask((doors) =>
+  return world.ask((ports) =>
     runReconcile(
-      { ...doors, repository: { ...doors.repository, ...repository }, interrupted: () => false },
+      { ...ports, repository: { ...ports.repository, ...repository }, interrupted: () => false },
       { ...OPTIONS, ...options },
     ),
   );
@@ -37,10 +37,10 @@ function reconcile(world: World, repository: Partial<Repository> = {}, options: 
 
 function apply(world: World, repository: Partial<Repository> = {}, more: object = {}) {
   const options = { ...WHOLE_FLEET, dryRun: false, diff: false, allowUnmerged: false, reason: null, ...more };
-  return world.ask((doors) =>
-    runApply({ ...doors.repository, ...repository }, doors.open, options, {
-      store: doors.store,
-      signatures: doors.signatures,
+  return world.ask((ports) =>
+    runApply({ ...ports.repository, ...repository }, ports.open, options, {
+      store: ports.store,
+      signatures: ports.signatures,
       actor: "o",
     }),
   );

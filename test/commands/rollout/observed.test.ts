@@ -52,12 +52,12 @@ async function fleet(where: "remote" | "local", rollouts: readonly Logged[]) {
   const directory = fleetCheckout(remote, FLEET);
   const clock = movedClock(NOW);
   await record(storeIn(directory, clock), (files) => new Map(rollouts.flatMap((each) => [...logged(each, files)])));
-  const doors = { repository: gitRepository(directory), store: () => storeIn(directory, clock), clock };
+  const ports = { repository: gitRepository(directory), store: () => storeIn(directory, clock), clock };
   const at = remote?.path ?? directory;
   const git = (...words: string[]) => gitIn(at, ...words);
   /** Path and blob of each file of the record. */
   const listed = () => git("ls-tree", "-r", "refs/heads/observed").split("\n").filter(Boolean);
-  return { remote, directory, clock, doors, git, listed };
+  return { remote, directory, clock, doors: ports, git, listed };
 }
 
 const oldOnes = [1, 2, 3].map((generation) => ({ digest: digestOf(`${generation}`), generation }));

@@ -106,9 +106,9 @@ describe("reading rollouts", () => {
   it("writes nothing", async () => {
     const refs = recordOf([CURRENT, GATE]);
     const before = { ...refs };
-    const doors = doorsTo(refs);
-    await runRolloutList(doors, { all: true });
-    for (const read of [runRolloutGet, runRolloutStatus, runRolloutNodes]) await read(doors, "role:edge");
+    const ports = doorsTo(refs);
+    await runRolloutList(ports, { all: true });
+    for (const read of [runRolloutGet, runRolloutStatus, runRolloutNodes]) await read(ports, "role:edge");
     expect({ ...refs }).toEqual(before);
     expect(refs.observed).toBe(before.observed);
   });

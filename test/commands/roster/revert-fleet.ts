@@ -28,13 +28,13 @@ export function repository(): GitFleet & { read(path: string): string; generatio
 }
 
 export function revert(fleet: GitFleet, what: string, generation: number, record: Record<string, string> = {}) {
-  const doors = {
+  const ports = {
     repository: gitRepository(fleet.root),
     history: gitHistory(fleet.root),
     editor: desiredEditor(fleet.root),
     store: () => recordOf(record),
   };
-  return runRevert(doors, { what, generation });
+  return runRevert(ports, { what, generation });
 }
 
 function recordOf(texts: Record<string, string>): ObservedStore {

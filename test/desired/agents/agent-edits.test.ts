@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type AgentVerb, editAgent, parseAgentChanges } from "../../../src/desired/agents/agent-edits.ts";
+import { type AgentEditKind, editAgent, parseAgentChanges } from "../../../src/desired/agents/agent-edits.ts";
 import { textFiles } from "../text-files.ts";
 
 const NODE = "name: a\nclass: server\naddress: a.example.org\n";
@@ -14,7 +14,7 @@ down: { reason: x }
 `;
 
 /** The agents' part of the file after the edit, or the code of what refuses it. */
-function edited(before: string, verb: AgentVerb, agent: string, words: readonly string[] = []): string {
+function edited(before: string, verb: AgentEditKind, agent: string, words: readonly string[] = []): string {
   const changes = parseAgentChanges(words);
   if ("code" in changes) return changes.code;
   const wish = editAgent("a", agent, verb, changes)(textFiles({ "roster/nodes/a.yaml": before }));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Wish } from "../../../src/desired/edit/guarded-edit.ts";
+import type { EditRequest } from "../../../src/desired/edit/guarded-edit.ts";
 import { removeNode, renameNode, setNode, withHostKeys } from "../../../src/desired/edit/node-edits.ts";
 import type { DesiredFiles } from "../../../src/ports/desired-files.ts";
 import { FLEET, node, textFiles } from "../text-files.ts";
@@ -14,7 +14,7 @@ const FILES = textFiles({
   "roster/nodes/c.yaml": node("c", "port: 2222\n"),
 });
 
-function hostsAfter(edit: (files: DesiredFiles) => Wish) {
+function hostsAfter(edit: (files: DesiredFiles) => EditRequest) {
   const wish = withHostKeys(edit)(FILES);
   if ("diagnostics" in wish) throw new Error(wish.diagnostics[0]?.message);
   return wish.writes.find(({ path }) => path === "roster/known_hosts")?.text ?? HOSTS;

@@ -45,10 +45,10 @@ async function audit(world: World, more: Audit = {}) {
   for (const [path, text] of Object.entries(says)) texts[path] += text;
   const files = textFiles(texts);
   const standing = { ...MERGED, merged: isMerged, head: hasHistory ? "a".repeat(40) : null };
-  const result = await world.ask((doors) => {
-    const repository = { ...doors.repository, workingTree: async () => files, status: async () => standing };
-    const store = () => new MemoryStore(world.refs, doors.clock, faults);
-    return runAudit({ ...doors, repository, store, recheck }, { ...WHOLE_FLEET, nodes });
+  const result = await world.ask((ports) => {
+    const repository = { ...ports.repository, workingTree: async () => files, status: async () => standing };
+    const store = () => new MemoryStore(world.refs, ports.clock, faults);
+    return runAudit({ ...ports, repository, store, recheck }, { ...WHOLE_FLEET, nodes });
   });
   const document = result?.document as { corrective: { item: { discovered_at: string } }[]; aside: { why: string }[] };
   return { exit: result?.exitCode, text: result?.text(PLAIN) ?? "", probes, ...document };
@@ -213,9 +213,9 @@ describe("a record that is broken", () => {
       ...world.refs.live,
       files: new Map([...world.refs.live.files, ...damaged.map((path) => [path, "{"] as const)]),
     };
-    const mended = await audit(world);
-    expect(mended.exit).toBe(0);
-    for (const path of damaged) expect(mended.text).toContain(path);
+    const fixed = await audit(world);
+    expect(fixed.exit).toBe(0);
+    for (const path of damaged) expect(fixed.text).toContain(path);
     expect(world.observedState.damaged).toEqual([]);
     world.refs.observed = {
       ...world.refs.observed,

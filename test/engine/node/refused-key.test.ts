@@ -12,21 +12,21 @@ import type { Doors, World } from "../../laws/world/world.ts";
 
 const PLAIN = { takeOverLock: false, mainRewritten: false, reason: null, budgetMs: null, holder: "ci", actor: "ci" };
 const APPLY = { ...WHOLE_FLEET, dryRun: false, diff: false, allowUnmerged: false, reason: null };
-const VERBS: Readonly<Record<string, (doors: Doors) => Promise<CommandResult>>> = {
-  reconcile: (doors) => runReconcile({ ...doors, interrupted: () => false }, PLAIN),
-  audit: (doors) => runAudit({ ...doors, recheck: { run: async () => ({ passed: true, message: "" }) } }, WHOLE_FLEET),
-  apply: ({ repository, open, ...doors }) => runApply(repository, open, APPLY, { ...doors, actor: "o" }),
+const VERBS: Readonly<Record<string, (ports: Doors) => Promise<CommandResult>>> = {
+  reconcile: (ports) => runReconcile({ ...ports, interrupted: () => false }, PLAIN),
+  audit: (ports) => runAudit({ ...ports, recheck: { run: async () => ({ passed: true, message: "" }) } }, WHOLE_FLEET),
+  apply: ({ repository, open, ...ports }) => runApply(repository, open, APPLY, { ...ports, actor: "o" }),
 };
 
 /** A run whose key these nodes refuse. */
 function run(world: World, verb: string, refusing: readonly string[], off: readonly string[] = []) {
-  return world.ask((doors) => {
+  return world.ask((ports) => {
     const faults = [
       ...refusing.map((node) => ({ node, fault: "auth-failed" as const })),
       ...off.map((node) => ({ node, fault: "unreachable" as const })),
     ];
     const transport = new MemoryTransport(world.nodes, faults);
-    return VERBS[verb]?.({ ...doors, open: (parallel) => ({ ...doors.open(parallel), transport }) }) as never;
+    return VERBS[verb]?.({ ...ports, open: (parallel) => ({ ...ports.open(parallel), transport }) }) as never;
   });
 }
 

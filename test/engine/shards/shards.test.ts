@@ -6,7 +6,7 @@ import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { reconcile } from "../../../src/engine/run/reconcile.ts";
 import { RunRecorder } from "../../../src/engine/run/run-recorder.ts";
-import { carryOutShard } from "../../../src/engine/shards/carry-out-shard.ts";
+import { applyShard } from "../../../src/engine/shards/apply-shard.ts";
 import { type Collected, collect, type HandedNodes } from "../../../src/engine/shards/collect.ts";
 import type { HandedWave, Shard } from "../../../src/engine/shards/hand-out.ts";
 import { placed } from "../../../src/engine/shards/placement.ts";
@@ -58,7 +58,7 @@ async function inShards(
     const deadline = new Date(world.nowMs + 3_000_000);
     const handed = unpacked(packed(shard)) as Shard;
     const given = { run, secrets: world.secrets, deadline, interrupted: () => index === interrupts };
-    const { claim } = await carryOutShard(handed, given);
+    const { claim } = await applyShard(handed, given);
     const told = await change(JSON.parse(JSON.stringify(claim)), index);
     claims.push(told === null ? null : shardClaimSchema.parse(told));
   }

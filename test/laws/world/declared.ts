@@ -10,13 +10,13 @@ import { filled, type Kind, kindNamed, merged } from "./kind.ts";
  */
 export type Operation = "good" | "fails" | "cuts" | "picky" | "dies";
 
-export interface RoleWish {
+export interface RoleRequest {
   readonly version: number;
   /** `good-12`: names the version everywhere. */
   readonly text: string;
 }
 
-export interface NodeWish {
+export interface NodeRequest {
   readonly class: string;
   readonly address: string;
   /** Its former names; left out: none. */
@@ -56,8 +56,8 @@ export interface Declared {
   readonly generation: number;
   readonly options: readonly FleetOption[];
   /** null: its manifest was deleted. */
-  readonly roles: Readonly<Record<string, RoleWish | null>>;
-  readonly nodes: Readonly<Record<string, NodeWish>>;
+  readonly roles: Readonly<Record<string, RoleRequest | null>>;
+  readonly nodes: Readonly<Record<string, NodeRequest>>;
 }
 
 /** `n1 n2 d1 | a b | remove`: nodes, of which those with a d are desktops; roles, which all of them have; options, if any. */
@@ -67,7 +67,7 @@ export function fleetOf(text: string, kind = kindNamed("role")): Declared {
     .map((part) => part.split(" ").filter((word) => word !== ""));
   const unknown = options.find((option) => !isOption(option));
   if (unknown !== undefined) throw new Error(`no option ${unknown}; there are: ${FLEET_OPTIONS.join(", ")}`);
-  const wish = (name: string, index: number): NodeWish => ({
+  const wish = (name: string, index: number): NodeRequest => ({
     class: name.startsWith("d") ? "desktop" : "server",
     address: `192.0.2.${index + 1}`,
     joined: true,
@@ -156,7 +156,7 @@ const COMMANDS: Readonly<Record<Operation, string | null>> = {
 function saidOf(
   { kind, options }: Declared,
   name: string,
-  { version, text }: RoleWish,
+  { version, text }: RoleRequest,
   commands: typeof COMMANDS,
 ): [path: string, content: Content][] {
   const run = commands[effectOf(text)];
@@ -165,7 +165,7 @@ function saidOf(
   return said.flatMap((word) => Object.entries(filled(kind.says[word] ?? {}, words) as Record<string, Content>));
 }
 
-function nodeFileOf(declared: Declared, name: string, node: NodeWish): Content {
+function nodeFileOf(declared: Declared, name: string, node: NodeRequest): Content {
   const said = { by: "o", at: "2026-12-01T00:00:00Z" };
   const { down, declines, claims, address, aliases } = node;
   return {

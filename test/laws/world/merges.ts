@@ -1,4 +1,4 @@
-import { type Declared, effectOf, type NodeWish, type Operation, type RoleWish } from "./declared.ts";
+import { type Declared, effectOf, type NodeRequest, type Operation, type RoleRequest } from "./declared.ts";
 import type { Kind } from "./kind.ts";
 import type { World } from "./world.ts";
 
@@ -28,12 +28,12 @@ export function revertRole(world: Merging, role: string): boolean {
   return true;
 }
 
-export function mergeRole(world: Merging, role: string, wish: RoleWish | null): void {
+export function mergeRole(world: Merging, role: string, wish: RoleRequest | null): void {
   world.merge({ roles: { ...world.declared.roles, [role]: wish } });
   world.harm.decided(role);
 }
 
-export function earlierVersion({ declared, history }: Merging, role: string): RoleWish | undefined {
+export function earlierVersion({ declared, history }: Merging, role: string): RoleRequest | undefined {
   const now = declared.roles[role];
   const versions = history.flatMap(({ roles }) => roles[role] ?? []);
   return versions.findLast(({ text }) => text !== now?.text && effectOf(text) === "good");
@@ -62,7 +62,7 @@ export function lastWithRole({ history }: Merging, role: string): Declared {
   return last;
 }
 
-export function editNode(world: Merging, name: string, change: Partial<NodeWish>): boolean {
+export function editNode(world: Merging, name: string, change: Partial<NodeRequest>): boolean {
   const { nodes } = world.declared;
   const node = nodes[name];
   if (node === undefined || (!node.joined && change.joined !== true)) return false;

@@ -121,17 +121,17 @@ export class World {
 
   reconcile(death: Death | null = null, more: Partial<ReconcileOptions> = {}): Promise<CommandResult | null> {
     const options = { ...PLAIN_RUN, holder: "ci", actor: "ci", ...more };
-    return this.#run(death, (doors) => runReconcile({ ...doors, interrupted: () => this.isInterrupted }, options));
+    return this.#run(death, (ports) => runReconcile({ ...ports, interrupted: () => this.isInterrupted }, options));
   }
 
   /** Any other verb. */
-  ask(verb: (doors: Doors) => Promise<CommandResult>): Promise<CommandResult | null> {
+  ask(verb: (ports: Doors) => Promise<CommandResult>): Promise<CommandResult | null> {
     return this.#run(null, verb);
   }
 
   audit(): Promise<CommandResult | null> {
     const recheck = { run: async () => ({ passed: true, message: "" }) };
-    return this.#run(null, (doors) => runAudit({ ...doors, recheck }, WHOLE_FLEET));
+    return this.#run(null, (ports) => runAudit({ ...ports, recheck }, WHOLE_FLEET));
   }
 
   apply(nodes: readonly string[], death: Death | null = null): Promise<CommandResult | null> {
@@ -164,9 +164,9 @@ export class World {
   async signal(say: OperatorSignal["say"], role: string, nodes: readonly string[] = []): Promise<CommandResult> {
     this.#tick();
     const store = new MemoryStore(this.refs, this.#clock);
-    const doors = { repository: checkoutOf(this.history), store: () => store, clock: this.#clock };
+    const ports = { repository: checkoutOf(this.history), store: () => store, clock: this.#clock };
     const word = { unit: unitOf(this.declared, role), say, nodes, reason: null, acceptAlreadyTrue: false, by: "o" };
-    const result = await runRolloutSignal(doors, { ...word, runId: `signal-${this.count}` });
+    const result = await runRolloutSignal(ports, { ...word, runId: `signal-${this.count}` });
     if (result.exitCode === 0 && (say === "retry" || say === "start")) this.harm.decided(role);
     return result;
   }
@@ -204,7 +204,7 @@ export class World {
   /** One process from its begin to its end; null: it was killed. */
   async #run(
     death: Death | null,
-    verb: (doors: Doors) => Promise<CommandResult>,
+    verb: (ports: Doors) => Promise<CommandResult>,
     isMerged = true,
   ): Promise<CommandResult | null> {
     this.#tick();

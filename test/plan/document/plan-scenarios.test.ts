@@ -9,7 +9,7 @@ import { doorsOf, readScenario, type Scenario } from "./plan-scenario.ts";
 const DIRECTORY = "test/scenarios/plan";
 const names = readdirSync(DIRECTORY).filter((name) => name.endsWith(".txt"));
 
-function wishOf({ arguments: asked }: Scenario) {
+function registrationOptions({ arguments: asked }: Scenario) {
   return { base: asked.includes("--base") ? "base" : null, scheduleMs: 900_000 };
 }
 
@@ -18,7 +18,7 @@ describe("a plan tells the story as it was accepted", () => {
 
   it.each(names)("%s", async (name) => {
     const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
-    const result = await runPlan(doorsOf(scenario), wishOf(scenario), {
+    const result = await runPlan(doorsOf(scenario), registrationOptions(scenario), {
       diff: scenario.arguments.includes("--diff"),
     });
     const told = `${result.text(PLAIN)}exit ${result.exitCode}\n`;
@@ -39,7 +39,7 @@ describe("a plan tells the story as it was accepted", () => {
       heartbeats: turned(heartbeats),
     };
     const bytes = async (told: Scenario): Promise<string> => {
-      const answer = await planDocumentOf(doorsOf(told), wishOf(told));
+      const answer = await planDocumentOf(doorsOf(told), registrationOptions(told));
       if ("refusal" in answer) throw new Error(answer.refusal.message);
       return JSON.stringify(answer.document satisfies PlanDocument);
     };

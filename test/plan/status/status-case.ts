@@ -8,8 +8,8 @@ import { holderOf } from "../../../src/plan/rollout/holder.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
 import { openVisitsOf } from "../../../src/plan/status/open-visits.ts";
 import type { StatusContext } from "../../../src/plan/status/status.ts";
+import { CONTINUOUS_CONDUCT } from "../../../src/units/continuous-conduct.ts";
 import type { Unit } from "../../../src/units/contract.ts";
-import { KEPT_STATE } from "../../../src/units/kept-state.ts";
 import { digestOf, heartbeat, item, MACHINE, marker, NO_RECORD, report } from "../recorded.ts";
 import { begin, created, fail, logOf, signal, succeed, wave } from "../rollout/rollout-log.ts";
 
@@ -88,7 +88,7 @@ type UnitCase = Pick<StatusCase, "provable" | "repeats" | "enforced" | "release"
 
 export function unitOf({ provable, repeats = true, enforced, release, by_hand, refusal }: UnitCase): Unit {
   return {
-    ...KEPT_STATE,
+    ...CONTINUOUS_CONDUCT,
     confirmWaitMs: 180_000,
     id: "role:edge",
     kind: "role",

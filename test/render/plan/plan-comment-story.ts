@@ -46,12 +46,12 @@ export async function documentOf(story: Scenario, events: readonly RolloutEventB
 
 /** The log of a rollout of what the head declares, on the record. */
 function withEvents(
-  doors: PlanPorts,
+  ports: PlanPorts,
   { head, observedState }: Scenario,
   events: readonly RolloutEventBody[],
 ): PlanPorts {
   const created = events.find((event) => event.event === "created");
-  if (created === undefined) return doors;
+  if (created === undefined) return ports;
   const digest = loadDesired(head).state?.roles.get(created.unit.slice("role:".length))?.digest ?? "";
   const { observed, live } = observedFiles(observedState);
   const path = segmentPath(created.unit, digest, "run-1");
@@ -64,7 +64,7 @@ function withEvents(
     paths: [...observed.paths, path].sort(),
     read: (asked: string) => (asked === path ? text : observed.read(asked)),
   };
-  return { ...doors, store: () => ({ read: async () => ({ observed: told, live }) }) };
+  return { ...ports, store: () => ({ read: async () => ({ observed: told, live }) }) };
 }
 
 /** So many nodes of three classes; one role changes on all, another on some, a third is taken from a few. */

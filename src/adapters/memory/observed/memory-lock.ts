@@ -6,7 +6,7 @@ import type { MemoryRefs } from "./memory-refs.ts";
 /** An expiry that is further ahead than this is no lease: some clock is wrong. Milliseconds. */
 export const LONGEST_LEASE_MS = 3_600_000;
 
-type LockWish = Pick<LockRequest, "holder" | "runId" | "leaseMs">;
+type LockOptions = Pick<LockRequest, "holder" | "runId" | "leaseMs">;
 
 /** The lock as one controller holds it, until somebody takes it over. */
 export class MemoryLock implements HeldLock {
@@ -67,7 +67,7 @@ export class MemoryLock implements HeldLock {
   }
 }
 
-export function lockRecord(wish: LockWish, epoch: number, now: Date, takenOver: string | null): LockRecord {
+export function lockRecord(wish: LockOptions, epoch: number, now: Date, takenOver: string | null): LockRecord {
   return {
     v: 1,
     epoch,

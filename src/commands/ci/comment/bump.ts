@@ -1,4 +1,4 @@
-import { numbersOf } from "../../../desired/edit/raise-versions.ts";
+import { numbersOf } from "../../../desired/edit/increment-versions.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT } from "../../result.ts";
 import { readRollouts } from "../../rollout/rollout-view.ts";

@@ -11,7 +11,7 @@ import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
 import type { SubjectPorts } from "../plan/pull-request-subject.ts";
 import { atCommit } from "../plan/recomputed-plan.ts";
-import { rememberedPlans } from "../plan/remembered-plan.ts";
+import { storedPlans } from "../plan/stored-plan.ts";
 import {
   type CommentEvent,
   type CommentPorts,
@@ -84,7 +84,7 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
 
 /** Whoever asked must have had the plan of this very commit before their eyes: it may have been pushed since. */
 async function unseenCommit({ forge, writtenAt }: CommentEvent, head: string): Promise<CommandResult | null> {
-  const plans = await rememberedPlans(forge, head);
+  const plans = await storedPlans(forge, head);
   if (plans.kind === "failed") return cannot(plans.code, plans.message, `${plans.hint}; then comment again`);
   const asked = Date.parse(writtenAt ?? "");
   if (plans.value.some(({ at }) => Date.parse(at) <= asked)) return null;

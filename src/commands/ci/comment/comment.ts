@@ -15,7 +15,7 @@ import { RECONCILE_WORKFLOW, startedRun } from "./started-run.ts";
 
 export type CiCommentPorts = PullRequestPorts & Pick<Ports, "store" | "branch">;
 
-export interface CommentWish {
+export interface CommentRequest {
   /** Milliseconds between scheduled runs; null: not known. A plan posted anew is to be the same as the one before. */
   readonly scheduleMs: number | null;
 }
@@ -36,12 +36,12 @@ const MOVES_ON: ReadonlySet<OperatorCommand["say"]> = new Set([
  * one answer. The same event twice is one word and one answer. 0 answered, or nothing to do · 1 GitHub or the record could
  * not be reached · 2 refused, as `rollout` refuses.
  */
-export async function runCiComment(ports: CiCommentPorts, wish: CommentWish): Promise<CommandResult> {
+export async function runCiComment(ports: CiCommentPorts, wish: CommentRequest): Promise<CommandResult> {
   const event = await commentEvent(ports);
   if ("exitCode" in event) return event;
   await event.forge.react(event.comment, "eyes");
   if (event.command.kind === "plan" && event.command.live) return askForLive(ports, event);
-  const outcome = await carriedOut(ports, event, wish);
+  const outcome = await runCommand(ports, event, wish);
   const { exitCode } = outcome.result;
   await event.forge.react(event.comment, exitCode === EXIT.ok ? "+1" : "-1");
   const { headline, output, after, result } = outcome;
@@ -52,7 +52,7 @@ interface Outcome extends Omit<CommentAnswer, "to"> {
   readonly result: CommandResult;
 }
 
-async function carriedOut(ports: CiCommentPorts, event: CommentEvent, wish: CommentWish): Promise<Outcome> {
+async function runCommand(ports: CiCommentPorts, event: CommentEvent, wish: CommentRequest): Promise<Outcome> {
   const { command } = event;
   try {
     switch (command.kind) {
@@ -138,7 +138,7 @@ async function askForLive(ports: CiCommentPorts, event: CommentEvent): Promise<C
 }
 
 /** `ci pull-request` once more, from the trial merge as data. */
-async function replanned(ports: CiCommentPorts, event: CommentEvent, { scheduleMs }: CommentWish): Promise<Outcome> {
+async function replanned(ports: CiCommentPorts, event: CommentEvent, { scheduleMs }: CommentRequest): Promise<Outcome> {
   const change = await changeOf(event, ports.commits, "rollcall plan, on main");
   if ("exitCode" in change) return printed(NO_PLAN, change);
   const result = await planAndReport(ports, change, { fromRun: true, scheduleMs });

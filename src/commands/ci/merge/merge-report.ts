@@ -11,7 +11,7 @@ import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { type MergeView, mergeSummary } from "../../../render/github/merge-summary.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
-import type { Companion, FencedMerge, Judgement } from "../../rollout/reconcile.ts";
+import type { FencedMerge, Judgement, MergeObserver } from "../../rollout/reconcile.ts";
 import type { Reporter } from "../github-reporter.ts";
 import { type EscalationCheck, escalationCheck } from "./escalation-check.ts";
 import type { MergeNotifications } from "./merge-notifications.ts";
@@ -34,7 +34,7 @@ export interface MergeReportPorts {
  * Goes along with a merge run (DESIGN §6): holds it against what was reviewed, and tells people from the record alone how it
  * stands whenever something was recorded. It runs beside the rollout, which never waits for it.
  */
-export class MergeReport implements Companion {
+export class MergeReport implements MergeObserver {
   readonly #ports: MergeReportPorts;
   #merge: FencedMerge | null = null;
   /** A reason counts for what the person who gave it could see: main may have moved, and the run may be started again weeks later. */

@@ -54,7 +54,7 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
           return context;
         },
         store: (branch) => report.watched(ports.store(branch)),
-        companion: report,
+        observer: report,
       },
       { ...options, ...jobs.options, stateLost: accept !== null, reason: options.reason ?? accept },
     ),

@@ -7,7 +7,7 @@ import { isIncremented } from "../../incremented.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Ports } from "../../ports.ts";
 import { type RecomputePorts, recomputedPlan } from "../plan/recomputed-plan.ts";
-import { rememberedPlans } from "../plan/remembered-plan.ts";
+import { storedPlans } from "../plan/stored-plan.ts";
 import { mayForgePlan } from "../plan/workflow-changes.ts";
 
 export type ReviewPorts = RecomputePorts &
@@ -53,7 +53,7 @@ export async function reviewsOf(ports: ReviewPorts, since: string, head: string,
   if (older !== undefined) unknown.push({ commit: older, why: `more than ${MAX_COMMITS} merges came at once` });
   const plans: PlanDocument[] = [];
   for (const pullRequest of merged.values()) {
-    const kept = await rememberedPlans(ports.forge, pullRequest.headSha);
+    const kept = await storedPlans(ports.forge, pullRequest.headSha);
     if (kept.kind === "failed") return unreachable(kept.message);
     const seen = await reviewIn(ports, pullRequest, kept.value[0]?.mark ?? null, {
       before: `${begun.get(pullRequest.number)}^`,

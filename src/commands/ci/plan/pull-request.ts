@@ -25,8 +25,8 @@ import { failure, type Posting, postPlan } from "./post-plan.ts";
 import { previousPlan } from "./previous-plan.ts";
 import { type PullSubject, subjectOf } from "./pull-request-subject.ts";
 import { atCommit } from "./recomputed-plan.ts";
-import { rememberedPlans, rememberPlan } from "./remembered-plan.ts";
 import { withReviewLimit } from "./review-limit.ts";
+import { storedPlans, storePlan } from "./stored-plan.ts";
 import { mayForgePlan, WORKFLOW_CHANGED } from "./workflow-changes.ts";
 
 export type PullRequestPorts = Omit<PlanPorts, "open"> &
@@ -34,7 +34,7 @@ export type PullRequestPorts = Omit<PlanPorts, "open"> &
 
 type ReportingPorts = Omit<PullRequestPorts, "event">;
 
-export interface PullRequestWish {
+export interface PullRequestRequest {
   /** After the pull request's own run, which may not write: told, and nothing is judged. */
   readonly fromRun: boolean;
   /** Milliseconds between scheduled runs; null: not known. */
@@ -48,7 +48,7 @@ const MAX_OTHERS = 30;
  * `ci pull-request` (DESIGN §6): what a merge would do, told in one comment, beside the lines and in the summary. 0, or 2 when
  * something blocks it; that nobody could be told never changes that. After another run it is 0: the check is that run.
  */
-export async function runCiPullRequest(ports: PullRequestPorts, wish: PullRequestWish): Promise<CommandResult> {
+export async function runCiPullRequest(ports: PullRequestPorts, wish: PullRequestRequest): Promise<CommandResult> {
   const { run } = ports;
   const answer = await subjectOf(ports, wish.fromRun);
   if (answer.kind === "refused")
@@ -61,7 +61,7 @@ export async function runCiPullRequest(ports: PullRequestPorts, wish: PullReques
 export async function planAndReport(
   ports: PullRequestPorts,
   subject: PullSubject,
-  wish: PullRequestWish,
+  wish: PullRequestRequest,
 ): Promise<CommandResult> {
   const { run } = ports;
   const planned = await plannedAs(ports, subject, wish);
@@ -84,7 +84,7 @@ export async function planAndReport(
   return resultOf(document, posting, wish);
 }
 
-async function plannedAs(ports: ReportingPorts, subject: PullSubject, { scheduleMs }: PullRequestWish) {
+async function plannedAs(ports: ReportingPorts, subject: PullSubject, { scheduleMs }: PullRequestRequest) {
   const { merge, base } = subject;
   const { history, simulator, signatures, clock, repository } = ports;
   // The record that the base names: a change must not choose whose word it is planned by.
@@ -184,7 +184,7 @@ async function reportToPullRequest(
 
 /** Once people can see it; without it the merge run takes the change for one that nobody reviewed. */
 async function keepPlan({ run }: ReportingPorts, forge: Forge, mark: PlanMark): Promise<void> {
-  const kept = await rememberPlan(forge, mark);
+  const kept = await storePlan(forge, mark);
   if (kept.kind === "ok") return;
   const text = `the plan could not be saved, so the merge will count as not reviewed: ${kept.code}: ${kept.message}`;
   run.annotate({ level: "warning", text });
@@ -198,13 +198,13 @@ async function previousPlanOf(
 ): Promise<PreviousPlan> {
   if (known === null || mark === null) return { kind: "first" };
   const named = readPlanMark(known.body)?.head ?? mark.head;
-  const kept = ports.forge === null ? null : await rememberedPlans(ports.forge, named);
+  const kept = ports.forge === null ? null : await storedPlans(ports.forge, named);
   const before = kept?.kind === "ok" ? kept.value.find(({ mark: { digest } }) => digest !== mark.digest) : undefined;
   if (before === undefined) return { kind: "gone", head: named, why: "the previous plan was not kept" };
   return previousPlan(ports, before.mark, mark, document);
 }
 
-function resultOf(document: PlanDocument, posting: Posting, { fromRun }: PullRequestWish): CommandResult {
+function resultOf(document: PlanDocument, posting: Posting, { fromRun }: PullRequestRequest): CommandResult {
   const { blocks } = document;
   const [first] = blocks;
   const comment =

@@ -1,5 +1,5 @@
 import { missingSecrets, secretValues } from "../../../engine/node/secret-values.ts";
-import { carryOutShard } from "../../../engine/shards/carry-out-shard.ts";
+import { applyShard } from "../../../engine/shards/apply-shard.ts";
 import { unpacked } from "../../../model/packed.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { renderShard } from "../../../render/run/shard.ts";
@@ -41,7 +41,7 @@ export async function runShard(
     return refused({ code: "secret-missing", message, hint }, EXIT.refused);
   }
   const deadline = new Date(Date.parse(until) - state.fleet.defaults.visitTimeoutMs - MARGIN_MS);
-  const { claim, visits } = await carryOutShard(shard, { run, secrets, deadline, interrupted: ports.interrupted });
+  const { claim, visits } = await applyShard(shard, { run, secrets, deadline, interrupted: ports.interrupted });
   await ports.run.document(claimFile(number), JSON.stringify(claim));
   const outcomes = visits.map(({ unit, outcome }) => ({ unit, ...outcome }));
   return {

@@ -24,13 +24,13 @@ async function bumpAfter(merged: Parameters<PullRequestTrial["commit"]>[0]) {
   trial.commit(merged, "others");
   const directory = clone(trial.remote);
   const repository = gitRepository(directory);
-  const doors = {
+  const ports = {
     ...{ repository, clock, run: new WrittenRun("hubot"), commits: remoteCommits(directory, UNSIGNED) },
     store: () => new MemoryStore(new MemoryRefs(), clock),
     branch: branchEditor(directory, repository, clock),
   };
   const event = { forge: trial.forge.forge, number: trial.number, author: "hubot" } as Parameters<typeof bumped>[1];
-  const answer = () => bumped(doors, event);
+  const answer = () => bumped(ports, event);
   const merge = () => trial.remote.git("merge-tree", "--write-tree", "main", "topic");
   return { trial, head, answer, merge };
 }

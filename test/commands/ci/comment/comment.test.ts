@@ -65,7 +65,7 @@ async function scene(body: string, { role = "write", type = "User", action = "cr
   const run = new WrittenRun("hubot");
   const pushed: string[][] = [];
   const { outputs } = run;
-  const doors: CiCommentPorts = {
+  const ports: CiCommentPorts = {
     ...{ event, run, forge, forgeProblem: "", clock, signatures: parcelVerifier, simulator: memorySimulator },
     store: () => new MemoryStore(refs, clock),
     branch: ({ name }) => ({
@@ -101,8 +101,8 @@ async function scene(body: string, { role = "write", type = "User", action = "cr
     },
   };
   return {
-    ...{ refs, world, github, outputs, doors, comment, pull, pushed },
-    say: () => runCiComment(doors, { scheduleMs: null }),
+    ...{ refs, world, github, outputs, doors: ports, comment, pull, pushed },
+    say: () => runCiComment(ports, { scheduleMs: null }),
     answers: () =>
       [...world.comments.values()].filter(({ author }) => author === "github-actions[bot]").map((one) => one.body),
     reactions: () => world.reactions.map(({ content }) => content),

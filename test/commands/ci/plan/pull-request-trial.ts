@@ -125,7 +125,7 @@ export class PullRequestTrial {
     );
     const run = new WrittenRun(options.actor);
     const clock = { now: () => new Date(options.now ?? START) };
-    const doors: PullRequestPorts = {
+    const ports: PullRequestPorts = {
       event: readWorkflowEvent(event.name, event.payload),
       run,
       forge: options.forge === null ? null : this.forge.forge,
@@ -138,7 +138,7 @@ export class PullRequestTrial {
       clock,
       commits: remoteCommits(directory, UNSIGNED),
     };
-    const result = await runCiPullRequest(doors, { fromRun: options.fromRun ?? false, scheduleMs: 3_600_000 });
+    const result = await runCiPullRequest(ports, { fromRun: options.fromRun ?? false, scheduleMs: 3_600_000 });
     return { exitCode: result.exitCode, text: result.text(PLAIN), run, summary: run.summaries.at(-1) ?? "" };
   }
 

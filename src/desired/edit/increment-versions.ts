@@ -11,7 +11,7 @@ import { setScalar } from "./yaml-text.ts";
  * The writes, with the `version` of every role that they change above the one that stands now and the one they bring: a
  * role's number only rises, also when its content goes back (DESIGN §3.2, `role-version`).
  */
-export function raiseVersions(files: DesiredFiles, writes: readonly FileWrite[]): readonly FileWrite[] {
+export function incrementVersions(files: DesiredFiles, writes: readonly FileWrite[]): readonly FileWrite[] {
   const after = overlay(files, writes);
   return rolesIn(writes.map(({ path }) => path)).reduce<readonly FileWrite[]>((sofar, name) => {
     const [old, now] = [readRoleEntry(files, name).value, readRoleEntry(after, name).value];

@@ -8,7 +8,7 @@ const WORDS =
   "What this plan was made from. The merge run compares what it would do with it, and stops when it would do more.";
 
 /** A plan that was posted, and since when people could see it (RFC 3339). */
-export interface RememberedPlan {
+export interface StoredPlan {
   readonly mark: PlanMark;
   readonly at: string;
 }
@@ -17,10 +17,10 @@ export interface RememberedPlan {
  * What people were shown of a commit, newest first. It is kept in a check run on that commit, which only the app that made it
  * can change: a comment can be edited by everybody with write permission (DESIGN §6).
  */
-export async function rememberedPlans(
+export async function storedPlans(
   forge: Pick<Forge, "findChecks">,
   head: string,
-): Promise<ForgeAnswer<readonly RememberedPlan[]>> {
+): Promise<ForgeAnswer<readonly StoredPlan[]>> {
   const found = await forge.findChecks(head, CHECK);
   if (found.kind === "failed") return found;
   const plans = found.value.flatMap(({ text, completedAt: at }) => {
@@ -31,8 +31,8 @@ export async function rememberedPlans(
 }
 
 /** Once for each plan. */
-export async function rememberPlan(forge: Forge, mark: PlanMark): Promise<ForgeAnswer<null>> {
-  const known = await rememberedPlans(forge, mark.head);
+export async function storePlan(forge: Forge, mark: PlanMark): Promise<ForgeAnswer<null>> {
+  const known = await storedPlans(forge, mark.head);
   if (known.kind === "ok" && known.value[0]?.mark.digest === mark.digest) return { kind: "ok", value: null };
   const text = [...planMarkLines(mark), WORDS].join("\n");
   return forge.createCheck({ commit: mark.head, name: CHECK, title: "Kept for the merge", text });

@@ -25,7 +25,7 @@ export interface ShardRun {
 }
 
 /** One part of a wave, as any run carries out a wave; what it would record becomes its claim. */
-export async function carryOutShard(
+export async function applyShard(
   shard: Shard,
   { run, secrets, deadline, interrupted }: ShardRun,
 ): Promise<{ readonly claim: ShardClaim; readonly visits: readonly Visit[] }> {

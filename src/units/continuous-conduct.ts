@@ -1,7 +1,7 @@
 import type { Unit } from "./contract.ts";
 
 /** What holds of every unit that is a state to keep, not something that happens once. */
-export const KEPT_STATE = {
+export const CONTINUOUS_CONDUCT = {
   provable: true,
   repeats: true,
   mustFailFirst: false,
