@@ -20,7 +20,7 @@ const BYTES = 8;
 
 /** In `dist/main.js` this file stands for cli/program.ts, which is compiled on its own (build.mjs). */
 const program = compiled(join(import.meta.dirname, "program.cjs")) as typeof import("./cli/program.ts");
-export const { answerFailure, runProgram } = program;
+export const { printFailure, runProgram } = program;
 
 /**
  * Runs a CommonJS module with what V8 compiled of it before: most of a short verb's time would go into reading its own code. That lies beside

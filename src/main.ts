@@ -21,8 +21,8 @@ if (process.argv.length === 3 && process.argv[2] === "--version") {
 
 /** What was thrown outside of every promise, as by a stdout on a full disk: exit 70, never the 1 that means drift. */
 async function endWithoutTrace(error: unknown): Promise<void> {
-  const { answerFailure } = await import("./cli/program.ts").catch(unloadable);
-  answerFailure(error, process.argv.includes("--json") && !stdoutBroke);
+  const { printFailure } = await import("./cli/program.ts").catch(unloadable);
+  printFailure(error, process.argv.includes("--json") && !stdoutBroke);
   process.exit();
 }
 

@@ -2,9 +2,9 @@ import type { Command } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import type { AgentCommand } from "../commands/agents/agent-status.ts";
 import type { AgentEditKind } from "../desired/agents/agent-edits.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetContext } from "./fleet.ts";
 import { type SelectionFlags, selecting, selection } from "./nodes.ts";
-import { GENERATION, wholeNumber } from "./options.ts";
+import { GENERATION, parseWholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
 import { doctorRepo } from "./repository.ts";
 
@@ -48,7 +48,7 @@ function addTerminalCommands(program: Command, run: Run): void {
     .command("logs")
     .description("show the agent's journal, with the last lines of runs that failed")
     .argument("<node/name>")
-    .option("--lines <n>", "number of lines", wholeNumber, 100)
+    .option("--lines <n>", "number of lines", parseWholeNumber, 100)
     .action(
       run(async (fleet, which: string, { lines }: { lines: number }) => {
         const { runAgentLogs } = await import("../commands/agents/agent-terminal.ts");
@@ -57,7 +57,7 @@ function addTerminalCommands(program: Command, run: Run): void {
     );
 }
 
-async function terminalOf({ directory, repository }: Fleet) {
+async function terminalOf({ directory, repository }: FleetContext) {
   const { sshTerminal } = await import("../adapters/ssh/terminal.ts");
   const terminal = sshTerminal({ knownHostsFile: `${directory}/roster/known_hosts`, environment: givenEnvironment() });
   return { repository, terminal, isInteractive: process.stdin.isTTY && process.stdout.isTTY };

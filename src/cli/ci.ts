@@ -2,14 +2,14 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import { deprecatedVariable } from "./deprecated.ts";
-import type { Fleet } from "./fleet.ts";
-import { BUDGET, duration, wholeNumber } from "./options.ts";
+import type { FleetContext } from "./fleet.ts";
+import { BUDGET, parseDurationOption, parseWholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
 
 const SCHEDULE = [
   "--schedule <duration>",
   "interval of the scheduled runs, such as 1h",
-  duration("30m or 1h"),
+  parseDurationOption("30m or 1h"),
 ] as const;
 
 interface MergeOptions {
@@ -49,7 +49,7 @@ export function addCiCommands(program: Command, run: Run): void {
     .option("--main-rewritten <reason>", "accept that main no longer descends from what was last reconciled")
     .option("--instead <command>", "run this instead of reconciling: apply UNIT|NODE…, or check UNIT|NODE…")
     .option("--answer-to <comment>", "with --instead: the issue, comment and author of the request")
-    .option("--shard-size <n>", "split larger waves into jobs of about this many nodes", wholeNumber)
+    .option("--shard-size <n>", "split larger waves into jobs of about this many nodes", parseWholeNumber)
     .option("--shard <name>", "apply one job's part of a wave")
     .option("--wave <name>", "record the results of a wave's jobs, and start nothing")
     .option("--cancelled", "with --wave: a job was cancelled, so start no further run")
@@ -129,7 +129,7 @@ async function endedWave(directory: string, name: string | null) {
 const MAX_BYTES_PER_NODE = 256 * 1024;
 
 /** The fleet with the workflow's event, run and repository on GitHub. Secrets of nodes are masked for later steps too. */
-async function inWorkflow(fleet: Fleet, command: Command) {
+async function inWorkflow(fleet: FleetContext, command: Command) {
   const { fleetAt } = await import("./fleet.ts");
   const { memorySimulator } = await import("../adapters/memory/simulator.ts");
   const { eventDefaultBranch, workflowEvent, workflowRun } = await import("../adapters/github/workflow-run.ts");

@@ -1,13 +1,13 @@
 import { type Command, Option } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
-import { collect } from "./options.ts";
+import { collectOption } from "./options.ts";
 
 /** The flags that `node add` and `node set` had in the first release. */
 export function addDeprecatedNodeFlags(command: Command): void {
   const flags: readonly (readonly [option: Option, instead: string])[] = [
     [new Option("--enabled <boolean>"), 'rollcall node down NODE --reason "…"'],
     [new Option("--state <state>"), "rollcall node remove NODE"],
-    [new Option("--profile <profile>").argParser(collect), "profiles+=NAME"],
+    [new Option("--profile <profile>").argParser(collectOption), "profiles+=NAME"],
   ];
   for (const [option, instead] of flags)
     command.addOption(option.hideHelp()).on(`option:${option.name()}`, () => warn(`--${option.name()}`, instead));

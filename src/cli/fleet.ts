@@ -8,10 +8,10 @@ import { gitObservedStore } from "../adapters/observed/git-store.ts";
 import { remoteCommits } from "../adapters/observed/remote-commits.ts";
 import { lockStands } from "../adapters/observed/remote-refs.ts";
 import type { SigningRules, StateSigning } from "../adapters/observed/signed-branches.ts";
-import { sign } from "../adapters/signatures/sign.ts";
+import { signStatement } from "../adapters/signatures/sign.ts";
 import { parcelVerifier, verifySignature } from "../adapters/signatures/verify-signature.ts";
 import type { ConnectionOptions } from "../adapters/ssh/connections.ts";
-import { download } from "../adapters/system/download.ts";
+import { createDownloader } from "../adapters/system/download.ts";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import { holderText } from "../adapters/system/lock-holder.ts";
 import { networkRecheck } from "../adapters/system/recheck.ts";
@@ -29,7 +29,7 @@ import type { Repository } from "../ports/repository.ts";
 import type { SecretCipher } from "../ports/secret-cipher.ts";
 import type { Secrets } from "../ports/secrets.ts";
 
-export type Fleet = ReturnType<typeof fleetAt>;
+export type FleetContext = ReturnType<typeof fleetAt>;
 
 /** Other keys, or other known hosts, than those of this environment and folder. */
 type WayToNodes = Pick<Partial<ConnectionOptions>, "environment" | "knownHosts">;
@@ -62,7 +62,7 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
     const commits = (): readonly string[] => (main === null ? ["HEAD"] : ["HEAD", main.commit]);
     const secrets = runSecrets({ root: directory, environment: givenEnvironment(), onSecret }, commits);
     const progress = await terminalProgress(process.stderr);
-    const fetcher = download();
+    const fetcher = createDownloader();
     const way = { knownHostsFile: `${directory}/roster/known_hosts`, environment: givenEnvironment(), ...more };
     const transport = withMaskedFailures(await sshTransport(way), secrets);
     try {
@@ -135,7 +135,7 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
 }
 
 /** The same for the repository that `folder` is in. */
-export function fleetAround(directory: string): Fleet {
+export function fleetAround(directory: string): FleetContext {
   return fleetAt(fleetDirectory(directory));
 }
 
@@ -168,7 +168,7 @@ export function stateSigning(
       return known;
     },
     sign: (text, { signers }) =>
-      sign("git", text, { keyFile: null, signers: signers ?? new Uint8Array() }, environment()),
+      signStatement("git", text, { keyFile: null, signers: signers ?? new Uint8Array() }, environment()),
     verify: (statement, signature, signers) => verifySignature("git", { statement, signature, signers }),
   };
 }

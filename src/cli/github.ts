@@ -4,7 +4,7 @@ import { InvalidArgumentError } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import { EXIT, refused } from "../commands/result.ts";
 import { Refused } from "../kit/expected-error.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetContext } from "./fleet.ts";
 import type { Run } from "./output.ts";
 import { writerInto } from "./repository.ts";
 
@@ -39,8 +39,8 @@ export function addWorkflows(program: Command, run: Run): void {
           present: await workflowFiles(directory),
           write: options.write ? writerInto(`${workTreeOf(directory)}/.github/workflows`) : null,
           async publish(observedBranch) {
-            const { commitOf } = await import("../adapters/git/git-objects.ts");
-            const isLocal = async () => (await commitOf(directory, `refs/heads/${observedBranch}`)) !== undefined;
+            const { resolveCommit } = await import("../adapters/git/git-objects.ts");
+            const isLocal = async () => (await resolveCommit(directory, `refs/heads/${observedBranch}`)) !== undefined;
             const notes = bundled === null ? [] : [`the action is on origin as the tag ${await bundled.push()}`];
             if (!hasOrigin || !(await isLocal())) return notes;
             // In an empty repository, GitHub would make the observed branch the default one.
@@ -59,7 +59,7 @@ export function addWorkflows(program: Command, run: Run): void {
 }
 
 async function bundledAction(
-  fleet: Fleet,
+  fleet: FleetContext,
   version: string,
 ): Promise<{ action: string; push(): Promise<string> } | null> {
   const { commitBundledAction, pushBundledAction } = await import("../adapters/git/bundled-action.ts");
@@ -69,14 +69,14 @@ async function bundledAction(
 }
 
 /** The first branch that is pushed to an empty repository becomes its default branch. */
-async function defaultBranch({ directory, repository }: Fleet, online: boolean): Promise<string> {
+async function defaultBranch({ directory, repository }: FleetContext, online: boolean): Promise<string> {
   const { askGit } = await import("../adapters/git/git-process.ts");
   const known = online ? (await repository.main())?.branch : (await repository.status()).mainBranch;
   return known?.replace(/^origin\//, "") || (await askGit(directory, "branch", "--show-current")) || "main";
 }
 
 /** `OWNER/NAME`, also behind an SSH host alias or on an Enterprise host. */
-async function repositoryName({ repository }: Fleet): Promise<string> {
+async function repositoryName({ repository }: FleetContext): Promise<string> {
   return ((await repository.remote()) ?? "").split("/").slice(-2).join("/");
 }
 

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Command } from "commander";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
-import { collect, GENERATION } from "./options.ts";
+import { collectOption, GENERATION } from "./options.ts";
 import type { Run } from "./output.ts";
 
 interface ImportFlags {
@@ -26,18 +26,18 @@ export function addImportCommands(program: Command, run: Run): void {
     .option(
       "-i, --inventory <path>",
       "an inventory file or directory (repeatable; default: that of ansible.cfg)",
-      collect,
+      collectOption,
     )
-    .option("--role <dir>", "a role to translate without a play (repeatable)", collect)
-    .option("--roles-path <dir>", "another directory with roles (repeatable)", collect)
-    .option("--playbook-dir <dir>", "another directory with group_vars and host_vars (repeatable)", collect)
-    .option("-e, --extra-vars <name=value>", "a variable that you pass to ansible-playbook (repeatable)", collect)
+    .option("--role <dir>", "a role to translate without a play (repeatable)", collectOption)
+    .option("--roles-path <dir>", "another directory with roles (repeatable)", collectOption)
+    .option("--playbook-dir <dir>", "another directory with group_vars and host_vars (repeatable)", collectOption)
+    .option("-e, --extra-vars <name=value>", "a variable that you pass to ansible-playbook (repeatable)", collectOption)
     .option(
       "--vault-password-file <file>",
       "a file with a vault password, to read the variable names of encrypted files (repeatable)",
-      collect,
+      collectOption,
     )
-    .option("--class <group>", "a group that is a class (repeatable)", collect)
+    .option("--class <group>", "a group that is a class (repeatable)", collectOption)
     .option(...GENERATION)
     .action(
       run(async (fleet, named: readonly string[], flags: ImportFlags) => {

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type CommandResult, EXIT } from "../commands/result.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetContext } from "./fleet.ts";
 import type { Run } from "./output.ts";
 
 export function addMigrate(program: Command, run: Run): void {
@@ -17,7 +17,11 @@ export function addMigrate(program: Command, run: Run): void {
 }
 
 /** Points to `migrate` when a command has rejected files that the first release accepted. */
-export async function advisingMigration(result: CommandResult, command: Command, fleet: Fleet): Promise<CommandResult> {
+export async function advisingMigration(
+  result: CommandResult,
+  command: Command,
+  fleet: FleetContext,
+): Promise<CommandResult> {
   const { diagnostics, blocks } = Object(result.document) as Record<string, unknown>;
   if (result.exitCode === EXIT.ok || command.name() === "migrate" || !Array.isArray(diagnostics ?? blocks))
     return result;

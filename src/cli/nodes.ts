@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import type { Selection } from "../commands/nodes/selectors.ts";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
-import { collect, duration } from "./options.ts";
+import { collectOption, parseDurationOption } from "./options.ts";
 import type { Run } from "./output.ts";
 
 /** The verbs that go to nodes (DESIGN §5). */
@@ -28,7 +28,7 @@ export function addNodeCommands(program: Command, run: Run): void {
       false,
     )
     .option("--reason <text>", "reason, kept in the observed state")
-    .option("--wait <duration>", "wait for nodes that do not answer yet, such as 10m", duration("10m"), null)
+    .option("--wait <duration>", "wait for nodes that do not answer yet, such as 10m", parseDurationOption("10m"), null)
     .action(
       run(async (fleet, nodes: string[], options: ApplyFlags) => {
         const { runApply } = await import("../commands/nodes/apply.ts");
@@ -150,11 +150,11 @@ export function selecting(program: Command, verb: string, description: string): 
 function withSelection(command: Command): Command {
   return command
     .argument("[nodes...]", "node names or aliases (default: all)")
-    .option("--node <pattern>", "nodes whose name matches, such as 'web-*' (repeatable)", collect)
-    .option("--class <class>", "only nodes of this class (repeatable)", collect)
-    .option("--label <key=value>", "only nodes with this label", collect)
-    .option("--group <name>", "only nodes of this group", collect)
-    .option("--role <role>", "only this role, on the nodes that have it (repeatable)", collect)
+    .option("--node <pattern>", "nodes whose name matches, such as 'web-*' (repeatable)", collectOption)
+    .option("--class <class>", "only nodes of this class (repeatable)", collectOption)
+    .option("--label <key=value>", "only nodes with this label", collectOption)
+    .option("--group <name>", "only nodes of this group", collectOption)
+    .option("--role <role>", "only this role, on the nodes that have it (repeatable)", collectOption)
     .option("--unit <unit>", "only this unit, role:<name>");
 }
 

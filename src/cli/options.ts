@@ -2,10 +2,10 @@ import { InvalidArgumentError } from "commander";
 import type { BoardPorts } from "../commands/plan/read-board.ts";
 import type { CommandResult } from "../commands/result.ts";
 import { parseDuration } from "../kit/duration.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetContext } from "./fleet.ts";
 
 /** Reads an option's duration, in milliseconds. The error message shows `example`. */
-export function duration(example: string, least = 1): (text: string) => number {
+export function parseDurationOption(example: string, least = 1): (text: string) => number {
   return (text) => {
     const milliseconds = parseDuration(text);
     if (milliseconds !== undefined && milliseconds >= least) return milliseconds;
@@ -14,22 +14,22 @@ export function duration(example: string, least = 1): (text: string) => number {
 }
 
 /** For an option that may be given several times: each adds to what was there. */
-export function collect(item: string, items: readonly string[] = []): readonly string[] {
+export function collectOption(item: string, items: readonly string[] = []): readonly string[] {
   return [...items, item];
 }
 
-export function wholeNumber(text: string): number {
+export function parseWholeNumber(text: string): number {
   if (!/^[1-9][0-9]{0,14}$/.test(text)) throw new InvalidArgumentError("It must be a positive whole number.");
   return Number(text);
 }
 
 /** Guards an edit by the generation that the caller believes is current (DESIGN §3.1). */
-export const GENERATION = ["--generation <n>", "fail unless this is the current generation", wholeNumber] as const;
+export const GENERATION = ["--generation <n>", "fail unless this is the current generation", parseWholeNumber] as const;
 
 export const BUDGET = [
   "--budget <duration>",
   "time limit, such as 50m; the next run continues",
-  duration("50m or 1h30m"),
+  parseDurationOption("50m or 1h30m"),
 ] as const;
 
 /** A day means its end, in UTC. */
@@ -43,7 +43,7 @@ function moment(text: string): Date {
 export const AT = ["--at <date>", "as it was known then, such as 2026-10-01", moment] as const;
 
 /** `at`: left out, the fleet as it is. */
-export async function asOf(fleet: Fleet, at: Date | undefined): Promise<BoardPorts | CommandResult> {
+export async function asOf(fleet: FleetContext, at: Date | undefined): Promise<BoardPorts | CommandResult> {
   if (at === undefined) return fleet;
   const { fleetThen } = await import("../commands/plan/fleet-then.ts");
   return fleetThen(fleet, at);

@@ -7,15 +7,15 @@ import { Refused, Trouble } from "../kit/expected-error.ts";
 import type { Paint } from "../render/text/colour.ts";
 import { PLAIN } from "../render/text/colour.ts";
 import { visibleJson } from "../render/text/printable.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetContext } from "./fleet.ts";
 
 /** Makes a verb the action of its command: it gets the fleet and what commander passes, and its result is written. */
 export type Run = <Given extends unknown[]>(
-  verb: (fleet: Fleet, ...given: Given) => Promise<CommandResult>,
+  verb: (fleet: FleetContext, ...given: Given) => Promise<CommandResult>,
 ) => (...given: Given) => Promise<void>;
 
 /** Writes a verb's answer: one JSON document on stdout, or text for people; the exit code is set, never forced. */
-export function answer(result: CommandResult, json: boolean): void {
+export function printResult(result: CommandResult, json: boolean): void {
   process.exitCode = result.exitCode;
   if (json) process.stdout.write(`${jsonOf(result)}\n`);
   else writeText(process.stdout, result.text(terminalPaint(process.stdout)));
@@ -23,7 +23,7 @@ export function answer(result: CommandResult, json: boolean): void {
 }
 
 /** The last catch of all (STYLE: exceptions are for bugs and broken adapters): one line, no stack trace, exit 70. */
-export function answerFailure(error: unknown, json: boolean): void {
+export function printFailure(error: unknown, json: boolean): void {
   const message = error instanceof Error ? error.message : String(error);
   const hint = "this is a bug in rollcall or a problem of this machine; set ROLLCALL_DEBUG=1 to see where";
   if (process.env.ROLLCALL_DEBUG !== undefined) writeText(process.stderr, `${inspect(error)}\n`);

@@ -4,7 +4,7 @@ import { givenEnvironment } from "../adapters/system/environment.ts";
 import type { RegisterFlags } from "../commands/parcels/register-flags.ts";
 import { EXIT, refused } from "../commands/result.ts";
 import { STEP_GATES } from "../registration/index.ts";
-import type { Step } from "../shell-analysis/proof.ts";
+import type { AnalysedStep } from "../shell-analysis/proof.ts";
 import { GENERATION } from "./options.ts";
 import type { Run } from "./output.ts";
 import { speaker } from "./roster.ts";
@@ -104,8 +104,8 @@ function addRegister(program: Command, run: Run): void {
   for (const option of allowances) register.addOption(option);
 }
 
-const FIELDS: readonly Step["field"][] = ["apply", "verify", "rollback"];
-const SHELLS: readonly Step["shell"][] = ["sh", "bash", "powershell"];
+const FIELDS: readonly AnalysedStep["field"][] = ["apply", "verify", "rollback"];
+const SHELLS: readonly AnalysedStep["shell"][] = ["sh", "bash", "powershell"];
 
 /** Needs no repository: authors try their steps with it before they write them down. */
 export function addProof(program: Command, run: Run): void {
@@ -116,7 +116,7 @@ export function addProof(program: Command, run: Run): void {
     .addOption(new Option("--field <field>", "field of the parcel that has the step").choices(FIELDS).default("verify"))
     .addOption(new Option("--shell <shell>", "shell that runs it; sh is dash or busybox").choices(SHELLS).default("sh"))
     .action(
-      run(async (_fleet, steps: string[], given: Omit<Step, "text">) => {
+      run(async (_fleet, steps: string[], given: Omit<AnalysedStep, "text">) => {
         if (steps.length === 0 && process.stdin.isTTY) return refused(NO_STEP, EXIT.usage);
         const { runProof } = await import("../commands/parcels/proof.ts");
         return runProof(steps.length > 0 ? steps : [await text(process.stdin)], given);

@@ -9,7 +9,7 @@ import { addGitHubSetup, addWorkflows } from "./github.ts";
 import { addImportCommands } from "./import.ts";
 import { addMigrate, advisingMigration } from "./migrate.ts";
 import { addNodeCommands } from "./nodes.ts";
-import { answer, answerFailure, type Run } from "./output.ts";
+import { printFailure, printResult, type Run } from "./output.ts";
 import { addParcelCommands, addProof } from "./parcel.ts";
 import { addPlanCommands } from "./plan.ts";
 import { addExplain, addGeneratedCommands, addInit, addValidate } from "./repository.ts";
@@ -19,7 +19,7 @@ import { addRosterCommands } from "./roster.ts";
 import { addSecretCommands } from "./secret.ts";
 import { suggestCommand } from "./suggest-command.ts";
 
-export { answerFailure };
+export { printFailure };
 
 interface GlobalOptions {
   readonly C: string;
@@ -37,7 +37,7 @@ export async function runProgram(argv: readonly string[], version: string): Prom
       const options = command.optsWithGlobals<GlobalOptions>();
       const { fleetAround } = await import("./fleet.ts");
       const fleet = fleetAround(resolve(options.C));
-      answer(await advisingMigration(await verb(fleet, ...given), command, fleet), options.json);
+      printResult(await advisingMigration(await verb(fleet, ...given), command, fleet), options.json);
       const note = await fleet.unpushedNote();
       if (note !== null) process.stderr.write(`note: ${note}\n`);
     };
@@ -48,14 +48,14 @@ export async function runProgram(argv: readonly string[], version: string): Prom
       namesUnknownCommand(program, argv.slice(2)) ? argv.filter((word) => !/^(-h|--help)$/.test(word)) : [...argv],
     );
   } catch (error) {
-    if (!(error instanceof CommanderError)) return answerFailure(error, json);
+    if (!(error instanceof CommanderError)) return printFailure(error, json);
     if (error.exitCode === 0) return;
     const known = error.code === "commander.unknownCommand" ? suggestCommand(program.args) : undefined;
     // What looks alike is no help where the meaning is known.
     const message = error.message.replace(known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g, "");
     const shown = error.code === "commander.help" ? "a command is missing" : message;
     const hint = known ?? `${["rollcall", ...commandPath(program, argv.slice(2))].join(" ")} --help shows how`;
-    answer(refused({ code: "usage", message: shown, hint }, EXIT.usage), json);
+    printResult(refused({ code: "usage", message: shown, hint }, EXIT.usage), json);
   }
 }
 

@@ -2,9 +2,9 @@ import { dirname, resolve } from "node:path";
 import type { Command } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import { type CommandResult, EXIT, refused } from "../commands/result.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetContext } from "./fleet.ts";
 import type { Run } from "./output.ts";
-import { keysIn } from "./roster/public-key-file.ts";
+import { readPublicKeyFile } from "./roster/public-key-file.ts";
 
 export function addInit(program: Command, run: Run): void {
   program
@@ -16,7 +16,7 @@ export function addInit(program: Command, run: Run): void {
     .action(
       run(async (_fleet, dir: string, options: { authority?: string; example: boolean }) => {
         const { authority: file = null, example } = options;
-        const keys = file === null ? [] : await keysIn(file);
+        const keys = file === null ? [] : await readPublicKeyFile(file);
         if ("message" in keys) {
           const hint = "name the file that ssh-keygen wrote beside the CA's key: FILE.pub";
           return refused({ code: "key", message: keys.message, hint }, EXIT.usage);
@@ -121,7 +121,7 @@ export function addExplain(program: Command, run: Run): void {
 }
 
 /** `doctor --repo` (DESIGN §5): reads GITHUB_TOKEN, and GITHUB_REPOSITORY where `origin` is not the one that is meant. */
-export async function doctorRepo({ directory, repository }: Fleet): Promise<CommandResult> {
+export async function doctorRepo({ directory, repository }: FleetContext): Promise<CommandResult> {
   const { runDoctorRepo } = await import("../commands/repository/doctor-repo.ts");
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");
   const { workflowFiles } = await import("../adapters/files/workflow-files.ts");

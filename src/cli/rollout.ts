@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { OperatorCommand } from "../commands/rollout/rollout-signal.ts";
 import type { MetricsFormat } from "../render/telemetry/metrics.ts";
-import { BUDGET, duration, wholeNumber } from "./options.ts";
+import { BUDGET, parseDurationOption, parseWholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
 
 /** The merge run, its rollouts and their record (DESIGN §3.4, §4, §5). */
@@ -32,7 +32,7 @@ function addLog(program: Command, run: Run): void {
     .command("log")
     .description("show what happened, newest first: changes, results and operators' commands")
     .argument("[node-or-unit]", "only this node, or this unit, such as role:edge")
-    .option("--most <n>", "how many entries", wholeNumber, 50)
+    .option("--most <n>", "how many entries", parseWholeNumber, 50)
     .option("--events", "print CloudEvents, one per line, oldest first", false)
     .action(
       run(async (fleet, about: string | undefined, { most, events }: { most: number; events: boolean }) => {
@@ -188,7 +188,7 @@ function addCompact(observed: Command, run: Run): void {
     .option(
       "--keep <duration>",
       "keep the logs of rollouts that ended within this time",
-      duration("90d", 0),
+      parseDurationOption("90d", 0),
       90 * 86_400_000,
     )
     .option("--take-over-lock", "take over the fleet lock from its holder; needs --reason", false)

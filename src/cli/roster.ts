@@ -3,9 +3,9 @@ import type { NodeFlags } from "../commands/roster/node-edit.ts";
 import type { UnitStatementFlags } from "../commands/roster/node-statements.ts";
 import { addAgentEdits } from "./agents.ts";
 import { addDeprecatedNodeFlags } from "./deprecated.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetContext } from "./fleet.ts";
 import { addLeave } from "./nodes.ts";
-import { AT, asOf, collect, GENERATION, wholeNumber } from "./options.ts";
+import { AT, asOf, collectOption, GENERATION, parseWholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
 import { addFacts } from "./roster/facts.ts";
 import { addImport } from "./roster/import.ts";
@@ -79,7 +79,7 @@ export function addRosterCommands(program: Command, run: Run): void {
     .command("bump")
     .description("increment the generation, and the version of each role that changed")
     .option(...GENERATION)
-    .option("--above <n>", "set it higher than this number", wholeNumber)
+    .option("--above <n>", "set it higher than this number", parseWholeNumber)
     .option("--base <ref>", "also above this commit: its generation, and versions of its roles")
     .action(
       run(async (fleet, { generation = null, above, base }: Guard & { above?: number; base?: string }) => {
@@ -130,10 +130,10 @@ function addWriter(node: Command, run: Run, verb: "add" | "set", description: st
     .option("--become <how>", "how to become root: sudo or none")
     .option("--jump <node>", "jump host, another node of the roster")
     .option("--machine-id <sha256>", "SHA-256 of its /etc/machine-id")
-    .option("--role <role>", "add a role (repeatable)", collect)
-    .option("--alias <alias>", "add an alias", collect)
-    .option("--label <key=value>", "add a label", collect)
-    .option("--var <key=value>", "add a variable", collect)
+    .option("--role <role>", "add a role (repeatable)", collectOption)
+    .option("--alias <alias>", "add an alias", collectOption)
+    .option("--label <key=value>", "add a label", collectOption)
+    .option("--var <key=value>", "add a variable", collectOption)
     .action(
       run(async ({ editor }, name: string, changes: string[], options: NodeFlags & Guard) => {
         const { runNodeAdd, runNodeSet, wordsOf } = await import("../commands/roster/node-edit.ts");
@@ -220,7 +220,10 @@ function addUnitStatement(node: Command, run: Run, verb: "decline" | "claim", de
 }
 
 /** Who says something that is written down, and when. */
-export async function speaker({ clock, caller }: Fleet, by: string | undefined): Promise<{ by: string; at: string }> {
+export async function speaker(
+  { clock, caller }: FleetContext,
+  by: string | undefined,
+): Promise<{ by: string; at: string }> {
   // Whole seconds: the milliseconds of a person's word are noise in a file that people read.
   const at = clock
     .now()

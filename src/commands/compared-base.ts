@@ -5,7 +5,7 @@ import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Repository, RepositoryStatus } from "../ports/repository.ts";
 import { EXIT, type Refusal } from "./result.ts";
-import { commitOf } from "./way-to-main.ts";
+import { commitCommand } from "./way-to-main.ts";
 
 /**
  * What a change is compared with (DESIGN §3.1): the commit asked for, else the main branch as far as it was fetched, or where HEAD left it:
@@ -29,7 +29,7 @@ export async function comparedBase(
 /** What a merge does is only known where main's newer changes are in it. Nothing is said of what is not to be merged. */
 export function behindMain({ behind, merged, mainBranch, dirty }: RepositoryStatus): readonly Diagnostic[] {
   if (behind === null || (merged && dirty.length === 0)) return [];
-  const commit = dirty.length === 0 ? "" : `${commitOf({ dirty })} && `;
+  const commit = dirty.length === 0 ? "" : `${commitCommand({ dirty })} && `;
   const message = `${mainBranch} has newer changes of the fleet, which are missing here`;
   return [problemOf(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${commit}git merge ${mainBranch}` })];
 }

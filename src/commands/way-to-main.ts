@@ -12,7 +12,7 @@ export function wayToMain({ dirty, merged, mainBranch, unpushed, behind }: Repos
 }
 
 /** What commits them; null: nothing is to be committed. */
-export function commitOf({ dirty }: Pick<RepositoryStatus, "dirty">): string | null {
+export function commitCommand({ dirty }: Pick<RepositoryStatus, "dirty">): string | null {
   const directories = new Set(dirty.map((path) => path.split("/", 1)[0]));
   return directories.size === 0 ? null : `git add -A ${[...directories].join(" ")} && git commit`;
 }

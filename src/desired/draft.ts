@@ -19,7 +19,7 @@ import { withTypedVariables } from "./schema/variables.ts";
 import { LaterSource, readUncached, readYaml, type YamlReading, type YamlSource } from "./yaml/read-yaml.ts";
 
 /** A file that its own schema accepts. */
-export interface Entry<Value> {
+export interface DraftEntry<Value> {
   /** The file's stem: the name by which others refer to it, whatever the file says. */
   readonly stem: string;
   readonly value: Value;
@@ -32,13 +32,13 @@ export interface Entry<Value> {
  */
 export interface Draft {
   readonly files: DesiredFiles;
-  readonly fleet: Entry<Fleet> | null;
+  readonly fleet: DraftEntry<Fleet> | null;
   /** By file name, sorted. */
-  readonly nodes: readonly Entry<NodeFile>[];
-  readonly groups: readonly Entry<NodeGroup>[];
-  readonly profiles: readonly Entry<Profile>[];
-  readonly roles: readonly Entry<RoleFile>[];
-  readonly parcels: readonly Entry<Parcel>[];
+  readonly nodes: readonly DraftEntry<NodeFile>[];
+  readonly groups: readonly DraftEntry<NodeGroup>[];
+  readonly profiles: readonly DraftEntry<Profile>[];
+  readonly roles: readonly DraftEntry<RoleFile>[];
+  readonly parcels: readonly DraftEntry<Parcel>[];
   readonly names: {
     readonly nodes: ReadonlySet<string>;
     readonly groups: ReadonlySet<string>;
@@ -133,7 +133,7 @@ export function readRoleEntry(files: DesiredFiles, role: string): Read<RoleFile>
 }
 
 interface Read<Value> {
-  readonly value: Entry<Value> | null;
+  readonly value: DraftEntry<Value> | null;
   readonly diagnostics: readonly Diagnostic[];
 }
 

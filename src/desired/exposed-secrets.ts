@@ -5,13 +5,13 @@ import { secretReason } from "../model/secret/secret.ts";
 import { hasJinja } from "../templates/jinja/template.ts";
 import type { Value } from "../templates/jinja/value.ts";
 import { isList, isMap } from "../templates/jinja/value.ts";
-import type { Draft, Entry } from "./draft.ts";
+import type { Draft, DraftEntry } from "./draft.ts";
 import { problemOf } from "./problem-at.ts";
 import { at, type Rule } from "./rules/rule.ts";
 import type { YamlPath } from "./yaml/place.ts";
 
 interface ExposedValue {
-  readonly entry: Entry<unknown>;
+  readonly entry: DraftEntry<unknown>;
   readonly path: YamlPath;
   readonly value: string;
   readonly reason: string;
@@ -19,7 +19,7 @@ interface ExposedValue {
 
 /** The variables that look like secrets and are written in the clear. */
 export function exposedValues({ fleet, roles, groups, nodes }: Draft): readonly ExposedValue[] {
-  const search = (entry: Entry<unknown>, value: Value, path: YamlPath): ExposedValue[] => {
+  const search = (entry: DraftEntry<unknown>, value: Value, path: YamlPath): ExposedValue[] => {
     if (isList(value)) return value.flatMap((item, index) => search(entry, item, [...path, index]));
     if (isMap(value))
       return Object.entries(value).flatMap(([key, item]) =>

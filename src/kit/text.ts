@@ -1,5 +1,5 @@
 /** Names, and how many more there are: `a, b, c and 4 more`. */
-export function some(names: readonly string[], max = 3, between = ", "): string {
+export function abbreviateList(names: readonly string[], max = 3, between = ", "): string {
   const shown = names.slice(0, max).join(between);
   return names.length > max ? `${shown} and ${names.length - max} more` : shown;
 }

@@ -51,7 +51,7 @@ const ABSOLUTE_SECRET = "file:/";
 export function convertFiles(files: DesiredFiles, { now, secretDirectory }: FileConversion): ConvertedFiles {
   const editorsOf = (kind: string): readonly FileEditor[] =>
     files.paths.flatMap((path) => {
-      const source = fileKind(path).kind === kind ? sourceOf(files, path) : null;
+      const source = fileKind(path).kind === kind ? yamlSourceOf(files, path) : null;
       return source === null ? [] : new FileEditor(source);
     });
   const [fleet] = editorsOf("fleet");
@@ -77,7 +77,7 @@ export function convertFiles(files: DesiredFiles, { now, secretDirectory }: File
 
 /** Adds the `migrated` key to fleet.yaml, or returns null if the file cannot be edited. */
 export function markMigrated(files: DesiredFiles): FileWrite | null {
-  const source = sourceOf(files, FLEET_FILE);
+  const source = yamlSourceOf(files, FLEET_FILE);
   if (source === null || rootOf(source.text) === null) return null;
   const removing = readDraft(files).roles.flatMap(({ stem, value }) =>
     value.on_release === "remove" ? JSON.stringify(stem) : [],
@@ -86,7 +86,7 @@ export function markMigrated(files: DesiredFiles): FileWrite | null {
   return { path: FLEET_FILE, text: `${source.text.replace(/\n?$/, "\n")}${line}\n` };
 }
 
-export function sourceOf(files: DesiredFiles, path: string): YamlSource | null {
+export function yamlSourceOf(files: DesiredFiles, path: string): YamlSource | null {
   const content = files.read(path);
   return content === undefined ? null : readYaml(path, content).source;
 }

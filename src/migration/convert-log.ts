@@ -2,7 +2,7 @@ import { sha256Hex } from "../kit/digest.ts";
 import { type RolloutEvent, rolloutEventSchema, type Signal, SKIP_REASONS } from "../model/observed/rollout-event.ts";
 import { draftAfter } from "../plan/rollout/fold-rollout.ts";
 import { namesToRetry } from "../plan/rollout/fold-rollout-signal.ts";
-import type { Draft } from "../plan/rollout/rollout-draft.ts";
+import type { RolloutDraft } from "../plan/rollout/rollout-draft.ts";
 import type { DigestMap } from "./digest-map.ts";
 import { type AnyEvent, type LegacyCreated, legacyCreated } from "./legacy-schemas.ts";
 
@@ -26,7 +26,7 @@ export class ConvertedLog {
   /** The start of the last round, or null if a later release started it. */
   created: LegacyCreated | null = null;
   readonly #context: LogContext;
-  #draft: Draft | null = null;
+  #draft: RolloutDraft | null = null;
   #stop: string | null = null;
   #skipped: readonly string[] = [];
   /** Why the last round passed over a node, such as one that was marked down. */

@@ -12,12 +12,12 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
 import { NO_FILES } from "../ports/no-files.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 import type { Repository } from "../ports/repository.ts";
-import { convertFiles, sourceOf } from "./convert-files.ts";
+import { convertFiles, yamlSourceOf } from "./convert-files.ts";
 import { convertState } from "./convert-state.ts";
 
 /** The files of a commit, converted if the commit precedes the migration that `fleetFile` records. */
 export function convertedCommit(files: DesiredFiles, fleetFile: string): DesiredFiles {
-  const then = sourceOf(files, FLEET_FILE);
+  const then = yamlSourceOf(files, FLEET_FILE);
   const today = readYaml(FLEET_FILE, textContent(fleetFile)).source;
   if (then === null || today === null || "migrated" in then.value) return files;
   if (!(Number(then.value.generation) <= Number(valueAt(today, ["migrated", "generation"])))) return files;

@@ -3,7 +3,7 @@ import { readerOf } from "../adapters/git/open-reader.ts";
 import { buildCommits, type NewCommit } from "../adapters/observed/build-commits.ts";
 import { CommitFiles } from "../adapters/observed/commit-files.ts";
 import { isKnownDead } from "../adapters/observed/holder-process.ts";
-import { epochOf, holderOf, lockCommit, readLock, type SeenLock } from "../adapters/observed/lock-commit.ts";
+import { describeLockHolder, epochOf, lockCommit, readLock, type SeenLock } from "../adapters/observed/lock-commit.ts";
 import {
   OBSERVED_REFS,
   type ObservedRefs,
@@ -58,7 +58,7 @@ export function requireIdle({ current, legacy }: StoredState, now: Date): void {
   for (const { lock } of [legacy, current]) {
     if (lock.kind !== "record" || lock.record.holder === null || isKnownDead(lock.record.process)) continue;
     if (Date.parse(lock.record.expires_at) <= now.getTime()) continue;
-    const message = `${holderOf(lock)} holds the fleet lock until ${lock.record.expires_at}`;
+    const message = `${describeLockHolder(lock)} holds the fleet lock until ${lock.record.expires_at}`;
     throw new Refused({ code: "locked", message, hint: "wait for that run to end, then run: rollcall migrate" });
   }
 }

@@ -3,7 +3,7 @@ import { markerSchema } from "../model/observed/marker.ts";
 import { nodeReportSchema } from "../model/observed/node-record.ts";
 import { targetSchema, waveReasonsSchema } from "../model/observed/rollout-event.ts";
 import { commitId, count, digest } from "../model/recorded-scalar.ts";
-import { name, unitId } from "../model/scalar.ts";
+import { name, unitIdSchema } from "../model/scalar.ts";
 
 const proof = markerSchema.shape.proved.unwrap();
 
@@ -19,7 +19,7 @@ const legacyMarker = proof
     evidence: true,
   })
   .extend({
-    unit: unitId,
+    unit: unitIdSchema,
     machine_id: digest.nullable(),
     verify_exit: count,
     resources: z.array(
@@ -55,7 +55,7 @@ export type AnyEvent = z.output<typeof anyEvent>;
 
 export const legacyCreated = anyEvent.extend({
   event: z.literal("created"),
-  unit: unitId,
+  unit: unitIdSchema,
   digest,
   generation: count,
   commit: commitId,

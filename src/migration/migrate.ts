@@ -15,7 +15,7 @@ import { newerFileAmong } from "../model/observed/format-guard.ts";
 import { UPDATE_HINT } from "../model/observed/stored-format.ts";
 import type { DesiredEditor, FileWrite } from "../ports/desired-editor.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import { type ConvertedFiles, convertFiles, markMigrated, sourceOf } from "./convert-files.ts";
+import { type ConvertedFiles, convertFiles, markMigrated, yamlSourceOf } from "./convert-files.ts";
 import { type ConvertedState, convertState } from "./convert-state.ts";
 import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
 import { fetchState, requireIdle, type StoredState, storeConverted } from "./legacy-refs.ts";
@@ -83,7 +83,7 @@ async function prepareWrites(
 
 /** Observed state tells which release a fleet comes from. Only a fleet that has none is judged by its files. */
 function needsConversion(tree: DesiredFiles, stored: StoredState | null, isLegacy: boolean): boolean {
-  if (sourceOf(tree, FLEET_FILE)?.value.migrated !== undefined) return false;
+  if (yamlSourceOf(tree, FLEET_FILE)?.value.migrated !== undefined) return false;
   if (stored === null || (stored.observed.commit ?? stored.live.commit) === null) return mayBeLegacy(tree);
   return isLegacy || stored.observed.paths.includes(MIGRATION_RECORD);
 }

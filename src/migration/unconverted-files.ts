@@ -8,7 +8,7 @@ import { FLEET_FILE } from "../desired/layout.ts";
 import { loadDesired } from "../desired/load-desired.ts";
 import type { Diagnostic } from "../kit/diagnostic.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
-import { convertFiles, sourceOf } from "./convert-files.ts";
+import { convertFiles, yamlSourceOf } from "./convert-files.ts";
 import { MIGRATION_RECORD } from "./legacy-format.ts";
 
 /** The top-level keys of fleet.yaml in 6bb5089. Later releases add `fleet:` on `init` and on the first edit. */
@@ -26,7 +26,7 @@ const LEGACY_KEYS = [
 ];
 
 export function mayBeLegacy(files: DesiredFiles): boolean {
-  return Object.keys(sourceOf(files, FLEET_FILE)?.value ?? {}).every((key) => LEGACY_KEYS.includes(key));
+  return Object.keys(yamlSourceOf(files, FLEET_FILE)?.value ?? {}).every((key) => LEGACY_KEYS.includes(key));
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Artifact, Watched } from "./upgrade-operation.ts";
  * `backup` as in upgrade-effect.ts, with what the container is made from in `container/`. Where an effect has `from`, that is the backup of
  * a container that is made again; null: it is to be as the present one, with a new image.
  */
-export interface Replaced {
+export interface ContainerReplacement {
   readonly container: string;
   readonly backup: string;
 }
@@ -20,7 +20,7 @@ export type ContainerOperation =
       readonly from: string | null;
       /** Files of the node that the container must see through its mounts. */
       readonly configs: readonly string[];
-    } & Replaced)
+    } & ContainerReplacement)
   | {
       readonly do: "fetch-image";
       readonly artifacts: readonly Artifact[];
@@ -30,20 +30,20 @@ export type ContainerOperation =
       readonly do: "make-container";
       readonly artifacts: readonly Artifact[];
       readonly from: string | null;
-    } & Replaced)
+    } & ContainerReplacement)
   /** It keeps no restart policy, so that no restart of the daemon brings back what was stopped. */
-  | ({ readonly do: "stop-container" } & Replaced)
-  | ({ readonly do: "swap-container" } & Replaced)
-  | ({ readonly do: "start-container" } & Replaced)
+  | ({ readonly do: "stop-container" } & ContainerReplacement)
+  | ({ readonly do: "swap-container" } & ContainerReplacement)
+  | ({ readonly do: "start-container" } & ContainerReplacement)
   | ({
       /** As `watch-service`. The old container is removed once the new one is healthy, unless something would be lost with it. */
       readonly do: "watch-container";
       /** A line for sh that prints the version. */
       readonly says: string;
-    } & Replaced &
+    } & ContainerReplacement &
       Watched)
-  | ({ readonly do: "drop-container"; readonly from: string | null } & Replaced)
+  | ({ readonly do: "drop-container"; readonly from: string | null } & ContainerReplacement)
   /** These take an upgrade back, each its part. They do nothing where it has not stopped the container, and wait for the daemon. */
-  | ({ readonly do: "undo-container-start" } & Replaced)
-  | ({ readonly do: "undo-container-swap" } & Replaced)
-  | ({ readonly do: "undo-container-stop"; readonly waitMs: number } & Replaced);
+  | ({ readonly do: "undo-container-start" } & ContainerReplacement)
+  | ({ readonly do: "undo-container-swap" } & ContainerReplacement)
+  | ({ readonly do: "undo-container-stop"; readonly waitMs: number } & ContainerReplacement);

@@ -104,7 +104,7 @@ const UNIT_NAMES: Readonly<Record<KindName, string>> = {
 };
 
 /** A unit of change (DESIGN §1). */
-export const unitId = z
+export const unitIdSchema = z
   .string()
   .regex(
     new RegExp(`^(${UNIT_KINDS.map((kind) => `${kind}:${UNIT_NAMES[kind]}`).join("|")})$`),

@@ -1,7 +1,7 @@
 import { type NodeOutcome, OUTCOMES } from "../model/node/node-outcome.ts";
 import type { Heartbeat } from "../model/observed/node-record.ts";
 
-export interface Attempt {
+export interface ContactAttempt {
   readonly outcome: NodeOutcome;
   /** RFC 3339. */
   readonly at: string;
@@ -12,7 +12,7 @@ export interface Attempt {
 }
 
 /** What an attempt at reading a node makes of its sign of life (DESIGN §4). Messages are as the record takes them. */
-export function nextHeartbeat(before: Heartbeat | undefined, attempt: Attempt): Heartbeat {
+export function nextHeartbeat(before: Heartbeat | undefined, attempt: ContactAttempt): Heartbeat {
   const { outcome, at, driftAudits = before?.drift_audits ?? {} } = attempt;
   const answered = OUTCOMES[outcome.outcome].observed;
   return {

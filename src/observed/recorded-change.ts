@@ -117,7 +117,7 @@ export function stateIn(files: ObservedFiles, node: string): NodeState | undefin
 }
 
 /** Path and text of every file that the changes make anew. */
-export function filesOf({ states, reports, reconciled }: ChangingState): Map<string, string> {
+export function changedFiles({ states, reports, reconciled }: ChangingState): Map<string, string> {
   return new Map([
     ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
     ...[...reports].map(([node, report]) => [nodeReportPath(node), nodeReportText(report)] as const),
@@ -165,7 +165,7 @@ export function doubtWrites(files: ObservedFiles, doubts: readonly Doubt[]): Rea
   });
   const affected = affectedIn(files, standing);
   for (const doubt of standing) applyChange(affected, doubt);
-  return filesOf(affected);
+  return changedFiles(affected);
 }
 
 function jsonIn(files: ObservedFiles, path: string): unknown {

@@ -3,7 +3,7 @@ import { BASH_VARIABLES } from "./expansion/variables.ts";
 import { EVALUATOR, runExitTraps } from "./shell/evaluator.ts";
 import { parseShell } from "./syntax/parse-shell.ts";
 import { type Judgement, judgement } from "./verdict.ts";
-import { type Question, type Scope, TooManyBranches, type Work } from "./world/evaluation.ts";
+import { type Question, type ShellScope, TooManyBranches, type Work } from "./world/evaluation.ts";
 import { FIRST_WORLD } from "./world/world.ts";
 
 export interface ShellJudgement {
@@ -21,7 +21,7 @@ export function judgeShell(text: string, field: "apply" | "verify", dialect: "sh
     return { judgement: judgement("noop", { reason: "it has no command", hint: "write one" }), work };
   const questions = new Map<string, Question>();
   const around = { condition: false, input: undefined, bounded: false, inLoop: false, callers: 0 };
-  const scope: Scope = { evaluator: EVALUATOR, questions, work, field, dialect, ...around };
+  const scope: ShellScope = { evaluator: EVALUATOR, questions, work, field, dialect, ...around };
   try {
     const start = dialect === "bash" ? { ...FIRST_WORLD, variables: BASH_VARIABLES } : FIRST_WORLD;
     const ends = runExitTraps(EVALUATOR.list(parsed.script, start, scope), scope);

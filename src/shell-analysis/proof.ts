@@ -6,7 +6,7 @@ import { type Judgement, judgement, type Verdict } from "./verdict.ts";
 
 export type { Judgement, Verdict };
 
-export interface Step {
+export interface AnalysedStep {
   readonly text: string;
   readonly field: "apply" | "verify" | "rollback";
   /** The shell that will run it; `sh` is dash or busybox. */
@@ -17,7 +17,7 @@ export interface Step {
  * Whether a step can prove or do what it claims (DESIGN §3.3), told from its text alone: a verify's exit status must depend on
  * a fact of the node, an apply must change the node and fail when it cannot. Never throws.
  */
-export function judgeStep({ text, field, shell }: Step): Judgement {
+export function judgeStep({ text, field, shell }: AnalysedStep): Judgement {
   const fault = pasted(text) ?? unfilledPlaceholder(text) ?? prose(text);
   if (fault !== undefined) return fault;
   const kind = field === "verify" ? "verify" : "apply";

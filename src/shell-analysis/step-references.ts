@@ -1,4 +1,4 @@
-import type { Step } from "./proof.ts";
+import type { AnalysedStep } from "./proof.ts";
 import { noReferences, type References } from "./references/found.ts";
 import { powerShellReferences } from "./references/powershell-references.ts";
 import { shellReferences } from "./references/shell-references.ts";
@@ -16,7 +16,7 @@ export interface StepReferences {
 }
 
 /** For the gates of registration (DESIGN §3.3). A step that the shell cannot read refers to nothing. */
-export function referencesOf({ text, shell }: Step): StepReferences {
+export function referencesOf({ text, shell }: AnalysedStep): StepReferences {
   const found = noReferences();
   if (shell === "powershell") powerShellReferences(text, found);
   else shellReferences(text, shell, found);

@@ -3,7 +3,7 @@ import type { ChangeRequest } from "../model/node/node-operation.ts";
 import DISK_SPACE from "./disk-space.sh";
 import { claimFence, parseFence, READ_FENCE } from "./fence.ts";
 import { operationLibrary } from "./library.ts";
-import { parseOutcome, progressOf, READ_PROGRESS, type RunOutcome } from "./outcome-file.ts";
+import { parseOutcome, READ_PROGRESS, type RunOutcome, runProgress } from "./outcome-file.ts";
 import { longestStepSeconds, renderRunner } from "./runner.ts";
 import { renderHealthWait } from "./services/health-wait.ts";
 import { quote } from "./text.ts";
@@ -16,7 +16,7 @@ const OUTCOME = "outcome";
 const PROGRAMS = ["flock", "timeout", "sync", "mkdir", "mv", "rm", "ls", "tail", "sleep"];
 
 /** What the node says about a change as a whole. */
-export type Verdict =
+export type ChangeVerdict =
   | { readonly kind: "ran"; readonly outcome: RunOutcome }
   /** Nothing was done; `by` is the run that came in between. */
   | { readonly kind: "stale"; readonly by: NodeFence | null }
@@ -89,11 +89,11 @@ rm -rf -- "$rc_state"`;
 function compareProgress({ fence }: ChangeRequest): string {
   if (fence.lastRun === undefined) return "";
   return `rc_read_progress
-[ "$rc_progress" = ${quote(progressOf(fence.lastRun))} ] || rc_stale=yes`;
+[ "$rc_progress" = ${quote(runProgress(fence.lastRun))} ] || rc_stale=yes`;
 }
 
 /** Undefined when the section is not there or says nothing known: then nothing is known. */
-export function parseVerdict(sections: ReadonlyMap<string, string>): Verdict | undefined {
+export function parseVerdict(sections: ReadonlyMap<string, string>): ChangeVerdict | undefined {
   const line = (sections.get(VERDICT) ?? "").trim();
   const word = line.split(" ")[0] ?? "";
   const rest = line.slice(word.length).trim();

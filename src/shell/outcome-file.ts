@@ -120,7 +120,7 @@ done <"$rc_state/runs/$rc_last/outcome"
 [ -z "$rc_progress" ] || rc_progress="$rc_progress $rc_lines"
 }`;
 
-export function progressOf(record: RunRecord | null): string {
+export function runProgress(record: RunRecord | null): string {
   if (record === null) return "";
   const lines = record.steps.map(({ state }) => (state === "done" || state === "failed" ? 2 : 1));
   const total = lines.reduce((sum, count) => sum + count, record.ended ? 1 : 0);

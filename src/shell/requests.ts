@@ -8,7 +8,7 @@ import { operationFunctions } from "./operations/index.ts";
 import { parseIdentity, renderIdentity } from "./queries/identity.ts";
 import { parseQueries, renderQueries } from "./queries/index.ts";
 import { type ScriptSetting, wholeScript } from "./script.ts";
-import { parseRunning, withReplaced } from "./services/health-wait.ts";
+import { parseRunning, withRestartedServices } from "./services/health-wait.ts";
 import { renderConfirm } from "./undo/guard-script.ts";
 
 /** The script that asks (DESIGN §3.2: all observers of a node travel in one round trip). Read-only. */
@@ -32,7 +32,7 @@ export function confirmScript(visit: ConfirmedVisit, setting: ScriptSetting): st
 export function factsFrom(sections: ReadonlyMap<string, string>, queries: NodeQueries): NodeFacts {
   const answered = parseQueries(sections, queries);
   const running = parseRunning(sections);
-  const units = running === null ? answered.units : withReplaced(answered.units, running);
+  const units = running === null ? answered.units : withRestartedServices(answered.units, running);
   return { ...parseIdentity(sections), ...answered, units };
 }
 

@@ -9,7 +9,7 @@ export function quote(text: string): string {
 }
 
 /** Several shell words, each quoted. */
-export function words(...all: readonly string[]): string {
+export function quoteWords(...all: readonly string[]): string {
   return all.map(quote).join(" ");
 }
 

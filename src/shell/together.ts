@@ -2,7 +2,7 @@ import { directoryOf } from "../kit/paths.ts";
 import type { NodeOperation, Step } from "../model/node/node-operation.ts";
 import { FILE_FUNCTIONS, notKept } from "./functions/files.ts";
 import { TOGETHER_FUNCTIONS } from "./functions/together.ts";
-import { contentFunctions, makeDirectory, writeFile } from "./functions/write-file.ts";
+import { contentFunctions, renderMakeDirectory, renderWriteFile } from "./functions/write-file.ts";
 import { operationLibrary } from "./library.ts";
 import { pendingFile, pendingLine } from "./pending-record.ts";
 import { quote } from "./text.ts";
@@ -122,7 +122,7 @@ export function placeFiles(
   portable: string,
 ): string {
   const singles = operations.map((operation) =>
-    operation.do === "write-file" ? writeFile(operation) : makeDirectory(operation),
+    operation.do === "write-file" ? renderWriteFile(operation) : renderMakeDirectory(operation),
   );
   const batch = operations.every((operation) => isPlaced(operation, [])) ? renderBatch(operations) : "false";
   return `(

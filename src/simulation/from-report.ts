@@ -1,6 +1,6 @@
 import { directoryOf } from "../kit/paths.ts";
 import { putDirectories } from "./files/file-operations.ts";
-import type { Entry } from "./files/file-tree.ts";
+import type { FileEntry } from "./files/file-tree.ts";
 import type { MemoryNode } from "./memory-node.ts";
 
 /** Fields of a stored drift item. They come from a report and are not trusted. */
@@ -36,7 +36,7 @@ function removeAll(node: MemoryNode, path: string): void {
   node.files.remove(path);
 }
 
-function entryOf(observed: Readonly<Record<string, unknown>>, before: Entry | undefined, nowMs: number): Entry {
+function entryOf(observed: Readonly<Record<string, unknown>>, before: FileEntry | undefined, nowMs: number): FileEntry {
   const text = (key: string, otherwise: string): string => {
     const value = observed[key];
     return typeof value === "string" ? value : otherwise;

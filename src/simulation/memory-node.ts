@@ -11,7 +11,7 @@ import type { NodeOperation, UnitRollback } from "../model/node/node-operation.t
 import type { OwnedResource } from "../model/node/owned-resource.ts";
 import type { TerminalSession } from "../model/node/terminals.ts";
 import type { UndoRecord } from "../model/node/undone.ts";
-import { type Entry, FileTree } from "./files/file-tree.ts";
+import { type FileEntry, FileTree } from "./files/file-tree.ts";
 import type { RepositoryPackage } from "./packages/package-repository.ts";
 import type { UnitDefinition } from "./units/unit-file.ts";
 
@@ -40,13 +40,13 @@ export class MemoryNode {
   /** State that a resource type simulates for itself. */
   readonly values = new Map<string, string>();
   /** Files that are taken to exist although nothing here has created them. */
-  readonly assumed = new Map<string, Entry>();
+  readonly assumed = new Map<string, FileEntry>();
   /** Users and groups that own applied paths. They exist, but nothing else is known about them. */
   readonly assumedOwners = new Set<string>();
   /** By directory that a resource creates: the undeclared ones in it that are assumed to exist as soon as it does. */
   readonly assumedDirectories = new Map<string, string[]>();
   /** What operations have saved for their rollback. */
-  readonly savedTrees = new Map<string, readonly (readonly [string, Entry])[]>();
+  readonly savedTrees = new Map<string, readonly (readonly [string, FileEntry])[]>();
   /** Users whose own service manager runs without a session. */
   readonly lingering = new Set<string>();
   /** dpkg's status, keyed by `name:architecture`. */
@@ -63,7 +63,7 @@ export class MemoryNode {
   /** Lines in it that nobody can read. */
   rejectedLines = 0;
   /** Exit codes of command lines; a line that is not here succeeds. */
-  readonly commands = new Map<string, CommandResult>();
+  readonly commands = new Map<string, SimulatedCommandResult>();
   /** Keys of checks that pass. */
   readonly passing = new Set<string>();
   /** What checks print, by key; one that is not here prints nothing. */
@@ -75,7 +75,7 @@ export class MemoryNode {
   /** Containers by name, and under the name of a backup what it keeps; one that nobody has named yet runs, with some image. */
   readonly containers = new Map<string, MemoryContainer>();
   /** What is to take the place of a path; null: nothing is. */
-  readonly staged = new Map<string, Entry | null>();
+  readonly staged = new Map<string, FileEntry | null>();
   /** Digests of payloads that are there. */
   readonly payloads = new Set<string>();
 
@@ -140,7 +140,7 @@ export class MemoryNode {
 export interface UndoEntry {
   readonly runId: string;
   readonly rollback: UnitRollback;
-  readonly kept: ReadonlyMap<string, Entry>;
+  readonly kept: ReadonlyMap<string, FileEntry>;
   readonly owned: readonly OwnedResource[];
   /** Filled while the visit is at work. */
   readonly steps: readonly StepResult[];
@@ -157,12 +157,12 @@ export interface MemoryContainer {
 /** What an upgrade keeps of a node (DESIGN §3.5). */
 interface Backup {
   /** undefined: nothing was there. */
-  readonly files: ReadonlyMap<string, Entry | undefined>;
+  readonly files: ReadonlyMap<string, FileEntry | undefined>;
   /** What the service said of its version. */
   readonly said: readonly [key: string, words: string | undefined];
 }
 
-export interface CommandResult {
+export interface SimulatedCommandResult {
   readonly exitCode: number;
   readonly output: string;
   /** It succeeds and changes nothing. */

@@ -1,4 +1,4 @@
-import { some } from "../kit/text.ts";
+import { abbreviateList } from "../kit/text.ts";
 import { batchesOf, inOrder, ONE_BY_ONE, overThreshold } from "./batches.ts";
 import type { Strategy } from "./contract.ts";
 import { names } from "./reachability.ts";
@@ -12,11 +12,14 @@ export const canaryFirst: Strategy = {
     const missing = Math.max(0, batch.canaries - proved.length);
     const first = inOrder(candidates, batch.seed).slice(0, missing);
     const rest = inOrder(candidates.filter((one) => !first.includes(one)));
-    const known = `already applied on ${some(proved.map(({ node }) => node))}`;
+    const known = `already applied on ${abbreviateList(proved.map(({ node }) => node))}`;
     return {
       waves: [...(first.length === 0 ? [] : [names(first)]), ...batchesOf(rest, batch.size)],
       reasons: {
-        canary: first.length === 0 ? `none needed, ${known}` : `${some(names(first))}: drawn by the parcel's digest`,
+        canary:
+          first.length === 0
+            ? `none needed, ${known}`
+            : `${abbreviateList(names(first))}: drawn by the parcel's digest`,
         second_canary: { missing: false, why: "" },
         warnings: [],
       },

@@ -1,6 +1,6 @@
 import { groupBy } from "../kit/group-by.ts";
 import type { Candidate, Kin, WaveInput } from "./contract.ts";
-import { byName, isAlike, kindOf, lastAnswered, unreachableRank } from "./reachability.ts";
+import { byName, describeClass, isAlike, lastAnswered, unreachableRank } from "./reachability.ts";
 
 export interface CanaryChoice {
   readonly node: Candidate;
@@ -23,7 +23,7 @@ export function canaryOf(pool: readonly Candidate[], { policy, candidates, other
   const named = able.find(({ node }) => node === wanted);
   if (named !== undefined) {
     const kin = all.filter((one) => isAlike(one, named)).length;
-    const why = `${named.node}: declared in canary:; ${kindOf(named)} (${kin} of ${all.length}), ${lastAnswered(named)}`;
+    const why = `${named.node}: declared in canary:; ${describeClass(named)} (${kin} of ${all.length}), ${lastAnswered(named)}`;
     return { node: named, why, warnings: unreachableWarning(named) };
   }
   const { alike, why } = majorityOf(able, all);
@@ -64,7 +64,7 @@ function majorityOf(
   const ofClass = all.filter((one) => one.class === most.key);
   const [alike] = ranked(most.members, ofClass, ({ os }) => os);
   if (alike === undefined) throw new Error("a class has no members");
-  const why = `majority class ${kindOf(firstOf(alike.members))} (${alike.size} of ${all.length})`;
+  const why = `majority class ${describeClass(firstOf(alike.members))} (${alike.size} of ${all.length})`;
   return { alike: alike.members, why: `${why}${tieOf(classes)}` };
 }
 
@@ -93,14 +93,14 @@ function tieOf([first, second]: readonly Group[]): string {
   return `, tied with ${second.key} (${because})`;
 }
 
-export interface Companion {
+export interface SecondCanary {
   readonly node: Candidate | null;
   readonly why?: string;
   readonly warning?: string;
 }
 
 /** The second node of a concurrent first wave: the canary's like, since two that differ need not meet in the same code. */
-export function companionOf(canary: Candidate, pool: readonly Candidate[]): Companion {
+export function secondCanaryOf(canary: Candidate, pool: readonly Candidate[]): SecondCanary {
   const others = pool.filter((candidate) => candidate !== canary);
   if (others.length === 0)
     return { node: null, warning: `concurrent: true needs two nodes; only ${canary.node} is available` };
@@ -108,7 +108,7 @@ export function companionOf(canary: Candidate, pool: readonly Candidate[]): Comp
   const node = firstOf(alike.length > 0 ? alike : others);
   const why = `and ${node.node} at the same time, ${lastAnswered(node)}`;
   if (alike.length > 0) return { node, why };
-  const warning = `${node.node} goes first together with ${canary.node}, as there is no second ${kindOf(canary)}`;
+  const warning = `${node.node} goes first together with ${canary.node}, as there is no second ${describeClass(canary)}`;
   return { node, why, warning };
 }
 

@@ -28,10 +28,10 @@ export function isAlike(a: Kin, b: Kin): boolean {
   return a.class === b.class && a.os === b.os;
 }
 
-export function kindOf(candidate: Kin): string {
+export function describeClass(candidate: Kin): string {
   return `${candidate.class} on ${candidate.os}`;
 }
 
 export function kindsOf(candidates: readonly Kin[]): readonly string[] {
-  return [...new Set(candidates.map(kindOf))];
+  return [...new Set(candidates.map(describeClass))];
 }

@@ -6,7 +6,7 @@
  *
  * A tag stands on one line. Everything else, `}}` on its own included, is text and is kept byte for byte.
  */
-export interface Template {
+export interface SimpleTemplate {
   readonly parts: readonly Part[];
   readonly problems: readonly TemplateProblem[];
 }
@@ -33,7 +33,7 @@ type Part = string | TemplateVariable;
 type Fault = Pick<TemplateProblem, "code" | "message" | "hint">;
 
 /** Takes a template apart, in time linear in its length; every malformed tag is a problem, not only the first. */
-export function parseTemplate(text: string): Template {
+export function parseTemplate(text: string): SimpleTemplate {
   const parts: Part[] = [];
   const problems: TemplateProblem[] = [];
   for (const [index, line] of text.split(/(?<=\n)/).entries()) parseLine(line, index + 1, parts, problems);

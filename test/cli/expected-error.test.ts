@@ -6,7 +6,7 @@ import { afterAll, expect, test, vi } from "vitest";
 import { writeWhole } from "../../src/adapters/files/atomic-write.ts";
 import { gitRepository } from "../../src/adapters/git/git-repository.ts";
 import { sshTransport } from "../../src/adapters/ssh/transport.ts";
-import { answerFailure } from "../../src/cli/output.ts";
+import { printFailure } from "../../src/cli/output.ts";
 import { Trouble } from "../../src/kit/expected-error.ts";
 
 /** What the machine lacks is told with a code of its own and what to do, never as a fault of rollcall. */
@@ -37,7 +37,7 @@ test("a folder in which this account may not write", () => {
   const said: string[] = [];
   const write = vi.spyOn(process.stdout, "write").mockImplementation((text) => said.push(String(text)) > 0);
   const refusal = { code: "EACCES", syscall: "mkdir", path: "/srv/fleet/roster" };
-  answerFailure(Object.assign(new Error("EACCES: permission denied, mkdir '/srv/fleet/roster'"), refusal), true);
+  printFailure(Object.assign(new Error("EACCES: permission denied, mkdir '/srv/fleet/roster'"), refusal), true);
   write.mockRestore();
   expect(process.exitCode).toBe(70);
   process.exitCode = undefined;

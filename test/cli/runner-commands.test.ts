@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { answer } from "../../src/cli/output.ts";
+import { printResult } from "../../src/cli/output.ts";
 
 /** What a verb prints in a workflow when a node wrote `text`. */
 function printed(text: string, json: boolean): string {
@@ -11,7 +11,7 @@ function printed(text: string, json: boolean): string {
     write.mockRestore();
     process.exitCode = before;
   });
-  answer({ exitCode: 0, document: { text }, text: () => text }, json);
+  printResult({ exitCode: 0, document: { text }, text: () => text }, json);
   return String(write.mock.calls.at(-1)?.[0]);
 }
 

@@ -13,7 +13,7 @@ import { promisedDelivery } from "../../src/registration/promised-delivery.ts";
 import { matchesGlob, readUnitSettings } from "../../src/resources/systemd-unit/unit-settings.ts";
 import { versionIn } from "../../src/resources/upgrade/version-text.ts";
 import { parseSurvey } from "../../src/shell/queries/survey.ts";
-import { judgeStep, type Step } from "../../src/shell-analysis/proof.ts";
+import { type AnalysedStep, judgeStep } from "../../src/shell-analysis/proof.ts";
 import { referencesOf } from "../../src/shell-analysis/step-references.ts";
 import { renderTemplate } from "../../src/templates/render-template.ts";
 import { FLEET, node, role, textFiles } from "../desired/text-files.ts";
@@ -49,7 +49,7 @@ const READERS: Readonly<Record<string, (text: string) => unknown>> = {
   "a state of the record": (text) => readObservedState(observedFiles({ [nodeStatePath("a")]: text }), NOTHING),
 };
 
-function step(text: string, shell: Step["shell"]): void {
+function step(text: string, shell: AnalysedStep["shell"]): void {
   judgeStep({ text, field: "verify", shell });
   referencesOf({ text, field: "apply", shell });
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { workingTreeFiles } from "../../src/adapters/files/desired-files.ts";
-import { answer } from "../../src/adapters/memory/answers.ts";
+import { answerQueries } from "../../src/adapters/memory/answers.ts";
 import { runSecrets } from "../../src/adapters/secrets/run-secrets.ts";
 import { sshTransport } from "../../src/adapters/ssh/transport.ts";
 import { newRunId, systemClock } from "../../src/adapters/system/system-clock.ts";
@@ -62,7 +62,7 @@ export async function startTrial(repository: string, plans: readonly EmbeddedNod
       run([name], async ([work], { transport }) => {
         if (work === undefined) throw new Error(`there is nothing to ask ${name}`);
         const answered = await transport.observe(work.target, work.queries);
-        return { answered, model: answer(fleet.node(name).machine.node, work.queries) };
+        return { answered, model: answerQueries(fleet.node(name).machine.node, work.queries) };
       }),
     close: async () => {
       await fleet.close();

@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { judgeShell } from "../../src/shell-analysis/judge-shell.ts";
-import { judgeStep, type Step } from "../../src/shell-analysis/proof.ts";
+import { type AnalysedStep, judgeStep } from "../../src/shell-analysis/proof.ts";
 import { referencesOf } from "../../src/shell-analysis/step-references.ts";
 import { randomStep } from "./random-step.ts";
 import { CASE_FILES, readStepCases } from "./step-case.ts";
 
 const CASES = CASE_FILES.flatMap(readStepCases);
-const field = fc.constantFrom<Step["field"]>("apply", "verify", "rollback");
-const shell = fc.constantFrom<Step["shell"]>("sh", "bash", "powershell");
+const field = fc.constantFrom<AnalysedStep["field"]>("apply", "verify", "rollback");
+const shell = fc.constantFrom<AnalysedStep["shell"]>("sh", "bash", "powershell");
 
 /** A known step with a part cut out, or put into the middle of another one. */
 const damaged = fc

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
-import { judgeStep, type Step } from "../../src/shell-analysis/proof.ts";
+import { type AnalysedStep, judgeStep } from "../../src/shell-analysis/proof.ts";
 
-const verdictOf = (text: string, field: Step["field"] = "verify") => judgeStep({ text, field, shell: "sh" }).verdict;
+const verdictOf = (text: string, field: AnalysedStep["field"] = "verify") =>
+  judgeStep({ text, field, shell: "sh" }).verdict;
 
 it("steps are judged as the source asks", () => {
   // rollout-model/2.apply-delivers

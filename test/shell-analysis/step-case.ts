@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
-import type { Step, Verdict } from "../../src/shell-analysis/proof.ts";
+import type { AnalysedStep, Verdict } from "../../src/shell-analysis/proof.ts";
 
 const DIRECTORY = "test/cases/proof";
 
 /** One row of `test/cases/proof/*.tsv`. */
-export interface StepCase extends Step {
+export interface StepCase extends AnalysedStep {
   readonly verdict: Verdict;
   readonly why: string;
 }

@@ -8,7 +8,7 @@ import { storedWrites } from "../files/desired-entries.ts";
 import { buildCommits } from "../observed/build-commits.ts";
 import { prefixOf } from "./git-directory.ts";
 import { gitHistory } from "./git-history.ts";
-import { converse, REMOTE, refusalOf } from "./git-remote.ts";
+import { REMOTE, refusalOf, runRemoteGit } from "./git-remote.ts";
 
 /** Pushes nothing where somebody pushed meanwhile. No working tree is touched: what is on that branch need not be trusted. */
 export function branchEditor(
@@ -55,7 +55,7 @@ export function branchEditor(
         const { writes, result } = edit(await filesAt(start), randomBytes(16).toString("hex"));
         if (writes.length === 0) return { kind: "done", result };
         const commit = await committed(start, writes, message);
-        const pushed = await converse(directory, ["push", "--quiet", REMOTE, `${commit}:refs/heads/${name}`]);
+        const pushed = await runRemoteGit(directory, ["push", "--quiet", REMOTE, `${commit}:refs/heads/${name}`]);
         if (pushed.code === 0) return { kind: "done", result };
         const refusal = refusalOf(pushed);
         throw new Trouble(`${name} could not be pushed: ${refusal.message}`, refusal);

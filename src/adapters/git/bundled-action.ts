@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
 import { buildCommits } from "../observed/build-commits.ts";
-import { converse, REMOTE, refusalOf } from "./git-remote.ts";
+import { REMOTE, refusalOf, runRemoteGit } from "./git-remote.ts";
 
 /** The action's files, each with its name in the installed package. */
 const FILES = {
@@ -28,7 +28,7 @@ export async function commitBundledAction(directory: string, installation: strin
 /** Each build gets its own tag, so that the pins in older branches stay reachable. */
 export async function pushBundledAction(directory: string, commit: string): Promise<string> {
   const tag = `rollcall-action/${commit.slice(0, 12)}`;
-  const pushed = await converse(directory, [
+  const pushed = await runRemoteGit(directory, [
     "push",
     "--quiet",
     "--no-follow-tags",

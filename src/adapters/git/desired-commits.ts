@@ -3,7 +3,7 @@ import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../files/desired-entries.ts";
 import type { WorkingTree } from "../files/desired-files.ts";
-import { idOf, readBlobs, treeOf } from "./git-objects.ts";
+import { contentBlobId, readBlobs, treeOf } from "./git-objects.ts";
 
 /** By path the id of its blob, links followed. */
 type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> & {
@@ -29,7 +29,7 @@ export class DesiredCommits {
     for (const [path, id] of ids) {
       if (this.#contents.has(id)) continue;
       const here = tree?.known(path);
-      if (here !== undefined && idOf(here, id) === id) this.#contents.set(id, here);
+      if (here !== undefined && contentBlobId(here, id) === id) this.#contents.set(id, here);
       else missing.add(id);
     }
     const read = await readBlobs(this.#root, [...missing]);
@@ -52,7 +52,7 @@ export class DesiredCommits {
     const { ids } = await this.list(commit);
     const isSame = (path: string) => {
       const [id, content] = [ids.get(path), tree.read(path)];
-      return id !== undefined && content !== undefined && idOf(content, id) === id;
+      return id !== undefined && content !== undefined && contentBlobId(content, id) === id;
     };
     return once(() => [...new Set([...ids.keys(), ...tree.paths])].filter((path) => !isSame(path)).sort());
   }

@@ -4,15 +4,15 @@ import { join, resolve } from "node:path";
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { ChangedFile, History, MergeTexts } from "../../ports/history.ts";
 import { workTreeOf } from "./git-directory.ts";
-import { commitOf, parentsOf } from "./git-objects.ts";
-import { askGit, demandGit, line, runGit } from "./git-process.ts";
+import { parentsOf, resolveCommit } from "./git-objects.ts";
+import { askGit, demandGit, gitLine, runGit } from "./git-process.ts";
 
 /** The past of a fleet repository, which may be a folder inside a larger one. */
 export function gitHistory(directory: string): History {
   const root = resolve(directory);
   return {
     async commit(ref) {
-      const id = await commitOf(root, ref);
+      const id = await resolveCommit(root, ref);
       if (id === undefined) return undefined;
       return { id, firstParent: (await parentsOf(root, id))[0] ?? null };
     },
@@ -53,7 +53,7 @@ async function merged(root: string, base: string, head: string): Promise<string 
   const tree = await askGit(root, "merge-tree", "--write-tree", base, head);
   if (tree === undefined) return null;
   const author = ["-c", "user.name=rollcall", "-c", "user.email=rollcall@users.noreply.invalid"];
-  return line(root, ...author, "commit-tree", "-p", base, "-p", head, "-m", `Merge ${head} into ${base}`, tree);
+  return gitLine(root, ...author, "commit-tree", "-p", base, "-p", head, "-m", `Merge ${head} into ${base}`, tree);
 }
 
 export async function newestBefore(directory: string, head: string, moment: Date): Promise<string | null> {

@@ -3,9 +3,9 @@ import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { FleetFileEdit, Lineage } from "../../ports/repository.ts";
-import { commitOf, isHere, parentsOf, readBlobs, treeOf } from "./git-objects.ts";
+import { isHere, parentsOf, readBlobs, resolveCommit, treeOf } from "./git-objects.ts";
 import { askGit, demandGit } from "./git-process.ts";
-import { converse, fetchRefs, hasRemote, REMOTE, refusalOf } from "./git-remote.ts";
+import { fetchRefs, hasRemote, REMOTE, refusalOf, runRemoteGit } from "./git-remote.ts";
 
 const FLEET_FILE = "roster/fleet.yaml";
 const STORED_NAMES = [FLEET_FILE, "roster/fleet.yml"];
@@ -25,11 +25,11 @@ export async function fetchedMain(
   const main = await remoteMain(directory);
   if (main === null) return null;
   const tracking = `refs/remotes/${REMOTE}/${main.branch}`;
-  if ((await commitOf(directory, tracking)) !== main.commit) {
+  if ((await resolveCommit(directory, tracking)) !== main.commit) {
     const answer = await fetchRefs(directory, [`+refs/heads/${main.branch}:${tracking}`]);
     if (answer.code !== 0) throw trouble(refusalOf(answer));
   }
-  const commit = await commitOf(directory, tracking);
+  const commit = await resolveCommit(directory, tracking);
   if (commit === undefined) throw new Error(`git fetched ${tracking} and does not have it`);
   await rememberDefaultBranch(directory, main.branch);
   return { branch: `${REMOTE}/${main.branch}`, commit };
@@ -42,7 +42,7 @@ function trouble({ code, message, hint }: { code: string; message: string; hint:
 /** What the remote's HEAD is; of one that points nowhere yet, `main` or `master` where they are. */
 async function remoteMain(directory: string): Promise<{ readonly branch: string; readonly commit: string } | null> {
   const names = ["HEAD", "refs/heads/main", "refs/heads/master"];
-  const answer = await converse(directory, ["ls-remote", "--quiet", "--symref", REMOTE, ...names]);
+  const answer = await runRemoteGit(directory, ["ls-remote", "--quiet", "--symref", REMOTE, ...names]);
   if (answer.code !== 0) throw trouble(refusalOf(answer));
   const lines = answer.out.toString("utf8").split("\n");
   const head = lines.flatMap((line) => /^ref: refs\/heads\/(\S+)\tHEAD$/.exec(line)?.[1] ?? [])[0];
@@ -146,6 +146,6 @@ export async function fleetFileEdits(
 /** Sets `origin/HEAD`, which a runner's checkout and `git remote add` leave unset. Without it, only `main` is found offline. */
 export async function rememberDefaultBranch(directory: string, branch: string): Promise<void> {
   const tracking = `refs/remotes/${REMOTE}/${branch}`;
-  if (branch !== "main" && (await commitOf(directory, tracking)) !== undefined)
+  if (branch !== "main" && (await resolveCommit(directory, tracking)) !== undefined)
     await askGit(directory, "symbolic-ref", `refs/remotes/${REMOTE}/HEAD`, tracking);
 }

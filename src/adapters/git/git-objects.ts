@@ -16,12 +16,12 @@ export interface TreeEntry {
 }
 
 /** Full id of the commit that a name stands for. */
-export async function commitOf(directory: string, name: string): Promise<string | undefined> {
+export async function resolveCommit(directory: string, name: string): Promise<string | undefined> {
   return name === "" ? undefined : (await readerOf(directory).ask("info", `${name}^{commit}`))?.id;
 }
 
 export async function isHere(directory: string, commit: string): Promise<boolean> {
-  return (await commitOf(directory, commit)) !== undefined;
+  return (await resolveCommit(directory, commit)) !== undefined;
 }
 
 /** The bytes of a commit, as its id and its signature cover them. */
@@ -125,7 +125,7 @@ export function contentOf(size: number, bytes: () => Uint8Array): FileContent {
 const hashed = new WeakMap<FileContent, string>();
 
 /** As git would name it, where it names others like `example`. */
-export function idOf(content: FileContent, example: string): string {
+export function contentBlobId(content: FileContent, example: string): string {
   const id = hashed.get(content) ?? hexDigest(blobHash(content.size, example.length), content);
   hashed.set(content, id);
   return id;

@@ -49,7 +49,7 @@ export async function askGit(directory: string, ...words: readonly string[]): Pr
 }
 
 /** What git must be able to say; mostly one line. */
-export async function line(directory: string, ...words: readonly string[]): Promise<string> {
+export async function gitLine(directory: string, ...words: readonly string[]): Promise<string> {
   return (await demandGit(directory, words)).toString().trim();
 }
 

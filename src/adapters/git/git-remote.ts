@@ -36,7 +36,7 @@ interface ConversationOptions {
  * Runs a git command that talks to the remote, and retries it during an outage. Repeating a push is safe, because a ref that has already
  * moved is either up to date or fails its lease.
  */
-export function converse(
+export function runRemoteGit(
   directory: string,
   words: readonly string[],
   options: ConversationOptions = {},
@@ -70,7 +70,7 @@ export async function fetchRefs(
 ) {
   const quiet = ["--quiet", "--no-tags", "--no-write-fetch-head", "--no-auto-maintenance", "--no-recurse-submodules"];
   const words = ["fetch", ...quiet, "--no-filter", "--refmap=", ...options, REMOTE, ...refspecs];
-  return converse(directory, words, { limit });
+  return runRemoteGit(directory, words, { limit });
 }
 
 /**

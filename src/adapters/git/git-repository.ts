@@ -9,8 +9,8 @@ import { type WorkingTree, workingTreeFiles } from "../files/desired-files.ts";
 import { DesiredCommits } from "./desired-commits.ts";
 import { gitDirectoryOf } from "./git-directory.ts";
 import { fetchedMain, fleetFileEdits, lineageOf } from "./git-lineage.ts";
-import { commitOf, readBlobs, treeOf } from "./git-objects.ts";
-import { askGit, line, runGit } from "./git-process.ts";
+import { readBlobs, resolveCommit, treeOf } from "./git-objects.ts";
+import { askGit, gitLine, runGit } from "./git-process.ts";
 import { hasRemote, REMOTE } from "./git-remote.ts";
 import { settingOf } from "./git-settings.ts";
 import { readOrigin } from "./remote-origin.ts";
@@ -29,7 +29,7 @@ export function gitRepository(directory: string): Repository {
     return tree;
   };
   const at = async (ref: string) => {
-    const commit = inGit(root) ? await commitOf(root, ref) : undefined;
+    const commit = inGit(root) ? await resolveCommit(root, ref) : undefined;
     return commit === undefined ? undefined : commits.at(commit, ref, tree);
   };
   const origin = async () => (inGit(root) ? readOrigin(root) : null);
@@ -76,9 +76,10 @@ async function readStatus(
   tree: DesiredFiles,
   differing: (head: string) => Promise<() => readonly string[]>,
 ): Promise<RepositoryStatus> {
-  const head = (await commitOf(root, "HEAD")) ?? null;
+  const head = (await resolveCommit(root, "HEAD")) ?? null;
   const main = await mainBranchOf(root);
-  const none = async (...range: readonly string[]) => (await line(root, "rev-list", "--max-count=1", ...range)) === "";
+  const none = async (...range: readonly string[]) =>
+    (await gitLine(root, "rev-list", "--max-count=1", ...range)) === "";
   const apart = head !== null && main !== null && head !== main.commit;
   const merged = head !== null && main !== null && (!apart || (await none(head, "--not", main.ref)));
   // The main branch has commits that HEAD lacks and that change desired files.
@@ -86,7 +87,8 @@ async function readStatus(
   // Histories that have nothing in common are compared as they are.
   const behind = isBehind ? ((await askGit(root, "merge-base", head, main.ref)) ?? main.commit) : null;
   // With commits of others that it lacks, a push is refused.
-  const isLocalMain = async () => main?.ref === `refs/remotes/origin/${await line(root, "branch", "--show-current")}`;
+  const isLocalMain = async () =>
+    main?.ref === `refs/remotes/origin/${await gitLine(root, "branch", "--show-current")}`;
   const unpushed =
     main === null
       ? head !== null && (await hasRemote(root))
@@ -106,13 +108,13 @@ async function mainBranchOf(root: string): Promise<{ readonly ref: string; reado
   const isRemote = await hasRemote(root);
   const heads = isRemote ? `refs/remotes/${REMOTE}` : "refs/heads";
   const chosen =
-    isRemote && (await commitOf(root, `${heads}/HEAD`)) !== undefined ? await targetOf(root, `${heads}/HEAD`) : "";
+    isRemote && (await resolveCommit(root, `${heads}/HEAD`)) !== undefined ? await targetOf(root, `${heads}/HEAD`) : "";
   for (const ref of [chosen, `${heads}/main`, `${heads}/master`]) {
-    const commit = await commitOf(root, ref);
+    const commit = await resolveCommit(root, ref);
     if (commit !== undefined) return { ref, commit };
   }
   const ref = await otherDefaultBranch(root, isRemote);
-  const commit = ref === null ? undefined : await commitOf(root, ref);
+  const commit = ref === null ? undefined : await resolveCommit(root, ref);
   return ref === null || commit === undefined ? null : { ref, commit };
 }
 
@@ -125,7 +127,7 @@ export async function fileOfMain(directory: string, path: string): Promise<FileC
 /** Of a symbolic ref the one that it stands for. Most repositories keep it as a file, which costs no process to read. */
 async function targetOf(root: string, ref: string): Promise<string> {
   const kept = await readFile(join(gitDirectoryOf(root) ?? root, ref), "utf8").catch(() => "");
-  return /^ref: (refs\/\S+)\n$/.exec(kept)?.[1] ?? line(root, "for-each-ref", "--format=%(symref)", ref);
+  return /^ref: (refs\/\S+)\n$/.exec(kept)?.[1] ?? gitLine(root, "for-each-ref", "--format=%(symref)", ref);
 }
 
 /** fleet.yaml at the commit where HEAD left the default branch. */
@@ -147,7 +149,8 @@ async function fileAt(
 
 async function lastReconciled(root: string, branch: string): Promise<string | null> {
   const tip =
-    (await commitOf(root, `refs/remotes/${REMOTE}/${branch}`)) ?? (await commitOf(root, `refs/heads/${branch}`));
+    (await resolveCommit(root, `refs/remotes/${REMOTE}/${branch}`)) ??
+    (await resolveCommit(root, `refs/heads/${branch}`));
   const file = tip === undefined ? undefined : await fileAt(root, tip, "fleet.json", "top");
   const { commit } = Object(parseJson(file && new TextDecoder().decode(file.bytes()))) as { commit?: unknown };
   return typeof commit === "string" && /^[0-9a-f]{40,64}$/.test(commit) ? commit : null;
@@ -156,7 +159,7 @@ async function lastReconciled(root: string, branch: string): Promise<string | nu
 /** Finds a default branch that is called neither main nor master. The remote is asked once, and its answer is stored in `origin/HEAD`. */
 async function otherDefaultBranch(root: string, isRemote: boolean): Promise<string | null> {
   if (!isRemote) return `refs/heads/${(await settingOf(root, "init.defaultbranch")) ?? "main"}`;
-  if ((await line(root, "for-each-ref", "--count=1", `refs/remotes/${REMOTE}`)) === "") return null;
+  if ((await gitLine(root, "for-each-ref", "--count=1", `refs/remotes/${REMOTE}`)) === "") return null;
   await runGit(root, ["remote", "set-head", REMOTE, "--auto"]);
   return (await askGit(root, "symbolic-ref", "--quiet", `refs/remotes/${REMOTE}/HEAD`)) ?? null;
 }

@@ -1,6 +1,6 @@
 import type { Forge } from "../../ports/forge.ts";
 import { answered } from "./answered.ts";
-import { PAGE, type Repo } from "./repo.ts";
+import { PAGE_SIZE, type Repo } from "./repo.ts";
 
 type Checks = Pick<Forge, "createCheck" | "findChecks">;
 
@@ -17,7 +17,7 @@ export function checks({ client, place, me }: Repo): Checks {
     findChecks: (commit, name) =>
       answered(async () => {
         const login = await me();
-        const wish = { ...place, ...PAGE, ref: commit, check_name: name, filter: "all" } as const;
+        const wish = { ...place, ...PAGE_SIZE, ref: commit, check_name: name, filter: "all" } as const;
         return (await client.paginate(listForRef, wish))
           .filter(({ app, completed_at }) => `${app?.slug}[bot]` === login && completed_at !== null)
           .map(({ output, completed_at }) => ({ text: output.summary ?? "", completedAt: completed_at ?? "" }))

@@ -2,7 +2,7 @@ import type { ForgeComment } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
 import { answered, answeredWith } from "./answered.ts";
 import type { Data } from "./client.ts";
-import { isMarked, madeOnce, PAGE, type Repo } from "./repo.ts";
+import { isMarked, madeOnce, PAGE_SIZE, type Repo } from "./repo.ts";
 
 type Comments = Pick<Forge, "findComment" | "createComment" | "updateComment" | "react">;
 
@@ -10,7 +10,7 @@ export function comments(repo: Repo): Comments {
   const { client, place, me } = repo;
   const { issues, reactions } = client.rest;
   const all = (number: number, since?: string) =>
-    client.paginate(issues.listComments, { ...place, ...PAGE, issue_number: number, ...(since && { since }) });
+    client.paginate(issues.listComments, { ...place, ...PAGE_SIZE, issue_number: number, ...(since && { since }) });
 
   return {
     findComment: (number, mark) =>

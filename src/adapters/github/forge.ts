@@ -7,7 +7,7 @@ import { comments } from "./comments.ts";
 import { deployments } from "./deployments.ts";
 import { issues } from "./issues.ts";
 import { pullRequests } from "./pull-requests.ts";
-import { loginOf, type Repo } from "./repo.ts";
+import { type Repo, userLogin } from "./repo.ts";
 import { repositoryAdmin } from "./repository-admin.ts";
 import { settings } from "./settings.ts";
 
@@ -23,7 +23,7 @@ export interface GitHubForgeOptions
 export function gitHubForge(options: GitHubForgeOptions): Forge {
   const { place, login, now = Date.now, settleMs = 1000 } = options;
   const client = gitHubClient(options);
-  const repo: Repo = { client, place, me: login ? async () => login : loginOf(client), now, settleMs };
+  const repo: Repo = { client, place, me: login ? async () => login : userLogin(client), now, settleMs };
   return {
     ...comments(repo),
     ...checks(repo),

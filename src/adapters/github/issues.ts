@@ -2,7 +2,7 @@ import type { ForgeIssue } from "../../model/github/forge.ts";
 import type { Forge } from "../../ports/forge.ts";
 import { answered, answeredWith } from "./answered.ts";
 import type { Data } from "./client.ts";
-import { isMarked, madeOnce, PAGE, type Repo } from "./repo.ts";
+import { isMarked, madeOnce, PAGE_SIZE, type Repo } from "./repo.ts";
 
 type Issues = Pick<Forge, "findIssues" | "createIssue" | "updateIssue" | "ensureLabel">;
 
@@ -10,7 +10,7 @@ export function issues(repo: Repo): Issues {
   const { client, place, me } = repo;
   const { issues: api } = client.rest;
   const all = (query: { state: "open" | "closed" | "all"; labels?: string; since?: string }) =>
-    client.paginate(api.listForRepo, { ...place, ...PAGE, sort: "created", direction: "asc", ...query });
+    client.paginate(api.listForRepo, { ...place, ...PAGE_SIZE, sort: "created", direction: "asc", ...query });
 
   return {
     findIssues: ({ label, mark, state }) =>

@@ -9,7 +9,7 @@ import {
 import type { Forge } from "../../ports/forge.ts";
 import { answered } from "./answered.ts";
 import type { Data } from "./client.ts";
-import { PAGE, type Repo } from "./repo.ts";
+import { PAGE_SIZE, type Repo } from "./repo.ts";
 
 type PullRequests = Pick<
   Forge,
@@ -32,7 +32,7 @@ export function pullRequests({ client, place }: Repo): PullRequests {
 
     async approvals(number) {
       const reviews = await answered(() =>
-        client.paginate(pulls.listReviews, { ...place, ...PAGE, pull_number: number }),
+        client.paginate(pulls.listReviews, { ...place, ...PAGE_SIZE, pull_number: number }),
       );
       if (reviews.kind === "failed") return reviews;
       // Of each person the last word counts; a comment takes nothing back.
@@ -52,13 +52,13 @@ export function pullRequests({ client, place }: Repo): PullRequests {
     pullRequestsOf: (commit) =>
       answered(async () => {
         const route = repos.listPullRequestsAssociatedWithCommit;
-        return (await client.paginate(route, { ...place, ...PAGE, commit_sha: commit })).map(pullRequest);
+        return (await client.paginate(route, { ...place, ...PAGE_SIZE, commit_sha: commit })).map(pullRequest);
       }),
 
     pullRequestsFrom: (repository, branch) =>
       answered(async () => {
         const head = `${repository.split("/")[0]}:${branch}`;
-        return (await client.paginate(pulls.list, { ...place, ...PAGE, state: "open", head })).map(pullRequest);
+        return (await client.paginate(pulls.list, { ...place, ...PAGE_SIZE, state: "open", head })).map(pullRequest);
       }),
 
     openPullRequests: (base, limit) =>
@@ -66,7 +66,7 @@ export function pullRequests({ client, place }: Repo): PullRequests {
         const { data } = await pulls.list({ ...place, base, state: "open", per_page: limit });
         return Promise.all(
           data.map(async ({ number, title }) => {
-            const files = await client.paginate(pulls.listFiles, { ...place, ...PAGE, pull_number: number });
+            const files = await client.paginate(pulls.listFiles, { ...place, ...PAGE_SIZE, pull_number: number });
             const names = new Set(files.flatMap((one) => [one.filename, one.previous_filename ?? one.filename]));
             return { number, title, files: [...names].sort(), complete: files.length < MAX_FILES };
           }),

@@ -13,13 +13,13 @@ export interface Repo {
 }
 
 /** What a list's route asks for. */
-export const PAGE = { per_page: 100 } as const;
+export const PAGE_SIZE = { per_page: 100 } as const;
 
 /** The author of what a workflow writes with its own token. No person can have a name with brackets. */
 const WORKFLOW_AUTHOR = "github-actions[bot]";
 
 /** A workflow's token may not ask who it is, which is what tells it from a person's. */
-export function loginOf(client: Client): () => Promise<string> {
+export function userLogin(client: Client): () => Promise<string> {
   let known: string | undefined;
   return async () => {
     known ??= await client.rest.users.getAuthenticated().then(

@@ -2,7 +2,7 @@ import type { RepositoryAdmin, RequiredCheck } from "../../ports/repository-admi
 import { answered } from "./answered.ts";
 import type { Data } from "./client.ts";
 import type { Repo } from "./repo.ts";
-import { PAGE } from "./repo.ts";
+import { PAGE_SIZE } from "./repo.ts";
 import { sealedBox } from "./sealed-box.ts";
 
 export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
@@ -20,12 +20,12 @@ export function repositoryAdmin({ client, place }: Repo): RepositoryAdmin {
   return {
     environmentBranches: (environment_name) =>
       answered(async () => {
-        const { data } = await repos.listDeploymentBranchPolicies({ ...place, ...PAGE, environment_name });
+        const { data } = await repos.listDeploymentBranchPolicies({ ...place, ...PAGE_SIZE, environment_name });
         return data.branch_policies.map(({ name = "", type }) => (type === "tag" ? `tag:${name}` : name));
       }),
     restrictEnvironment: (environment_name, branch) =>
       answered(async () => {
-        const { data } = await repos.getAllEnvironments({ ...place, ...PAGE });
+        const { data } = await repos.getAllEnvironments({ ...place, ...PAGE_SIZE });
         const rules = data.environments?.find(({ name }) => name === environment_name)?.protection_rules ?? [];
         await repos.createOrUpdateEnvironment({
           ...place,

@@ -2,7 +2,7 @@ import type { BranchProtection, BranchRules, ForgeEnvironment } from "../../mode
 import type { Forge } from "../../ports/forge.ts";
 import { answered } from "./answered.ts";
 import type { Data } from "./client.ts";
-import { PAGE, type Repo } from "./repo.ts";
+import { PAGE_SIZE, type Repo } from "./repo.ts";
 
 type Settings = Pick<Forge, "settings" | "environmentSecrets" | "guard">;
 
@@ -29,17 +29,19 @@ export function settings({ client, place }: Repo): Settings {
           return { default: data.default_workflow_permissions, mayApprove: data.can_approve_pull_request_reviews };
         }),
         secrets: await answered(async () =>
-          names(await client.paginate(actions.listRepoSecrets, { ...place, ...PAGE })),
+          names(await client.paginate(actions.listRepoSecrets, { ...place, ...PAGE_SIZE })),
         ),
         environments: await answered(async () =>
-          ((await repos.getAllEnvironments({ ...place, ...PAGE })).data.environments ?? []).map(environment),
+          ((await repos.getAllEnvironments({ ...place, ...PAGE_SIZE })).data.environments ?? []).map(environment),
         ),
       };
     },
 
     environmentSecrets: (name) =>
       answered(async () =>
-        names(await client.paginate(actions.listEnvironmentSecrets, { ...place, ...PAGE, environment_name: name })),
+        names(
+          await client.paginate(actions.listEnvironmentSecrets, { ...place, ...PAGE_SIZE, environment_name: name }),
+        ),
       ),
 
     async guard(branch) {
@@ -52,7 +54,7 @@ export function settings({ client, place }: Repo): Settings {
         branch,
         protection: none ? { kind: "ok", value: null } : protection,
         rules: await answered(async () =>
-          rulesOf(await client.paginate(repos.getBranchRules, { ...place, ...PAGE, branch })),
+          rulesOf(await client.paginate(repos.getBranchRules, { ...place, ...PAGE_SIZE, branch })),
         ),
       };
     },

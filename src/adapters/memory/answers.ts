@@ -19,7 +19,7 @@ import { containerReportOf } from "../../simulation/upgrades/containers.ts";
 import { terminalsOf } from "./terminals.ts";
 
 /** The facts that a node answers. Reads only, but for payloads that come with the questions. */
-export function answer(node: MemoryNode, queries: NodeQueries): NodeFacts {
+export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts {
   for (const { digest } of queries.payloads) node.payloads.add(digest);
   const machineId = node.files.get("/etc/machine-id");
   return {

@@ -13,11 +13,11 @@ import type {
   Transport,
 } from "../../ports/transport.ts";
 import { runsProgram } from "../../shell/operations/index.ts";
-import { progressOf } from "../../shell/outcome-file.ts";
-import { isRunning, servicesToWatch, withReplaced } from "../../shell/services/health-wait.ts";
+import { runProgress } from "../../shell/outcome-file.ts";
+import { isRunning, servicesToWatch, withRestartedServices } from "../../shell/services/health-wait.ts";
 import type { MemoryNode, OperationResult } from "../../simulation/memory-node.ts";
 import { advanceTime } from "../../simulation/passing-time.ts";
-import { answer } from "./answers.ts";
+import { answerQueries } from "./answers.ts";
 import { type Boundary, type CallMatch, CONNECT_FAULTS, ControllerKilled, type Fault, sameBoundary } from "./faults.ts";
 import { isOwn, NodeRun, type RunHooks } from "./node-run.ts";
 import { goBackAlone } from "./undo.ts";
@@ -65,7 +65,7 @@ export class MemoryTransport implements Transport {
       advanceTime(node, patience.withinMs);
       goBackAlone(node);
     }
-    return { kind: "observed", facts: answer(node, queries) };
+    return { kind: "observed", facts: answerQueries(node, queries) };
   }
 
   async change(target: NodeTarget, request: ChangeRequest, onStep: (index: number) => void): Promise<ChangeResult> {
@@ -160,16 +160,16 @@ export class MemoryTransport implements Transport {
 function factsAfterWait(node: MemoryNode, request: ChangeRequest): NodeFacts {
   const { healthWait } = request;
   const services = servicesToWatch(request);
-  if (healthWait === undefined || services.length === 0) return answer(node, request.queries);
-  const { units } = answer(node, { ...NO_QUERIES, units: services });
+  if (healthWait === undefined || services.length === 0) return answerQueries(node, request.queries);
+  const { units } = answerQueries(node, { ...NO_QUERIES, units: services });
   const running = new Set(
     [...units.values()]
       .filter((unit) => unit.id.endsWith(".service") && isRunning(unit))
       .map(({ invocation }) => invocation),
   );
   if ([...running].some((invocation) => !healthWait.known.includes(invocation))) advanceTime(node, healthWait.ms);
-  const facts = answer(node, request.queries);
-  return { ...facts, units: withReplaced(facts.units, running) };
+  const facts = answerQueries(node, request.queries);
+  return { ...facts, units: withRestartedServices(facts.units, running) };
 }
 
 /** As `claimFence` and the lock of `src/shell`: null when the node is this run's and nobody else is at work on it. */
@@ -177,15 +177,15 @@ function claim(node: MemoryNode, request: ChangeRequest): Exclude<ChangeResult, 
   const { seen, epoch, lastRun, authority = null } = request.fence;
   const own = { epoch, runId: request.runId };
   const asSeen = seen === null ? node.fence === null : isOwn(node.fence, seen);
-  if (!asSeen) return { kind: "stale", by: node.fence, facts: answer(node, request.queries) };
+  if (!asSeen) return { kind: "stale", by: node.fence, facts: answerQueries(node, request.queries) };
   if (node.fence !== null && node.fence.runId !== own.runId && epoch <= node.fence.epoch) return fenced(node);
   node.fence = own;
   node.authority = authority;
   const waited = node.atWork !== null;
   if (node.atWork?.stop() === false) return failureOf("busy", "an older run is still active and did not stop in time");
   // What was done since is not in the facts from which these steps were decided.
-  const wentOn = lastRun !== undefined && progressOf(lastRun) !== progressOf(node.lastRun);
-  return waited || wentOn ? { kind: "stale", by: seen, facts: answer(node, request.queries) } : null;
+  const wentOn = lastRun !== undefined && runProgress(lastRun) !== runProgress(node.lastRun);
+  return waited || wentOn ? { kind: "stale", by: seen, facts: answerQueries(node, request.queries) } : null;
 }
 
 function intervention(call: Call, request: ChangeRequest): RunHooks["intervene"] {

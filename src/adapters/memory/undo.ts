@@ -6,7 +6,7 @@ import type { OwnedResource } from "../../model/node/owned-resource.ts";
 import type { Undone } from "../../model/node/undone.ts";
 import { ownerOf } from "../../model/unit.ts";
 import { perform } from "../../shell/operations/index.ts";
-import type { Entry } from "../../simulation/files/file-tree.ts";
+import type { FileEntry } from "../../simulation/files/file-tree.ts";
 import type { MemoryNode, OperationResult, UndoEntry } from "../../simulation/memory-node.ts";
 import { stopUnit } from "../../simulation/units/unit-operations.ts";
 
@@ -94,6 +94,6 @@ function restoreOwned(node: MemoryNode, unit: string, before: readonly OwnedReso
   node.owner = node.owned.length === 0 ? null : (node.authority?.fleet ?? null);
 }
 
-function isThere(entry: readonly [string, Entry | undefined]): entry is readonly [string, Entry] {
+function isThere(entry: readonly [string, FileEntry | undefined]): entry is readonly [string, FileEntry] {
   return entry[1] !== undefined;
 }

@@ -4,7 +4,7 @@ import type { HeldLock } from "../../ports/observed-store.ts";
 import type { GitRefusal } from "../git/git-remote.ts";
 import { onForcedStop } from "../system/interruption.ts";
 import { buildCommits } from "./build-commits.ts";
-import { expiry, holderOf, lockCommit, readLock } from "./lock-commit.ts";
+import { describeLockHolder, expiry, lockCommit, readLock } from "./lock-commit.ts";
 import type { ObservedRefs } from "./observed-refs.ts";
 import { untilWon } from "./push-retry.ts";
 
@@ -120,7 +120,7 @@ export class GitHeldLock implements HeldLock {
       this.#record = seen.record;
       return { record: this.#renewed() };
     }
-    this.#lost = holderOf(seen);
+    this.#lost = describeLockHolder(seen);
     clearInterval(this.#timer);
     return { lost: this.#lost };
   }

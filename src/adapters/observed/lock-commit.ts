@@ -68,7 +68,7 @@ export function epochOf(seen: SeenLock): number {
 }
 
 /** Who has it, in a few words; for people. */
-export function holderOf(seen: SeenLock): string {
+export function describeLockHolder(seen: SeenLock): string {
   if (seen.kind === "absent") return "nobody, its branch was deleted";
   if (seen.kind === "damaged") return "unknown, the lock's record cannot be read";
   const { holder, run_id, taken_at } = seen.record;

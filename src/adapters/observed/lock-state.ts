@@ -1,6 +1,6 @@
 import type { LockRecord } from "../../model/observed/lock-record.ts";
 import type { LockAnswer, LockRequest } from "../../ports/observed-store.ts";
-import { holderOf, type SeenLock } from "./lock-commit.ts";
+import { describeLockHolder, type SeenLock } from "./lock-commit.ts";
 
 export type Freedom =
   | { readonly kind: "free"; readonly tookOver: string | null }
@@ -19,7 +19,7 @@ export function freedomOf(
   dead: boolean,
 ): Freedom {
   if (seen.kind === "absent") return { kind: "free", tookOver: null };
-  const byHand = request.takeOver === null ? null : `${holderOf(seen)}, by hand: ${request.takeOver}`;
+  const byHand = request.takeOver === null ? null : `${describeLockHolder(seen)}, by hand: ${request.takeOver}`;
   if (seen.kind === "damaged") {
     if (byHand !== null) return { kind: "free", tookOver: byHand };
     return {
@@ -32,9 +32,11 @@ export function freedomOf(
   const { record } = seen;
   if (record.holder === null) return { kind: "free", tookOver: null };
   if (record.left_for !== undefined && record.run_id === request.runId) return { kind: "free", tookOver: null };
-  if (dead) return { kind: "free", tookOver: `${holderOf(seen)}, whose process no longer exists on this machine` };
+  if (dead)
+    return { kind: "free", tookOver: `${describeLockHolder(seen)}, whose process no longer exists on this machine` };
   const ahead = Date.parse(record.expires_at) - now.getTime();
-  if (ahead <= 0) return { kind: "free", tookOver: `${holderOf(seen)}, whose lease ended at ${record.expires_at}` };
+  if (ahead <= 0)
+    return { kind: "free", tookOver: `${describeLockHolder(seen)}, whose lease ended at ${record.expires_at}` };
   if (byHand !== null) return { kind: "free", tookOver: byHand };
   const longest = Math.max(request.leaseMs, record.left_for ?? 0);
   return ahead > longest + CLOCK_TOLERANCE ? wrongClock(record, now) : locked(seen, record);
@@ -44,7 +46,7 @@ function locked(seen: SeenLock, record: LockRecord): Freedom {
   return {
     kind: "refused",
     code: "locked",
-    message: `${holderOf(seen)} holds the fleet lock until ${record.expires_at}`,
+    message: `${describeLockHolder(seen)} holds the fleet lock until ${record.expires_at}`,
     hint: `wait for it; if that run no longer exists: ${TAKE_OVER}`,
   };
 }

@@ -1,9 +1,9 @@
 import type { LockStatus } from "../../ports/lock-status.ts";
 import type { HeldLock } from "../../ports/observed-store.ts";
 import { runGit } from "../git/git-process.ts";
-import { converse, fetchRefs, fetchTip, type GitRefusal, hasRemote, REMOTE, refusalOf } from "../git/git-remote.ts";
+import { fetchRefs, fetchTip, type GitRefusal, hasRemote, REMOTE, refusalOf, runRemoteGit } from "../git/git-remote.ts";
 import { localRefs, tipsOf } from "./local-refs.ts";
-import { epochOf, holderOf, lockHolder, readLock } from "./lock-commit.ts";
+import { describeLockHolder, epochOf, lockHolder, readLock } from "./lock-commit.ts";
 import {
   type FetchAnswer,
   isCollision,
@@ -65,7 +65,7 @@ export async function lockStands(
   if (answer.code !== 0) return { kind: "unknown", why: refusalOf(answer).message };
   const seen = await readLock(directory, (await tipsOf(directory, known)).lock);
   const isOwn = lockHolder(seen)?.runId === own.runId && epochOf(seen) === own.epoch;
-  return isOwn ? { kind: "held" } : { kind: "lost", by: holderOf(seen) };
+  return isOwn ? { kind: "held" } : { kind: "lost", by: describeLockHolder(seen) };
 }
 
 /** The refs on the remote. What is known of them here stands in remote-tracking refs, which `git log` can show too. */
@@ -145,7 +145,7 @@ async function after(directory: string, known: RefNames, listed: Tips): Promise<
 }
 
 async function askTips(directory: string, names: RefNames): Promise<FetchAnswer> {
-  const answer = await converse(directory, ["ls-remote", "--quiet", REMOTE, ...Object.values(names)]);
+  const answer = await runRemoteGit(directory, ["ls-remote", "--quiet", REMOTE, ...Object.values(names)]);
   if (answer.code !== 0) return refusalOf(answer);
   const lines = answer.out.toString("utf8").split("\n");
   const ids = new Map(lines.map((line) => line.split("\t", 2).reverse() as [string, string]));
@@ -176,7 +176,7 @@ async function push(
   // git itself notes here what it pushed, so that nothing sweeps that away and the next fetch is short.
   const tracked = changes.map(({ ref }) => `remote.${REMOTE}.fetch=+${names[ref]}:${known[ref]}`);
   const settings = ["core.logAllRefUpdates=false", ...tracked];
-  const answer = await converse(directory, ["push", ...quiet, ...leases, REMOTE, ...refspecs], { settings });
+  const answer = await runRemoteGit(directory, ["push", ...quiet, ...leases, REMOTE, ...refspecs], { settings });
   if (answer.code === 0) return { kind: "swapped" };
   const now = await askTips(directory, names);
   const rejected = rejections(answer.out);

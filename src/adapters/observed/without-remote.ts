@@ -3,7 +3,7 @@ import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts";
 import type { Repository } from "../../ports/repository.ts";
 import type { Simulator } from "../../ports/simulator.ts";
-import { commitOf } from "../git/git-objects.ts";
+import { resolveCommit } from "../git/git-objects.ts";
 import { REMOTE } from "../git/git-remote.ts";
 import { CommitFiles } from "./commit-files.ts";
 
@@ -20,7 +20,7 @@ interface Here {
 export function withoutRemote(directory: string, { repository, simulator, clock }: Here) {
   const files = new CommitFiles(directory);
   const last = async (branch: string): Promise<ObservedFiles> => {
-    const commit = await commitOf(directory, `refs/remotes/${REMOTE}/${branch}`);
+    const commit = await resolveCommit(directory, `refs/remotes/${REMOTE}/${branch}`);
     return commit === undefined ? NO_FILES : files.at(commit);
   };
   return {
@@ -28,7 +28,7 @@ export function withoutRemote(directory: string, { repository, simulator, clock 
       ...repository,
       async main() {
         const { mainBranch: branch } = await repository.status();
-        const commit = branch === null ? undefined : await commitOf(directory, branch);
+        const commit = branch === null ? undefined : await resolveCommit(directory, branch);
         return branch === null || commit === undefined ? null : { branch, commit };
       },
     } satisfies Repository,

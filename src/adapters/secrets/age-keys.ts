@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
-import { problem, type SecretProblem } from "./contract.ts";
+import { problem, type SourceProblem } from "./contract.ts";
 
 export type AgeKeys =
   | { readonly kind: "keys"; readonly identities: readonly string[] }
   | { readonly kind: "none" }
-  | SecretProblem;
+  | SourceProblem;
 
 export const AGE_KEY_HINT = "`age-keygen` writes such a file: lines that begin with AGE-SECRET-KEY-1, and comments.";
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { armor, Decrypter } from "age-encryption";
 import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import { AGE_KEY_HINT, readAgeKeys } from "./age-keys.ts";
-import { problem, type SecretProblem, type SecretSource } from "./contract.ts";
+import { problem, type SecretSource, type SourceProblem } from "./contract.ts";
 import { secretText } from "./secret-text.ts";
 import { isBelow, locate, readSmallFile } from "./small-file.ts";
 
@@ -41,7 +41,7 @@ export function ageSource({ root, environment }: AgeSourceOptions): SecretSource
   };
 }
 
-type Failure = Pick<SecretProblem, "code" | "message" | "hint">;
+type Failure = Pick<SourceProblem, "code" | "message" | "hint">;
 
 /** What the library says of a failure is dropped: it repeats the first line of a file that is not encrypted at all. */
 async function open(content: Uint8Array, decrypter: Decrypter): Promise<Uint8Array | Failure> {
@@ -75,7 +75,7 @@ const DAMAGED: Failure = {
   hint: "Encrypt it again; .gitattributes must say that *.age files are binary.",
 };
 
-async function encryptedFile(root: string, target: string, what: string): Promise<Uint8Array | SecretProblem> {
+async function encryptedFile(root: string, target: string, what: string): Promise<Uint8Array | SourceProblem> {
   const found = await locate(join(root, target), what);
   if (found.kind === "problem") return found;
   if (found.kind === "missing") {

@@ -1,7 +1,7 @@
 import type { SecretReach } from "../../model/secret/secret-ref.ts";
 
 /** What became of a reference. Messages name places, never values. */
-export type SecretResolution =
+export type SourceResolution =
   | { readonly kind: "value"; readonly value: string }
   /** This machine does not have it: what depends on it is deferred, and nothing is broken. */
   | { readonly kind: "absent"; readonly why: string }
@@ -36,15 +36,15 @@ export type SecretProblemCode =
   | "not-encrypted"
   | "undecryptable";
 
-export type SecretProblem = Extract<SecretResolution, { kind: "problem" }>;
+export type SourceProblem = Extract<SourceResolution, { kind: "problem" }>;
 
-export function problem(code: SecretProblemCode, message: string, hint: string): SecretProblem {
+export function problem(code: SecretProblemCode, message: string, hint: string): SourceProblem {
   return { kind: "problem", code, message, hint };
 }
 
 /** One scheme: what stands after its colon → what became of it. It throws only when it is broken. */
-export type SecretSource = (target: string, reach: SecretReach, committed?: Uint8Array) => Promise<SecretResolution>;
+export type SecretSource = (target: string, reach: SecretReach, committed?: Uint8Array) => Promise<SourceResolution>;
 
-export function notListed(what: string, hint: string): SecretProblem {
+export function notListed(what: string, hint: string): SourceProblem {
   return problem("secret-not-listed", `${what} is not listed under secrets: in roster/fleet.yaml`, hint);
 }

@@ -1,5 +1,5 @@
 import { join, sep } from "node:path";
-import { notListed, problem, type SecretProblem, type SecretSource } from "./contract.ts";
+import { notListed, problem, type SecretSource, type SourceProblem } from "./contract.ts";
 import { gitFileStatus } from "./git-file-status.ts";
 import { SECRET_LIMIT, secretText } from "./secret-text.ts";
 import { isBelow, locate, readSmallFile } from "./small-file.ts";
@@ -32,13 +32,13 @@ export function fileSource({ environment }: FileSourceOptions): SecretSource {
 }
 
 /** Where the keys of rollcall itself could be found: its environment under /proc, a checkout's token in .git/config. */
-function forbiddenPlace(path: string, what: string): SecretProblem | null {
+function forbiddenPlace(path: string, what: string): SourceProblem | null {
   if (!/^\/(proc|sys|dev(?!\/shm\/))\//.test(path) && !path.split(sep).includes(".git")) return null;
   const hint = "Put the secret into a file of its own.";
   return problem("forbidden-path", `${what} is in /proc, /sys, /dev or .git; rollcall sends nothing from there`, hint);
 }
 
-function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv): SecretProblem | null {
+function gitProblem(path: string, what: string, environment: NodeJS.ProcessEnv): SourceProblem | null {
   const status = gitFileStatus(path, environment);
   if (status.kind === "kept-out") return null;
   if (status.kind === "tracked") {

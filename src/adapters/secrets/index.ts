@@ -1,15 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { HASH_KEY_SIZE } from "../../kit/masking/keyed-hash.ts";
 import { type SecretReach, type SecretRef, type SecretScheme, secretRefText } from "../../model/secret/secret-ref.ts";
-import type { SecretResolution, SecretSource } from "./contract.ts";
+import type { SecretSource, SourceResolution } from "./contract.ts";
 import { envSource } from "./env.ts";
 import { fileSource } from "./file.ts";
 import { ownCredential, ownCredentials } from "./own-credentials.ts";
 
 /** The door to secrets (host-state §2, DESIGN §3.2). */
-export interface Secrets {
+export interface SecretSources {
   /** Each reference is looked up once a run, so that one run sees one value of it. */
-  resolve(ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SecretResolution>;
+  resolve(ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SourceResolution>;
   /** Every value handed out so far: what must be masked in whatever is printed, logged or recorded. */
   values(): readonly string[];
 }
@@ -22,12 +22,12 @@ export interface SecretOptions {
   readonly onSecret?: (value: string) => void;
 }
 
-export function openSecrets(options: SecretOptions): Secrets {
-  const known = new Map<string, Promise<SecretResolution>>();
+export function openSecrets(options: SecretOptions): SecretSources {
+  const known = new Map<string, Promise<SourceResolution>>();
   const values = new Set<string>();
   const sources = sourcesFor(options);
   const isOwn = ownCredentials(options.environment);
-  const lookUp = async (ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SecretResolution> => {
+  const lookUp = async (ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SourceResolution> => {
     const resolution = await sources[ref.scheme](ref.target, reach, committed);
     if (resolution.kind === "value") {
       if (await isOwn(resolution.value)) return ownCredential(secretRefText(ref));

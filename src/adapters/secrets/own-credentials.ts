@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { problem, type SecretProblem } from "./contract.ts";
+import { problem, type SourceProblem } from "./contract.ts";
 
 /** Variables that hold a credential of the controller, and those that name a file with one. */
 const VALUES = [
@@ -35,7 +35,7 @@ function plain(text: string): string {
   return text.replaceAll("\r", "").trim();
 }
 
-export function ownCredential(reference: string): SecretProblem {
+export function ownCredential(reference: string): SourceProblem {
   const hint = "Name another secret: with this one a node could act as the controller.";
   return problem("own-credential", `${reference} is a credential of rollcall itself`, hint);
 }

@@ -1,4 +1,4 @@
-import { problem, type SecretResolution } from "./contract.ts";
+import { problem, type SourceResolution } from "./contract.ts";
 
 /** Bytes: what one variable of a process can hold (MAX_ARG_STRLEN); nothing larger is a secret. */
 export const SECRET_LIMIT = 128 * 1024;
@@ -7,7 +7,7 @@ export const SECRET_LIMIT = 128 * 1024;
  * The content of a file as a secret. One line end at its end is the editor's and not part of it; any more are. `what` names
  * the file in messages.
  */
-export function secretText(bytes: Uint8Array, what: string): SecretResolution {
+export function secretText(bytes: Uint8Array, what: string): SourceResolution {
   if (bytes.length > SECRET_LIMIT) {
     return problem("too-large", `${what} has more than ${SECRET_LIMIT} bytes`, "Keep one secret in one small file.");
   }

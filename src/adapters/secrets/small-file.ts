@@ -1,15 +1,15 @@
 import { constants } from "node:fs";
 import { type FileHandle, open, realpath } from "node:fs/promises";
 import { sep } from "node:path";
-import { problem, type SecretProblem } from "./contract.ts";
+import { problem, type SourceProblem } from "./contract.ts";
 
-export type FoundFile =
+export type LocatedFile =
   | { readonly kind: "found"; readonly path: string }
   | { readonly kind: "missing" }
-  | SecretProblem;
+  | SourceProblem;
 
 /** The file that a path leads to in the end, all links followed. `what` names it in messages. */
-export async function locate(path: string, what: string): Promise<FoundFile> {
+export async function locate(path: string, what: string): Promise<LocatedFile> {
   try {
     return { kind: "found", path: await realpath(path) };
   } catch (error) {
@@ -25,7 +25,7 @@ export async function isBelow(path: string, directory: string): Promise<boolean>
 }
 
 /** The bytes of a regular file, at most `limit` and one more. Nothing else is waited for: no pipe, no device. */
-export async function readSmallFile(path: string, what: string, limit: number): Promise<Uint8Array | SecretProblem> {
+export async function readSmallFile(path: string, what: string, limit: number): Promise<Uint8Array | SourceProblem> {
   let file: FileHandle | undefined;
   try {
     file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
@@ -43,7 +43,7 @@ export async function readSmallFile(path: string, what: string, limit: number): 
   }
 }
 
-function unreadable(what: string, error: unknown): SecretProblem {
+function unreadable(what: string, error: unknown): SourceProblem {
   const code = (error as NodeJS.ErrnoException).code;
   if (code === undefined) throw error;
   return problem("unreadable", `${what} cannot be read: ${code}`, "Let the account that runs rollcall read it.");

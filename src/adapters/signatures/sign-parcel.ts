@@ -1,10 +1,10 @@
 import type { ParcelSigner, SignatureProblem } from "../../ports/parcel-signatures.ts";
-import { sign } from "./sign.ts";
+import { signStatement } from "./sign.ts";
 
 export function parcelSigner(environment: NodeJS.ProcessEnv): ParcelSigner {
   return {
     sign: async (statement, keyFile, signers) =>
-      (await sign("rollcall-parcel", statement, { keyFile, signers }, environment)) ?? NO_KEY,
+      (await signStatement("rollcall-parcel", statement, { keyFile, signers }, environment)) ?? NO_KEY,
   };
 }
 

@@ -17,7 +17,7 @@ export interface SigningKey {
  * Signs with the key that is asked for, else with ROLLCALL_SIGNING_KEY or ROLLCALL_SIGNING_KEY_FILE, else with a key of the agent
  * that allowed_signers lists; null: there is none of them.
  */
-export async function sign(
+export async function signStatement(
   purpose: Purpose,
   statement: string | Uint8Array,
   { keyFile, signers }: SigningKey,

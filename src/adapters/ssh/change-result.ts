@@ -2,12 +2,12 @@ import type { NodeFacts, NodeFence, StepResult } from "../../model/node/node-fac
 import type { ChangeRequest } from "../../model/node/node-operation.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
-import type { Verdict } from "../../shell/change-script.ts";
+import type { ChangeVerdict } from "../../shell/change-script.ts";
 import type { RunOutcome } from "../../shell/outcome-file.ts";
 
 /** What the node said about a change, as the port's result; `said` is its last word on stderr, `: words` or nothing. */
 export function changeResult(
-  verdict: Verdict | undefined,
+  verdict: ChangeVerdict | undefined,
   request: ChangeRequest,
   facts: () => NodeFacts,
   said: string,

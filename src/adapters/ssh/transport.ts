@@ -25,9 +25,9 @@ import { changeResult, stateDirectoryFailure } from "./change-result.ts";
 import { isFailure } from "./connect-failure.ts";
 import type { ConnectionPool } from "./connection-pool.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
-import { type Conversation, converse } from "./converse.ts";
 import { identityOf, shareKey } from "./known-hosts.ts";
 import type { Unopened } from "./link.ts";
+import { type Conversation, runScript } from "./run-script.ts";
 
 /**
  * Reaches nodes over SSH (DESIGN §7): one connection each, one script a call. Whatever keeps a node from answering is an
@@ -253,7 +253,7 @@ async function ask(
   for (;;) {
     const lease = await (anew ? pool.leaseAnew(target) : pool.lease(target));
     if (isFailure(lease)) return { kind: "failure", outcome: lease.outcome, message: lease.message };
-    const reply = await converse(lease.link, conversation);
+    const reply = await runScript(lease.link, conversation);
     if (!("kind" in reply)) {
       lease.giveBack(reply.end === "complete" || reply.end === "exited" ? "fine" : "broken");
       return reply;

@@ -6,7 +6,7 @@ const MAX_BYTES = 150 * 1024 * 1024;
 const WITHIN_MS = 10 * 60_000;
 
 /** Each program once a run, however many nodes want it. */
-export function download(): Download {
+export function createDownloader(): Download {
   const known = new Map<string, ReturnType<Download>>();
   return (artifact) => {
     const before = known.get(artifact.sha256);

@@ -3,7 +3,7 @@ import { givenEnvironment } from "../../adapters/system/environment.ts";
 import { EXIT, refused } from "../../commands/result.ts";
 import { GENERATION } from "../options.ts";
 import type { Run } from "../output.ts";
-import { keysIn } from "./public-key-file.ts";
+import { readPublicKeyFile } from "./public-key-file.ts";
 
 interface BootstrapFlags {
   readonly publicKey?: string;
@@ -21,7 +21,7 @@ export function addBootstrap(program: Command, run: Run): void {
       run(async (fleet, name: string, { publicKey, generation = null }: BootstrapFlags) => {
         const { newKeyPair, publicKeys } = await import("../../adapters/ssh/keys/private-keys.ts");
         const { runBootstrap } = await import("../../commands/roster/bootstrap.ts");
-        const opens = await (publicKey === undefined ? publicKeys(givenEnvironment()) : keysIn(publicKey));
+        const opens = await (publicKey === undefined ? publicKeys(givenEnvironment()) : readPublicKeyFile(publicKey));
         if ("message" in opens) {
           const hint = "name the public key of the controller: --public-key FILE";
           return refused({ code: "key", message: opens.message, hint }, EXIT.usage);

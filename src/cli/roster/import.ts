@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { EXIT, refused } from "../../commands/result.ts";
-import { collect, GENERATION } from "../options.ts";
+import { collectOption, GENERATION } from "../options.ts";
 import type { Run } from "../output.ts";
 
 interface ImportFlags {
@@ -23,9 +23,9 @@ export function addImport(node: Command, run: Run): void {
     .description("import a running machine, read-only, or the hosts of an Ansible inventory")
     .argument("[address]", "host name or IP address of the machine")
     .option("--ansible <inventory>", "the inventory's file or directory: a node for each host")
-    .option("--playbook-dir <dir>", "with --ansible: also read the group_vars and host_vars there", collect)
+    .option("--playbook-dir <dir>", "with --ansible: also read the group_vars and host_vars there", collectOption)
     .option("--name <name>", "name of the node (default: its host name)")
-    .option("--class <class>", "its class; with --ansible: a group that is a class (repeatable)", collect)
+    .option("--class <class>", "its class; with --ansible: a group that is a class (repeatable)", collectOption)
     .option("--role <role>", "role to write, or one of another machine to compare it with (default: the node's name)")
     .option("--port <port>", "SSH port")
     .option("--user <user>", "SSH user")

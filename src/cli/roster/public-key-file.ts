@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 
 /** Lines `TYPE BASE64 COMMENT` of a file that ssh-keygen wrote. */
-export async function keysIn(file: string): Promise<readonly string[] | { readonly message: string }> {
+export async function readPublicKeyFile(file: string): Promise<readonly string[] | { readonly message: string }> {
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => error);
   if (text instanceof Error) return { message: `${file} cannot be read: ${text.code ?? text.message}` };
   const keys = text.split("\n").filter((line) => /^(ssh|ecdsa|sk-ssh|sk-ecdsa)-\S+ AAAA/.test(line));

@@ -3,7 +3,7 @@ import type { CheckResult } from "../../engine/run/check.ts";
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import type { DriftReport, LeftOut } from "../../model/node/drift-report.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
-import type { AsideFinding, Finding } from "../../plan/status/set-aside.ts";
+import type { AsideFinding, NodeFinding } from "../../plan/status/set-aside.ts";
 import { fields, type JsonObject } from "./fields.ts";
 
 /** The document of `check`, and most of that of `apply --dry-run`. */
@@ -68,7 +68,7 @@ export function damageJson(damage: AuditResult["damaged"][number]): JsonObject {
   return fields(damage, "path", "message", "newer");
 }
 
-function findingJson(finding: Finding): JsonObject {
+function findingJson(finding: NodeFinding): JsonObject {
   return fields(finding, "node", "unit", "item");
 }
 

@@ -12,7 +12,7 @@ import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { Repository } from "../../ports/repository.ts";
 import { renderRecordedApply } from "../../render/run/apply.ts";
 import type { ShownOverride } from "../../render/text/overrides.ts";
-import { fenced } from "../fenced.ts";
+import { checkMergeFence } from "../check-merge-fence.ts";
 import { leftOutJson } from "../json/checks.ts";
 import { fields } from "../json/fields.ts";
 import { applyJson } from "../json/runs.ts";
@@ -94,7 +94,7 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   const stale =
     commit === null
       ? newerStateRefusal(recorder.observedState, fleet.state.fleet.observedBranch)
-      : (await fenced(repository, { state: fleet.state, commit, files }, recorder.observedState)).refusal;
+      : (await checkMergeFence(repository, { state: fleet.state, commit, files }, recorder.observedState)).refusal;
   if (stale !== null) return refused(stale, EXIT.refused);
   const trust = {
     files,

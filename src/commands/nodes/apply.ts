@@ -9,7 +9,7 @@ import { renderCheck } from "../../render/run/fleet-result.ts";
 import { checkJson } from "../json/checks.ts";
 import type { OpenRun } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
-import { commitOf, wayToMain } from "../way-to-main.ts";
+import { commitCommand, wayToMain } from "../way-to-main.ts";
 import { applyExit } from "./apply-exit.ts";
 import { applyUnderLock } from "./apply-under-lock.ts";
 import { comparedFleet } from "./compared-fleet.ts";
@@ -135,7 +135,7 @@ export function objectionTo(repositoryStatus: RepositoryStatus): Refusal | null 
     return {
       code: "dirty-tree",
       message: `uncommitted changes: ${first}${more}`,
-      hint: `${commitOf(repositoryStatus)}, or git stash, ${way}`,
+      hint: `${commitCommand(repositoryStatus)}, or git stash, ${way}`,
     };
   }
   if (repositoryStatus.mainBranch === null) {

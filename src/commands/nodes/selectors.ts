@@ -1,6 +1,6 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { isNamePattern, namePattern } from "../../kit/name-pattern.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 import { meant, type Refusal } from "../result.ts";
@@ -133,5 +133,5 @@ function namesWhere(state: DesiredState, fits: (node: Node) => boolean): Readonl
 const MAX_NAMES = 12;
 
 function nearOr(written: string, known: readonly string[], here: string, none: string): string {
-  return meant(written, known, `${here}: ${some(known, MAX_NAMES) || none}`);
+  return meant(written, known, `${here}: ${abbreviateList(known, MAX_NAMES) || none}`);
 }

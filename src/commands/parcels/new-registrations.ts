@@ -2,7 +2,7 @@ import type { Draft } from "../../desired/draft.ts";
 import { registrationFile } from "../../desired/layout.ts";
 import { problemOf } from "../../desired/problem-at.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { STEP_GATES } from "../../registration/index.ts";
 import { gateFacts } from "./gate-facts.ts";
@@ -26,7 +26,7 @@ export function newRegistrations(base: DesiredFiles, draft: Draft): readonly Dia
     const meant = new Set(facts.targets.map(({ name }) => name));
     const others = registration.targets.filter((name) => !meant.has(name));
     if (others.length === 0) return findings;
-    const message = `the parcel ${stem} is registered for ${some(others, 5)}, which its targets do not select`;
+    const message = `the parcel ${stem} is registered for ${abbreviateList(others, 5)}, which its targets do not select`;
     return [
       ...findings,
       problemOf(file, { code: "registration-targets", message, hint: `Run: rollcall register ${stem}` }),

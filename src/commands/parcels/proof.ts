@@ -1,10 +1,10 @@
 import type { Paint } from "../../render/text/colour.ts";
 import { visible } from "../../render/text/printable.ts";
-import { type Judgement, judgeStep, type Step } from "../../shell-analysis/proof.ts";
+import { type AnalysedStep, type Judgement, judgeStep } from "../../shell-analysis/proof.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
 /** `proof STEP…` (DESIGN §5): whether each step proves or does what it claims, and what to write instead. */
-export function runProof(steps: readonly string[], { field, shell }: Omit<Step, "text">): CommandResult {
+export function runProof(steps: readonly string[], { field, shell }: Omit<AnalysedStep, "text">): CommandResult {
   const judged = steps.map((text) => ({ step: text, ...judgeStep({ text, field, shell }) }));
   return {
     exitCode: judged.every(({ provable }) => provable) ? EXIT.ok : EXIT.failed,

@@ -3,11 +3,11 @@ import { readDraft } from "../../desired/draft.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { judgeDraft, loadDesired } from "../../desired/load-desired.ts";
 import { secretValues } from "../../engine/node/secret-values.ts";
-import { sourceOf, withoutMachines } from "../../engine/predict/known-state.ts";
+import { declaredStateOf, withoutMachines } from "../../engine/predict/known-state.ts";
 import { olderCommits, planItems, visitsOf } from "../../engine/predict/plan-items.ts";
 import { withPossibleItems } from "../../engine/predict/possible-items.ts";
 import type { PredictionInput } from "../../engine/predict/prediction.ts";
-import { sourceOfThen } from "../../engine/predict/renamed-nodes.ts";
+import { earlierDeclaredState } from "../../engine/predict/renamed-nodes.ts";
 import { together } from "../../engine/run/joint-waves.ts";
 import { type Diagnostic, sortDiagnostics } from "../../kit/diagnostic.ts";
 import type { PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
@@ -26,9 +26,9 @@ import type { ObservedFiles, ObservedStore } from "../../ports/observed-store.ts
 import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import type { RepositoryStatus } from "../../ports/repository.ts";
 import { againstBase } from "../against-base.ts";
+import { contentFence } from "../check-merge-fence.ts";
 import { behindMain, comparedBase } from "../compared-base.ts";
 import { copiedFleet } from "../copied-fleet.ts";
-import { contentFence } from "../fenced.ts";
 import type { OpenRun, Ports } from "../ports.ts";
 import { EXIT, type Refusal } from "../result.ts";
 
@@ -171,12 +171,12 @@ async function planned(
   const visits = visitsOf(plan);
   const former = formerNames(state.nodes, (name) => observedState.states.has(name));
   const known = withoutMachines(withCurrentNodeNames(observedState, state.nodes), replaced);
-  const head = sourceOf(state);
-  const sources = [...(base.side === null ? [] : [sourceOfThen(base.side.state, former)]), head];
+  const head = declaredStateOf(state);
+  const sources = [...(base.side === null ? [] : [earlierDeclaredState(base.side.state, former)]), head];
   for (const commit of olderCommits(visits, sources, known).slice(0, MAX_COMMITS)) {
     const files = await repository.at(commit);
     const older = files === undefined ? null : loadDesired(files).state;
-    if (older !== null) sources.push(sourceOfThen(older, former));
+    if (older !== null) sources.push(earlierDeclaredState(older, former));
   }
   const run = open?.(state.fleet.rollout.parallel) ?? null;
   const secrets = run === null ? null : await secretValues(state, run.secrets);

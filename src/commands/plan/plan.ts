@@ -7,11 +7,11 @@ import type { MergeRefusal } from "../../plan/fleet/merge-fence.ts";
 import type { Repository, RepositoryStatus } from "../../ports/repository.ts";
 import { renderSimulation } from "../../render/board/simulation.ts";
 import { type PlanView, renderPlan } from "../../render/plan/plan.ts";
-import { numberFenced } from "../fenced.ts";
+import { checkGenerationFence } from "../check-merge-fence.ts";
 import { fields } from "../json/fields.ts";
 import { reconcileJson } from "../json/runs.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
-import { commitOf, wayToMain } from "../way-to-main.ts";
+import { commitCommand, wayToMain } from "../way-to-main.ts";
 import { type PlanAnswer, type Planned, type PlanPorts, type PlanRequest, planDocumentOf } from "./plan-document-of.ts";
 
 /** `plan [--base REF] [--live] [--diff]`: what a merge would do (DESIGN §5). 0, or 2 when something blocks it. */
@@ -25,7 +25,7 @@ export async function runPlan(ports: PlanPorts, wish: PlanRequest, view: PlanVie
 /** Only what is on main is carried out, and by a run. */
 function nextStep(repositoryStatus: RepositoryStatus, { counts }: PlanDocument): string | null {
   return (
-    commitOf(repositoryStatus) ?? wayToMain(repositoryStatus) ?? (counts.units === 0 ? null : "rollcall reconcile")
+    commitCommand(repositoryStatus) ?? wayToMain(repositoryStatus) ?? (counts.units === 0 ? null : "rollcall reconcile")
   );
 }
 
@@ -85,7 +85,7 @@ async function fencedPlan(planned: Planned, repository: Pick<Repository, "lineag
   const { document, made } = planned;
   const { commit } = document.head;
   if (made === null || commit === null || !made.repositoryStatus.merged) return planned;
-  const { refusal } = await numberFenced(repository, { state: made.state, commit }, made.input.observedState);
+  const { refusal } = await checkGenerationFence(repository, { state: made.state, commit }, made.input.observedState);
   if (refusal === null) return planned;
   // An older checkout of main is no merge; main's own tip that does not descend has been rewritten.
   if (refusal.code === "not-descending" && made.repositoryStatus.behind) return planned;

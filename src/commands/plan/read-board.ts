@@ -5,7 +5,7 @@ import { readObservedState } from "../../observed/read-observed-state.ts";
 import { boardOf } from "../../plan/fleet/board.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Repository } from "../../ports/repository.ts";
-import { fenced } from "../fenced.ts";
+import { checkMergeFence } from "../check-merge-fence.ts";
 import { loadState } from "../load-state.ts";
 import type { Ports } from "../ports.ts";
 import { type CommandResult, EXIT, type Refusal, refused } from "../result.ts";
@@ -54,7 +54,11 @@ async function refusalOf(
   observedState: ObservedState,
 ): Promise<Refusal | null> {
   if (desired.source !== "main" || desired.commit === null) return null;
-  const { refusal, lineage } = await fenced(repository, { state, commit: desired.commit, files }, observedState);
+  const { refusal, lineage } = await checkMergeFence(
+    repository,
+    { state, commit: desired.commit, files },
+    observedState,
+  );
   return lineage.shallow ? null : refusal;
 }
 

@@ -2,7 +2,7 @@ import type { DesiredState } from "../../desired/desired-state.ts";
 import { nodeTarget } from "../../engine/node/node-work.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { mergeQueries } from "../../model/node/node-query.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Refusal } from "../result.ts";
@@ -30,7 +30,7 @@ export async function missingState(
   if (managed.length === 0) return null;
   return {
     code: "state-missing",
-    message: `this fleet already manages ${some(managed, 4)}, but the branch ${branch} has no trace of that run; nothing was changed`,
+    message: `this fleet already manages ${abbreviateList(managed, 4)}, but the branch ${branch} has no trace of that run; nothing was changed`,
     hint: `in the clone that ran it: git push --force origin ${branch} ${branch}-live ${branch}-lock. If that state is lost, start the workflow with accept_escalation, or run: rollcall reconcile --state-lost --reason "…"`,
   };
 }

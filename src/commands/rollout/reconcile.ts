@@ -4,7 +4,7 @@ import { missingSecrets, secretValues } from "../../engine/node/secret-values.ts
 import { type ReconcileResult, reconcile } from "../../engine/run/reconcile.ts";
 import type { RolloutRun } from "../../engine/run/rollout-run.ts";
 import { RunRecorder } from "../../engine/run/run-recorder.ts";
-import { type Collected, collect, type HandedNodes } from "../../engine/shards/collect.ts";
+import { type Collected, collectShards, type HandedNodes } from "../../engine/shards/collect.ts";
 import { type HandedWave, sizeOf } from "../../engine/shards/hand-out.ts";
 import { Visits } from "../../engine/visit/visits.ts";
 import type { ShardClaim } from "../../model/observed/shard-claim.ts";
@@ -17,8 +17,8 @@ import type { Clock } from "../../ports/clock.ts";
 import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
 import type { Lineage, RepositoryStatus } from "../../ports/repository.ts";
 import { type LeftToJobs, renderReconcile } from "../../render/run/reconcile.ts";
+import { checkMergeFence } from "../check-merge-fence.ts";
 import { copiedFleet } from "../copied-fleet.ts";
-import { fenced } from "../fenced.ts";
 import { leftToJobsJson, reconcileJson } from "../json/runs.ts";
 import { type MergedState, mergedState } from "../merged-state.ts";
 import { Notifier } from "../notifier.ts";
@@ -42,14 +42,14 @@ export type ReconcilePorts = Pick<Ports, "repository" | "store" | "open" | "sign
 const MAX_REVIEWS = 100;
 
 /** The run may go on, past these gates by unit. */
-export type Judgement = Pick<RolloutRun, "overrides" | "reviews">;
+export type MergeApproval = Pick<RolloutRun, "overrides" | "reviews">;
 
 /** Who goes along with a merge run, to judge it and to tell others of it (DESIGN §6). */
 export interface MergeObserver {
   /** Whether the changes after `since` incremented the generation in commits that main does not have. */
   isIncremented(since: string, merged: MergedState): Promise<boolean>;
   /** After the fence, before any node and any record: why it must not begin, or the gates that it goes past, by unit. */
-  judge(merge: FencedMerge): Promise<Refusal | Judgement>;
+  judge(merge: FencedMerge): Promise<Refusal | MergeApproval>;
   /** It came to this. */
   ended(result: ReconcileResult): void;
 }
@@ -192,7 +192,7 @@ async function runMerge(
   state = await withTrustedParcels(state, trust);
   const recorded = recorder.observedState.reconciled;
   const inPullRequests = async (since: string) => (await observer?.isIncremented(since, merged)) === true;
-  const { refusal, lineage } = await fenced(
+  const { refusal, lineage } = await checkMergeFence(
     repository,
     { state, commit, files },
     recorder.observedState,
@@ -277,7 +277,7 @@ async function leftToJobs(
 
 /** Recorded before anything can refuse the run: it has happened. */
 async function collected({ handed, claims, ended }: EndingOptions, recorder: RunRecorder, { epoch }: HeldLock) {
-  const all = collect(handed, claims, { recorder, epoch });
+  const all = collectShards(handed, claims, { recorder, epoch });
   await recorder.flush(`chore(rollout): ${rolloutId(handed.unit, handed.digest)}: ${claims.length} shards end`);
   ended(all);
   return all.visits;

@@ -3,7 +3,7 @@ import { rolloutId } from "../../model/unit.ts";
 import { appendEvents } from "../../observed/append-events.ts";
 import { signalAnswer } from "../../plan/rollout/fold-rollout.ts";
 import { namesToRetry, needsReason } from "../../plan/rollout/fold-rollout-signal.ts";
-import { holderOf } from "../../plan/rollout/holder.ts";
+import { holdingRollout } from "../../plan/rollout/holder.ts";
 import { type Rollout, TERMINAL } from "../../plan/rollout/rollout.ts";
 import type { ObservedFiles, ObservedWrites, WriteResult } from "../../ports/observed-store.ts";
 import { renderSignalled } from "../../render/run/rollout.ts";
@@ -21,7 +21,7 @@ import {
   type RolloutPorts,
   type RolloutView,
   readRollouts,
-  rolloutsOf,
+  readUnitRollouts,
 } from "./rollout-view.ts";
 
 /** An operator's signal to one rollout (DESIGN §3.4). */
@@ -64,7 +64,7 @@ export async function runRolloutSignal(
   let heard = word;
   const record = await view.store.record(
     (files) => {
-      const taker = takerOf(word, named, rolloutsOf(files, named.unit), view.wanted);
+      const taker = takerOf(word, named, readUnitRollouts(files, named.unit), view.wanted);
       heard = asLogged(word, taker, view);
       const oneWay = whyOneWay(word, named, view);
       verdict = oneWay ? { kind: "refused", refusal: oneWay } : verdictOn(heard, taker, view, named.unit);
@@ -111,7 +111,7 @@ function takerOf(
 ) {
   const chosen = chosenRollout(named, rollouts, wanted);
   if (!HOLDS.has(say) || (chosen !== null && isRefusal(chosen))) return chosen;
-  return holderOf(rollouts) ?? chosen;
+  return holdingRollout(rollouts) ?? chosen;
 }
 
 /** What stops a unit as a whole, and what takes that back. */
@@ -216,7 +216,7 @@ function answerOf(
     };
   }
   const before = verdict.rollout;
-  const after = rolloutsOf(record.files, before.unit).find(({ id }) => id === before.id) ?? before;
+  const after = readUnitRollouts(record.files, before.unit).find(({ id }) => id === before.id) ?? before;
   const current = isCurrent(after, wanted);
   const effect = effectOf(signal, before, current);
   return {

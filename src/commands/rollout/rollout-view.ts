@@ -1,7 +1,7 @@
 import { loadDesired } from "../../desired/load-desired.ts";
 import { nearest } from "../../desired/schema/nearest.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
-import { unitId } from "../../model/scalar.ts";
+import { unitIdSchema } from "../../model/scalar.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import { readObservedState } from "../../observed/read-observed-state.ts";
 import { readSegments } from "../../observed/read-segments.ts";
@@ -77,7 +77,7 @@ async function desired(repository: RolloutPorts["repository"]) {
 }
 
 /** The rollouts of one unit in files that may be newer than the view. */
-export function rolloutsOf(files: ObservedFiles, unit: string): readonly Rollout[] {
+export function readUnitRollouts(files: ObservedFiles, unit: string): readonly Rollout[] {
   const directory = `rollouts/${unit.replace(":", "/")}/`;
   const paths = files.paths.filter((path) => path.startsWith(directory));
   return foldAll(readSegments({ commit: files.commit, paths, read: (path) => files.read(path) }, []));
@@ -99,7 +99,7 @@ export function namedUnit(written: string, { rollouts, wanted }: RolloutView): N
   const at = written.lastIndexOf("@");
   const [unit, digest] = at === -1 ? [written, null] : [written.slice(0, at), written.slice(at + 1)];
   const known = [...new Set([...(wanted?.keys() ?? []), ...rollouts.map((rollout) => rollout.unit)])].sort();
-  if (!unitId.safeParse(unit).success || !known.includes(unit)) return unknownUnit(unit, known);
+  if (!unitIdSchema.safeParse(unit).success || !known.includes(unit)) return unknownUnit(unit, known);
   if (digest === null || /^[0-9a-f]{4,64}$/.test(digest)) return { unit, digest };
   const hint = `write the first digits of its digest, such as ${unit}@0123456789ab`;
   return { code: "unknown-rollout", message: `${digest} is not a digest`, hint };

@@ -1,6 +1,6 @@
 import { readFleet } from "../../desired/draft.ts";
 import { nodeFile } from "../../desired/layout.ts";
-import type { LeftOut, LeftOutReason } from "../../importers/ansible/inventory/host-node.ts";
+import type { LeftOutReason, OmittedSetting } from "../../importers/ansible/inventory/host-node.ts";
 import { type ImportedInventory, importInventory } from "../../importers/ansible/inventory/import-inventory.ts";
 import type { InventoryFile } from "../../importers/ansible/inventory/inventory.ts";
 import { type ImportedNode, nodeText } from "../../importers/machine/node-text.ts";
@@ -27,12 +27,12 @@ interface Inventory {
 /** `node import --ansible`: a node for each host, and a list of all that has no place here. */
 export async function runImportAnsible(editor: DesiredEditor, given: Inventory): Promise<CommandResult> {
   let read: ImportedInventory | null = null;
-  let there: readonly LeftOut[] = [];
+  let there: readonly OmittedSetting[] = [];
   const wish = (files: DesiredFiles) => {
     const fleet = readFleet(files);
     if (fleet.value === null) return { diagnostics: fleet.diagnostics };
     read = importInventory(given.files, fleet.value.value.defaults, given.classes);
-    there = read.nodes.flatMap(({ name }): LeftOut[] =>
+    there = read.nodes.flatMap(({ name }): OmittedSetting[] =>
       files.read(nodeFile(name)) === undefined ? [] : [{ what: name, reason: "exists", host: name }],
     );
     if (read.nodes.length === 0) return { diagnostics: [] };
@@ -68,7 +68,7 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
 }
 
 /** Each once, with the hosts that it is about. */
-function ofAll(leftOut: readonly LeftOut[]): readonly LeftOutOfAll[] {
+function ofAll(leftOut: readonly OmittedSetting[]): readonly LeftOutOfAll[] {
   // Hosts and nodes that are left out are one line together.
   const own = new Set<LeftOutReason>(["exists", "address", "not-over-ssh"]);
   const groups = groupBy(leftOut, ({ what, reason }) => (own.has(reason) ? reason : `${reason} ${what}`));

@@ -5,7 +5,7 @@ import { nodeWork } from "../../engine/node/node-work.ts";
 import { accepted } from "../../engine/node/observe-node.ts";
 import type { RunContext } from "../../engine/node/run-context.ts";
 import { inParallel } from "../../kit/in-parallel.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { FactName, Facts } from "../../model/node/declared-facts.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
@@ -18,7 +18,7 @@ import { validity } from "../repository/validate.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
-import { unknownNode } from "./render-node.ts";
+import { refuseUnknownNode } from "./render-node.ts";
 
 export interface FactsOptions {
   /** Names or aliases. Empty: every Linux node that is not marked down. */
@@ -45,7 +45,7 @@ export async function runNodeFacts(
   const isNamed = (node: Node, name: string): boolean => node.name === name || node.aliases.includes(name);
   const unknown = names.find((name) => !state.nodes.some((node) => isNamed(node, name)));
   if (unknown !== undefined)
-    return unknownNode(
+    return refuseUnknownNode(
       unknown,
       state.nodes.map(({ name }) => name),
     );
@@ -77,7 +77,7 @@ export async function runNodeFacts(
     return {
       exitCode,
       document: { nodes: readings, generation: next, changed },
-      text: () => `${lines}wrote ${some(changed)}; review and commit them\n`,
+      text: () => `${lines}wrote ${abbreviateList(changed)}; review and commit them\n`,
     };
   });
 }

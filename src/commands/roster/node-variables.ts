@@ -14,7 +14,7 @@ import { fields, type JsonObject } from "../json/fields.ts";
 import { loadState } from "../load-state.ts";
 import type { CommandResult } from "../result.ts";
 import { EXIT } from "../result.ts";
-import { unknownNode } from "./render-node.ts";
+import { refuseUnknownNode } from "./render-node.ts";
 
 interface ShownVariable {
   readonly name: string;
@@ -34,7 +34,7 @@ export function runVars(files: DesiredFiles, name: string): CommandResult {
   const invalid = hasErrors(draft.diagnostics) ? loadState(files) : null;
   if (invalid !== null && "exitCode" in invalid) return invalid;
   const node = draft.nodes.find(({ stem, value }) => stem === name || value.aliases.includes(name));
-  if (node === undefined) return unknownNode(name, [...draft.names.nodes]);
+  if (node === undefined) return refuseUnknownNode(name, [...draft.names.nodes]);
   const scopes = new Scopes(draft);
   const names = roleNamesOf(node.value, draft.names.roles);
   const common = variablesOf(scopes.of(node, null), null);

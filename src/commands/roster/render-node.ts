@@ -22,7 +22,7 @@ export function runRender(files: DesiredFiles, name: string, only: string | unde
   if ("exitCode" in state) return state;
   const node = state.nodes.find((one) => one.name === name || one.aliases.includes(name));
   if (node === undefined)
-    return unknownNode(
+    return refuseUnknownNode(
       name,
       state.nodes.map((one) => one.name),
     );
@@ -45,7 +45,7 @@ export function runRender(files: DesiredFiles, name: string, only: string | unde
   return { exitCode: EXIT.ok, document: { node: node.name, roles }, text: () => text };
 }
 
-export function unknownNode(name: string, names: readonly string[]): CommandResult {
+export function refuseUnknownNode(name: string, names: readonly string[]): CommandResult {
   return refused(
     { code: "unknown-node", message: `there is no node ${name}`, hint: meant(name, names, "rollcall node list") },
     EXIT.refused,

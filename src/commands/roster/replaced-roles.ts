@@ -1,6 +1,6 @@
 import { readDraft } from "../../desired/draft.ts";
 import { overlay } from "../../desired/edit/overlay.ts";
-import { type Replaced, withRoles } from "../../desired/edit/revert-role.ts";
+import { type ReplacedRoles, withRoles } from "../../desired/edit/revert-role.ts";
 import { namesOfNow } from "../../desired/former-names.ts";
 import { BASE_ROLE } from "../../desired/roles/roles-of.ts";
 import { parseUnit } from "../../model/unit.ts";
@@ -28,7 +28,7 @@ interface Taking {
  * The same, and what the unit had taken the place of is back on the nodes that lose it, which would have neither: roles that left in the very
  * change that brought it, and those that are still there, since they wait for it (docs/decisions/038).
  */
-export async function withReplaced(taking: Taking, ports: Pick<Ports, "repository" | "history">) {
+export async function withReplacedRoles(taking: Taking, ports: Pick<Ports, "repository" | "history">) {
   const { now, writes, having, observedState, before } = taking;
   const after = overlay(now, writes);
   const staying = new Set(having(after));
@@ -60,8 +60,8 @@ async function leftWith(
   losing: ReadonlySet<string>,
   { now, having, since }: Taking,
   { repository, history }: Pick<Ports, "repository" | "history">,
-): Promise<Map<string, Replaced>> {
-  const replaced = new Map<string, Replaced>();
+): Promise<Map<string, ReplacedRoles>> {
+  const replaced = new Map<string, ReplacedRoles>();
   const renamed = namesOfNow(readDraft(now).nodes.map(({ value }) => value));
   const nameOf = (node: string) => renamed.get(node) ?? node;
   const rolesIn = (files: DesiredFiles) =>

@@ -17,7 +17,7 @@ import type { Ports } from "../ports.ts";
 import { validity } from "../repository/validate.ts";
 import { type CommandResult, EXIT, meant, type Refusal, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
-import { withReplaced } from "./replaced-roles.ts";
+import { withReplacedRoles } from "./replaced-roles.ts";
 import type { Ambiguity, RevertedUnit } from "./revert-ambiguity.ts";
 import { changedOutside, doubtfulReplacement, doubtfulVersion } from "./revert-ambiguity.ts";
 
@@ -131,7 +131,7 @@ async function ofUnit(ports: RevertPorts, now: DesiredFiles, unit: string): Prom
   if (source.isFirst) return { ...restored, from: source };
   const having = (files: DesiredFiles) => earlier.nodes(name, files);
   const taking = { now, writes: restored.writes, having, observedState, since: source.commit, before: then };
-  const writes = await withReplaced(taking, ports);
+  const writes = await withReplacedRoles(taking, ports);
   const after = overlay(now, writes);
   const staying = new Set(having(after));
   const losing = new Set(having(now).filter((node) => !staying.has(node)));

@@ -3,7 +3,7 @@ import { TERMINALS_USER } from "../../model/node/terminals.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 import { envProblems } from "../../resources/env/env-problems.ts";
 import type { Agent } from "../desired-state.ts";
-import type { Entry } from "../draft.ts";
+import type { DraftEntry } from "../draft.ts";
 import { at, type Rule } from "../rules/rule.ts";
 import type { NodeFile } from "../schema/node.ts";
 
@@ -21,7 +21,7 @@ export const agents: Rule = ({ nodes, fleet }) => {
   );
 };
 
-function repeated(node: Entry<NodeFile>, { name }: Agent, index: number): Diagnostic[] {
+function repeated(node: DraftEntry<NodeFile>, { name }: Agent, index: number): Diagnostic[] {
   if (node.value.agents.findIndex((one) => one.name === name) === index) return [];
   const message = `there is already an agent ${name} on this node`;
   return [
@@ -29,7 +29,7 @@ function repeated(node: Entry<NodeFile>, { name }: Agent, index: number): Diagno
   ];
 }
 
-function environment(node: Entry<NodeFile>, { env }: Agent, index: number): Diagnostic[] {
+function environment(node: DraftEntry<NodeFile>, { env }: Agent, index: number): Diagnostic[] {
   const problems = envProblems({ path: "/etc/rollcall/agents/x", vars: env, state: "present" });
   const place = (key: string) => ["agents", index, "env", ...(key === "vars" ? [] : [key.slice("vars.".length)])];
   return [
@@ -44,7 +44,7 @@ function environment(node: Entry<NodeFile>, { env }: Agent, index: number): Diag
 }
 
 /** Every user of a node sees the arguments of every process. */
-function launchLine(node: Entry<NodeFile>, { launch }: Agent, index: number): Diagnostic[] {
+function launchLine(node: DraftEntry<NodeFile>, { launch }: Agent, index: number): Diagnostic[] {
   const found = secretInText(launch.command);
   if (found === null) return [];
   const message = `the launch line seems to hold a secret: ${found.reason}`;
@@ -53,14 +53,14 @@ function launchLine(node: Entry<NodeFile>, { launch }: Agent, index: number): Di
   return [at(node, ["agents", index, "launch", "command"], { code: "inline-secret", message, hint })];
 }
 
-function login(node: Entry<NodeFile>, { user }: Agent, index: number): Diagnostic[] {
+function login(node: DraftEntry<NodeFile>, { user }: Agent, index: number): Diagnostic[] {
   if (user !== "root" && user !== TERMINALS_USER) return [];
   const message = `an agent cannot run as ${user}, who can read and type into every other agent`;
   return [at(node, ["agents", index, "user"], { code: "agent-user", message, hint: "Name a login of its own." })];
 }
 
 /** Processes of one login can read each other's environment. */
-function readableSecrets(node: Entry<NodeFile>, agent: Agent, index: number, shared: string): Diagnostic[] {
+function readableSecrets(node: DraftEntry<NodeFile>, agent: Agent, index: number, shared: string): Diagnostic[] {
   if (Object.values(agent.env).every((value) => typeof value === "string")) return [];
   const user = agent.user ?? shared;
   const others = node.value.agents.filter((one) => one.name !== agent.name && (one.user ?? shared) === user);

@@ -1,5 +1,5 @@
 import { isMap, isSeq, type YAMLMap } from "yaml";
-import { idOf, type RecordList } from "../edit/yaml-records.ts";
+import { type RecordList, recordId } from "../edit/yaml-records.ts";
 import {
   appendLine,
   appendToFlow,
@@ -23,7 +23,7 @@ export interface NestedChange {
 /** In the text; a map goes with its last entry. */
 export function setNested(text: string, { key, id }: RecordList, which: string, change: NestedChange): NewText {
   const list = pairOf(rootOf(text), key)?.value;
-  const record = isSeq(list) ? list.items.find((item) => idOf(item, id) === which) : undefined;
+  const record = isSeq(list) ? list.items.find((item) => recordId(item, id) === which) : undefined;
   return isMap(record) ? setIn(text, record, change) : null;
 }
 

@@ -26,7 +26,7 @@ export function withoutRole(name: string, now: DesiredFiles) {
 }
 
 /** Roles that are to be back on a node, and a state that still had them. */
-export interface Replaced {
+export interface ReplacedRoles {
   readonly roles: readonly string[];
   readonly had: DesiredFiles;
 }
@@ -34,7 +34,7 @@ export interface Replaced {
 /** Writes with which nodes have these roles again, and the manifests of those that are gone. A file that cannot be edited stays as it is. */
 export function withRoles(
   writes: readonly FileWrite[],
-  replaced: ReadonlyMap<string, Replaced>,
+  replaced: ReadonlyMap<string, ReplacedRoles>,
   now: DesiredFiles,
 ): readonly FileWrite[] {
   const all = new Map(writes.map((write) => [write.path, write]));

@@ -25,7 +25,7 @@ export function putRecord(
   order: readonly string[],
 ): NewText {
   const outer = pairOf(rootOf(text), list.key)?.value;
-  if (isSeq(outer) && outer.items.some((item) => idOf(item, list.id) === record[list.id])) {
+  if (isSeq(outer) && outer.items.some((item) => recordId(item, list.id) === record[list.id])) {
     return Object.entries(record).reduce<NewText>(
       (sofar, [field, value]) => (sofar === null ? null : setField(sofar, list, record[list.id] ?? "", field, value)),
       text,
@@ -44,13 +44,13 @@ export function addRecord(text: string, key: string, written: string, order: rea
 
 /** Removes the record of that id, and the list with its last one. */
 export function removeRecord(text: string, { key, id }: RecordList, which: string): NewText {
-  return removeWhere(text, key, (item) => idOf(item, id) === which);
+  return removeWhere(text, key, (item) => recordId(item, id) === which);
 }
 
 /** Read anew for each field: the one before has moved what lies behind it. */
 function setField(text: string, { key, id }: RecordList, which: string, field: string, value: string): NewText {
   const list = pairOf(rootOf(text), key)?.value;
-  const item = isSeq(list) ? list.items.find((one) => idOf(one, id) === which) : undefined;
+  const item = isSeq(list) ? list.items.find((one) => recordId(one, id) === which) : undefined;
   const pair = isMap(item) ? pairOf(item, field) : undefined;
   return pair === undefined ? null : replaceValue(text, pair, value, plain(value));
 }
@@ -60,7 +60,7 @@ function flowMap(record: Readonly<Record<string, string>>): string {
   return `{ ${entries.join(", ")} }`;
 }
 
-export function idOf(item: unknown, id: string): string | undefined {
+export function recordId(item: unknown, id: string): string | undefined {
   const value = isMap(item) ? pairOf(item, id)?.value : undefined;
   return isScalar(value) ? String(value.value) : undefined;
 }

@@ -3,7 +3,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { hasErrors } from "../../kit/diagnostic.ts";
 import { stableJson } from "../../kit/stable-json.ts";
 import type { RoleRendering } from "../desired-state.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
 import { unknownSelectors } from "../rules/known-names.ts";
 import { nodesByRole } from "../rules/rule.ts";
@@ -18,7 +18,7 @@ import { writtenForm } from "./written-form.ts";
 
 /** A role with `syntax: jinja` as some nodes get it: with plain resources and health checks. */
 export interface Variant {
-  readonly role: Entry<RoleFile>;
+  readonly role: DraftEntry<RoleFile>;
   readonly rendering: RoleRendering;
 }
 
@@ -45,7 +45,7 @@ export function expandRoles(draft: Draft): Expansion {
 }
 
 function expandRole(
-  role: Entry<RoleFile>,
+  role: DraftEntry<RoleFile>,
   draft: Draft,
   scopes: Scopes,
   problems: NodeDiagnostics,
@@ -131,7 +131,7 @@ function expandResources(
 }
 
 function expandHealth(
-  { value, source }: Entry<RoleFile>,
+  { value, source }: DraftEntry<RoleFile>,
   scope: Scope,
   cache: Map<unknown, RoleFile["health"]>,
 ): RoleFile["health"] {

@@ -1,6 +1,6 @@
 import { cached } from "../../kit/cached.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { TemplatePlace } from "../../templates/jinja/template-error.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { problemAt } from "../problem-at.ts";
@@ -8,12 +8,12 @@ import type { YamlPath } from "../yaml/place.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 
 /** Where a value is written. */
-export interface Origin {
+export interface SourceOrigin {
   readonly source: YamlSource;
   readonly path: YamlPath;
 }
 
-export function below({ source, path }: Origin, step: string | number): Origin {
+export function below({ source, path }: SourceOrigin, step: string | number): SourceOrigin {
   return { source, path: [...path, step] };
 }
 
@@ -34,7 +34,7 @@ export class ExpansionError extends Error {
 
 /** `place` is a line of a template file, or of the text at `origin`. */
 export function errorAt(
-  { source, path }: Origin,
+  { source, path }: SourceOrigin,
   { code, message, hint, severity = "error" }: ProblemText,
   place?: TemplatePlace,
 ): ExpansionError {
@@ -71,7 +71,9 @@ export class NodeDiagnostics {
 
   list(): Diagnostic[] {
     return [...this.#found.values()].map(({ diagnostic, nodes }) =>
-      nodes.size === 0 ? diagnostic : { ...diagnostic, message: `${diagnostic.message} (for ${some([...nodes])})` },
+      nodes.size === 0
+        ? diagnostic
+        : { ...diagnostic, message: `${diagnostic.message} (for ${abbreviateList([...nodes])})` },
     );
   }
 }

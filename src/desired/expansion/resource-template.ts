@@ -9,12 +9,12 @@ import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues, typeName } from "../../templates/jinja/value.ts";
-import type { Entry } from "../draft.ts";
+import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
 import { readResource, readShippedResource } from "../roles/read-role.ts";
 import { withSecretMarks } from "../secret-marks.ts";
-import { attempt, below, ExpansionError, errorAt, type Origin } from "./expansion-error.ts";
+import { attempt, below, ExpansionError, errorAt, type SourceOrigin } from "./expansion-error.ts";
 import type { Renderer } from "./renderer.ts";
 import { isConstant, type Scope } from "./scope.ts";
 import { writtenForm } from "./written-form.ts";
@@ -26,9 +26,9 @@ export class ResourceTemplate {
   readonly only: readonly string[] | undefined;
   /** The id by which other resources name all of its instances, of which there may be none. */
   readonly alias: string;
-  readonly #role: Entry<RoleFile>;
+  readonly #role: DraftEntry<RoleFile>;
   readonly #index: number;
-  readonly #origin: Origin;
+  readonly #origin: SourceOrigin;
   readonly #files: DesiredFiles;
   readonly #renderer: Renderer;
   readonly #fields: ValueMap;
@@ -40,7 +40,7 @@ export class ResourceTemplate {
   readonly #checked = new Map<string, readonly PlacedResource[]>();
   readonly #rendered = new Map<string, PlacedResource>();
 
-  constructor(role: Entry<RoleFile>, index: number, written: ValueMap, files: DesiredFiles, renderer: Renderer) {
+  constructor(role: DraftEntry<RoleFile>, index: number, written: ValueMap, files: DesiredFiles, renderer: Renderer) {
     const { for_each, when = [], only, template, content, ...fields } = written;
     this.#role = role;
     this.#index = index;

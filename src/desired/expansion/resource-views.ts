@@ -1,7 +1,7 @@
 import { cached, Identities } from "../../kit/cached.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
 import type { NodeFile } from "../schema/node.ts";
@@ -28,7 +28,7 @@ export function resourceViews(draft: Draft, { variants }: Expansion): readonly D
       return [role, identities.keyOf([role.stem, role.value.health, ...parts])];
     }),
   );
-  const views = new Map([["", { roles: [...plain.values()], nodes: [] as Entry<NodeFile>[] }]]);
+  const views = new Map([["", { roles: [...plain.values()], nodes: [] as DraftEntry<NodeFile>[] }]]);
   for (const node of draft.nodes) {
     const names = roleNamesOf(node.value, draft.names.roles).toSorted();
     const roles = names.flatMap((name) => plain.get(name) ?? variants.get(name)?.get(node.stem)?.role ?? []);
@@ -40,7 +40,7 @@ export function resourceViews(draft: Draft, { variants }: Expansion): readonly D
   return [...views.values()].map((view) => ({ ...draft, ...view }));
 }
 
-function disputedClaims(roles: readonly Entry<RoleFile>[]): ReadonlySet<string> {
+function disputedClaims(roles: readonly DraftEntry<RoleFile>[]): ReadonlySet<string> {
   const firstRole = new Map<string, string>();
   const resources = new Set(roles.flatMap(({ value }) => value.resources));
   return new Set(

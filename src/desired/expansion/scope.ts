@@ -9,14 +9,14 @@ import { hasJinja } from "../../templates/jinja/template.ts";
 import { limitError, TemplateError, typeError } from "../../templates/jinja/template-error.ts";
 import type { Value, ValueMap } from "../../templates/jinja/value.ts";
 import { isList, mapValues } from "../../templates/jinja/value.ts";
-import type { Entry } from "../draft.ts";
+import type { DraftEntry } from "../draft.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
-import { attempt, below, ExpansionError, errorAt, type Origin } from "./expansion-error.ts";
+import { attempt, below, ExpansionError, errorAt, type SourceOrigin } from "./expansion-error.ts";
 import type { Renderer } from "./renderer.ts";
 
 /** A file with `vars`. */
-export type Layer = Entry<{ readonly vars: ValueMap }>;
+export type Layer = DraftEntry<{ readonly vars: ValueMap }>;
 
 type Reads = readonly (readonly string[])[];
 
@@ -75,7 +75,7 @@ export class Scope {
   }
 
   /** Renders every text in a YAML value, and replaces each `secret_ref` by its mark. */
-  evaluate(value: Value, origin: Origin, item?: Value): Value {
+  evaluate(value: Value, origin: SourceOrigin, item?: Value): Value {
     if (isConstant(value)) return value;
     if (typeof value === "string") return this.render(() => this.#renderer.value(value), origin, item);
     const inner = (member: Value, step: string | number): Value => this.evaluate(member, below(origin, step), item);
@@ -91,7 +91,7 @@ export class Scope {
     });
   }
 
-  render(compile: () => Template, origin: Origin, item?: Value): Value {
+  render(compile: () => Template, origin: SourceOrigin, item?: Value): Value {
     try {
       const template = compile();
       const values = [...groupBy(template.reads, ([name = ""]) => name)].map(([name, reads]) => [
@@ -178,7 +178,7 @@ export class Scope {
     );
   }
 
-  #explained(error: TemplateError, origin: Origin): ExpansionError {
+  #explained(error: TemplateError, origin: SourceOrigin): ExpansionError {
     const { subject, code, message, place } = error;
     if (subject === undefined) return errorAt(origin, error, place);
     const path: string[] = subject.match(/\w+/g) ?? [];

@@ -2,7 +2,7 @@ import { cached } from "../../kit/cached.ts";
 import { compareText } from "../../kit/compare-text.ts";
 import { TemplateError } from "../../templates/jinja/template-error.ts";
 import type { Value } from "../../templates/jinja/value.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import { resolve } from "../parcels/targets.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { Renderer } from "./renderer.ts";
@@ -13,7 +13,7 @@ export class Scopes {
   readonly renderer: Renderer;
   readonly #draft: Draft;
   readonly #groups: ReadonlyMap<string, Layer>;
-  readonly #peers = new Map<Entry<NodeFile>, Value>();
+  readonly #peers = new Map<DraftEntry<NodeFile>, Value>();
 
   constructor(draft: Draft) {
     this.#draft = draft;
@@ -22,7 +22,7 @@ export class Scopes {
   }
 
   /** The four layers: the role's defaults, the fleet, the groups by priority, and the node. */
-  of(node: Entry<NodeFile>, role: Layer | null, isPeer = false): Scope {
+  of(node: DraftEntry<NodeFile>, role: Layer | null, isPeer = false): Scope {
     const groups = node.value.groups.flatMap((name) => this.#groups.get(name) ?? []);
     const layers = [role, this.#draft.fleet, ...groups, node].filter((layer) => layer !== null);
     return new Scope(node.value, layers, this.renderer, isPeer);

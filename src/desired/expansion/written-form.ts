@@ -2,14 +2,14 @@ import { containsSecret, secretMark, secretMisuse, secretReferences } from "../.
 import type { Value } from "../../templates/jinja/value.ts";
 import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
 import type { YamlValue } from "../yaml/values.ts";
-import { below, errorAt, type Origin } from "./expansion-error.ts";
+import { below, errorAt, type SourceOrigin } from "./expansion-error.ts";
 
 /** The keys whose text ends up in a file or an environment, and nowhere else. */
 const TEXT_KEYS = new Set(["content", "line"]);
 const ENVIRONMENT_KEYS = new Set(["vars", "env"]);
 
 /** A rendered value as a person would have written it, for the schemas. `keys` lead from the resource to it. */
-export function writtenForm(value: Value, origin: Origin, keys: readonly string[] = []): YamlValue {
+export function writtenForm(value: Value, origin: SourceOrigin, keys: readonly string[] = []): YamlValue {
   if (isList(value))
     return value.map((item, index) => writtenForm(item, below(origin, index), [...keys, String(index)]));
   if (isMap(value)) {

@@ -1,12 +1,12 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { at } from "../rules/rule.ts";
 import type { Group, Parcel } from "./parcel.ts";
 
 /** How a group fits the parcels that it names. */
 export function groupFit(
-  entry: Entry<Parcel>,
+  entry: DraftEntry<Parcel>,
   { parcels, fleet }: Pick<Draft, "parcels" | "fleet">,
 ): readonly Diagnostic[] {
   const { change } = entry.value;
@@ -20,7 +20,7 @@ export function groupFit(
   });
 }
 
-function inAnother({ stem }: Entry<Parcel>, upgrade: string, parcels: Draft["parcels"]): ProblemText | null {
+function inAnother({ stem }: DraftEntry<Parcel>, upgrade: string, parcels: Draft["parcels"]): ProblemText | null {
   const other = parcels.find(
     ({ stem: id, value: { change } }) => id !== stem && change.kind === "group" && isPartOf(change, upgrade),
   );

@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { parseUnit, type UnitId, unitId } from "../../model/unit.ts";
 import { TARGET_GATES } from "../../registration/index.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
 import { nearest } from "../schema/nearest.ts";
 import type { YamlPath } from "../yaml/place.ts";
@@ -11,7 +11,7 @@ import { targetFacts } from "./targets.ts";
 import { upgradeFit } from "./upgrade-fit.ts";
 
 /** Whatever a parcel names must exist when it is registered: targets, canary, and other units (DESIGN §3.3). */
-export function parcelNames(entry: Entry<Parcel>, draft: Draft): readonly Diagnostic[] {
+export function parcelNames(entry: DraftEntry<Parcel>, draft: Draft): readonly Diagnostic[] {
   const facts = targetFacts(entry.value, draft);
   const targets = TARGET_GATES.flatMap(({ name, check }) =>
     check(facts).map(({ at: path, ...text }) => at(entry, path, { code: name, ...text })),
@@ -25,14 +25,14 @@ export function parcelNames(entry: Entry<Parcel>, draft: Draft): readonly Diagno
   ];
 }
 
-function at({ source, value }: Entry<Parcel>, path: YamlPath, problem: ProblemText): Diagnostic {
+function at({ source, value }: DraftEntry<Parcel>, path: YamlPath, problem: ProblemText): Diagnostic {
   // An upgrade's targets are those of its profile.
   const written = value.change.kind === "upgrade" && path[0] === "targets" ? ["profile"] : path;
   return problemAt(source, written, "value", problem);
 }
 
 /** Of `after:` and `supersedes:`. */
-function unknownUnits(entry: Entry<Parcel>, { names }: Draft) {
+function unknownUnits(entry: DraftEntry<Parcel>, { names }: Draft) {
   const parcels = [...names.parcels].filter((id) => id !== entry.stem).map((id) => unitId("parcel", id));
   const units: readonly string[] = [...[...names.roles].map((role) => unitId("role", role)), ...parcels];
   const find = (key: string, index: number, unit: UnitId, written: string, known: readonly string[]) => {
@@ -51,7 +51,7 @@ function unknownUnits(entry: Entry<Parcel>, { names }: Draft) {
 }
 
 /** No run carries out a draft, so that what is registered cannot wait for it. */
-export function draftsBefore(entry: Entry<Parcel>, { parcels }: Draft): readonly Diagnostic[] {
+export function draftsBefore(entry: DraftEntry<Parcel>, { parcels }: Draft): readonly Diagnostic[] {
   return entry.value.after.flatMap((unit, index) => {
     const other = parcels.find(({ stem }) => unitId("parcel", stem) === unit);
     if (other === undefined || other.value.registration !== null) return [];
@@ -61,7 +61,7 @@ export function draftsBefore(entry: Entry<Parcel>, { parcels }: Draft): readonly
 }
 
 /** Parcels that wait for each other would wait for ever. */
-function circle(entry: Entry<Parcel>, { parcels }: Draft) {
+function circle(entry: DraftEntry<Parcel>, { parcels }: Draft) {
   const afterOf = new Map<string, readonly string[]>(
     parcels.map(({ stem, value }) => [unitId("parcel", stem), value.after]),
   );

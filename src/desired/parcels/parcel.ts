@@ -1,7 +1,7 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { Artifact } from "../../model/upgrade-operation.ts";
 import type { VerifyReader } from "../../resources/procedure/verify.ts";
-import type { CommandKeys, GroupKeys, Strategy, UpgradeKeys } from "../schema/parcel.ts";
+import type { CommandKeys, GroupKeys, StrategyKeys, UpgradeKeys } from "../schema/parcel.ts";
 
 /** A change that happens once on each target (DESIGN §3.3), as `parcels/<id>/` declares it. */
 export interface Parcel {
@@ -65,7 +65,7 @@ export interface Upgrade {
   readonly notes: string | null;
   readonly recoveryPlan: string | null;
   readonly configs: readonly ConfigChange[];
-  readonly strategy: Strategy;
+  readonly strategy: StrategyKeys;
   /** False: that of its group is taken, where it is in one. */
   readonly hasStrategy: boolean;
 }
@@ -74,7 +74,7 @@ export interface Upgrade {
 export interface Group {
   readonly kind: "group";
   readonly policy: GroupKeys["failure_policy"];
-  readonly strategy: Strategy | null;
+  readonly strategy: StrategyKeys | null;
   /** In their order. */
   readonly components: readonly {
     readonly name: string;

@@ -1,5 +1,5 @@
 import type { SelectorFacts, TargetFacts } from "../../registration/contract.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import { nearest } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { selects } from "../selectors.ts";
@@ -29,7 +29,7 @@ export function targetFacts(
 type Roster = Pick<Draft, "nodes" | "names">;
 
 interface Resolved {
-  readonly fits: readonly Entry<NodeFile>[];
+  readonly fits: readonly DraftEntry<NodeFile>[];
   readonly problem: SelectorFacts["problem"];
 }
 

@@ -1,11 +1,11 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
 import type { PathSpec } from "../../resources/paths/path-owner.ts";
 import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import { parcelDirectory, profileFile } from "../layout.ts";
 import { type ProblemText, problemOf } from "../problem-at.ts";
 import { at, nodesByRole, type Rule } from "../rules/rule.ts";
@@ -22,7 +22,7 @@ import type { Parcel, Upgrade } from "./parcel.ts";
  */
 export const registeredUpgrades: Rule = (draft) => {
   const withdrawn = new Set(draft.fleet?.value.withdrawn.map(({ parcel }) => parcel));
-  const newest = new Map<string, Entry<Parcel>>();
+  const newest = new Map<string, DraftEntry<Parcel>>();
   for (const entry of draft.parcels) {
     const { change, registration } = entry.value;
     if (change.kind !== "upgrade" || registration === null || withdrawn.has(entry.stem)) continue;
@@ -42,7 +42,7 @@ function unknownProfile(name: string): ProblemText {
 }
 
 /** How an upgrade fits its profile, the nodes and their roles (DESIGN §3.5). */
-export function upgradeFit(entry: Entry<Parcel>, draft: Draft): readonly Diagnostic[] {
+export function upgradeFit(entry: DraftEntry<Parcel>, draft: Draft): readonly Diagnostic[] {
   const { change } = entry.value;
   if (change.kind !== "upgrade") return [];
   const profile = draft.profiles.find(({ stem }) => stem === change.profile)?.value;
@@ -73,11 +73,11 @@ function addresses({ artifacts }: Upgrade, { runtime }: Profile): ProblemText[] 
 
 /** A variable that one node lacks is a finding here, and not on the node. */
 function templates(
-  { stem, value: { files } }: Entry<Parcel>,
+  { stem, value: { files } }: DraftEntry<Parcel>,
   { configs }: Upgrade,
   index: number,
   profile: Profile,
-  nodes: readonly Entry<NodeFile>[],
+  nodes: readonly DraftEntry<NodeFile>[],
 ): readonly Diagnostic[] {
   const { template, overrides } = configs[index] ?? { template: "", overrides: {} };
   const file = files.find(({ name }) => name === template);
@@ -94,7 +94,7 @@ function templates(
   }
   return [...found.values()].map(({ problem, nodes: lacking }) => ({
     ...problem,
-    message: `${problem.message} for ${some(lacking)}`,
+    message: `${problem.message} for ${abbreviateList(lacking)}`,
   }));
 }
 
@@ -104,7 +104,7 @@ interface Disputed {
 }
 
 /** A path has one owner: a role that declares it too would put the old file under the new program. */
-function owners(change: Upgrade, profile: Profile, nodes: readonly Entry<NodeFile>[], draft: Draft): Disputed[] {
+function owners(change: Upgrade, profile: Profile, nodes: readonly DraftEntry<NodeFile>[], draft: Draft): Disputed[] {
   const own = [
     ...(change.artifacts.length === 0 ? [] : [{ path: ["binary_name"], file: programOf(profile) }]),
     ...change.configs.map(({ path: file }, index) => ({ path: ["config_changes", index, "path"], file })),
@@ -116,7 +116,7 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly Entry<NodeFil
     if (shared.length === 0) return [];
     return role.value.resources.flatMap(({ declared: { spec } }) =>
       own.flatMap(({ path, file }): Disputed[] => {
-        const whose = `the role ${role.stem} (${spec.id}) of ${some(shared)}`;
+        const whose = `the role ${role.stem} (${spec.id}) of ${abbreviateList(shared)}`;
         const problem = dispute(spec, file, whose, `In host-roles/${role.stem}.yaml`);
         return problem === null ? [] : [{ path, problem }];
       }),

@@ -1,12 +1,12 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { type ProblemText, problemAt } from "../problem-at.ts";
-import type { Strategy, UpgradeKeys } from "../schema/parcel.ts";
+import type { StrategyKeys, UpgradeKeys } from "../schema/parcel.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 import type { PayloadFile } from "./parcel.ts";
 import { digestIn } from "./upgrade.ts";
 
-const WAVES = { type: "waves" } as const satisfies Strategy;
+const WAVES = { type: "waves" } as const satisfies StrategyKeys;
 
 export type Found = readonly [at: YamlPath, problem: ProblemText];
 

@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
 import { didYouMean } from "../schema/nearest.ts";
@@ -9,7 +9,7 @@ import { at, type Rule } from "./rule.ts";
 export const canaries: Rule = (draft) =>
   draft.roles.flatMap((entry) => [...notATarget(draft, entry), ...withoutWaves(entry)]);
 
-function notATarget(draft: Draft, role: Entry<RoleFile>): Diagnostic[] {
+function notATarget(draft: Draft, role: DraftEntry<RoleFile>): Diagnostic[] {
   const { canary } = role.value.rollout;
   if (canary === undefined) return [];
   const node = draft.nodes.find(({ stem }) => stem === canary);
@@ -27,7 +27,7 @@ function notATarget(draft: Draft, role: Entry<RoleFile>): Diagnostic[] {
   return [at(role, ["rollout", "canary"], { code: "canary-not-a-target", message: why, hint })];
 }
 
-function withoutWaves(role: Entry<RoleFile>): Diagnostic[] {
+function withoutWaves(role: DraftEntry<RoleFile>): Diagnostic[] {
   const { risk, rollout } = role.value;
   const key = rollout.canary !== undefined ? "canary" : rollout.concurrent === true ? "concurrent" : null;
   if (risk === "risky" || key === null) return [];

@@ -1,15 +1,15 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
 
 interface Claim {
   readonly what: string;
-  readonly role: Entry<RoleFile>;
+  readonly role: DraftEntry<RoleFile>;
   readonly resource: PlacedResource;
 }
 
@@ -47,7 +47,7 @@ function conflict(first: Claim, second: Claim, draft: Draft): Diagnostic[] {
   return [
     at(second.role, ["resources", second.resource.index], {
       code: "conflicting-resources",
-      message: `${second.what} is declared differently by the role ${first.role.stem} (${first.resource.declared.spec.id}), and ${some(nodes)} ${nodes.length === 1 ? "has" : "have"} both roles`,
+      message: `${second.what} is declared differently by the role ${first.role.stem} (${first.resource.declared.spec.id}), and ${abbreviateList(nodes)} ${nodes.length === 1 ? "has" : "have"} both roles`,
       hint: "Declare it in one role that the other requires, or the same in both.",
     }),
   ];

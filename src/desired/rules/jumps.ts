@@ -1,4 +1,4 @@
-import type { Entry } from "../draft.ts";
+import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
@@ -18,9 +18,9 @@ export const jumps: Rule = ({ nodes, names }) => {
 };
 
 function jumpProblem(
-  entry: Entry<NodeFile>,
+  entry: DraftEntry<NodeFile>,
   jump: string,
-  byName: ReadonlyMap<string, Entry<NodeFile>>,
+  byName: ReadonlyMap<string, DraftEntry<NodeFile>>,
   names: ReadonlySet<string>,
 ): ProblemText | null {
   if (!names.has(jump)) {

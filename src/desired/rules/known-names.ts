@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import { parcelManifest, profileFile } from "../layout.ts";
 import { resolve } from "../parcels/targets.ts";
 import { didYouMean } from "../schema/nearest.ts";
@@ -41,7 +41,7 @@ export const knownSelectors: Rule = (draft) =>
   );
 
 export function unknownSelectors(
-  role: Entry<unknown>,
+  role: DraftEntry<unknown>,
   index: number,
   only: readonly string[],
   draft: Draft,
@@ -57,7 +57,7 @@ export function unknownSelectors(
 type Problem = ReturnType<typeof unknown>;
 
 /** Many nodes have the very same list. */
-function ofNodes(nodes: readonly Entry<NodeFile>[], key: "roles" | "profiles", check: (name: string) => Problem) {
+function ofNodes(nodes: readonly DraftEntry<NodeFile>[], key: "roles" | "profiles", check: (name: string) => Problem) {
   const good = new Set<readonly string[]>();
   return nodes.flatMap((entry) => {
     const list = entry.value[key];
@@ -69,7 +69,7 @@ function ofNodes(nodes: readonly Entry<NodeFile>[], key: "roles" | "profiles", c
 }
 
 function each(
-  entry: Entry<unknown>,
+  entry: DraftEntry<unknown>,
   key: string,
   list: readonly string[],
   check: (name: string) => Problem,

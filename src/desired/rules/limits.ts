@@ -3,7 +3,7 @@ import { contentsIn, type FileContent, INLINE_LIMIT } from "../../model/file-con
 import { OWNED_LIMIT } from "../../model/node/owned-resource.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { provides } from "../../resources/index.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import { FILE_LIMIT, MEMORY_LIMIT, MIB } from "../limits.ts";
 import { problemOf } from "../problem-at.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
@@ -45,7 +45,7 @@ function unstreamed({ spec, content }: Declared): readonly FileContent[] {
   return content === null || (isPlainFile && content.size > INLINE_LIMIT) ? [] : [content];
 }
 
-function tooMuchInMemory(entry: Entry<unknown>, contents: readonly FileContent[]): readonly Diagnostic[] {
+function tooMuchInMemory(entry: DraftEntry<unknown>, contents: readonly FileContent[]): readonly Diagnostic[] {
   const size = [...new Set(contents)].reduce((sum, content) => sum + content.size, 0);
   if (size <= MEMORY_LIMIT) return [];
   const message = `its templates, unit files and small files have ${Math.ceil(size / MIB)} MiB, and the limit is ${MEMORY_LIMIT / MIB} MiB`;
@@ -55,7 +55,7 @@ function tooMuchInMemory(entry: Entry<unknown>, contents: readonly FileContent[]
 /** A node lists only so many resources as created by rollcall, and would forget the rest. */
 function crowdedNodes(draft: Draft): readonly Diagnostic[] {
   if (draft.roles.reduce((sum, role) => sum + role.value.resources.length, 0) <= OWNED_LIMIT) return [];
-  const counts = new Map<Entry<unknown>, number>();
+  const counts = new Map<DraftEntry<unknown>, number>();
   for (const role of draft.roles)
     for (const { declared } of role.value.resources)
       for (const node of meetOn([declared, declared], nodesByRole(draft).get(role.stem) ?? [], draft))

@@ -1,5 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { at, type Rule } from "./rule.ts";
 
 /** Two nodes must not be one machine: their reports would stand in for each other. */
@@ -12,7 +12,7 @@ export const machines: Rule = ({ nodes }) => {
       group.map((entry) =>
         at(entry, ["machine_id"], {
           code: "duplicate-machine-id",
-          message: `another node is the same machine: ${some(group.filter((other) => other !== entry).map(({ stem }) => stem))}`,
+          message: `another node is the same machine: ${abbreviateList(group.filter((other) => other !== entry).map(({ stem }) => stem))}`,
           hint: "A cloned machine needs a new /etc/machine-id; if the node was renamed, remove its old file.",
         }),
       ),

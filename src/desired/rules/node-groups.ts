@@ -1,8 +1,8 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import { some } from "../../kit/text.ts";
-import type { Entry } from "../draft.ts";
+import { abbreviateList } from "../../kit/text.ts";
+import type { DraftEntry } from "../draft.ts";
 import type { NodeGroup } from "../schema/group.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { at, type Rule } from "./rule.ts";
@@ -23,8 +23,8 @@ export const groupConflicts: Rule = ({ groups, nodes }) => {
 /** `groups` are in rising priority. */
 function disagreements(
   key: "vars" | "facts",
-  groups: readonly Entry<NodeGroup>[],
-  members: readonly Entry<NodeFile>[],
+  groups: readonly DraftEntry<NodeGroup>[],
+  members: readonly DraftEntry<NodeFile>[],
 ): Diagnostic[] {
   const settings = groups.flatMap((group) =>
     Object.entries(group.value[key]).map(([name, value]) => ({ group, name, value: stableJson(value) })),
@@ -41,7 +41,7 @@ function disagreements(
     if (affected.length === 0) return [];
     return at(last.group, [key, name], {
       code: "group-conflict",
-      message: `the groups ${other.group.stem} and ${last.group.stem} set ${name} differently for ${some(affected)}`,
+      message: `the groups ${other.group.stem} and ${last.group.stem} set ${name} differently for ${abbreviateList(affected)}`,
       hint: "Give one of them a higher priority:, or set it on the node.",
     });
   });

@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Entry } from "../draft.ts";
+import type { DraftEntry } from "../draft.ts";
 import { at, type Rule } from "./rule.ts";
 
 /** A list that names the same thing twice has lost something, usually in a merge. */
@@ -14,7 +14,7 @@ export const repeatedNames: Rule = ({ nodes, roles }) => [
   ]),
 ];
 
-function repeated(entry: Entry<unknown>, key: string, names: readonly string[]): Diagnostic[] {
+function repeated(entry: DraftEntry<unknown>, key: string, names: readonly string[]): Diagnostic[] {
   if (names.length < 2 || new Set(names).size === names.length) return [];
   return names.flatMap((name, index) =>
     names.indexOf(name) === index

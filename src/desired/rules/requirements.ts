@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 import { ownerOf } from "../../model/unit.ts";
-import type { Draft, Entry } from "../draft.ts";
+import type { Draft, DraftEntry } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import { roleNamesOf } from "../roles/roles-of.ts";
 import { didYouMean } from "../schema/nearest.ts";
@@ -86,7 +86,7 @@ export const requirements: Rule = (draft) => {
 
 function missing(
   draft: Draft,
-  entry: Entry<NodeFile>,
+  entry: DraftEntry<NodeFile>,
   name: string,
   role: RoleFile,
   there: ReadonlySet<string>,
@@ -103,7 +103,7 @@ function missing(
 }
 
 function excluded(
-  entry: Entry<NodeFile>,
+  entry: DraftEntry<NodeFile>,
   name: string,
   role: RoleFile,
   there: ReadonlySet<string>,
@@ -123,7 +123,7 @@ function excluded(
 }
 
 /** At the role's place in the list; the base role has none when it is not listed. */
-function atRole(entry: Entry<NodeFile>, role: string, problem: Parameters<typeof at>[2]): Diagnostic {
+function atRole(entry: DraftEntry<NodeFile>, role: string, problem: Parameters<typeof at>[2]): Diagnostic {
   const index = entry.value.roles.indexOf(role);
   return at(entry, index === -1 ? ["roles"] : ["roles", index], problem);
 }

@@ -1,7 +1,7 @@
 import { managedSecret, secretFile } from "../../model/secret/managed-secret.ts";
 import { secretRef } from "../../model/secret/secret-ref.ts";
 import { resourceType } from "../../resources/index.ts";
-import type { Entry } from "../draft.ts";
+import type { DraftEntry } from "../draft.ts";
 import type { ProblemText } from "../problem-at.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import type { YamlPath } from "../yaml/place.ts";
@@ -56,7 +56,7 @@ export const listedSecrets: Rule = ({ fleet, nodes, roles, files }) => {
       return notListed(reference, "Set secrets.folder in roster/fleet.yaml to the directory that holds it.");
     return null;
   };
-  const found = (entry: Entry<unknown>, references: readonly Referred[]) =>
+  const found = (entry: DraftEntry<unknown>, references: readonly Referred[]) =>
     references.flatMap(({ reference, place }) => {
       const problem = problemOf(reference);
       return problem === null ? [] : at(entry, place, problem);

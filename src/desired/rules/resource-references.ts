@@ -1,5 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { provides, resourceType } from "../../resources/index.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
@@ -24,7 +24,7 @@ export const notifiedUnits: Rule = (draft) => {
           if (lacking.length === 0 || draft.roles.some(({ value }) => !value.complete)) return [];
           return at(entry, ["resources", index, key, place], {
             code: "unknown-resource",
-            message: `no role of ${some(lacking)} declares ${name} as started`,
+            message: `no role of ${abbreviateList(lacking)} declares ${name} as started`,
             hint: `Add { type: systemd_unit, name: ${name}, state: started } below, or to another role of the node.`,
           });
         }),

@@ -1,8 +1,8 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { nodeScope } from "../../templates/node-scope.ts";
 import { renderTemplate } from "../../templates/render-template.ts";
-import type { Entry } from "../draft.ts";
+import type { DraftEntry } from "../draft.ts";
 import { roleFilesDirectory } from "../layout.ts";
 import type { PlacedResource, RoleFile } from "../roles/read-role.ts";
 import type { NodeFile } from "../schema/node.ts";
@@ -35,7 +35,11 @@ interface Finding {
   readonly nodes: string[];
 }
 
-function findings(role: Entry<RoleFile>, resource: PlacedResource, nodes: readonly Entry<NodeFile>[]): Diagnostic[] {
+function findings(
+  role: DraftEntry<RoleFile>,
+  resource: PlacedResource,
+  nodes: readonly DraftEntry<NodeFile>[],
+): Diagnostic[] {
   const { spec, content } = resource.declared;
   if (content === null) return [];
   const found = new Map<string, Finding>();
@@ -53,9 +57,14 @@ function findings(role: Entry<RoleFile>, resource: PlacedResource, nodes: readon
 }
 
 /** At the place in the shipped file; of an inline text at its key, with the place in the message. */
-function placed(role: Entry<RoleFile>, resource: PlacedResource, source: string | null, finding: Finding): Diagnostic {
+function placed(
+  role: DraftEntry<RoleFile>,
+  resource: PlacedResource,
+  source: string | null,
+  finding: Finding,
+): Diagnostic {
   const { code, line, column, hint, nodes } = finding;
-  const message = code === "undefined-variable" ? `${finding.message} for ${some(nodes)}` : finding.message;
+  const message = code === "undefined-variable" ? `${finding.message} for ${abbreviateList(nodes)}` : finding.message;
   const key = ["resources", resource.index, source === null ? "content" : "source"];
   const where = at(role, key, { code, message, hint });
   if (source !== null) return { ...where, file: roleFilesDirectory(role.stem) + source, line, column };

@@ -1,5 +1,5 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import type { Entry } from "../draft.ts";
+import type { DraftEntry } from "../draft.ts";
 import type { RoleFile } from "../roles/read-role.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import { at, type Rule } from "./rule.ts";
@@ -34,7 +34,7 @@ export const unrenderedJinja: Rule = ({ roles }) =>
   });
 
 /** Ansible renders all inline content, so `template: true` is easy to forget. The `{{ .Name }}` of Go templates is not meant. */
-function unmarkedTemplates(role: Entry<RoleFile>): readonly Diagnostic[] {
+function unmarkedTemplates(role: DraftEntry<RoleFile>): readonly Diagnostic[] {
   return (role.value.unexpanded?.resources ?? []).flatMap(({ template, content, source }, index) => {
     const isInline = typeof content === "string" && /\{[{%][-+]?\s*[A-Za-z_('"]/.test(content);
     const isShipped = typeof source === "string" && source.endsWith(".j2");

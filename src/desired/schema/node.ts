@@ -1,6 +1,17 @@
 import * as z from "zod";
 import { NODE_OSES, NODE_TRANSPORTS } from "../../model/node/node.ts";
-import { account, boolean, hostAddress, moment, name, port, probe, sha256, text, unitId } from "../../model/scalar.ts";
+import {
+  account,
+  boolean,
+  hostAddress,
+  moment,
+  name,
+  port,
+  probe,
+  sha256,
+  text,
+  unitIdSchema,
+} from "../../model/scalar.ts";
 import type { Fleet, Node } from "../desired-state.ts";
 import { agentSchema } from "./agent.ts";
 import { declaredFacts, variables } from "./variables.ts";
@@ -34,11 +45,11 @@ const nodeKeys = z.strictObject({
   state: z.enum(["active", "retired"]).optional().meta({ deprecated: true }),
   agents: z.array(agentSchema).default([]).describe("Long-running programs with a terminal, see below."),
   declines: z
-    .array(z.strictObject({ unit: unitId, reason: text, by: text, at: moment }))
+    .array(z.strictObject({ unit: unitIdSchema, reason: text, by: text, at: moment }))
     .default([])
     .describe("Units that it does not get: `rollcall node decline`."),
   claims: z
-    .array(z.strictObject({ unit: unitId, digest: unitDigest.optional(), note: text, by: text, at: moment }))
+    .array(z.strictObject({ unit: unitIdSchema, digest: unitDigest.optional(), note: text, by: text, at: moment }))
     .default([])
     .describe("Versions of units that were applied by hand: `rollcall node claim`."),
   adopt: z

@@ -9,11 +9,11 @@ import {
   name,
   positiveInteger,
   text,
-  unitId,
+  unitIdSchema,
 } from "../../model/scalar.ts";
 import { stepText, verifyReader } from "../../resources/procedure/verify.ts";
 import { ARCHITECTURES } from "../../resources/upgrade/artifact.ts";
-import { variables } from "./profile.ts";
+import { variableNamesSchema } from "./profile.ts";
 
 const count = z
   .string()
@@ -40,7 +40,7 @@ const shared = {
     .enum(["on-merge", "manual"])
     .default("on-merge")
     .describe("manual: it waits for `rollcall rollout start parcel:ID` after the merge."),
-  after: z.array(unitId).default([]).describe("Units that must be applied on a node first."),
+  after: z.array(unitIdSchema).default([]).describe("Units that must be applied on a node first."),
   supersedes: z
     .array(parcelId)
     .default([])
@@ -207,7 +207,7 @@ export const upgradeSchema = z.strictObject({
       z.strictObject({
         path: absolutePath.describe("The file on the node."),
         template: payloadPath.describe("A file under templates/."),
-        overrides: variables.describe("Variables of this upgrade, before those of node and profile."),
+        overrides: variableNamesSchema.describe("Variables of this upgrade, before those of node and profile."),
       }),
     )
     .default([])
@@ -248,7 +248,7 @@ export const groupSchema = z.strictObject({
 });
 
 export type GroupKeys = z.output<typeof groupSchema>;
-export type Strategy = z.output<typeof strategy>;
+export type StrategyKeys = z.output<typeof strategy>;
 
 export type ParcelKeys = CommandKeys | z.output<typeof patchSchema> | UpgradeKeys | GroupKeys;
 export const PARCEL_KINDS = ["command", "upgrade", "group", "patch"] as const satisfies readonly ParcelKeys["kind"][];

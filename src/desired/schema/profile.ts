@@ -9,7 +9,7 @@ const [first, ...others] = RUNTIMES;
 const runtimes = [first.schema, ...others.map(({ schema }) => schema)] as const;
 
 /** Names of variables that templates may use. */
-export const variables = z
+export const variableNamesSchema = z
   .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "must hold only letters, digits and _"), z.string())
   .default({});
 
@@ -53,7 +53,7 @@ export const profileSchema = z
       .partialRecord(z.enum(ACTION_NAMES), duration)
       .default({})
       .describe("Timeouts of single actions, such as `{ acquire_artifact: 30m }`."),
-    vars: variables.describe(
+    vars: variableNamesSchema.describe(
       "Variables of the templates of config files, as `{{ vars.NAME }}`; a node's own come first.",
     ),
     keep_backups: positiveInteger.prefault("3").describe("How many backups each node keeps."),

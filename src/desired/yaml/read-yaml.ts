@@ -7,7 +7,7 @@ import { COMPOSE_OPTIONS } from "./compose.ts";
 import { decodeText } from "./decode-text.ts";
 import { offsetFinder, type Place, pathAt, placeFinder, type YamlPath } from "./place.ts";
 import { readPlain } from "./plain-yaml.ts";
-import { type LexicalFinding, MAX_DEPTH, type Tokens, tokenize } from "./tokens.ts";
+import { type LexicalFinding, MAX_DEPTH, tokenize, type YamlTokens } from "./tokens.ts";
 import { toValue, type YamlValue } from "./values.ts";
 
 /** A YAML file that was read: its value, and where things stand in it. */
@@ -116,7 +116,7 @@ const ROOT = (): YamlPath => [];
 function compose(
   text: string,
   place: (offset: number) => Place,
-  tokens: Tokens,
+  tokens: YamlTokens,
   report: Report,
 ): YamlSource["value"] | null {
   if (tokens.tooDeepAt !== null) {

@@ -14,12 +14,12 @@ export interface LexicalFinding {
   readonly offset: number;
 }
 
-export interface Tokens {
+export interface YamlTokens {
   readonly tokens: readonly CST.Token[];
   readonly findings: readonly LexicalFinding[];
   /** False: the rest of the text was not looked at, and the value is not known. */
   readonly whole: boolean;
-  /** Where the nesting went over {@link MAX_DEPTH}; null when it did not. */
+  /** Where the nesting went over {@link MAX_CALL_DEPTH}; null when it did not. */
   readonly tooDeepAt: number | null;
 }
 
@@ -36,7 +36,7 @@ const { SCALAR } = CST;
  * Text → syntax tokens. The parser is fed one lexeme at a time and its stack watched, so that a nest of thousands of
  * brackets ends here instead of overflowing whatever walks the tree (pitfall 51).
  */
-export function tokenize(text: string): Tokens {
+export function tokenize(text: string): YamlTokens {
   const parser = new Parser();
   const tokens: CST.Token[] = [];
   const findings: LexicalFinding[] = [];

@@ -15,7 +15,7 @@ import { mergedReport } from "../../observed/merge-report.ts";
 import { reportIn, stateIn } from "../../observed/recorded-change.ts";
 import { isDrift, unitOfItem } from "../../observed/recorded-items.ts";
 import { nodeReportText } from "../../observed/stored-files.ts";
-import { modeOf } from "../../plan/status/set-aside.ts";
+import { unitModeOf } from "../../plan/status/set-aside.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 
 /**
@@ -69,6 +69,6 @@ function wasKnown(
 function differing(report: NodeReport | undefined, there: NodeState | undefined, state: DesiredState): string {
   if (report === undefined) return "";
   const applied = new Set<string>(there?.markers.flatMap((one) => (isHeldAgainst(report, one) ? [one.unit] : [])));
-  const isTelling = (unit: string) => applied.has(unit) || modeOf(unit, state) === "observe";
+  const isTelling = (unit: string) => applied.has(unit) || unitModeOf(unit, state) === "observe";
   return keysOf(report.items.filter((item) => isDrift(item) && isTelling(unitOfItem(item))));
 }

@@ -1,4 +1,4 @@
-import { type Changes, type Compared, compareNode, type DriftEntry } from "../../plan/drift/drift.ts";
+import { type Changes, compareNode, type DriftEntry, type NodeComparison } from "../../plan/drift/drift.ts";
 import { claimsOf } from "../../plan/drift/ownership.ts";
 import type { Declared } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
@@ -12,7 +12,7 @@ import type { NodeWork } from "./node-work.ts";
  */
 export function restartsBeside(
   work: NodeWork,
-  compared: Compared,
+  compared: NodeComparison,
   changes: Changes,
   released: readonly DriftEntry[],
   watched: ReadonlySet<string>,
@@ -35,7 +35,7 @@ export function restartsBeside(
   );
 }
 
-function isUp(resource: Declared, { facts }: Compared): boolean {
+function isUp(resource: Declared, { facts }: NodeComparison): boolean {
   return isService({ resource }) && resourceType(resource.spec.type).observe(resource, facts)?.active === true;
 }
 

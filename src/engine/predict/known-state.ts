@@ -10,7 +10,7 @@ import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 
 /** A desired state that nodes may have been made as, looked up by node. */
-export interface Source {
+export interface DeclaredState {
   readonly state: DesiredState;
   readonly nodes: ReadonlyMap<string, Node>;
 }
@@ -36,7 +36,7 @@ export interface RoleGround {
  */
 export function roleGrounds(
   node: string,
-  sources: readonly Source[],
+  sources: readonly DeclaredState[],
   observedState: ObservedState,
 ): readonly RoleGround[] {
   const report = observedState.reports.get(node);
@@ -70,7 +70,7 @@ export function roleGrounds(
 export function groundAssignments(
   node: string,
   grounds: readonly RoleGround[],
-  sources: readonly Source[],
+  sources: readonly DeclaredState[],
 ): readonly Assignment[] {
   return grounds.flatMap(({ role, source: index }) => {
     const source = sources[index];
@@ -145,6 +145,6 @@ function visitsRolledBack(id: string, events: readonly RolloutEvent[]): readonly
   );
 }
 
-export function sourceOf(state: DesiredState): Source {
+export function declaredStateOf(state: DesiredState): DeclaredState {
   return { state, nodes: new Map(state.nodes.map((node) => [node.name, node])) };
 }

@@ -13,7 +13,7 @@ import { withoutSecrets } from "../node/masked.ts";
 import { nodeWork } from "../node/node-work.ts";
 import { type ObservedNode, observedNode, observeNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { groundAssignments, roleGrounds, type Source } from "./known-state.ts";
+import { type DeclaredState, groundAssignments, roleGrounds } from "./known-state.ts";
 import { contentKey, readContents } from "./planned-contents.ts";
 import { predict } from "./predict.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
@@ -49,7 +49,7 @@ export function visitsOf(plan: FleetPlan): ReadonlyMap<string, readonly Expected
  */
 export function olderCommits(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
-  sources: readonly Source[],
+  sources: readonly DeclaredState[],
   observedState: PredictionInput["observedState"],
 ): readonly string[] {
   const counts = new Map<string, number>();

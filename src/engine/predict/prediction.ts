@@ -1,7 +1,7 @@
 import type { PlannedItem } from "../../model/document/plan-document.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Simulator } from "../../ports/simulator.ts";
-import type { Source } from "./known-state.ts";
+import type { DeclaredState } from "./known-state.ts";
 
 /** What a run would carry out on one node, in its order. */
 export interface ExpectedVisit {
@@ -10,9 +10,9 @@ export interface ExpectedVisit {
 }
 
 export interface PredictionInput {
-  readonly head: Source;
+  readonly head: DeclaredState;
   /** States that nodes may be at, the likeliest first; `head` may be among them. */
-  readonly sources: readonly Source[];
+  readonly sources: readonly DeclaredState[];
   readonly observedState: ObservedState;
   readonly simulator: Simulator;
   readonly now: Date;

@@ -1,10 +1,10 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
 import type { FormerNames } from "../../desired/former-names.ts";
-import { type Source, sourceOf } from "./known-state.ts";
+import { type DeclaredState, declaredStateOf } from "./known-state.ts";
 
 /** A state that may know them by their former names only. */
-export function sourceOfThen(state: DesiredState, former: FormerNames): Source {
-  const source = sourceOf(state);
+export function earlierDeclaredState(state: DesiredState, former: FormerNames): DeclaredState {
+  const source = declaredStateOf(state);
   return former.size === 0 ? source : { ...source, nodes: underNewNames(source.nodes, former) };
 }
 

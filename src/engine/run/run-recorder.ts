@@ -17,8 +17,8 @@ import { readObservedState } from "../../observed/read-observed-state.ts";
 import {
   affectedIn,
   applyChange,
+  changedFiles,
   doubtfulMarkers,
-  filesOf,
   type RecordedChange,
   type WorkingState,
   workingCopy,
@@ -253,7 +253,7 @@ export class RunRecorder {
   #writes(files: ObservedFiles): ObservedWrites {
     const affected = affectedIn(files, this.#changes);
     for (const change of this.#changes) applyChange(affected, change);
-    const writes = new Map<string, string | null>(filesOf(affected));
+    const writes = new Map<string, string | null>(changedFiles(affected));
     for (const { unit, digest, events } of this.#logs.values()) {
       const missing = events.slice(linesIn(files, segmentPath(unit, digest, this.#context.runId)));
       for (const [path, text] of appendEvents(files, unit, digest, this.#context.runId, missing))

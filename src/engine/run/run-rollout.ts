@@ -13,7 +13,7 @@ import type { Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
 import { withoutSecrets } from "../node/masked.ts";
-import { type Attempt, begunMarker, startedEvent, type VisitResult } from "../visit/markers.ts";
+import { begunMarker, startedEvent, type TargetAttempt, type VisitResult } from "../visit/markers.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 import { copiesEvent, withCopies } from "../visit/reported-copies.ts";
 import type { Applied } from "../visit/visits.ts";
@@ -191,7 +191,7 @@ export class RunningWave {
     for (const wave of waves) wave.isHeld ||= isOnHold(wave.unit.id, recorder.observedState);
   }
 
-  attemptOn({ node }: RolloutTarget): Attempt {
+  attemptOn({ node }: RolloutTarget): TargetAttempt {
     const { commit, recorder } = this.#context;
     const { unit, proved } = this.#plan;
     const marker = recorder.markerOn(node, unit.id);
@@ -202,7 +202,7 @@ export class RunningWave {
     };
   }
 
-  visited(target: RolloutTarget, attempt: Attempt, done: VisitResult): void {
+  visited(target: RolloutTarget, attempt: TargetAttempt, done: VisitResult): void {
     if (this.#mayShowNothing(done)) {
       this.#alreadyTrue.push({ node: target.node, done });
       return;

@@ -1,4 +1,4 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
 import type { NodeClaim, ShardClaim } from "../../model/observed/shard-claim.ts";
@@ -27,7 +27,7 @@ export interface Collected {
  * Puts into the ledger what processes say of their parts of a wave (decision 034). Each counts for its own nodes alone, and for
  * nothing if it speaks of others. `claims`: by process; null: it gave none, or none that can be read. `epoch`: of the lock that the run has now.
  */
-export function collect(
+export function collectShards(
   handed: HandedNodes,
   claims: readonly (ShardClaim | null)[],
   { recorder, epoch }: { readonly recorder: RunRecorder; readonly epoch: number },
@@ -48,7 +48,7 @@ export function collect(
     const known = new Set(told.map(({ node }) => node));
     const missing = nodes.filter((node) => !known.has(node));
     unknown.push(...missing);
-    if (missing.length > 0) refused.push(`shard ${index + 1}: ${why ?? `its result lacks ${some(missing)}`}`);
+    if (missing.length > 0) refused.push(`shard ${index + 1}: ${why ?? `its result lacks ${abbreviateList(missing)}`}`);
   }
   return { visits, unknown: unknown.sort(), refused };
 }
@@ -66,7 +66,7 @@ function objection(claim: ShardClaim | null, nodes: readonly string[], handed: H
   const own = new Set(nodes);
   const foreign = claim.nodes.filter((one) => !own.delete(one.node) || !isAboutItself(one, handed));
   if (foreign.length === 0) return null;
-  return `its result is about what it was not given: ${some(foreign.map(({ node }) => node))}`;
+  return `its result is about what it was not given: ${abbreviateList(foreign.map(({ node }) => node))}`;
 }
 
 function isAboutItself({ node, marker, look, outcome, ends }: NodeClaim, { unit }: HandedNodes): boolean {

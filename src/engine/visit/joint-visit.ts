@@ -16,7 +16,7 @@ import { rolesAtWork } from "../node/node-work.ts";
 import { driftReport, type ObservedNode, observedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { type Convergence, convergeNode } from "./converge-node.ts";
-import { type Attempt, gradeOf, markerOf, type VisitResult } from "./markers.ts";
+import { gradeOf, markerOf, type TargetAttempt, type VisitResult } from "./markers.ts";
 import { verdict } from "./node-verdict.ts";
 import { settledVisit } from "./rollback.ts";
 
@@ -24,7 +24,7 @@ import { settledVisit } from "./rollback.ts";
 export interface Part {
   readonly unit: Unit;
   readonly target: RolloutTarget;
-  readonly attempt: Attempt;
+  readonly attempt: TargetAttempt;
 }
 
 /** They do what they say and no more: a package or a command may make anything, also what another unit finds or takes back. */

@@ -17,7 +17,7 @@ import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
 /** What a rollout knows of a target that it visits. */
-export interface Attempt {
+export interface TargetAttempt {
   /** The commit that is carried out; null: it was never merged. */
   readonly commit: string | null;
   /** The marker as it stands now. */
@@ -170,7 +170,7 @@ function isSameProof(known: Proof, proof: Proof): boolean {
 interface Ended {
   readonly unit: Unit;
   readonly target: RolloutTarget;
-  readonly attempt: Attempt;
+  readonly attempt: TargetAttempt;
   readonly grade: Grade;
   readonly after: ObservedNode;
   readonly outcome: NodeOutcome;
@@ -193,7 +193,7 @@ export function markerOf({ unit, target, attempt, grade, after, outcome, run }: 
  * What a run that was cut off did is a transition too: it had seen a difference before it recorded that it begins (DESIGN §3.3: to
  * tell the two apart after a crash).
  */
-export function gradeOf({ entries }: ObservedNode, { digest }: RolloutTarget, { marker }: Attempt): Grade {
+export function gradeOf({ entries }: ObservedNode, { digest }: RolloutTarget, { marker }: TargetAttempt): Grade {
   const wasVisited = marker?.digest === digest && (marker.result === "begun" || marker.result === "differs");
   return wasVisited || !isConverged(entries.map(({ item }) => item)) ? "transition" : "already-true";
 }

@@ -14,7 +14,7 @@ type Whole = Extract<NodeObservation, { kind: "observed" }>;
  * A change that happens once may undo what another unit keeps, or what an earlier one did (DESIGN §3.3). The second observation is of
  * the whole node, so that it tells: what was as declared before this visit and is not any more.
  */
-export function withConflicts(
+export function withUnitConflicts(
   ended: Convergence,
   before: NodeObservation | undefined,
   whole: (after: ObservedNode) => Whole,

@@ -30,7 +30,7 @@ import type { RunContext } from "../node/run-context.ts";
 import { applySteps, convergeNode } from "./converge-node.ts";
 import { withoutEnd } from "./endless-visits.ts";
 import { asApart, jointVisit, type Part, visitResult } from "./joint-visit.ts";
-import { type Attempt, gradeOf, markerOf, type VisitResult, visitKind } from "./markers.ts";
+import { gradeOf, markerOf, type TargetAttempt, type VisitResult, visitKind } from "./markers.ts";
 import { afterNeededReboot } from "./needed-reboot.ts";
 import { type NodeCheck, unobservedCheck } from "./node-check.ts";
 import { outputFilter, verdictAsRead } from "./node-verdict.ts";
@@ -38,7 +38,7 @@ import { copiesOfRun, unreportedCopies } from "./reported-copies.ts";
 import { forgetRollbacks, rolledBackLate, settledVisit, undoneAlone } from "./rollback.ts";
 import { errorSummary } from "./service-failures.ts";
 import { withPayloads } from "./shipped-payloads.ts";
-import { withConflicts } from "./unit-conflicts.ts";
+import { withUnitConflicts } from "./unit-conflicts.ts";
 
 /** How long a look at a node is good enough to act on, milliseconds. */
 const FRESH_MS = 60_000;
@@ -54,7 +54,7 @@ interface VisitsOptions {
 /** A visit of this run that applied a unit, for the waves after it to rest on. */
 export interface Applied {
   readonly target: RolloutTarget;
-  readonly attempt: Attempt;
+  readonly attempt: TargetAttempt;
   /** As it still lies on the node. */
   readonly rollback: UnitRollback | null;
 }
@@ -138,7 +138,7 @@ export class Visits {
   }
 
   /** Makes it so, or finds it so, and reads it back; or releases it. Never throws for what a node does. */
-  async apply(unit: Unit, target: RolloutTarget, attempt: Attempt, run: RunContext): Promise<VisitResult> {
+  async apply(unit: Unit, target: RolloutTarget, attempt: TargetAttempt, run: RunContext): Promise<VisitResult> {
     const [check] = await this.check([target.node], run);
     const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
     const before = found === null ? null : expectingHealth(found, attempt.earlier, target.digest);
@@ -170,7 +170,7 @@ export class Visits {
     const converged = await afterNeededReboot(visited, unit, isLeft, run);
     const fought = unit.repeats
       ? converged
-      : withConflicts(
+      : withUnitConflicts(
           converged,
           whole,
           (after) => this.#whole(after),

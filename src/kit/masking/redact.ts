@@ -1,6 +1,6 @@
 import { multiSearch, type Span } from "./multi-search.ts";
 import { formsWithoutNoise, secretForms } from "./secret-forms.ts";
-import { percentDecoded, plainReading, type Reading, withoutNoise } from "./secret-readings.ts";
+import { type DecodedText, percentDecoded, plainReading, withoutNoise } from "./secret-readings.ts";
 
 /**
  * Takes secrets out of a text, in time linear in it. Prepared once, used for everything that leaves a run. `names`: words that
@@ -56,7 +56,7 @@ function maskFor(secrets: readonly string[]): string {
   return character.repeat(3);
 }
 
-function found(reading: Reading, search: (bytes: string) => readonly Span[]): Span[] {
+function found(reading: DecodedText, search: (bytes: string) => readonly Span[]): Span[] {
   return search(reading.bytes).map(({ start, end }) => ({
     start: reading.start[start] ?? 0,
     end: reading.end[end - 1] ?? 0,

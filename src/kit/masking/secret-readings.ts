@@ -2,7 +2,7 @@
  * A text as somebody could read it: a string whose characters are UTF-8 bytes, and for each byte the part of the
  * original text (UTF-16 indices) that stands for it.
  */
-export interface Reading {
+export interface DecodedText {
   readonly bytes: string;
   readonly start: readonly number[];
   readonly end: readonly number[];
@@ -15,7 +15,7 @@ export function utf8Bytes(text: string): string {
 }
 
 /** The text itself. */
-export function plainReading(text: string): Reading {
+export function plainReading(text: string): DecodedText {
   const draft = new Draft();
   let index = 0;
   for (const character of text) {
@@ -26,16 +26,16 @@ export function plainReading(text: string): Reading {
 }
 
 /** `%2F` → `/`, whatever else was thought worth encoding. */
-export function percentDecoded(text: Reading): Reading {
+export function percentDecoded(text: DecodedText): DecodedText {
   return replaced(text, /%[0-9A-Fa-f]{2}/g, (match) => String.fromCharCode(Number.parseInt(match.slice(1), 16)));
 }
 
 /** Without what quoting, wrapping and indenting put in between. */
-export function withoutNoise(text: Reading, noise: RegExp): Reading {
+export function withoutNoise(text: DecodedText, noise: RegExp): DecodedText {
   return replaced(text, noise, () => "");
 }
 
-function replaced(text: Reading, pattern: RegExp, replacement: (match: string) => string): Reading {
+function replaced(text: DecodedText, pattern: RegExp, replacement: (match: string) => string): DecodedText {
   const draft = new Draft();
   let done = 0;
   const copyUpTo = (limit: number): void => {
@@ -50,7 +50,7 @@ function replaced(text: Reading, pattern: RegExp, replacement: (match: string) =
   return draft;
 }
 
-class Draft implements Reading {
+class Draft implements DecodedText {
   bytes = "";
   readonly start: number[] = [];
   readonly end: number[] = [];

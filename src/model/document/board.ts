@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { STRATEGY_NAMES } from "../observed/rollout-event.ts";
-import { commitId, count, digest, label, words } from "../recorded-scalar.ts";
-import { moment, name, unitId } from "../scalar.ts";
+import { commitId, count, digest, label, storedMessage } from "../recorded-scalar.ts";
+import { moment, name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
 import { UNIT_STATUS_CODES } from "./unit-status-code.ts";
 
@@ -9,30 +9,30 @@ import { UNIT_STATUS_CODES } from "./unit-status-code.ts";
 const desiredSchema = z.strictObject({
   /** `main`: what is merged. `working-tree`: there is no main branch, so nobody can have reviewed it. */
   source: z.enum(["main", "working-tree"]),
-  branch: words.nullable(),
+  branch: storedMessage.nullable(),
   commit: commitId.nullable(),
   /** The working tree holds something else than what the board is about. */
   unmerged: z.boolean(),
   /** Why no run carries it out, and what mends it; left out: runs do. */
-  refused: z.strictObject({ code: label, message: words, hint: words }).optional(),
+  refused: z.strictObject({ code: label, message: storedMessage, hint: storedMessage }).optional(),
 });
 
 const rolloutSchema = z.strictObject({
-  id: words,
+  id: storedMessage,
   round: z.int().min(1),
   strategy: z.enum(STRATEGY_NAMES),
   state: label,
   /** Why it is paused or over; null otherwise. */
-  reason: z.strictObject({ code: label, detail: words }).nullable(),
+  reason: z.strictObject({ code: label, detail: storedMessage }).nullable(),
   /** Number of the wave that began last, from 1; 0: none did. */
   wave: count,
   waves: count,
 });
 
 const unitSchema = z.strictObject({
-  unit: unitId,
+  unit: unitIdSchema,
   kind: z.enum(UNIT_KINDS),
-  title: words,
+  title: storedMessage,
   version: count.nullable(),
   digest,
   /** False: it is only observed, and counts for nothing. */
@@ -51,35 +51,35 @@ const unitSchema = z.strictObject({
       /** Stable code: `failed`, `unreachable`, `waiting`, … */
       reason: label,
       since: moment.nullable(),
-      detail: words,
+      detail: storedMessage,
       /** The command that moves it on, or what to do. */
-      hint: words,
+      hint: storedMessage,
     }),
   ),
-  not_for_me: z.array(z.strictObject({ node: name, reason: words, by: words })),
+  not_for_me: z.array(z.strictObject({ node: name, reason: storedMessage, by: storedMessage })),
   /** How the facts of `applied` came to be read (DESIGN §3.3). */
   grades: z.strictObject({ transition: count, "already-true": count }),
   /** Of `applied`: when the fact was last read that was read longest ago. */
   oldest_read: moment.nullable(),
   /** What was said of `claimed`. */
-  claims: z.array(z.strictObject({ node: name, note: words, by: words, at: moment })),
+  claims: z.array(z.strictObject({ node: name, note: storedMessage, by: storedMessage, at: moment })),
   /** Of this digest; null: there was none. */
   rollout: rolloutSchema.nullable(),
   next: z.strictObject({
     /** What the next run does about it. */
     kind: z.enum(["nothing", "observe", "start", "stopped", "no-node", "waiting", "out-of-hours"]),
     /** Why it stands as it does; may be empty. */
-    detail: words,
+    detail: storedMessage,
     /** The command that moves it on, or two joined by ", or "; empty where none is needed or none helps. */
-    hint: words,
+    hint: storedMessage,
     /** The units or secrets that it waits for. */
-    waiting_on: z.array(words),
+    waiting_on: z.array(storedMessage),
   }),
   /** Said loudly: a second canary that is missing, a canary that is not as the author wanted it. */
-  warnings: z.array(words),
-  escapes: z.array(z.strictObject({ gate: label, reason: words, by: label, at: moment })),
+  warnings: z.array(storedMessage),
+  escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: moment })),
   /** Words to the rollout that it could not take. */
-  ignored: z.array(z.strictObject({ event: label, why: words })),
+  ignored: z.array(z.strictObject({ event: label, why: storedMessage })),
 });
 
 /**
@@ -109,14 +109,14 @@ export const boardSchema = z.strictObject({
       reason: z.enum(["never-reported", "unreachable", "stale"]),
       /** When it last answered; null: never. */
       since: moment.nullable(),
-      detail: words,
-      hint: words,
+      detail: storedMessage,
+      hint: storedMessage,
       /** Nodes that are reached through it, and do not answer either for that reason. */
       behind: z.array(name),
     }),
   ),
   /** Files of the record that cannot be read, and count as absent. */
-  damaged: z.array(z.strictObject({ path: words, message: words })),
+  damaged: z.array(z.strictObject({ path: storedMessage, message: storedMessage })),
 });
 
 export type Board = z.output<typeof boardSchema>;

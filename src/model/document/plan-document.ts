@@ -2,8 +2,8 @@ import * as z from "zod";
 import { SEVERITIES, storedTypeName, VERBS } from "../node/drift-item.ts";
 import { NODE_OSES } from "../node/node.ts";
 import { SKIP_REASONS, STRATEGY_NAMES } from "../observed/rollout-event.ts";
-import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
-import { name, unitId } from "../scalar.ts";
+import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
+import { name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
 import { printedReasonsSchema } from "./rollout-document.ts";
 import { trustChange } from "./trust-change.ts";
@@ -58,21 +58,21 @@ const names = z.array(name);
 
 const finding = z.strictObject({
   code: label,
-  message: words,
-  hint: words,
+  message: storedMessage,
+  hint: storedMessage,
   /** Path in the repository; null: it is about no file. */
-  file: words.nullable(),
+  file: storedMessage.nullable(),
   line: z.int().min(1).nullable(),
 });
 
 const decision = z.strictObject({
   code: z.enum(DECISION_CODES),
-  unit: unitId.nullable(),
+  unit: unitIdSchema.nullable(),
   /** What it is about: a resource's id, a gate, a class. */
-  subject: words,
+  subject: storedMessage,
   nodes: names,
   /** One sentence. */
-  text: words,
+  text: storedMessage,
 });
 
 const bytes = count.nullable();
@@ -82,9 +82,9 @@ const contentSchema = z.discriminatedUnion("status", [
   z.strictObject({ status: z.literal("binary"), from_bytes: bytes, to_bytes: bytes }),
   z.strictObject({ status: z.literal("too-large"), from_bytes: bytes, to_bytes: bytes }),
   z.strictObject({ status: z.literal("rewritten"), from_lines: count, to_lines: count }),
-  z.strictObject({ status: z.literal("withheld"), message: words }),
-  z.strictObject({ status: z.literal("unread"), message: words }),
-  z.strictObject({ status: z.literal("changed"), message: words }),
+  z.strictObject({ status: z.literal("withheld"), message: storedMessage }),
+  z.strictObject({ status: z.literal("unread"), message: storedMessage }),
+  z.strictObject({ status: z.literal("changed"), message: storedMessage }),
 ]);
 export type PlannedContent = z.output<typeof contentSchema>;
 
@@ -104,7 +104,7 @@ const item = z.strictObject({
     z.strictObject({
       step: z.enum(["apply", "verify", "rollback", "health", "validate", "drain out", "drain in"]),
       text: z.string(),
-      as: words,
+      as: storedMessage,
     }),
   ),
   severity: z.enum(SEVERITIES),
@@ -112,11 +112,11 @@ const item = z.strictObject({
   reasons: z.array(label),
   basis: z.enum(BASES),
   /** One line: why it is to be expected, or what nobody knows about it. */
-  why: words,
+  why: storedMessage,
   /** It may cut the way in, so that the node takes it back unless a new connection confirms it. */
   guarded: z.boolean(),
   /** Why this item prevents the rollback of a failed change, such as "runs a command". Absent if it does not. */
-  irreversible: words.optional(),
+  irreversible: storedMessage.optional(),
   /** The node whose content and params are shown. Others of its group differ at most by their own name and address. */
   example: z.strictObject({ name: label, address: z.string() }).optional(),
   /** Later resources that need no change now. They are corrected in the same apply if this item changes them. */
@@ -130,7 +130,7 @@ export type PlannedItem = z.output<typeof item>;
 const group = z.strictObject({
   /** Digest of its items: equal in two documents where they do the same. */
   same: digest,
-  class: words,
+  class: storedMessage,
   nodes: names.min(1),
   items: z.array(item),
 });
@@ -155,23 +155,23 @@ const next = z.strictObject({
   round: z.int().min(1).nullable(),
   /** Of the rollout that stands. */
   state: label.nullable(),
-  detail: words,
+  detail: storedMessage,
   /** The command that moves it on; may be empty. */
-  hint: words,
+  hint: storedMessage,
   /** Units that must come first, and secrets that the last run did not have. */
-  waiting_on: z.array(words),
+  waiting_on: z.array(storedMessage),
 });
 
 const wave = z.strictObject({
   nodes: names.min(1),
   /** Units of systemd that restart or reload in it, and where. */
-  restarts: z.array(z.strictObject({ unit: words, how: z.enum(["restart", "reload"]), nodes: names.min(1) })),
+  restarts: z.array(z.strictObject({ unit: storedMessage, how: z.enum(["restart", "reload"]), nodes: names.min(1) })),
 });
 
 const plannedUnit = z.strictObject({
-  unit: unitId,
+  unit: unitIdSchema,
   kind: z.enum(UNIT_KINDS),
-  title: words,
+  title: storedMessage,
   /** Of a role. `from`: what the base has, or most of its targets proved; null: nothing yet. */
   version: z.strictObject({ from: count.nullable(), to: count }).nullable(),
   digest,
@@ -185,32 +185,32 @@ const plannedUnit = z.strictObject({
   waves: z.array(wave),
   reasons: printedReasonsSchema.nullable(),
   /** All nodes that should have it, or must let go of it. */
-  targets: z.array(z.strictObject({ node: name, class: words, action: z.enum(["converge", "release"]) })),
-  left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: words })),
+  targets: z.array(z.strictObject({ node: name, class: storedMessage, action: z.enum(["converge", "release"]) })),
+  left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: storedMessage })),
   /** Targets that will still be behind when all waves are through, and why. */
-  pending: z.array(z.strictObject({ node: name, reason: label, detail: words })),
+  pending: z.array(z.strictObject({ node: name, reason: label, detail: storedMessage })),
   /** Units that go before it on a node that they share. */
-  after: z.array(unitId),
+  after: z.array(unitIdSchema),
   /** What can go wrong before anybody has seen a result. */
   blast_radius: z.strictObject({
     nodes: names,
-    restarts: z.array(words),
+    restarts: z.array(storedMessage),
     /** Nodes reboot where their system asks for it after the change. */
     reboots: z.boolean(),
     /** Classes that have no healthy node but those of one wave, in any wave. */
-    last_healthy: z.array(z.strictObject({ class: words, wave: count, nodes: names })),
+    last_healthy: z.array(z.strictObject({ class: storedMessage, wave: count, nodes: names })),
   }),
   rollback: z.strictObject({
     /** The command, or one line. */
-    how: words,
+    how: storedMessage,
     tier: z.enum(["declared", "command", "none"]),
     /** What becomes of a node where it fails. */
-    on_failure: words,
+    on_failure: storedMessage,
     /** Whether a node on which the change fails is rolled back without an operator. */
     automatic: z.boolean().optional(),
   }),
   /** For those who decide. */
-  notes: z.array(words),
+  notes: z.array(storedMessage),
   /** Absent in a fleet without stages. `groups` also has what waiting stages will get, and `waves` does not. */
   stages: z
     .array(
@@ -218,7 +218,7 @@ const plannedUnit = z.strictObject({
         name: label,
         nodes: z.array(label),
         state: z.enum(["skipped", "open", "blocked", "soaking", "approval"]),
-        detail: words,
+        detail: storedMessage,
       }),
     )
     .optional(),
@@ -232,23 +232,23 @@ const plannedUnit = z.strictObject({
   }),
   counts: countsSchema,
   groups: z.array(group),
-  supersedes: z.array(z.strictObject({ id: words, state: label })),
-  escapes: z.array(z.strictObject({ gate: label, reason: words, by: label, at: moment.nullable() })),
+  supersedes: z.array(z.strictObject({ id: storedMessage, state: label })),
+  escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: storedTime.nullable() })),
   /** Other open pull requests that touch the same; whoever knows them fills this in. */
-  conflicts: z.array(z.strictObject({ with: words, why: words })),
+  conflicts: z.array(z.strictObject({ with: storedMessage, why: storedMessage })),
 });
 export type PlannedUnit = z.output<typeof plannedUnit>;
 
 const nodeFacts = z.strictObject({
   node: name,
-  class: words,
+  class: storedMessage,
   os: z.enum(NODE_OSES),
   /** `never`: it never answered. */
   basis: z.enum(["live", "audit", "never"]),
-  observed_at: moment.nullable(),
+  observed_at: storedTime.nullable(),
   /** It did not answer the last time, or has been silent for too long. */
   silent: z.boolean(),
-  down: z.strictObject({ reason: words, since: words, recheck: words }).nullable(),
+  down: z.strictObject({ reason: storedMessage, since: storedMessage, recheck: storedMessage }).nullable(),
 });
 
 const revision = { commit: commitId.nullable(), generation: z.int().min(1) };
@@ -260,7 +260,7 @@ export const planDocumentSchema = z.strictObject({
   /** `commit` is null where files are not committed yet. `generation` is null where nobody can read it. */
   head: z.strictObject({ ...revision, generation: revision.generation.nullable() }),
   /** The record that it was made from; `at` is the newest sign of life in it. */
-  observed: z.strictObject({ commit: commitId.nullable(), at: moment.nullable() }),
+  observed: z.strictObject({ commit: commitId.nullable(), at: storedTime.nullable() }),
   live: z.boolean(),
   /** Not empty: a merge would be refused, and there may be nothing else in the document. */
   blocks: z.array(finding),

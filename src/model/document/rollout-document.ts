@@ -2,8 +2,8 @@ import * as z from "zod";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
 import { GRADES } from "../observed/marker.ts";
 import { SKIP_REASONS, STRATEGY_NAMES, targetSchema, waveReasonsSchema } from "../observed/rollout-event.ts";
-import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
-import { name, unitId } from "../scalar.ts";
+import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
+import { name, unitIdSchema } from "../scalar.ts";
 
 /** upgrade-rollout "Status Enums", and DESIGN §3.4's additions. `partial` comes with groups. */
 export const ROLLOUT_STATES = [
@@ -43,25 +43,25 @@ export const printedReasonsSchema = waveReasonsSchema.extend({
  */
 export const rolloutDocumentSchema = z.strictObject({
   /** `role:edge@0123456789ab`. */
-  id: words,
-  unit: unitId,
+  id: storedMessage,
+  unit: unitIdSchema,
   digest,
   /** Whether main asks for this digest; null: main could not be read. */
   current: z.boolean().nullable(),
   /** Of the unit, where main asks for this digest; else empty. */
-  title: words,
+  title: storedMessage,
   /** The group in which it has a place, from 0; null: none, or it is not what main asks for. */
-  group: z.strictObject({ id: words, index: z.int().min(0) }).nullable(),
+  group: z.strictObject({ id: storedMessage, index: z.int().min(0) }).nullable(),
   /** What its author and its files say of it, a line each. */
-  notes: z.array(words),
+  notes: z.array(storedMessage),
   round: z.int().min(1),
   state: z.enum(ROLLOUT_STATES),
-  reason: z.strictObject({ code: z.enum(REASON_CODES), detail: words }).nullable(),
+  reason: z.strictObject({ code: z.enum(REASON_CODES), detail: storedMessage }).nullable(),
   generation: z.int().min(1),
   /** null: it was applied without being merged. */
   commit: commitId.nullable(),
   created_by: label,
-  created_at: moment,
+  created_at: storedTime,
   strategy: z.enum(STRATEGY_NAMES),
   /** Number of the wave that began last, from 1; 0: none did. */
   wave: count,
@@ -81,17 +81,17 @@ export const rolloutDocumentSchema = z.strictObject({
       attempts: count,
       grade: z.enum(GRADES).nullable(),
       outcome: z.enum(outcomes).nullable(),
-      message: words,
+      message: storedMessage,
       /** `signal`: an operator skipped the node. */
       skipped: z.enum(["signal"]).nullable(),
-      at: moment.nullable(),
+      at: storedTime.nullable(),
     }),
   ),
-  left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: words })),
-  escapes: z.array(z.strictObject({ gate: words, reason: words, by: label, at: moment })),
-  ignored: z.array(z.strictObject({ seq: z.int().min(1), event: label, why: words })),
+  left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: storedMessage })),
+  escapes: z.array(z.strictObject({ gate: storedMessage, reason: storedMessage, by: label, at: storedTime })),
+  ignored: z.array(z.strictObject({ seq: z.int().min(1), event: label, why: storedMessage })),
   last_seq: z.int().min(1),
-  last_at: moment,
+  last_at: storedTime,
 });
 
 export type RolloutDocument = z.output<typeof rolloutDocumentSchema>;

@@ -6,7 +6,7 @@ import type { Payload, StepText } from "./step.ts";
 /**
  * What a node is asked, as values (host-state §3). The questions of all resources of a node are merged and travel in
  * one round trip; each kind costs a fixed number of processes there, however many names it holds. Transports turn them
- * into shell text or answer them from memory; the answers are `NodeFacts`.
+ * into shell text or answer them from memory; the answers are `NodeReachability`.
  */
 export interface NodeQueries {
   /** dpkg package names, `:arch` allowed. */
@@ -115,7 +115,7 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
   };
 }
 
-/** The key of a unit in `NodeFacts`: `caddy.service`, or `agents@scribe.service` of a user as `agents//scribe.service`. */
+/** The key of a unit in `NodeReachability`: `caddy.service`, or `agents@scribe.service` of a user as `agents//scribe.service`. */
 export function unitKey(unit: UnitName): string {
   return unit.user === null ? unit.name : `${unit.user}//${unit.name}`;
 }

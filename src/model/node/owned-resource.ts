@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { name, unitId } from "../scalar.ts";
+import { name, unitIdSchema } from "../scalar.ts";
 import { type ResourceTypeName, storedTypeName } from "./drift-item.ts";
 
 export const ON_RELEASE = ["keep", "remove"] as const;
@@ -55,7 +55,7 @@ export const OWNED_LIMIT = 10_000;
 
 export const ownedResourceSchema = z
   .strictObject({
-    role: z.union([name, unitId]),
+    role: z.union([name, unitIdSchema]),
     type: storedTypeName,
     id: z
       .string()

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { count, label, moment, words } from "../recorded-scalar.ts";
+import { count, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { formatVersion } from "./stored-format.ts";
 
 /**
@@ -25,10 +25,10 @@ export const lockRecordSchema = z.strictObject({
   /** null: free. */
   holder: label.nullable(),
   run_id: label,
-  taken_at: moment,
-  expires_at: moment,
+  taken_at: storedTime,
+  expires_at: storedTime,
   /** Why it was taken from somebody who had not released it; null: it was free. */
-  taken_over: words.nullable(),
+  taken_over: storedMessage.nullable(),
   /** Tells one acquisition from every other one, also of two runs that were given the same name. */
   token: label.optional(),
   /** Rises with each write: every push then moves the ref, so that the remote itself compares it with what it was. */

@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { storedTypeName } from "../node/drift-item.ts";
 import { ON_RELEASE } from "../node/owned-resource.ts";
-import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
-import { unitId } from "../scalar.ts";
+import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
+import { unitIdSchema } from "../scalar.ts";
 
 /** How a fact came to be read: seen false before and true after, or true before anything ran (DESIGN §3.3). */
 export const GRADES = ["transition", "already-true"] as const;
@@ -27,13 +27,13 @@ const proofSchema = z.strictObject({
   spec: digest,
   /** Of a role: its `version` then. */
   version: count.nullable(),
-  at: moment,
+  at: storedTime,
   run_id: label,
   /** The commit that was applied; null: it was never merged. */
   commit: commitId.nullable(),
   grade: z.enum(GRADES),
   /** What the proof read, in a few words; secrets are masked. */
-  evidence: words,
+  evidence: storedMessage,
   /** Of a role: its resources then, so that a plan can say what leaves (DESIGN §3.2). */
   resources: z.array(
     z.strictObject({
@@ -53,7 +53,7 @@ export type Proof = z.output<typeof proofSchema>;
  * replace it. What was proved last stays readable through every result.
  */
 export const markerSchema = z.strictObject({
-  unit: unitId,
+  unit: unitIdSchema,
   result: z.enum(RESULTS),
   /** What this visit asked of the node. */
   digest,
@@ -63,9 +63,9 @@ export const markerSchema = z.strictObject({
   /** Another node that was reached at this address since: what is there now is said there. null: none. */
   visited_as: label.nullable(),
   run_id: label,
-  at: moment,
+  at: storedTime,
   /** Units on which what is there of it may rest, so that they leave after it; left out: none. */
-  requires: z.array(unitId).optional(),
+  requires: z.array(unitIdSchema).optional(),
   /** Roles for which this change took the node out of service. Recorded before `drain.out`, and removed after `drain.in`. */
   drained: z.array(label).optional(),
   /** How many different changes in a row failed here. */

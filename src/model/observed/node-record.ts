@@ -1,8 +1,8 @@
 import * as z from "zod";
 import { driftItemSchema } from "../node/drift-item.ts";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
-import { digest, label, moment, words } from "../recorded-scalar.ts";
-import { name, unitId } from "../scalar.ts";
+import { digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
+import { name, unitIdSchema } from "../scalar.ts";
 import { markerSchema, nodeAddress } from "./marker.ts";
 import { mergedPullRequest } from "./rollout-event.ts";
 import { formatVersion } from "./stored-format.ts";
@@ -31,9 +31,9 @@ export const nodeReportSchema = z.strictObject({
   /** Where it answered. */
   address: nodeAddress,
   /** Node digest of each unit that was compared: whose digest is not the marker's differs because desired state changed. */
-  digests: z.record(unitId, digest),
+  digests: z.record(unitIdSchema, digest),
   /** Id of the marker that each was held against: a look casts doubt on that one alone, and on none that came after it. */
-  against: z.record(unitId, label),
+  against: z.record(unitIdSchema, label),
   /** By profile: the version that its running service said; left out: none did. */
   versions: z.record(name, label).optional(),
   items: z.array(driftItemSchema),
@@ -45,15 +45,15 @@ const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 /** A node's sign of life (DESIGN §4), in `heartbeats.json` of `observed-live`, which has no history. */
 export const heartbeatSchema = z.strictObject({
   /** The last successful observation; null: never. */
-  observed_at: moment.nullable(),
+  observed_at: storedTime.nullable(),
   /** The last attempt and what came of it. */
-  attempted_at: moment,
+  attempted_at: storedTime,
   outcome: z.enum(outcomes),
-  message: words,
+  message: storedMessage,
   /** Since when every attempt failed; null: the last one did not. */
-  failing_since: moment.nullable(),
+  failing_since: storedTime.nullable(),
   /** What the recheck of a down verdict said last; null: there is no verdict, or it was not asked. */
-  recheck: z.strictObject({ at: moment, passed: z.boolean(), message: words }).nullable(),
+  recheck: z.strictObject({ at: storedTime, passed: z.boolean(), message: storedMessage }).nullable(),
   /** How many consecutive audits found each difference. Only written where `drift.alert_after` is above 1. */
   drift_audits: z.record(z.string().max(4400), z.int().min(1)).optional(),
 });
@@ -73,7 +73,7 @@ export const reconciledSchema = z.strictObject({
   generation: z.int().min(1),
   commit: z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/),
   /** Secrets that the last run did not have: what names them waits. */
-  missing_secrets: z.array(words).default([]),
+  missing_secrets: z.array(storedMessage).default([]),
   /** Merged since all was begun that main asked for: the log of whatever begins later has them too. */
   pull_requests: z.array(mergedPullRequest).optional(),
 });

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
-import { commitId, count, digest, label, moment, words } from "../recorded-scalar.ts";
-import { name, unitId } from "../scalar.ts";
+import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
+import { name, unitIdSchema } from "../scalar.ts";
 import { GRADES, nodeAddress } from "./marker.ts";
 import { formatVersion } from "./stored-format.ts";
 
@@ -30,11 +30,11 @@ export type RolloutTarget = z.output<typeof targetSchema>;
 /** How the waves came to be, for people; strategies write it (DESIGN §3.4: canary choice explained). */
 export const waveReasonsSchema = z.strictObject({
   /** One sentence on the first wave's nodes. */
-  canary: words,
+  canary: storedMessage,
   /** One sentence on the second canary; `missing` is said loudly everywhere. */
-  second_canary: z.strictObject({ missing: z.boolean(), why: words }),
+  second_canary: z.strictObject({ missing: z.boolean(), why: storedMessage }),
   /** Further loud lines: `--concurrent` with one candidate. */
-  warnings: z.array(words),
+  warnings: z.array(storedMessage),
 });
 export type WaveReasons = z.output<typeof waveReasonsSchema>;
 
@@ -53,7 +53,7 @@ const shared = {
   /** Position in the rollout's history over all runs, from 1: given when the event is recorded. */
   seq: z.int().min(1),
   /** By the recorder's clock: for people; never for order. */
-  at: moment,
+  at: storedTime,
   run_id: label,
   actor: label,
 };
@@ -63,7 +63,7 @@ const ENDS = [
   /** The run ended before its turn: nothing was done to it. */
   z.strictObject({ event: z.literal("node-postponed"), node: name }),
   z.strictObject({ event: z.literal("node-succeeded"), node: name, grade: z.enum(GRADES) }),
-  z.strictObject({ event: z.literal("node-failed"), node: name, outcome: z.enum(outcomes), message: words }),
+  z.strictObject({ event: z.literal("node-failed"), node: name, outcome: z.enum(outcomes), message: storedMessage }),
 ] as const;
 
 /**
@@ -79,7 +79,7 @@ export const nodeEndSchema = z.discriminatedUnion("event", [...ENDS, DRIFT_FOUND
 const BODIES = [
   z.strictObject({
     event: z.literal("created"),
-    unit: unitId,
+    unit: unitIdSchema,
     digest,
     /** How often waves were formed for this digest. */
     round: z.int().min(1),
@@ -92,10 +92,10 @@ const BODIES = [
     /** Node names; each target in exactly one wave. Only the first is certain: after it they are formed anew (DESIGN §3.4). */
     waves: z.array(z.array(name).min(1)),
     reasons: waveReasonsSchema,
-    left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: words })),
+    left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: storedMessage })),
   }),
   /** A gate before the rollout was bypassed, by name and for a reason (DESIGN §2, §6): it did more than what was reviewed. */
-  z.strictObject({ event: z.literal("escape"), gate: label, reason: words }),
+  z.strictObject({ event: z.literal("escape"), gate: label, reason: storedMessage }),
   /** What main got since all was begun that it asked for. */
   z.strictObject({ event: z.literal("reviewed"), pull_requests: z.array(mergedPullRequest).min(1) }),
   /** Waves count from 1. */
@@ -123,9 +123,9 @@ const BODIES = [
     leaving: z.array(label),
     overrides: z.boolean(),
   }),
-  z.strictObject({ event: z.literal("superseded"), by: words }),
+  z.strictObject({ event: z.literal("superseded"), by: storedMessage }),
   /** An operator takes back what was signalled, and every failure with it: `rollout start` (DESIGN §3.4). */
-  z.strictObject({ event: z.literal("start-requested"), reason: words.nullable() }),
+  z.strictObject({ event: z.literal("start-requested"), reason: storedMessage.nullable() }),
   /** The run ended and left the rollout running: the next one goes on. */
   z.strictObject({ event: z.literal("run-ended"), reason: z.enum(["budget", "interrupted", "lock-lost"]) }),
   z.strictObject({
@@ -133,7 +133,7 @@ const BODIES = [
     signal: z.enum(SIGNALS),
     /** Of `skip` and `retry`: of which nodes; empty: of all that it can mean. */
     nodes: z.array(name),
-    reason: words.nullable(),
+    reason: storedMessage.nullable(),
     /** Of `resume`: the fact that was already true counts (DESIGN §3.3). */
     accept_already_true: z.boolean(),
   }),

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { OUTCOMES, type OutcomeCode } from "../node/node-outcome.ts";
-import { digest, label, words } from "../recorded-scalar.ts";
-import { name, unitId } from "../scalar.ts";
+import { digest, label, storedMessage } from "../recorded-scalar.ts";
+import { name, unitIdSchema } from "../scalar.ts";
 import { markerSchema } from "./marker.ts";
 import { nodeReportSchema } from "./node-record.ts";
 import { nodeEndSchema } from "./rollout-event.ts";
@@ -13,9 +13,9 @@ const nodeClaimSchema = z.strictObject({
   /** As it stands after the wave; null: there is none, and nothing was begun. */
   marker: markerSchema.nullable(),
   /** What it answered last, and of which units that says nothing; null: it was not read. */
-  look: z.strictObject({ report: nodeReportSchema, not_compared: z.array(unitId) }).nullable(),
+  look: z.strictObject({ report: nodeReportSchema, not_compared: z.array(unitIdSchema) }).nullable(),
   /** null: it was not tried. */
-  outcome: z.strictObject({ node: name, outcome: z.enum(outcomes), message: words }).nullable(),
+  outcome: z.strictObject({ node: name, outcome: z.enum(outcomes), message: storedMessage }).nullable(),
   ends: z.array(nodeEndSchema).max(10),
 });
 export type NodeClaim = z.output<typeof nodeClaimSchema>;
@@ -25,7 +25,7 @@ export const shardClaimSchema = z.strictObject({
   v: z.literal(1),
   run_id: label,
   epoch: z.int().min(1),
-  unit: unitId,
+  unit: unitIdSchema,
   digest,
   /** What cannot be read of one node, such as what it made too long, says nothing of the others. */
   nodes: z.array(z.unknown()).transform((all) => all.flatMap((one) => nodeClaimSchema.safeParse(one).data ?? [])),

@@ -1,7 +1,7 @@
 import type { DesiredState, Node } from "../../desired/desired-state.ts";
 import { formerNames } from "../../desired/former-names.ts";
 import { addTo } from "../../kit/group-by.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type {
   PlanDocument,
@@ -74,7 +74,7 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
   }));
   return unmanagedLogins(removed).map(({ account, text, nodes }) => ({
     code: "login-stays",
-    message: `${account} on ${some(nodes)}, as last observed: ${text}`,
+    message: `${account} on ${abbreviateList(nodes)}, as last observed: ${text}`,
     hint: "rollcall audit reads the nodes again.",
     file: null,
     line: null,

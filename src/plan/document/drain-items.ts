@@ -1,7 +1,7 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { PlannedGroup, PlannedItem } from "../../model/document/plan-document.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Availability } from "../stages/availability.ts";
@@ -16,7 +16,7 @@ export function withDrainItems(group: PlannedGroup, unit: Unit, availability: Av
     const { name, drain } = role;
     const hosts = [...new Set(drained.flatMap(({ node }) => availability.hosts(role, node)))];
     if (drain === undefined || hosts.length === 0) return [];
-    const as = drain.on.length === 0 ? "root" : `root on ${some(hosts)}`;
+    const as = drain.on.length === 0 ? "root" : `root on ${abbreviateList(hosts)}`;
     return [
       {
         role: name,

@@ -5,7 +5,11 @@ import type { UnitNext } from "../fleet/fleet-plan.ts";
 type Told = Pick<Unit, "onFailure" | "repeats" | "rollback" | "confirmWaitMs">;
 
 /** What becomes of a node where the unit fails, said before the merge (DESIGN §1). */
-export function failureWords(unit: Told, next: UnitNext, groups: readonly Pick<PlannedGroup, "items">[]): string {
+export function describeFailurePolicy(
+  unit: Told,
+  next: UnitNext,
+  groups: readonly Pick<PlannedGroup, "items">[],
+): string {
   const items = groups.flatMap((group) => group.items).filter(({ kind }) => kind !== "keep" && kind !== "obstacle");
   const guarded = [...new Set(items.filter((item) => item.guarded).map(({ resource }) => resource))];
   const seconds = unit.confirmWaitMs / 1000;

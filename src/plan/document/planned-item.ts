@@ -1,4 +1,4 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { Basis, ItemKind, PlannedContent, PlannedItem } from "../../model/document/plan-document.ts";
 import type { ResourceTypeName, Verb } from "../../model/node/drift-item.ts";
 import type { NodeFacts } from "../../model/node/node-facts.ts";
@@ -103,7 +103,7 @@ function reappliedWords({ role, resource, finding }: DriftEntry, entries: readon
   const names = unchangedAfter({ role, resource }, entries)
     .filter((one) => declaredPath(one)?.startsWith(`${declaredPath(resource)}/`) && !ownsFile(one))
     .map(shownName);
-  return names.length === 0 ? "" : `; then reapplies what this overwrites of ${some(names)}`;
+  return names.length === 0 ? "" : `; then reapplies what this overwrites of ${abbreviateList(names)}`;
 }
 
 function loadingWords({ resource, finding }: DriftEntry): string {

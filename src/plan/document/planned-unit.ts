@@ -5,7 +5,7 @@ import { compareText } from "../../kit/compare-text.ts";
 import { sha256Hex } from "../../kit/digest.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import { stableJson } from "../../kit/stable-json.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { PlanCounts, PlannedGroup, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationOf } from "../../units/index.ts";
@@ -17,7 +17,7 @@ import type { Availability } from "../stages/availability.ts";
 import { blastRadius, type HealthyByClass, wavesWithRestarts } from "./blast-radius.ts";
 import { withDrainItems } from "./drain-items.ts";
 import { expectedDuration } from "./expected-duration.ts";
-import { failureWords, rollsBackAutomatically } from "./failure-words.ts";
+import { describeFailurePolicy, rollsBackAutomatically } from "./failure-words.ts";
 import { unreadFiles } from "./unread-files.ts";
 
 /** What all units of one plan share. */
@@ -74,7 +74,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     blast_radius: { ...blastRadius(waves, groups, context.healthy), reboots: unit.reboot !== "never" },
     rollback: {
       ...rollbackOf(unit, changesOnlyValues(plan, context) ? "COMMIT" : unit.id),
-      on_failure: failureWords(unit, next, groups),
+      on_failure: describeFailurePolicy(unit, next, groups),
       automatic: rollsBackAutomatically(unit, next, groups),
     },
     ...(plan.stages.length === 0
@@ -84,7 +84,9 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
     notes: [
       ...(rechecked.length === 0
         ? []
-        : [`the state of ${some(rechecked)} is unknown: every resource is checked, and corrected if it differs`]),
+        : [
+            `the state of ${abbreviateList(rechecked)} is unknown: every resource is checked, and corrected if it differs`,
+          ]),
       ...plan.stages.map(stageNote),
       ...unit.notes,
       ...recheckNotes(groups),
@@ -107,7 +109,7 @@ export function plannedUnit(plan: UnitPlan, context: UnitContext): PlannedUnit {
 function stageNote({ name, nodes, detail }: UnitStage): string {
   return nodes.length === 0
     ? `stage ${name} is skipped: ${detail}`
-    : `stage ${name} (${some(nodes)}) ${detail || "is part of this run"}`;
+    : `stage ${name} (${abbreviateList(nodes)}) ${detail || "is part of this run"}`;
 }
 
 function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {

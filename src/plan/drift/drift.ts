@@ -27,7 +27,7 @@ export interface DriftEntry {
 }
 
 /** What every comparison of one node needs. */
-export interface Compared {
+export interface NodeComparison {
   readonly host: string;
   readonly facts: NodeFacts;
   /** Becomes `discovered_at`. */
@@ -55,7 +55,7 @@ export function changesBy(released: readonly DriftEntry[]): Changes {
  */
 export function compareNode(
   roles: readonly Conduct[],
-  { host, facts, at, everyRole, appliedRoles }: Compared,
+  { host, facts, at, everyRole, appliedRoles }: NodeComparison,
   before: Changes = changesBy([]),
 ): { readonly entries: readonly DriftEntry[]; readonly changes: Changes } {
   const isDeclared = (path: string): boolean =>

@@ -30,7 +30,7 @@ export interface LeftOutTarget {
 }
 
 /** What is known of a target beside its cell. */
-export interface TargetFacts {
+export interface TargetState {
   readonly proof: ProofStatus;
   /** Marked down, or it did not answer in this run. */
   readonly unavailable: boolean;
@@ -59,7 +59,7 @@ export function dueTarget(
   unit: Unit,
   target: UnitTarget,
   cell: Cell,
-  { proof, unavailable, observedAt, missedLastContact, unseen }: TargetFacts,
+  { proof, unavailable, observedAt, missedLastContact, unseen }: TargetState,
   { rollout, open, heal, isExplicit, provenDigests, isNamed }: DueOptions,
 ): DueTarget | undefined {
   if (cell.state !== "pending" || isUnrepairable(cell.reason) || skipReasonOf(cell) !== null) return undefined;

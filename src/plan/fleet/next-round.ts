@@ -1,10 +1,10 @@
 import { opensAt } from "../../kit/hours.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { HoldReason, Kin } from "../../strategies/contract.ts";
 import { strategy } from "../../strategies/index.ts";
 import type { Unit } from "../../units/contract.ts";
-import { describeRollback, failureWords } from "../rollout/fold-rollout.ts";
+import { describeFailure, describeRollback } from "../rollout/fold-rollout.ts";
 import { wayOn, withdrawCommand } from "../rollout/fold-rollout-signal.ts";
 import { recoveryCommands } from "../rollout/rolled-back.ts";
 import type { Failure, Rollout } from "../rollout/rollout.ts";
@@ -61,7 +61,7 @@ export function nextOf(given: UnitSituation): UnitNext {
     .filter(({ isOwn, because }) => hold === null || (hold === "unproved" && isOwn && because !== "leaving"));
   if (able.length > 0) return claimedCanary(situation) ?? unapproved(situation) ?? startInHours(situation, due, able);
   if (rollout !== null && failures.size > 0) {
-    const words = [...failures.values()].slice(0, 3).map(failureWords).join("; ");
+    const words = [...failures.values()].slice(0, 3).map(describeFailure).join("; ");
     const detail =
       hold === "threshold" ? `${failures.size} nodes failed, more than failure_threshold: ${words}` : words;
     return stopped(rollout, detail, situation.remedies([...failures.keys()]));
@@ -84,7 +84,7 @@ function waitingForUnreachable(
 ): UnitNext {
   if (due.length === unreachable.length) return settled(situation);
   const names = unreachable.map(({ candidate }) => candidate.node);
-  const detail = `${some(names)} did not answer and was not changed; that exceeds failure_threshold, so the other nodes wait`;
+  const detail = `${abbreviateList(names)} did not answer and was not changed; that exceeds failure_threshold, so the other nodes wait`;
   const hint = `rollcall rollout skip ${situation.unit.id} ${names.join(" ")} --reason "…"`;
   return { kind: "stopped", state: "paused", detail, hint };
 }
@@ -140,7 +140,7 @@ function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): U
   if (due.every(({ candidate }) => rollout.succeeded.has(candidate.node))) return null;
   const claimed = [...rollout.succeeded.keys()].filter((node) => !rollout.approvedNodes.has(node));
   if (strategy(unit.strategy).holds(kinOf(unit, claimed), proved, unit.policy) !== "unproved") return null;
-  const detail = `the canary ${some(claimed)} is only claimed, because the parcel cannot be verified; check it by hand before the next wave`;
+  const detail = `the canary ${abbreviateList(claimed)} is only claimed, because the parcel cannot be verified; check it by hand before the next wave`;
   const commands = [`rollcall rollout approve-canary ${unit.id}`, withdrawCommand(unit.id)];
   return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
 }

@@ -10,7 +10,9 @@ import { withFailuresWhereTheyAre } from "../status/open-visits.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
 
 /** All rollouts of each unit, by id. A log that lies in the place of another one says nothing. */
-export function rolloutsOf(observedState: Pick<ObservedState, "rollouts">): ReadonlyMap<string, readonly Rollout[]> {
+export function rolloutsByUnit(
+  observedState: Pick<ObservedState, "rollouts">,
+): ReadonlyMap<string, readonly Rollout[]> {
   const folded = [...observedState.rollouts].flatMap(([id, events]) => {
     const rollout = foldRollout(events);
     return rollout?.id === id ? [rollout] : [];

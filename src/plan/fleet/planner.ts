@@ -7,7 +7,7 @@ import type { Unit, UnitTarget } from "../../units/contract.ts";
 import { unitsOf } from "../../units/index.ts";
 import { inItsTurn } from "../groups/groups.ts";
 import { contestedBy } from "../rollout/conflicts.ts";
-import { holderOf } from "../rollout/holder.ts";
+import { holdingRollout } from "../rollout/holder.ts";
 import { rolledBackUnit } from "../rollout/rolled-back.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 import { Availability, drainedNodes } from "../stages/availability.ts";
@@ -20,13 +20,13 @@ import { isUnrepairable } from "../status/cell.ts";
 import { ignoredDrift } from "../status/ignored-drift.ts";
 import { movedSince, openVisitsOf } from "../status/open-visits.ts";
 import { comparedItems, isUnseen, type ProofStatus, type SeenNode } from "../status/proof-status.ts";
-import { type NodeFacts, nodeFacts } from "../status/reachability.ts";
+import { type NodeReachability, nodeReachability } from "../status/reachability.ts";
 import { cellsOf, proofsOf, type StatusContext, seenNodes } from "../status/status.ts";
 import { BlockedUnits, type Earlier, leavingLast, unitsRequiring } from "./blocked-units.ts";
 import { type DueOptions, type DueTarget, digestsProved, dueTarget, leftOut } from "./due-targets.ts";
 import type { FleetPlan, PlanOptions, UnitNext, UnitPlan } from "./fleet-plan.ts";
 import { opensFor } from "./next-round.ts";
-import { currentRollouts, nodesBrokenBy, ownerless, rolloutsOf, supersededOf } from "./outdated-rollouts.ts";
+import { currentRollouts, nodesBrokenBy, ownerless, rolloutsByUnit, supersededOf } from "./outdated-rollouts.ts";
 import { remediesOf } from "./remedies.ts";
 import { RoleOrder } from "./role-order.ts";
 import { askedOf } from "./selected-nodes.ts";
@@ -47,13 +47,13 @@ export function planFleet(
 ): FleetPlan {
   const observedState = withCurrentNodeNames(known, state.nodes);
   const units = unitsOf(state, observedState);
-  const rollouts = rolloutsOf(observedState);
+  const rollouts = rolloutsByUnit(observedState);
   const nodes = new Map(state.nodes.map((node) => [node.name, node]));
   const current = currentRollouts(units, rollouts, nodes);
   const staging = stageContext(state, observedState, options.startedAt ?? now);
   const context: Context = {
     ...{ state, observedState, now, options, nodes },
-    facts: nodeFacts(state, observedState, now, options.readFirst),
+    facts: nodeReachability(state, observedState, now, options.readFirst),
     seen: seenNodes({ nodes, observedState }),
     ...{ rollouts, current, contested: new Set([...current.values()].flatMap(contestedBy)) },
     brokenBy: nodesBrokenBy(units, current),
@@ -85,7 +85,7 @@ interface Context
   > {
   readonly state: DesiredState;
   readonly options: PlanOptions;
-  readonly facts: ReadonlyMap<string, NodeFacts>;
+  readonly facts: ReadonlyMap<string, NodeReachability>;
   readonly seen: ReadonlyMap<string, SeenNode>;
   readonly units: ReadonlyMap<string, Unit>;
   readonly rollouts: ReadonlyMap<string, readonly Rollout[]>;
@@ -109,7 +109,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   const own = context.rollouts.get(declared.id) ?? [];
   const rollout = context.current.get(declared.id) ?? null;
   const unit = rolledBackUnit(declared, rollout, context.observedState);
-  const held = holderOf(own);
+  const held = holdingRollout(own);
   const damage = context.damaged.get(declared.id) ?? null;
   const missing = unit.secrets.filter((secret) => context.missingSecrets.has(secret));
   const open = openVisitsOf(rollout, context);

@@ -1,5 +1,5 @@
 import { groupBy } from "../../kit/group-by.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { Unit } from "../../units/contract.ts";
 
 /** `rollout.after`: which roles still have due nodes that this run will not reach before their successors. */
@@ -24,7 +24,7 @@ export class RoleOrder {
   blockers({ policy: { after = [] } }: Unit, node: string): readonly string[] {
     return after.flatMap((earlier) => {
       const nodes = this.#unfinished.get(earlier)?.get(this.#stageOf.get(node));
-      return nodes === undefined ? [] : `${earlier} on ${some(nodes)}`;
+      return nodes === undefined ? [] : `${earlier} on ${abbreviateList(nodes)}`;
     });
   }
 }

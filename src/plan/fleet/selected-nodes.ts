@@ -1,4 +1,4 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { DueTarget } from "./due-targets.ts";
 import type { AskedNodes, RefusedNode, UnitNext } from "./fleet-plan.ts";
 
@@ -22,5 +22,5 @@ export function askedOf(next: UnitNext, nodes: ReadonlySet<string>, due: readonl
 }
 
 function notYet(wave: number, first: readonly string[], waves: number): string {
-  return `it is in wave ${wave} of ${waves}, and waits until the change is applied on ${some(first)}; \`stages\` in roster/fleet.yaml set another order`;
+  return `it is in wave ${wave} of ${waves}, and waits until the change is applied on ${abbreviateList(first)}; \`stages\` in roster/fleet.yaml set another order`;
 }

@@ -1,5 +1,5 @@
 import type { DesiredState } from "../../desired/desired-state.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import { parseUnit } from "../../model/unit.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
@@ -113,7 +113,7 @@ function settled(unit: string, cells: readonly Cell[]): UnitStatus {
     return { standing: first.standing, detail, hint: hintOf(unit, first.own) };
   }
   const claimed = cells.filter(({ state }) => state === "claimed").map(({ node }) => node);
-  if (claimed.length > 0) return { standing: "claimed", detail: `${some(claimed)}: not verified`, hint: "" };
+  if (claimed.length > 0) return { standing: "claimed", detail: `${abbreviateList(claimed)}: not verified`, hint: "" };
   if (cells.some(({ state }) => state === "applied")) return { standing: "applied", detail: "", hint: "" };
   return { standing: "no-targets", detail: cells.length === 0 ? "" : "every node declines it", hint: "" };
 }
@@ -147,7 +147,7 @@ const LEFT_BY: Partial<Record<PendingReason, (typeof LEFT)[number]>> = {
 };
 
 function detailOf({ standing, own }: { readonly standing: UnitStatusCode; readonly own: readonly Pending[] }): string {
-  const names = some(own.map(({ node }) => node));
+  const names = abbreviateList(own.map(({ node }) => node));
   const [only = "", ...others] = new Set(own.map(({ detail }) => detail));
   if (others.length > 0 || only === "") return names;
   // As a run tells of it: `n1 unreachable: no route to host`.

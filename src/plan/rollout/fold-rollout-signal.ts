@@ -1,9 +1,9 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { parseUnit } from "../../model/unit.ts";
 import { isContinuous } from "../../units/kinds.ts";
 import type { Rollout, SignalAnswer, WantedSignal } from "./rollout.ts";
-import type { Draft } from "./rollout-draft.ts";
+import type { RolloutDraft } from "./rollout-draft.ts";
 
 type Refused = Extract<SignalAnswer, { allowed: false }>;
 
@@ -78,7 +78,7 @@ export function namesToRetry({ failures, openVisits }: Pick<Rollout, "failures" 
 type SignalEvent = Extract<RolloutEvent, { event: "signal" }>;
 
 /** What an allowed signal does. */
-export function applySignal(draft: Draft, event: SignalEvent): void {
+export function applySignal(draft: RolloutDraft, event: SignalEvent): void {
   const { signal, nodes, reason, actor, at } = event;
   const bypassed = (gate: string) => draft.escapes.push({ gate, reason: reason ?? "", by: actor, at });
   switch (signal) {
@@ -101,7 +101,7 @@ export function applySignal(draft: Draft, event: SignalEvent): void {
       return;
     case "skip":
       for (const node of nodes) draft.skipped.add(node);
-      bypassed(`skip ${some(nodes, 5)}`);
+      bypassed(`skip ${abbreviateList(nodes, 5)}`);
       return;
     case "force":
       draft.forced = true;
@@ -118,12 +118,12 @@ export function applySignal(draft: Draft, event: SignalEvent): void {
   }
 }
 
-function retry(draft: Draft, nodes: readonly string[]): void {
+function retry(draft: RolloutDraft, nodes: readonly string[]): void {
   for (const node of nodes.length === 0 ? namesToRetry(draft) : nodes) rollBack(draft, node);
 }
 
 /** It is due again. */
-function rollBack(draft: Draft, node: string): void {
+function rollBack(draft: RolloutDraft, node: string): void {
   draft.failures.delete(node);
   for (const [address, open] of draft.openVisits) if (open.node === node) draft.openVisits.delete(address);
   draft.skipped.delete(node);

@@ -4,7 +4,7 @@ import { rolloutId } from "../../model/unit.ts";
 import { isContinuous } from "../../units/kinds.ts";
 import { applySignal, namesToRetry, needsReason, signalAnswer } from "./fold-rollout-signal.ts";
 import type { Failure, Rollout, RolloutNode, RolloutState } from "./rollout.ts";
-import type { Draft } from "./rollout-draft.ts";
+import type { RolloutDraft } from "./rollout-draft.ts";
 
 export { signalAnswer } from "./fold-rollout-signal.ts";
 
@@ -31,7 +31,7 @@ function fold(events: readonly RolloutEvent[]): Rollout | null {
 }
 
 /** Changes the draft that it is given. */
-export function draftAfter(before: Draft | null, event: RolloutEvent): Draft | null {
+export function draftAfter(before: RolloutDraft | null, event: RolloutEvent): RolloutDraft | null {
   const draft = event.event === "created" ? withWaves(event, before) : before;
   if (draft === null || event.event === "drift-found") return draft;
   if (event.event !== "created") advance(draft, event);
@@ -39,7 +39,7 @@ export function draftAfter(before: Draft | null, event: RolloutEvent): Draft | n
 }
 
 /** Waves were formed: signals and failures stay, the waves before are history. Records are untrusted. */
-function withWaves(event: Created, before: Draft | null): Draft | null {
+function withWaves(event: Created, before: RolloutDraft | null): RolloutDraft | null {
   const { unit, digest, round, generation, commit, strategy, waves, reasons, targets } = event;
   const listed = waves.flat();
   const inWaves = new Set(listed);
@@ -69,7 +69,7 @@ function withWaves(event: Created, before: Draft | null): Draft | null {
 }
 
 type CarriedOver = Pick<
-  Draft,
+  RolloutDraft,
   | "hold"
   | "forced"
   | "acceptsAlreadyTrue"
@@ -83,7 +83,7 @@ type CarriedOver = Pick<
   | "begun"
 >;
 
-function carriedOver(before: Draft | null): CarriedOver {
+function carriedOver(before: RolloutDraft | null): CarriedOver {
   return {
     hold: before?.hold ?? null,
     forced: before?.forced ?? false,
@@ -103,7 +103,7 @@ function untouched(node: string, wave: number): RolloutNode {
   return { node, state: "pending", wave, attempts: 0, grade: null, outcome: null, message: "", at: null };
 }
 
-function advance(draft: Draft, event: Exclude<RolloutEvent, Created | { event: "drift-found" }>): void {
+function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { event: "drift-found" }>): void {
   switch (event.event) {
     case "signal": {
       // The log does not say whether a parcel is verifiable. The command checked that before it wrote the signal.
@@ -148,7 +148,7 @@ function advance(draft: Draft, event: Exclude<RolloutEvent, Created | { event: "
   }
 }
 
-function moveNode(draft: Draft, event: NodeEvent): void {
+function moveNode(draft: RolloutDraft, event: NodeEvent): void {
   const node = draft.nodes.get(event.node);
   const digest = draft.digests.get(event.node);
   // What a node of earlier waves proved may not have lasted.
@@ -164,7 +164,7 @@ function moveNode(draft: Draft, event: NodeEvent): void {
   if (node !== undefined) draft.nodes.set(event.node, moved(node, event));
 }
 
-function begin(draft: Draft, event: Extract<NodeEvent, { event: "node-started" }>): void {
+function begin(draft: RolloutDraft, event: Extract<NodeEvent, { event: "node-started" }>): void {
   const { node, address, machine, run_id: run } = event;
   // The machine that was left open answers, elsewhere. Two that one run visits are two, whatever ids they have.
   for (const [at, open] of draft.openVisits)
@@ -175,7 +175,7 @@ function begin(draft: Draft, event: Extract<NodeEvent, { event: "node-started" }
 }
 
 /** Also what it had failed at under another name. */
-function fixed(draft: Draft, node: string, address: string | null): void {
+function fixed(draft: RolloutDraft, node: string, address: string | null): void {
   for (const [name, failure] of draft.failures)
     if (name === node || (address !== null && failure.address === address)) draft.failures.delete(name);
   draft.due.delete(node);
@@ -183,7 +183,7 @@ function fixed(draft: Draft, node: string, address: string | null): void {
 }
 
 /** A later run that is not answered either does not know what became of an open visit. */
-function isEnd({ begun }: Draft, event: NodeEvent): boolean {
+function isEnd({ begun }: RolloutDraft, event: NodeEvent): boolean {
   if (event.event !== "node-failed") return true;
   return hasEnded(event.outcome) || (!OUTCOMES[event.outcome].open && begun.get(event.node)?.run === event.run_id);
 }
@@ -206,7 +206,7 @@ function moved({ node, wave, attempts }: RolloutNode, event: NodeEvent): Rollout
 }
 
 /** The one word for people, and why. */
-export function rolloutState(draft: Draft, supersededBy: string | null): Pick<Rollout, "state" | "reason"> {
+export function rolloutState(draft: RolloutDraft, supersededBy: string | null): Pick<Rollout, "state" | "reason"> {
   const { hold, failures, skipped, openVisits, nodes } = draft;
   if (hold !== null) {
     const state = hold.signal === "pause" ? "paused" : "canceled";
@@ -217,8 +217,8 @@ export function rolloutState(draft: Draft, supersededBy: string | null): Pick<Ro
   if (supersededBy !== null) return { state: "superseded", reason: { code: "superseded", detail: supersededBy } };
   const failure = [...failures.values()].find(({ node }) => !skipped.has(node));
   if (failure?.outcome === "inconclusive" || failure?.outcome === "health-unknown")
-    return { state: "paused", reason: { code: failure.outcome, detail: failureWords(failure) } };
-  if (failure !== undefined) return { state: "failed", reason: { code: "failed", detail: failureWords(failure) } };
+    return { state: "paused", reason: { code: failure.outcome, detail: describeFailure(failure) } };
+  if (failure !== undefined) return { state: "failed", reason: { code: "failed", detail: describeFailure(failure) } };
   const open = [...openVisits.values()].find(({ node }) => nodes.get(node)?.state === "failed");
   if (open !== undefined)
     return {
@@ -229,7 +229,7 @@ export function rolloutState(draft: Draft, supersededBy: string | null): Pick<Ro
 }
 
 /** All that had it have what was there before. */
-function backState({ targets, nodes }: Draft): RolloutState {
+function backState({ targets, nodes }: RolloutDraft): RolloutState {
   const isBack = targets.every(({ action }) => action === "release");
   return isBack && [...nodes.values()].every(({ state }) => state === "succeeded") ? "rolled_back" : "running";
 }
@@ -238,11 +238,11 @@ export function describeRollback({ by, reason }: NonNullable<Rollout["rolledBack
   return `rolled back by ${by}${reason === "" ? "" : `: ${reason}`}`;
 }
 
-export function failureWords({ node, outcome, message }: Pick<Failure, "node" | "outcome" | "message">): string {
+export function describeFailure({ node, outcome, message }: Pick<Failure, "node" | "outcome" | "message">): string {
   return message === "" ? `${node} ${outcome}` : `${node} ${outcome}: ${message}`;
 }
 
-function progressOf({ nodes, wave, due }: Draft): RolloutState {
+function progressOf({ nodes, wave, due }: RolloutDraft): RolloutState {
   if (due.size === 0 && [...nodes.values()].every(({ state }) => state === "succeeded")) return "completed";
   return wave > 0 ? "running" : "pending";
 }

@@ -6,7 +6,7 @@ import type { Rollout } from "./rollout.ts";
  * The rollout whose log has an operator's `pause` or `cancel` in force: it holds the whole unit, whichever version main has
  * (DESIGN §3.4). Only that log can take it back, so no clock has to order the logs. null: nobody holds the unit.
  */
-export function holderOf(own: readonly Rollout[]): Holder | null {
+export function holdingRollout(own: readonly Rollout[]): Holder | null {
   return own.find(isHolder) ?? null;
 }
 
@@ -30,5 +30,5 @@ export function countSignals({ rollouts }: Logs, runId: string): number {
 /** Signals that came before this rollout began are in the log of an earlier one. */
 export function isOnHold(unit: string, { rollouts }: Logs): boolean {
   const own = [...rollouts].filter(([rollout]) => rollout.startsWith(`${unit}@`));
-  return holderOf(own.flatMap(([, events]) => foldRollout(events) ?? [])) !== null;
+  return holdingRollout(own.flatMap(([, events]) => foldRollout(events) ?? [])) !== null;
 }

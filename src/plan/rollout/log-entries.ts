@@ -1,4 +1,4 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { COPIES_PREFIX } from "../../model/node/saved-copy.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { SECRET_CHANGE } from "../../observed/recorded-items.ts";
@@ -53,7 +53,7 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
 function wordsOf(event: RolloutEvent, left: "released" | "rolled back" | null): string | null {
   switch (event.event) {
     case "created":
-      return `${left === null ? "started" : `to be ${left}, started`} by ${event.created_by}: ${some(event.targets.map(({ node }) => node))}, generation ${event.generation}${event.commit === null ? ", not merged" : `, commit ${event.commit.slice(0, 7)}`}`;
+      return `${left === null ? "started" : `to be ${left}, started`} by ${event.created_by}: ${abbreviateList(event.targets.map(({ node }) => node))}, generation ${event.generation}${event.commit === null ? ", not merged" : `, commit ${event.commit.slice(0, 7)}`}`;
     case "promoted":
       return `promoted to ${event.stage}`;
     case "escape":
@@ -73,7 +73,7 @@ function wordsOf(event: RolloutEvent, left: "released" | "rolled back" | null): 
     case "start-requested":
       return `restarted${event.reason === null ? "" : `: ${event.reason}`}`;
     case "signal": {
-      const nodes = event.nodes.length === 0 ? "" : ` ${some(event.nodes)}`;
+      const nodes = event.nodes.length === 0 ? "" : ` ${abbreviateList(event.nodes)}`;
       return `${event.signal}${nodes}${event.reason === null ? "" : `: ${event.reason}`}`;
     }
     case "run-ended":

@@ -4,7 +4,7 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { draftAfter, rolloutState } from "./fold-rollout.ts";
 import { wayOn } from "./fold-rollout-signal.ts";
 import type { Rollout, RolloutState } from "./rollout.ts";
-import type { Draft } from "./rollout-draft.ts";
+import type { RolloutDraft } from "./rollout-draft.ts";
 
 /** A change that is worth telling others. */
 export type Notification = Pick<CloudEvent, "id" | "type" | "subject" | "time" | "data">;
@@ -27,7 +27,7 @@ const INCIDENTS: Readonly<Partial<Record<OutcomeCode, string>>> = {
 /** What an event log has to tell, in its order; `from`: nothing of events before this place in it. Pure and linear. */
 export function notificationsOf(events: readonly RolloutEvent[], from = 0): readonly Notification[] {
   const found: Notification[] = [];
-  let draft: Draft | null = null;
+  let draft: RolloutDraft | null = null;
   let state: RolloutState | null = null;
   events.forEach((event, index) => {
     const isFirst = draft === null;
@@ -56,7 +56,7 @@ export function runNotifications(events: readonly RolloutEvent[], runId: string,
 
 function toldBy(
   event: RolloutEvent,
-  draft: Draft,
+  draft: RolloutDraft,
   change: { readonly isFirst: boolean; readonly before: RolloutState | null; readonly state: RolloutState },
 ): readonly Notification[] {
   const news = (type: CloudEvent["type"], subject: string, data: CloudEvent["data"]): Notification => ({
@@ -68,7 +68,7 @@ function toldBy(
     const standing = rolloutState(draft, draft.supersededBy);
     const next = wayOn({ ...draft, ...standing });
     const why = standing.reason === null ? {} : { reason: standing.reason.detail };
-    return news(type, draft.id, { state, ...why, ...(next === "" ? {} : { next }), ...progressOf(draft) });
+    return news(type, draft.id, { state, ...why, ...(next === "" ? {} : { next }), ...rolloutProgress(draft) });
   };
   const changed = NEWS_OF[state];
   const stopped = changed === undefined || state === before ? [] : [ofRollout(changed)];
@@ -98,7 +98,7 @@ function toldBy(
 }
 
 /** Counted, never stored. */
-export function progressOf({ nodes, wave, waves }: Pick<Rollout, "nodes" | "wave" | "waves">) {
+export function rolloutProgress({ nodes, wave, waves }: Pick<Rollout, "nodes" | "wave" | "waves">) {
   const all = [...nodes.values()];
   const count = (state: string) => all.filter((node) => node.state === state).length;
   return { wave, waves: waves.length, nodes: all.length, succeeded: count("succeeded"), failed: count("failed") };

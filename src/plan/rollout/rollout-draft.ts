@@ -1,7 +1,7 @@
 import type { Failure, OpenVisit, Rollout, RolloutNode } from "./rollout.ts";
 
 /** A rollout while it is being folded: it may be written, so that a fold of 10,000 nodes copies none of them twice. */
-export type Draft = { -readonly [Key in keyof Rollout]: Rollout[Key] } & {
+export type RolloutDraft = { -readonly [Key in keyof Rollout]: Rollout[Key] } & {
   skipped: Set<string>;
   succeeded: Map<string, string | null>;
   failures: Map<string, Failure>;

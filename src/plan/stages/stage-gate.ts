@@ -1,7 +1,7 @@
 import type { DesiredState, Stage } from "../../desired/desired-state.ts";
 import { stageOf } from "../../desired/stage-of.ts";
 import { sha256Hex } from "../../kit/digest.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { rolloutId, unitOfOwner } from "../../model/unit.ts";
@@ -65,7 +65,7 @@ export function stageGate(input: GateInput, context: StageContext): StageGate {
     return {
       ...gate,
       state: "blocked",
-      detail: `waits for ${missing[0].stage.name}: ${some(missing.map(({ node, problem }) => `${node} (${problem})`))}`,
+      detail: `waits for ${missing[0].stage.name}: ${abbreviateList(missing.map(({ node, problem }) => `${node} (${problem})`))}`,
     };
   const approval = stages[index]?.needsApproval === true && promotion === undefined;
   const soak = soakOf(earlier, context.soakedBy);

@@ -1,5 +1,5 @@
 import type { Role } from "../../desired/desired-state.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { unitOfOwner } from "../../model/unit.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { UnitNext } from "../fleet/fleet-plan.ts";
@@ -32,7 +32,7 @@ export function withinBudget(next: UnitNext, unit: Unit, availability: Availabil
   }
   if (waves.length > 0) return { ...next, waves, targets: next.targets.filter(({ node }) => !queue.includes(node)) };
   const on = [...out].flatMap(([{ name }, set]) =>
-    set.size === 0 ? [] : `${some([...set])} to recover (max_unavailable of ${unitOfOwner(name)})`,
+    set.size === 0 ? [] : `${abbreviateList([...set])} to recover (max_unavailable of ${unitOfOwner(name)})`,
   );
   return { kind: "waiting", on, nodes };
 }

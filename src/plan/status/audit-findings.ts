@@ -6,13 +6,13 @@ import { unitOfItem } from "../../observed/recorded-items.ts";
 import { assignmentsOf } from "../../units/index.ts";
 import { isContinuous } from "../../units/kinds.ts";
 import { ignoredDrift, isExpiredIgnore } from "./ignored-drift.ts";
-import { type AsideFinding, type Finding, modeOf, setAside, statementOn } from "./set-aside.ts";
+import { type AsideFinding, type NodeFinding, setAside, statementOn, unitModeOf } from "./set-aside.ts";
 
 export interface AuditFindings {
   /** The machine proved just this, and is not so any more: it changed there (DESIGN §3.2). */
-  readonly corrective: readonly Finding[];
+  readonly corrective: readonly NodeFinding[];
   /** Desired state changed, and is not rolled out there yet: pending, no fault of the node. */
-  readonly intentional: readonly Finding[];
+  readonly intentional: readonly NodeFinding[];
   readonly aside: readonly AsideFinding[];
   /** Entries of `drift.ignore` whose `until` has passed: they hide nothing any more. */
   readonly expiredIgnores: readonly IgnoredDrift[];
@@ -29,8 +29,8 @@ export function auditFindings(
 ): AuditFindings {
   const expiredIgnores = state.fleet.drift.ignore.filter((entry) => isExpiredIgnore(entry, now));
   const rules = { state, ignores: ignoredDrift(state.fleet.drift.ignore, now) };
-  const corrective: Finding[] = [];
-  const intentional: Finding[] = [];
+  const corrective: NodeFinding[] = [];
+  const intentional: NodeFinding[] = [];
   const aside: AsideFinding[] = [];
   let compared = 0;
   for (const node of state.nodes) {
@@ -55,10 +55,10 @@ function isOver(unit: UnitId, node: Node, state: DesiredState): boolean {
 }
 
 function isAsked(unit: string, node: Node, state: DesiredState): boolean {
-  return modeOf(unit, state) === "enforce" && statementOn(unit, node, state) === null;
+  return unitModeOf(unit, state) === "enforce" && statementOn(unit, node, state) === null;
 }
 
-function isProvedLost({ node, unit }: Finding, observedState: ObservedState, report: NodeReport): boolean {
+function isProvedLost({ node, unit }: NodeFinding, observedState: ObservedState, report: NodeReport): boolean {
   const marker = observedState.states.get(node)?.markers.find((one) => one.unit === unit);
   const isHere = marker?.digest === report.digests[unit] && marker?.machine_id === report.machine_id;
   return marker?.result === "converged" && isHere;

@@ -36,7 +36,7 @@ export function unreachableCause(
 }
 
 /** How a node was last reached, as waves are formed by it. */
-export interface NodeFacts {
+export interface NodeReachability {
   readonly down: boolean;
   readonly observedAt: string | null;
   readonly missedLastContact: boolean;
@@ -45,13 +45,13 @@ export interface NodeFacts {
 }
 
 /** `readFirst`: nodes that a run reads before it plans. */
-export function nodeFacts(
+export function nodeReachability(
   { nodes, fleet }: DesiredState,
   observedState: ObservedState,
   now: Date,
   readFirst?: ReadonlySet<string>,
-): ReadonlyMap<string, NodeFacts> {
-  const factsOf = (node: Node): NodeFacts => {
+): ReadonlyMap<string, NodeReachability> {
+  const factsOf = (node: Node): NodeReachability => {
     const heartbeat = observedState.heartbeats.get(node.name);
     const unreachability = unreachabilityOf(heartbeat, now, fleet.rollout.heartbeatStaleMs);
     return {

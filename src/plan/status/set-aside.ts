@@ -6,7 +6,7 @@ import { declarationOf } from "../../units/index.ts";
 import { type Ignores, ignoredDrift } from "./ignored-drift.ts";
 
 /** One fact that is not as declared, on one node. */
-export interface Finding {
+export interface NodeFinding {
   readonly node: string;
   readonly unit: string;
   readonly item: RecordedItem;
@@ -15,7 +15,7 @@ export interface Finding {
 /** Why a finding counts for nothing: closed, stable codes. */
 export type AsideReason = "observe-mode" | "declined" | "claimed" | "ignored" | "below-alert-after";
 
-export interface AsideFinding extends Finding {
+export interface AsideFinding extends NodeFinding {
   readonly why: AsideReason;
   /** One line for people. */
   readonly detail: string;
@@ -28,11 +28,11 @@ export interface AsideRules {
 
 /** What the repository says of this fact on this node, so that it is no drift; null: it counts. */
 export function setAside(
-  { node: name, unit, item }: Finding,
+  { node: name, unit, item }: NodeFinding,
   node: Node,
   { state, ignores }: AsideRules,
 ): Pick<AsideFinding, "why" | "detail"> | null {
-  if (modeOf(unit, state) === "observe") return { why: "observe-mode", detail: "its role only observes" };
+  if (unitModeOf(unit, state) === "observe") return { why: "observe-mode", detail: "its role only observes" };
   const said = statementOn(unit, node, state);
   if (said !== null) return said;
   const ignored = ignores(name, item);
@@ -53,17 +53,17 @@ export function statementOn(
   return { why: "claimed", detail: `"${claimed.note}" (${claimed.by}), but the node differs` };
 }
 
-export function modeOf(unit: string, state: DesiredState): "enforce" | "observe" {
+export function unitModeOf(unit: string, state: DesiredState): "enforce" | "observe" {
   return declarationOf(unit, state)?.mode ?? "enforce";
 }
 
-export interface Compared {
+export interface ComparedNodes {
   readonly reports: readonly DriftReport[];
   readonly outcomes: readonly NodeOutcome[];
 }
 
 /** The same with what counts alone, and what does not beside it: no drift, and no influence on an exit code. */
-export function withoutSetAside<Result extends Compared>(
+export function withoutSetAside<Result extends ComparedNodes>(
   result: Result,
   state: DesiredState,
   now: Date,

@@ -1,4 +1,4 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import { staleSecretAdvice } from "../../model/secret/managed-secret.ts";
 import { isStaleSecret, rotatedSecrets } from "../../observed/recorded-items.ts";
 import { isHealthCheck } from "../../resources/health-check.ts";
@@ -21,7 +21,7 @@ export function orUnrepairable(cause: PendingCause, proof: ProofStatus, node: st
   return {
     ...cause,
     reason: "unhealthy",
-    detail: `${some(resources.map(({ id }) => id))} failed`,
+    detail: `${abbreviateList(resources.map(({ id }) => id))} failed`,
     hint: `rollcall audit ${node}`,
   };
 }

@@ -1,6 +1,6 @@
-import { plural, some } from "../../kit/text.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
 import { itemName } from "../../model/node/resource-name.ts";
-import type { Finding } from "../../plan/status/set-aside.ts";
+import type { NodeFinding } from "../../plan/status/set-aside.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { countUnreachable, describeUnreachable } from "../board/board-view.ts";
@@ -130,7 +130,7 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
       "Logins that differ from the repository",
       unmanagedLogins(view.reports),
       detail,
-      (login) => `${markdownCode(login.account)} on ${markdownCode(some(login.nodes))}: ${text(login.text)}`,
+      (login) => `${markdownCode(login.account)} on ${markdownCode(abbreviateList(login.nodes))}: ${text(login.text)}`,
     ),
     ...section(
       "Stale facts",
@@ -170,7 +170,7 @@ function withDetail(view: AuditView, { run, at }: AuditFrame, detail: Detail): s
     "",
   ].join("\n");
 
-  function finding({ node, unit, item }: Finding): string {
+  function finding({ node, unit, item }: NodeFinding): string {
     const { action_to_apply: action, discovered_at: since } = item;
     const codes = reasonList(item);
     const reasons = codes.length > 0 ? ` (${text(codes.join(", "))})` : "";

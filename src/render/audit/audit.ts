@@ -7,12 +7,12 @@ import { unitOfOwner } from "../../model/unit.ts";
 import type { UnreachableNode } from "../../plan/fleet/unreachable-nodes.ts";
 import type { NodeAtWork } from "../../plan/rollout/nodes-at-work.ts";
 import type { AuditFindings } from "../../plan/status/audit-findings.ts";
-import type { Finding } from "../../plan/status/set-aside.ts";
+import type { NodeFinding } from "../../plan/status/set-aside.ts";
 import { staleFacts } from "../../plan/status/stale-facts.ts";
 import { unmanagedLogins } from "../../plan/trust/unmanaged-logins.ts";
 import { describeUnreachable } from "../board/board-view.ts";
 import type { FleetView } from "../run/fleet-result.ts";
-import { some } from "../run/fleet-result.ts";
+import { abbreviateNodes } from "../run/fleet-result.ts";
 import { asideLines, findingCells } from "../run/set-aside.ts";
 import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
@@ -67,7 +67,7 @@ export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Pain
     section(
       paint.yellow("logins that differ from the repository"),
       unmanagedLogins(view.reports),
-      ({ nodes, account, text }) => [some(nodes), visible(account), visible(text)],
+      ({ nodes, account, text }) => [abbreviateNodes(nodes), visible(account), visible(text)],
       paint,
     ),
     section(
@@ -152,7 +152,7 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
     `${outcomes.filter(({ outcome }) => outcome === "converged").length} as declared`,
     ...(corrective.length === 0 ? [] : [`${nodesOf(corrective)} changed on the node`]),
     ...(intentional.length === 0 ? [] : [`${nodesOf(intentional)} waiting for rollout`]),
-    ...(unread.length === 0 ? [] : [`${unread.length} not observed (${some(unread)})`]),
+    ...(unread.length === 0 ? [] : [`${unread.length} not observed (${abbreviateNodes(unread)})`]),
   ];
   const total = `audit of ${plural(outcomes.length, "node")}, generation ${view.generation}: ${parts.join(", ")}`;
   return [
@@ -179,6 +179,6 @@ export function nextCommands({
 
 const MAX_COMMANDS = 5;
 
-function nodesOf(findings: readonly Finding[]): number {
+function nodesOf(findings: readonly NodeFinding[]): number {
   return new Set(findings.map(({ node }) => node)).size;
 }

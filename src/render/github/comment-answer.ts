@@ -1,4 +1,4 @@
-import { fenced, markdownCode, markdownText } from "../text/markdown-text.ts";
+import { codeBlock, markdownCode, markdownText } from "../text/markdown-text.ts";
 
 /** GitHub takes 65,536; an answer that long is one that nobody reads. */
 const MAX_CHARACTERS = 20_000;
@@ -35,5 +35,5 @@ export function renderCommandTable(rows: readonly { readonly usage: string; read
 function printedLines(text: string): string {
   const shown =
     text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}\n… see the run's log for the rest` : text;
-  return fenced(shown.trimEnd().split("\n"), "text").join("\n");
+  return codeBlock(shown.trimEnd().split("\n"), "text").join("\n");
 }

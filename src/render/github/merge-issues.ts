@@ -1,4 +1,4 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { AllowedSignal } from "../../plan/fleet/allowed-signals.ts";
 import { STATUS_LABELS } from "../board/status-labels.ts";
@@ -91,7 +91,7 @@ function asComment(command: string): string {
 
 function waveLine(nodes: readonly string[], index: number, wave: number | null): string {
   const mark = wave === null || index + 1 < wave ? "done" : index + 1 === wave ? "current or next" : "later";
-  return `- wave ${index + 1}, ${mark}: ${markdownCode(some(nodes, 8, " "))}`;
+  return `- wave ${index + 1}, ${mark}: ${markdownCode(abbreviateList(nodes, 8, " "))}`;
 }
 
 export interface Incident {

@@ -1,4 +1,4 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Escalation } from "../../plan/document/escalation.ts";
 import type { Moved } from "../../plan/document/plan-diff.ts";
@@ -121,7 +121,7 @@ export function escalationLines({
   const head = accepted === null ? "Not reviewed:" : `Not reviewed, accepted: "${markdownText(cut(accepted, 400))}"`;
   const lines = escalations.map(
     ({ code, unit, nodes, text }) =>
-      `- **${code}**${unit === "" ? "" : ` ${markdownCode(unit)}`}: ${markdownText(cut(text, 400))}${nodes.length === 0 ? "" : ` (${markdownCode(some(nodes, 8, " "))})`}`,
+      `- **${code}**${unit === "" ? "" : ` ${markdownCode(unit)}`}: ${markdownText(cut(text, 400))}${nodes.length === 0 ? "" : ` (${markdownCode(abbreviateList(nodes, 8, " "))})`}`,
   );
   return ["", head, "", ...bounded(lines)];
 }

@@ -4,7 +4,7 @@ import { unitOfItem } from "../../observed/recorded-items.ts";
 import { firstSeen } from "../../plan/status/item-words.ts";
 import { nodeNames } from "../text/node-names.ts";
 import { reasonList } from "../text/reason-list.ts";
-import { type Html, html, NOTHING } from "./html.ts";
+import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { number, when } from "./words.ts";
 
@@ -21,7 +21,7 @@ export function differences({ nodes, asideReason }: PageView): Html {
       return { node, item, unit, name: itemName(item), verb, why };
     }),
   );
-  if (items.length === 0) return NOTHING;
+  if (items.length === 0) return EMPTY_HTML;
   const groups = [...groupBy(items, ({ unit, name, verb, why }) => JSON.stringify([unit, name, verb, why])).values()];
   const rows = groups
     .sort((a, b) => b.length - a.length)
@@ -29,13 +29,13 @@ export function differences({ nodes, asideReason }: PageView): Html {
     .map((group) => {
       const [{ unit, name, verb, why }] = group as [(typeof group)[number]];
       const since = firstSeen(group.map(({ item }) => item));
-      const many = group.length > 1 ? html` <small>${number(group.length)} nodes</small>` : NOTHING;
+      const many = group.length > 1 ? html` <small>${number(group.length)} nodes</small>` : EMPTY_HTML;
       return html`<tr class=f><th scope=row>${nodeNames(group.map(({ node }) => node))}${many}<td>${unit}<td><code>${name}</code><td>${why}<td>${verb}<td>${since === null ? "" : when(since)}
 `;
     });
   const more = groups.length - rows.length;
   return html`<section id=differences><h2>Differences when nodes were last read</h2><div class=scroll tabindex=0 role=region aria-label=Differences><table class=list><thead><tr><th scope=col>nodes<th scope=col>unit<th scope=col>resource<th scope=col>why<th scope=col>apply would<th scope=col>since</thead><tbody>${rows}</tbody></table></div>${
-    more > 0 ? html`<p>and ${number(more)} more: <code class=cmd>rollcall node show NODE</code></p>` : NOTHING
+    more > 0 ? html`<p>and ${number(more)} more: <code class=cmd>rollcall node show NODE</code></p>` : EMPTY_HTML
   }</section>
 `;
 }

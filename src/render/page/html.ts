@@ -17,7 +17,7 @@ export function raw(markup: string): Html {
   return { markup };
 }
 
-export const NOTHING = raw("");
+export const EMPTY_HTML = raw("");
 
 function markupOf(part: Part): string {
   if (typeof part === "number") return String(part);

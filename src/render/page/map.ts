@@ -3,7 +3,7 @@ import type { BoardUnit } from "../../model/document/board.ts";
 import type { NodeStatus } from "../../plan/status/node-status.ts";
 import { reasonWords } from "../board/board-view.ts";
 import { CONTACT } from "../board/nodes.ts";
-import { type Html, html, NOTHING } from "./html.ts";
+import { EMPTY_HTML, type Html, html } from "./html.ts";
 import { legend, type Mark, mark, marksOf } from "./mark.ts";
 import type { PageView } from "./page-view.ts";
 import { type Column, strip } from "./strip.ts";
@@ -24,7 +24,8 @@ export function mapSection({ board, nodes }: PageView): Html {
   return html`<section id=where><h2>What is where</h2>
 ${legend()}
 <div class=scroll tabindex=0 role=region aria-label="Units and nodes"><table class="map ${few ? "few" : "many"}"><thead><tr><th scope=col>unit<th scope=col class=n>applied<th scope=col class=n>claimed<th scope=col class=n>pending<th scope=col class=n>not for me${columns.map(
-    ({ name, nodes: own }) => html`<th scope=col>${name}${few ? NOTHING : html` <small>${number(own.length)}</small>`}`,
+    ({ name, nodes: own }) =>
+      html`<th scope=col>${name}${few ? EMPTY_HTML : html` <small>${number(own.length)}</small>`}`,
   )}</thead>
 ${answers(nodes, columns, few)}${[...kinds].map(
   ([title, units]) => html`<tbody><tr class=kind><th colspan=${5 + columns.length} scope=rowgroup>${title}
@@ -62,7 +63,7 @@ function row(unit: BoardUnit, columns: readonly Column[], few: boolean): Html {
   );
   const cells = columns.map((column) => (few ? cell(column.name, marks, words) : strip(column, marks, TOLD)));
   const seen = html`<td colspan=4 class="n zero">${number(unit.targets)} observed`;
-  const version = unit.version === null ? NOTHING : html` <small>v${unit.version}</small>`;
+  const version = unit.version === null ? EMPTY_HTML : html` <small>v${unit.version}</small>`;
   return html`<tr class=f><th scope=row><a href="#${unit.unit}">${unit.unit.slice(unit.kind.length + 1)}</a>${version}${unit.enforced ? counts : [seen]}${cells}
 `;
 }

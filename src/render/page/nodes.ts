@@ -4,14 +4,14 @@ import type { NodeStatus, UnitThere } from "../../plan/status/node-status.ts";
 import { whyPending } from "../board/board-view.ts";
 import { CONTACT } from "../board/nodes.ts";
 import { type Cause, withoutRepeats } from "./causes.ts";
-import { type Html, html, NOTHING } from "./html.ts";
+import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { number, when } from "./words.ts";
 
 /** So many nodes have a line each; of more, those that stand alike are named together. */
 const MAX_LINES = 500;
 
-export function nodes({ nodes: all }: PageView, causes: readonly Cause[]): Html {
+export function nodesSection({ nodes: all }: PageView, causes: readonly Cause[]): Html {
   const body = all.length <= MAX_LINES ? table(all, causes) : alike(all);
   return html`<section id=nodes><h2>Nodes</h2>
 ${body}</section>
@@ -65,7 +65,7 @@ function alike(all: readonly NodeStatus[]): Html {
       const [{ class: kind, contact, units }] = group as [NodeStatus];
       const others = units.filter(({ state }) => state !== "applied");
       const rest = others.map(({ unit, state }) => `${unit} ${STATES[state]}`).join(", ");
-      const away = contact === "ok" ? NOTHING : html`, <b class=you>${CONTACT[contact]}</b>`;
+      const away = contact === "ok" ? EMPTY_HTML : html`, <b class=you>${CONTACT[contact]}</b>`;
       return html`<article class="f alike"><h3>${plural(group.length, "node")} of class ${kind}${away} <small>${plural(units.length - others.length, "unit")} applied${rest === "" ? "" : `; ${rest}`}</small></h3><p class=names>${group.map(({ node }) => node).join(" ")}</p></article>
 `;
     })}`;

@@ -7,7 +7,7 @@ import { TERMINAL } from "../../plan/rollout/rollout.ts";
 import { unreachableHint } from "../../plan/status/authority.ts";
 import { ignoredDrift } from "../../plan/status/ignored-drift.ts";
 import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts";
-import { type AsideReason, type Finding, setAside } from "../../plan/status/set-aside.ts";
+import { type AsideReason, type NodeFinding, setAside } from "../../plan/status/set-aside.ts";
 
 /** All that the page shows, as plain data, so that secrets can be masked in it before there is markup. */
 export interface PageView {
@@ -18,12 +18,12 @@ export interface PageView {
   readonly silent: Board["silent"];
   readonly nodes: readonly NodeStatus[];
   /** Why `apply` leaves a difference alone, or null if it would fix it. */
-  readonly asideReason: (finding: Finding) => AsideReason | null;
+  readonly asideReason: (finding: NodeFinding) => AsideReason | null;
   /** Newest first. */
-  readonly rollouts: readonly RolloutView[];
+  readonly rollouts: readonly PageRollout[];
 }
 
-export interface RolloutView {
+export interface PageRollout {
   readonly id: string;
   readonly unit: string;
   readonly state: string;
@@ -73,7 +73,7 @@ export function pageView(state: DesiredState, observedState: ObservedState, boar
   };
 }
 
-function rolloutView(events: readonly RolloutEvent[]): readonly RolloutView[] {
+function rolloutView(events: readonly RolloutEvent[]): readonly PageRollout[] {
   const rollout = foldRollout(events);
   if (rollout === null) return [];
   const {

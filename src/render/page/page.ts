@@ -6,14 +6,14 @@ import { standsOn } from "../board/board.ts";
 import { boardSummary } from "../board/board-view.ts";
 import { type Cause, causesOf, movingOn } from "./causes.ts";
 import { differences } from "./differences.ts";
-import { type Html, html, NOTHING, raw } from "./html.ts";
+import { EMPTY_HTML, type Html, html, raw } from "./html.ts";
 import { mapSection } from "./map.ts";
-import { nodes } from "./nodes.ts";
+import { nodesSection } from "./nodes.ts";
 import type { PageView } from "./page-view.ts";
 import { goingOn, latest } from "./rollouts.ts";
 import { SCRIPT } from "./script.ts";
 import { STYLE } from "./style.ts";
-import { units } from "./units.ts";
+import { unitsSection } from "./units.ts";
 import { commands, number, when } from "./words.ts";
 
 /**
@@ -33,7 +33,7 @@ export function page(view: PageView): string {
 ${header(view)}
 <main><section id=verdict><h1 class=${verdict.kind}>${verdict.text}</h1><p>${boardSummary(board)}</p>${standsOn(board.desired).map((line) => html`<p class=you>${line}</p>`)}</section>
 <div class=two>${todo(causes)}${goingOn(view, causes)}</div>
-${mapSection(view)}${differences(view)}${latest(view)}${units(view, causes)}${nodes(view, causes)}</main>
+${mapSection(view)}${differences(view)}${latest(view)}${unitsSection(view, causes)}${nodesSection(view, causes)}</main>
 <script>${raw(SCRIPT)}</script>
 `.markup;
 }
@@ -77,7 +77,7 @@ const ICONS: Readonly<Record<Verdict["kind"], Html>> = {
 
 function header({ at, board, nodes: all }: PageView): Html {
   const { generation, desired, observed } = board;
-  const commit = desired.commit === null ? NOTHING : html` at <code>${desired.commit.slice(0, 7)}</code>`;
+  const commit = desired.commit === null ? EMPTY_HTML : html` at <code>${desired.commit.slice(0, 7)}</code>`;
   const answered =
     observed.read_at === null ? "no node has answered yet" : html`last answer of a node ${when(observed.read_at)}`;
   return html`<header><b>rollcall</b> <span>${number(all.length)} nodes</span> <span>generation ${generation}${commit}</span> <span id=age>as of ${when(at)} UTC</span> <span>${board.at === null ? answered : "when nodes answered is not kept"}</span></header>`;
@@ -86,7 +86,7 @@ function header({ at, board, nodes: all }: PageView): Html {
 function todo(causes: readonly Cause[]): Html {
   const items = causes.map(({ subject, what, units: waiting, since, why, hint }) => {
     const links = waiting.map((unit) => html` <a href="#${unit}">${unit}</a>`);
-    const start = since === null ? NOTHING : html` since ${when(since)}`;
+    const start = since === null ? EMPTY_HTML : html` since ${when(since)}`;
     return html`<li class=f><h3>${subject} <span class=you>${what}</span> <small>${links}${start}</small></h3>${why.map((line) => html`<p>${line}</p>`)}${commands(hint)}
 `;
   });

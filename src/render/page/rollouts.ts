@@ -2,8 +2,8 @@ import { plural } from "../../kit/text.ts";
 import type { Board } from "../../model/document/board.ts";
 import { nodeNames } from "../text/node-names.ts";
 import { type Cause, movingOn, withoutRepeats } from "./causes.ts";
-import { type Html, html, NOTHING } from "./html.ts";
-import type { PageView, RolloutView, WaveView } from "./page-view.ts";
+import { EMPTY_HTML, type Html, html } from "./html.ts";
+import type { PageRollout, PageView, WaveView } from "./page-view.ts";
 import { commands, number, when } from "./words.ts";
 
 /** Rollouts that are not over, as the board has them, and what the next run will begin. */
@@ -17,8 +17,8 @@ export function goingOn({ board, rollouts }: PageView, causes: readonly Cause[])
       ", ",
     )}${next.length > MAX_UNITS ? ` and ${next.length - MAX_UNITS} more units` : ""}</p>${commands("rollcall reconcile")}</article>`;
   return html`<section id=now><h2>In progress</h2>
-${open.slice(0, MAX_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? NOTHING : waiting}${
-  open.length + next.length === 0 ? html`<p class=dim>No rollout is open.</p>` : NOTHING
+${open.slice(0, MAX_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${next.length === 0 ? EMPTY_HTML : waiting}${
+  open.length + next.length === 0 ? html`<p class=dim>No rollout is open.</p>` : EMPTY_HTML
 }</section>
 `;
 }
@@ -26,38 +26,38 @@ ${open.slice(0, MAX_OPEN).map((rollout) => rolloutArticle(rollout, causes))}${ne
 const MAX_OPEN = 6;
 const MAX_UNITS = 6;
 
-function isOpen({ id, over }: RolloutView, { units }: Board): boolean {
+function isOpen({ id, over }: PageRollout, { units }: Board): boolean {
   return !over && units.some(({ rollout }) => rollout?.id === id);
 }
 
-function rolloutArticle(rollout: RolloutView, causes: readonly Cause[]): Html {
+function rolloutArticle(rollout: PageRollout, causes: readonly Cause[]): Html {
   const { unit, state, detail, waves, begun, last, why } = rollout;
   const all = waves.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const applied = waves.reduce((sum, wave) => sum + wave.applied, 0);
   const isRepeated = withoutRepeats(detail, causes) !== detail;
   const stopped = state === "running" || state === "pending" ? "waits" : "you";
   return html`<article class=f><h3><a href="#${unit}">${unit}</a> <b class=${stopped}>${state.replaceAll("_", " ")}</b> <small>${number(applied)} of ${number(all)} nodes applied, begun ${when(begun)}</small></h3>
-${detail === "" || isRepeated ? NOTHING : html`<p>${detail}</p>`}<table class=waves><tbody>${waves.map((wave, index) => waveRow(wave, index, { begun, last }))}</tbody></table>
+${detail === "" || isRepeated ? EMPTY_HTML : html`<p>${detail}</p>`}<table class=waves><tbody>${waves.map((wave, index) => waveRow(wave, index, { begun, last }))}</tbody></table>
 ${why.map((line) => html`<p class=dim>${line}</p>`)}</article>
 `;
 }
 
-function waveRow(wave: WaveView, index: number, span: Pick<RolloutView, "begun" | "last">): Html {
+function waveRow(wave: WaveView, index: number, span: Pick<PageRollout, "begun" | "last">): Html {
   const { nodes, applied, failed, begun } = wave;
   const state = begun === null ? "not begun" : `${number(applied)} of ${number(nodes.length)} applied`;
-  const bad = failed === 0 ? NOTHING : html`, <b class=you>${number(failed)} failed</b>`;
-  return html`<tr><th scope=row>wave ${index + 1}<td>${nodeNames(nodes, 3)}<td>${state}${bad}<td>${bar(wave, span)}<td class=dim>${begun === null ? NOTHING : when(begun)}
+  const bad = failed === 0 ? EMPTY_HTML : html`, <b class=you>${number(failed)} failed</b>`;
+  return html`<tr><th scope=row>wave ${index + 1}<td>${nodeNames(nodes, 3)}<td>${state}${bad}<td>${bar(wave, span)}<td class=dim>${begun === null ? EMPTY_HTML : when(begun)}
 `;
 }
 
 const WIDTH = 120;
 
 /** When the wave was at work, between the rollout's first event and its last. */
-function bar({ begun, ended, failed }: WaveView, span: Pick<RolloutView, "begun" | "last">): Html {
+function bar({ begun, ended, failed }: WaveView, span: Pick<PageRollout, "begun" | "last">): Html {
   const from = Date.parse(span.begun);
   const length = Date.parse(span.last) - from;
   const at = (moment: string): number => Math.round((WIDTH * (Date.parse(moment) - from)) / length);
-  if (begun === null || length === 0) return NOTHING;
+  if (begun === null || length === 0) return EMPTY_HTML;
   const x = Math.min(WIDTH - 3, Math.max(0, at(begun)));
   const width = Math.max(3, at(ended ?? span.last) - x);
   const kind = failed > 0 ? "you" : ended === null ? "waits" : "applied";
@@ -68,12 +68,12 @@ const MAX_ROLLOUTS = 12;
 
 /** As far back as the record has them. */
 export function latest({ rollouts }: PageView): Html {
-  if (rollouts.length === 0) return NOTHING;
+  if (rollouts.length === 0) return EMPTY_HTML;
   const rows = rollouts
     .slice(0, MAX_ROLLOUTS)
     .map(({ unit, generation, commit, by, begun, last, state, over, waves }) => {
       const nodes = plural(new Set(waves.flatMap((wave) => wave.nodes)).size, "node");
-      const end = over ? html` ${when(last)}` : NOTHING;
+      const end = over ? html` ${when(last)}` : EMPTY_HTML;
       return html`<tr class=f><th scope=row>${unit}<td class=n>${generation}<td>${commit === null ? "not merged" : html`<code>${commit.slice(0, 7)}</code>`}<td>${by}<td>${nodes}<td>${when(begun)}<td>${state.replaceAll("_", " ")}${end}
 `;
     });

@@ -1,4 +1,4 @@
-import { type Html, html, NOTHING, raw } from "./html.ts";
+import { EMPTY_HTML, type Html, html, raw } from "./html.ts";
 import { type Mark, mark } from "./mark.ts";
 import { number } from "./words.ts";
 
@@ -31,7 +31,7 @@ export function strip({ nodes, width }: Column, marks: ReadonlyMap<string, Mark>
     return count === undefined ? [] : html`${mark(which)} <span class=${which}>${number(count)}</span> `;
   });
   const svg = html`<svg width=${width} height=14 viewBox="0 0 ${nodes.length} 14" preserveAspectRatio=none aria-hidden=true>${paths}</svg>`;
-  return html`<td>${svg}${words.length === 0 ? NOTHING : html`<div>${words}</div>`}`;
+  return html`<td>${svg}${words.length === 0 ? EMPTY_HTML : html`<div>${words}</div>`}`;
 }
 
 /** Neighbours of one kind as one rectangle. */

@@ -1,11 +1,11 @@
 import { type BoardBlock, boardBlock } from "../board/board-view.ts";
 import { type Cause, withoutRepeats } from "./causes.ts";
-import { type Html, html, NOTHING } from "./html.ts";
+import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { commands, number, told } from "./words.ts";
 
 /** Each unit in the words of `rollcall board`. */
-export function units({ board }: PageView, causes: readonly Cause[]): Html {
+export function unitsSection({ board }: PageView, causes: readonly Cause[]): Html {
   return html`<section id=units><h2>Units</h2>
 ${board.units.map((unit) => article(boardBlock(unit, false), causes))}</section>
 `;
@@ -22,7 +22,7 @@ ${loud.map(({ label, text }) => html`<p class=you><b>${label}</b> ${text}</p>`)}
     ({ label, count, lines }) =>
       html`<dt>${label} ${number(count)}${lines.map(
         (line) =>
-          html`<dd><b>${line.names}</b> ${told(withoutRepeats(line.what, causes))}${first.get(line.hint) === line ? commands(line.hint) : NOTHING}`,
+          html`<dd><b>${line.names}</b> ${told(withoutRepeats(line.what, causes))}${first.get(line.hint) === line ? commands(line.hint) : EMPTY_HTML}`,
       )}`,
   )}</dl>${commands(next)}</article>
 `;

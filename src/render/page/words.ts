@@ -1,4 +1,4 @@
-import { type Html, html, NOTHING } from "./html.ts";
+import { EMPTY_HTML, type Html, html } from "./html.ts";
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
@@ -20,7 +20,7 @@ export function told(text: string): Html {
 
 /** A command as it is to be typed; two that are joined by ", or " stand apart. */
 export function commands(hint: string): Html {
-  if (hint === "") return NOTHING;
+  if (hint === "") return EMPTY_HTML;
   const ways = hint.split(", or ");
   return html`${ways.map((way, index) => {
     const isCommand = way.startsWith("rollcall ") || way.startsWith("git ");

@@ -1,5 +1,5 @@
 import { manifestOf } from "../../desired/layout.ts";
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { PlanDecision, PlanDocument, PlanFinding } from "../../model/document/plan-document.ts";
 import { type Annotation, MAX_ANNOTATIONS } from "../../ports/workflow-run.ts";
 
@@ -19,7 +19,7 @@ function ofFinding({ code, message, hint, file, line }: PlanFinding, level: Anno
 
 /** A decision about a unit stands beside its manifest. */
 function ofDecision({ code, unit, nodes, text }: PlanDecision): Annotation {
-  const on = nodes.length === 0 ? "" : ` (${some(nodes, 5, " ")})`;
+  const on = nodes.length === 0 ? "" : ` (${abbreviateList(nodes, 5, " ")})`;
   const file = unit === null ? null : manifestOf(unit);
   return {
     level: "warning",

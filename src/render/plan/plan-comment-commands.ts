@@ -1,7 +1,7 @@
 import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
-import { fenced, markdownCode, markdownText } from "../text/markdown-text.ts";
+import { codeBlock, markdownCode, markdownText } from "../text/markdown-text.ts";
 import { nodeNames } from "../text/node-names.ts";
 import { visible } from "../text/printable.ts";
 import { unitName } from "./plan-comment-words.ts";
@@ -57,7 +57,7 @@ function commandBlock(those: readonly Run[]): readonly string[] {
   if (written.length === 1) return [`${head} ${markdownCode(text.trim())}`];
   return [
     head,
-    ...fenced(
+    ...codeBlock(
       written.map((line) => line.split("\t").map(visible).join("\t")),
       "sh",
     ),

@@ -2,7 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { plural } from "../../kit/text.ts";
 import type { PlannedContent, PlannedGroup, PlannedItem } from "../../model/document/plan-document.ts";
 import { contentSentence } from "../text/content-diff.ts";
-import { fenced, markdownCode } from "../text/markdown-text.ts";
+import { codeBlock, markdownCode } from "../text/markdown-text.ts";
 import { nodeNames } from "../text/node-names.ts";
 import { visible } from "../text/printable.ts";
 import type { Detail } from "./plan-comment-frame.ts";
@@ -153,7 +153,7 @@ function contentBlock({ content, resource }: PlannedItem, detail: Telling): read
   const shown = wholeHunks(lines, detail.diffLines).map((line) => cut(line.split("\t").map(visible).join("\t"), 2000));
   const more = lines.length - shown.length;
   const rest = more === 0 ? [] : [`${plural(more, "more line")} in the full plan.`];
-  return ["", ...fenced(shown, "diff"), ...rest];
+  return ["", ...codeBlock(shown, "diff"), ...rest];
 }
 
 /** Half of a hunk could pass for all of it. Of one that is too long by itself the beginning is shown. */

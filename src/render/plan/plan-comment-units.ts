@@ -3,7 +3,7 @@ import { plural } from "../../kit/text.ts";
 import { affectedNodes } from "../../model/document/affected-nodes.ts";
 import type { PlanDocument, PlannedUnit } from "../../model/document/plan-document.ts";
 import { parseUnit } from "../../model/unit.ts";
-import { fenced, markdownCode } from "../text/markdown-text.ts";
+import { codeBlock, markdownCode } from "../text/markdown-text.ts";
 import { visible } from "../text/printable.ts";
 import { bounded, countOf } from "./plan-comment-decisions.ts";
 import type { Detail } from "./plan-comment-frame.ts";
@@ -165,7 +165,7 @@ function changeFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
 function commandCode(command: string): string {
   const lines = command.trimEnd().split("\n");
   if (lines.length === 1) return markdownCode(command.trimEnd());
-  return fenced(lines.map(visible), "sh")
+  return codeBlock(lines.map(visible), "sh")
     .map((line) => `\n  ${line}`)
     .join("");
 }

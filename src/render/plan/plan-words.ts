@@ -1,4 +1,4 @@
-import { some } from "../../kit/text.ts";
+import { abbreviateList } from "../../kit/text.ts";
 import type { PlanCounts, PlanDocument, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import { restartOf } from "../../plan/document/blast-radius.ts";
 
@@ -6,7 +6,7 @@ import { restartOf } from "../../plan/document/blast-radius.ts";
 const MAX_NAMES = 12;
 
 export function namesWords(names: readonly string[]): string {
-  return some(names, MAX_NAMES, " ");
+  return abbreviateList(names, MAX_NAMES, " ");
 }
 
 const COUNTED: Readonly<Record<keyof PlanCounts, string>> = {

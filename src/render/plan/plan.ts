@@ -16,7 +16,7 @@ import { length } from "../text/columns.ts";
 import { contentLines } from "../text/content-diff.ts";
 import { shownMoment } from "../text/moment.ts";
 import { visible } from "../text/printable.ts";
-import { broken, clipped, fittedColumns, PAGE } from "../text/wrap.ts";
+import { broken, clipped, fittedColumns, PAGE_WIDTH } from "../text/wrap.ts";
 import {
   countsWords,
   durationLine,
@@ -65,8 +65,8 @@ function headline(document: PlanDocument, paint: Paint): string[] {
   const what = isUnknown ? ["blocked"] : [scope, countsWords(counts, unreadRemovals(units))];
   const parts = [generationWords(document), ...what];
   const risk = worst_risk === "none" ? [] : [`highest risk: ${worst_risk}`];
-  const facts = factsLine(document).flatMap((line) => broken(visible(line), PAGE));
-  return [...broken([...parts, ...risk].join(" · "), PAGE).map(paint.bold), ...facts.map(paint.dim)];
+  const facts = factsLine(document).flatMap((line) => broken(visible(line), PAGE_WIDTH));
+  return [...broken([...parts, ...risk].join(" · "), PAGE_WIDTH).map(paint.bold), ...facts.map(paint.dim)];
 }
 
 /** From when the facts are; nodes with the same story share it. */
@@ -93,7 +93,7 @@ function section(title: string, lines: readonly string[], paint: Paint): string[
 function findingLines(findings: readonly PlanFinding[], colour: (text: string) => string, paint: Paint): string[] {
   return findings.flatMap(({ code, file, line, message, hint }) => {
     const place = file === null ? "" : `${visible(file)}${line === null ? "" : `:${line}`} `;
-    const told = broken(`${place}${code}: ${visible(message)}`, PAGE - 4);
+    const told = broken(`${place}${code}: ${visible(message)}`, PAGE_WIDTH - 4);
     return [
       ...told.map((text, index) => (index === 0 ? `  ${text.replace(`${code}:`, `${colour(code)}:`)}` : `    ${text}`)),
       paint.dim(`    ${visible(hint)}`),
@@ -103,7 +103,7 @@ function findingLines(findings: readonly PlanFinding[], colour: (text: string) =
 
 /** In full, however long it is. */
 function trustLines(change: TrustChange): string[] {
-  return broken(trustWords(change), PAGE - 4).map((line, index) => (index === 0 ? `  ${line}` : `    ${line}`));
+  return broken(trustWords(change), PAGE_WIDTH - 4).map((line, index) => (index === 0 ? `  ${line}` : `    ${line}`));
 }
 
 /** What is so of several units is told once. */
@@ -138,7 +138,7 @@ function unitLines(unit: PlannedUnit, view: PlanView, paint: Paint): string[] {
   const facts = unitFacts(unit).map(([name, text]) => [name, visible(text)]);
   return [
     `${paint.bold(unitWords(unit))} · ${unit.risk} · ${unit.strategy} · ${visible(nextWords(unit))}`,
-    ...(unit.title === "" ? [] : [paint.dim(`  ${clipped(visible(unit.title), PAGE - 2)}`)]),
+    ...(unit.title === "" ? [] : [paint.dim(`  ${clipped(visible(unit.title), PAGE_WIDTH - 2)}`)]),
     ...fittedColumns(facts, "  ").flat(),
     ...[...groupBy(unit.groups, ({ same }) => same).values()].flatMap(([first, ...more]) =>
       first === undefined ? [] : groupLines([first, ...more], view, paint),
@@ -215,7 +215,8 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
   const heads = groups.map(({ class: name, nodes }) => visible(`${name} · ${namesWords(nodes)}`)).join("; ");
   const told = [same, ...(shared === null ? [] : [visible(shared)])].join(" · ");
   const oneLine = `${heads}  ${told}`;
-  const head = length(oneLine) + 2 <= PAGE ? [oneLine] : [...broken(heads, PAGE - 2), ...broken(told, PAGE - 2)];
+  const head =
+    length(oneLine) + 2 <= PAGE_WIDTH ? [oneLine] : [...broken(heads, PAGE_WIDTH - 2), ...broken(told, PAGE_WIDTH - 2)];
   const fitted = fittedColumns(rows, "    ");
   return [
     ...head.map((line) => `  ${line}`),

@@ -4,7 +4,7 @@ import type { UnreadFile, UnreadReason } from "../../importers/ansible/inventory
 import type { Note } from "../../importers/ansible/playbooks/findings.ts";
 import type { ImportedNode } from "../../importers/machine/node-text.ts";
 import { groupBy } from "../../kit/group-by.ts";
-import { plural, some } from "../../kit/text.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 import { fittedColumns } from "../text/wrap.ts";
@@ -58,11 +58,11 @@ export function renderInventory(
   const made = nodes.length === 0 ? "no new nodes" : `${plural(nodes.length, "node")}: ${classes.join(", ")}`;
   const rows = [
     ...leftOut.map(({ what, reason, hosts }) => [
-      what ?? some(hosts),
+      what ?? abbreviateList(hosts),
       `${WHY[reason]} (${plural(hosts.length, "host")})`,
     ]),
     ...unread.map(({ path, line, reason }) => [line === undefined ? path : `${path}:${line}`, UNREAD[reason]]),
-    ...(emptyGroups.length === 0 ? [] : [[some(emptyGroups), "groups without hosts"]]),
+    ...(emptyGroups.length === 0 ? [] : [[abbreviateList(emptyGroups), "groups without hosts"]]),
   ];
   return [
     `generation ${paint.bold(String(generation))}`,

@@ -1,6 +1,6 @@
 import type { Registration } from "../../desired/parcels/parcel.ts";
 import type { Diagnostic } from "../../kit/diagnostic.ts";
-import { plural, some } from "../../kit/text.ts";
+import { abbreviateList, plural } from "../../kit/text.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
 import { diagnosticLines } from "../text/diagnostics.ts";
@@ -24,7 +24,7 @@ export function renderRegistration(parcel: RegisteredParcel, paint: Paint): stri
   const { targets } = registration;
   const lines = [
     ...diagnosticLines(warnings, paint),
-    `registered ${paint.bold(id)} for ${plural(targets.length, "node")}: ${some(targets, 10)}`,
+    `registered ${paint.bold(id)} for ${plural(targets.length, "node")}: ${abbreviateList(targets, 10)}`,
     ...(signer === null ? [] : [`signed by ${visible(signer)}`]),
     renderEdit(generation, writes, paint),
   ];

@@ -9,7 +9,7 @@ import type { AsideFinding } from "../../plan/status/set-aside.ts";
 import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
 import { contentLines } from "../text/content-diff.ts";
-import { blockLines, type NodeBlock } from "../text/node-blocks.ts";
+import { type NodeBlock, nodeBlockLines } from "../text/node-blocks.ts";
 import { visible } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { asideLines } from "./set-aside.ts";
@@ -73,7 +73,7 @@ function ending(
 ): string {
   const aside = asideLines(result.aside ?? [], paint, result.diffs);
   return [
-    ...blockLines(blocks, paint),
+    ...nodeBlockLines(blocks, paint),
     "",
     ...(aside.length === 0 ? [] : [...aside, ""]),
     summary(result, goodWord),
@@ -167,16 +167,16 @@ function summary(result: FleetResult, goodWord: string): string {
 /** The last lines of a partial run. */
 function leftOutLines({ nodes, roles }: LeftOut): readonly string[] {
   const parts = [
-    ...(nodes.length === 0 ? [] : [`${plural(nodes.length, "node")} (${some(nodes)})`]),
-    ...(roles.length === 0 ? [] : [`${plural(roles.length, "role")} (${some(roles)})`]),
+    ...(nodes.length === 0 ? [] : [`${plural(nodes.length, "node")} (${abbreviateNodes(nodes)})`]),
+    ...(roles.length === 0 ? [] : [`${plural(roles.length, "role")} (${abbreviateNodes(roles)})`]),
   ];
   return parts.length === 0 ? [] : [`not selected: ${parts.join(", ")}`];
 }
 
 function named(names: readonly string[], what: string): string[] {
-  return names.length === 0 ? [] : [`${names.length} ${what} (${some(names)})`];
+  return names.length === 0 ? [] : [`${names.length} ${what} (${abbreviateNodes(names)})`];
 }
 
-export function some(names: readonly string[]): string {
+export function abbreviateNodes(names: readonly string[]): string {
   return `${names.slice(0, 5).join(", ")}${names.length > 5 ? ", …" : ""}`;
 }

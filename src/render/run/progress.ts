@@ -4,7 +4,7 @@ import type { Paint } from "../text/colour.ts";
 import { length } from "../text/columns.ts";
 import { nodeNames } from "../text/node-names.ts";
 import { visible } from "../text/printable.ts";
-import { broken, PAGE } from "../text/wrap.ts";
+import { broken, PAGE_WIDTH } from "../text/wrap.ts";
 
 /** A rollout's waves in their order, `db-01 → web-01 (failed) → db-02 desk-01 (not yet)`, and who goes first and why. */
 export function courseLines({ waves, canary, second_canary_missing, warnings }: UnitCourse, paint: Paint): string[] {
@@ -18,7 +18,7 @@ export function courseLines({ waves, canary, second_canary_missing, warnings }: 
 
 /** `text` of nodes and git, in lines that keep to the page. */
 export function wrapped(text: string, indent: string, colour: (line: string) => string = same): string[] {
-  return broken(visible(text), PAGE - indent.length).map((line) => `${indent}${colour(line)}`);
+  return broken(visible(text), PAGE_WIDTH - indent.length).map((line) => `${indent}${colour(line)}`);
 }
 
 /** What it looks like, and how long it is without colours. */
@@ -74,7 +74,7 @@ function inLines(waves: readonly Piece[], paint: Paint): string[] {
   for (const wave of waves) {
     const last = lines.at(-1);
     const arrow = last === undefined ? "  " : `${paint.dim("→")} `;
-    if (last !== undefined && length(last.plain) + 3 + length(wave.plain) <= PAGE) {
+    if (last !== undefined && length(last.plain) + 3 + length(wave.plain) <= PAGE_WIDTH) {
       last.plain += ` → ${wave.plain}`;
       last.painted += ` ${arrow}${wave.painted}`;
     } else if (last === undefined) lines.push({ plain: `  ${wave.plain}`, painted: `  ${wave.painted}` });

@@ -1,6 +1,6 @@
 import type { ContentDiff } from "../../model/node/content-diff.ts";
 import { unitId } from "../../model/unit.ts";
-import type { AsideFinding, Finding } from "../../plan/status/set-aside.ts";
+import type { AsideFinding, NodeFinding } from "../../plan/status/set-aside.ts";
 import { shortMoment } from "../board/board-view.ts";
 import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
@@ -29,7 +29,7 @@ export function asideLines(
   return [`${paint.dim("set aside, not counted")} (${aside.length})`, ...lines];
 }
 
-export function findingCells({ node, unit, item }: Finding): string[] {
+export function findingCells({ node, unit, item }: NodeFinding): string[] {
   const { action_to_apply: action, resource, discovered_at: since } = item;
   const reasons = reasonList(item).join(", ");
   return [

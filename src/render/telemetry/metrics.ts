@@ -2,7 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import type { Board } from "../../model/document/board.ts";
 import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
-import { progressOf } from "../../plan/rollout/notifications.ts";
+import { rolloutProgress } from "../../plan/rollout/notifications.ts";
 import { type Rollout, type RolloutNodeState, TERMINAL } from "../../plan/rollout/rollout.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -77,7 +77,7 @@ export function metricsText(
       "rollcall_rollout_progress",
       "Share of the nodes of an active rollout that have it, from 0 to 1.",
       active.map(({ rollout, profile }) => {
-        const { nodes, succeeded } = progressOf(rollout);
+        const { nodes, succeeded } = rolloutProgress(rollout);
         return { labels: { profile, rollout_id: rollout.id }, value: Number((succeeded / nodes).toFixed(3)) };
       }),
     ),

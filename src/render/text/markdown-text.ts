@@ -29,7 +29,7 @@ export function unlinked(text: string): string {
 }
 
 /** Lines that are safe to show already, in a fence that none of them can close. */
-export function fenced(lines: readonly string[], language: string): readonly string[] {
+export function codeBlock(lines: readonly string[], language: string): readonly string[] {
   const longest = Math.max(2, ...lines.flatMap((line) => [...line.matchAll(/`+/g)].map(([ticks]) => ticks.length)));
   const fence = "`".repeat(longest + 1);
   return [`${fence}${language}`, ...lines, fence];

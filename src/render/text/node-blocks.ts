@@ -22,7 +22,7 @@ const MAX_NAMES = 12;
  * Blocks in order; nodes of one class that have the same to say, word for word, say it once, in the place of the first:
  * `headless-server · web-01 web-02 web-03 web-04  drift · the same 2 items on all 4`.
  */
-export function blockLines(blocks: readonly NodeBlock[], paint: Paint): readonly string[] {
+export function nodeBlockLines(blocks: readonly NodeBlock[], paint: Paint): readonly string[] {
   const groups = groupBy(blocks, (block) => JSON.stringify({ ...block, node: "" }));
   const ofBlock = new Map([...groups.values()].flatMap((group) => group.map((block) => [block, group] as const)));
   return blocks.flatMap((block) => {

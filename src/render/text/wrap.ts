@@ -1,7 +1,7 @@
 import { columnWidths, length } from "./columns.ts";
 
 /** Columns of a terminal that a text for people keeps to where its words allow. */
-export const PAGE = 120;
+export const PAGE_WIDTH = 120;
 
 /** What is longer ends in an ellipsis. Code points. */
 export function clipped(text: string, width: number): string {
@@ -43,7 +43,7 @@ export function fittedColumns(rows: readonly (readonly string[])[], indent: stri
       .map((cell, index) => cell.padEnd((widths[index] ?? 0) + cell.length - length(cell)));
     const start = [...before, ""].join("  ");
     // Where hardly any room is left, breaking helps nobody.
-    const room = Math.max(PAGE - indent.length - length(start), NARROWEST);
+    const room = Math.max(PAGE_WIDTH - indent.length - length(start), NARROWEST);
     const below = " ".repeat(length(start));
     return broken(row.at(-1) ?? "", room).map((line, index) =>
       `${indent}${index === 0 ? start : below}${line}`.trimEnd(),

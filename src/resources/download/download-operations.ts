@@ -5,7 +5,7 @@ import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { COPY_FUNCTIONS } from "../../shell/functions/saved-copies.ts";
 import type { RollbackStep } from "../../shell/operations/contract.ts";
 import { defineOperation, restoreDirectory, restoreFile } from "../../shell/operations/contract.ts";
-import { words } from "../../shell/text.ts";
+import { quoteWords } from "../../shell/text.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
 import { removeDirectory, writeFile } from "../../simulation/files/file-operations.ts";
 import asOwner from "../paths/as-owner.sh";
@@ -41,7 +41,7 @@ export interface Sharing {
 }
 
 function findShared({ path, spared, neighbours }: Unpacked & Sharing): string {
-  return `rc_my_find_shared ${words(path, spared.join("\n"), ...neighbours)}`;
+  return `rc_my_find_shared ${quoteWords(path, spared.join("\n"), ...neighbours)}`;
 }
 
 /**
@@ -59,9 +59,9 @@ export function unpackedKey({ key, path }: Unpacked): string {
 }
 
 export const downloadFile = defineOperation<Remote & OwnedPath>("download-file", {
-  shell: ({ url, sha256, path, owner, group, mode }) => `rc_my_fetch ${words(url, sha256)} || return 1
+  shell: ({ url, sha256, path, owner, group, mode }) => `rc_my_fetch ${quoteWords(url, sha256)} || return 1
 rc_text_${sha256}() { cat "$rc_my_work/file"; }
-rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${words(path, owner, group, mode, sha256, "mode,")}`,
+rc_my_at "$(du -k "$rc_my_work/file" | cut -f 1)" rc_my_write ${quoteWords(path, owner, group, mode, sha256, "mode,")}`,
   functions,
   simulate: (node, { sha256, path, owner, group, mode }) =>
     writeFile(node, { do: "write-file", path, owner, group, mode, content: { ...textContent("\0"), sha256 } }),
@@ -75,7 +75,7 @@ export const stageArchive = defineOperation<
   Remote & { readonly strip: number; readonly exclude: readonly string[]; readonly version: string }
 >("stage-archive", {
   shell: ({ url, sha256, strip, exclude, version }) =>
-    `rc_my_fetch ${words(url, sha256)} && rc_my_stage_archive ${words(url, String(strip), version, ...exclude)}`,
+    `rc_my_fetch ${quoteWords(url, sha256)} && rc_my_stage_archive ${quoteWords(url, String(strip), version, ...exclude)}`,
   functions,
   simulate: () => null,
   inverse: () => [],
@@ -86,7 +86,7 @@ export const unpackArchive = defineOperation<
   Unpacking & Sharing & { readonly version: string; readonly created: boolean }
 >("unpack-archive", {
   shell: (input) => `${findShared(input)}
-rc_my_unpack ${words(input.path, input.key, input.kept.join("\n"), input.created ? "yes" : "")}`,
+rc_my_unpack ${quoteWords(input.path, input.key, input.kept.join("\n"), input.created ? "yes" : "")}`,
   functions,
   simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
   inverse: (input, facts) => [restoration(input, facts)],
@@ -95,7 +95,7 @@ rc_my_unpack ${words(input.path, input.key, input.kept.join("\n"), input.created
 
 export const removeUnpacked = defineOperation<Unpacking & Sharing>("remove-unpacked", {
   shell: (input) => `${findShared(input)}
-rc_my_remove_unpacked ${words(input.path, input.key, input.kept.join("\n"))}`,
+rc_my_remove_unpacked ${quoteWords(input.path, input.key, input.kept.join("\n"))}`,
   functions,
   simulate: (node, input) => {
     // Directories that were assumed to come with the archive go with it, innermost first.
@@ -108,7 +108,7 @@ rc_my_remove_unpacked ${words(input.path, input.key, input.kept.join("\n"))}`,
 });
 
 const restoreUnpacked = defineOperation<Unpacking & { readonly version: string | undefined }>("restore-unpacked", {
-  shell: ({ path, key, kept }) => `rc_my_restore_unpacked ${words(path, key, kept.join("\n"))}`,
+  shell: ({ path, key, kept }) => `rc_my_restore_unpacked ${quoteWords(path, key, kept.join("\n"))}`,
   functions,
   simulate: (node, input) => setValue(node, unpackedKey(input), input.version),
   inverse: () => [],

@@ -7,7 +7,7 @@ import { absolutePath, account } from "../../model/scalar.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { COPY_FUNCTIONS } from "../../shell/functions/saved-copies.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
-import { words } from "../../shell/text.ts";
+import { quoteWords } from "../../shell/text.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
 import { commonKeys, hasNoPassword, presence, withDefaultId } from "../common-keys.ts";
@@ -119,7 +119,7 @@ const checkOut = defineOperation<{
   readonly secretFiles: readonly string[];
 }>("check-out", {
   shell: ({ path, repo, commit, kept, secretFiles }) =>
-    `rc_my_check_out ${words(path, journalOf(path), repo, commit, kept.join("\n"), secretFiles.join("\n"))}`,
+    `rc_my_check_out ${quoteWords(path, journalOf(path), repo, commit, kept.join("\n"), secretFiles.join("\n"))}`,
   functions,
   simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
   inverse: ({ path, kept }, facts) => [
@@ -137,7 +137,7 @@ const restoreCheckout = defineOperation<{
   readonly commit: string | undefined;
   readonly kept: readonly string[];
 }>("restore-checkout", {
-  shell: ({ path, kept }) => `rc_my_restore_checkout ${words(path, journalOf(path), kept.join("\n"))}`,
+  shell: ({ path, kept }) => `rc_my_restore_checkout ${quoteWords(path, journalOf(path), kept.join("\n"))}`,
   functions,
   simulate: (node, { path, commit }) => setValue(node, `git ${path}`, commit),
   inverse: () => [],

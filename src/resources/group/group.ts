@@ -4,7 +4,7 @@ import { NO_QUERIES } from "../../model/node/node-query.ts";
 import { account, boolean, positiveInteger } from "../../model/scalar.ts";
 import type { Inverse } from "../../shell/operations/contract.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
-import { quote, words } from "../../shell/text.ts";
+import { quote, quoteWords } from "../../shell/text.ts";
 import { commonKeys, presence, withDefaultId } from "../common-keys.ts";
 import type { ResourceType } from "../contract.ts";
 import { drifted } from "../drift-finding.ts";
@@ -53,8 +53,8 @@ function inverse({ name }: Group, facts: NodeFacts): Inverse {
 
 const setGroup = defineOperation<Group>("set-group", {
   shell: ({ name, gid, system, members }) => {
-    const named = words(...(gid === undefined ? [] : ["--gid", String(gid)]), "--", name);
-    const restored = members ? ` && rc_timed gpasswd --members ${words(members, name)}` : "";
+    const named = quoteWords(...(gid === undefined ? [] : ["--gid", String(gid)]), "--", name);
+    const restored = members ? ` && rc_timed gpasswd --members ${quoteWords(members, name)}` : "";
     return `if getent group ${quote(name)} >/dev/null; then rc_timed groupmod ${named}
 else rc_timed groupadd ${system ? "--system " : ""}${named}${restored}
 fi`;

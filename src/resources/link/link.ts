@@ -4,7 +4,7 @@ import type { NodeFacts } from "../../model/node/node-facts.ts";
 import { absolutePath, boolean } from "../../model/scalar.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation, restoreFile } from "../../shell/operations/contract.ts";
-import { words } from "../../shell/text.ts";
+import { quoteWords } from "../../shell/text.ts";
 import { putDirectories, putLink } from "../../simulation/files/file-operations.ts";
 import { linkTarget } from "../../simulation/files/file-tree.ts";
 import { replayPath } from "../../simulation/from-report.ts";
@@ -47,7 +47,7 @@ const schema = z
 type LinkSpec = z.output<typeof schema>;
 
 const setLink = defineOperation<{ readonly path: string; readonly target: string }>("set-link", {
-  shell: ({ path, target }) => `rc_my_at 1 rc_my_set_link ${words(path, target)}`,
+  shell: ({ path, target }) => `rc_my_at 1 rc_my_set_link ${quoteWords(path, target)}`,
   functions: [FILE_FUNCTIONS, script],
   simulate: (node, { path, target }) => {
     putLink(node, path, target);

@@ -2,9 +2,9 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { isWithin } from "../../kit/paths.ts";
 import { FILE_FUNCTIONS } from "../../shell/functions/files.ts";
 import { defineOperation } from "../../shell/operations/contract.ts";
-import { quote, words } from "../../shell/text.ts";
+import { quote, quoteWords } from "../../shell/text.ts";
 import { adoptAssumed } from "../../simulation/files/file-operations.ts";
-import type { Entry } from "../../simulation/files/file-tree.ts";
+import type { FileEntry } from "../../simulation/files/file-tree.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 import script from "./trees.sh";
 
@@ -45,7 +45,7 @@ export const setAttributes = defineOperation<Attributes>("set-attributes", {
   shell: ({ path, owner = "", group = "", directoryMode = "", fileMode = "", except = [] }) => {
     const relative = (other: string): string => `.${other.slice(path.lastIndexOf("/"))}`.replace(/[\\*?[]/g, "\\$&");
     const tests = except.flatMap((other) => ["-path", relative(other), "-prune", "-o"]);
-    return `rc_my_at 1 rc_my_set_attributes ${words(path, journalOf(path), owner, group, directoryMode, fileMode, ...tests)}`;
+    return `rc_my_at 1 rc_my_set_attributes ${quoteWords(path, journalOf(path), owner, group, directoryMode, fileMode, ...tests)}`;
   },
   functions,
   simulate: (node, attributes) => {
@@ -71,7 +71,7 @@ export function attributesKey({ owner, group, directoryMode, fileMode, path }: A
   return [owner, group, directoryMode, fileMode, path].join(":");
 }
 
-function withAttributes(entry: Entry, { owner, group, directoryMode, fileMode }: Attributes): Entry {
+function withAttributes(entry: FileEntry, { owner, group, directoryMode, fileMode }: Attributes): FileEntry {
   if (entry.type === "link") return entry;
   const mode = (entry.type === "directory" ? directoryMode : fileMode) ?? entry.mode;
   return { ...entry, owner: owner ?? entry.owner, group: group ?? entry.group, mode };
@@ -81,7 +81,7 @@ function journalOf(path: string): string {
   return `attributes-${sha256Hex(path).slice(0, 16)}`;
 }
 
-function treeAt(node: MemoryNode, path: string): readonly (readonly [string, Entry])[] {
+function treeAt(node: MemoryNode, path: string): readonly (readonly [string, FileEntry])[] {
   return node.files.entries().filter(([below]) => isWithin(below, path));
 }
 

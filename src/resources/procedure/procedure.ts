@@ -6,7 +6,7 @@ import type { Finding, Observed, ResourceType, RunText } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { PROCEDURE_DOCS } from "./procedure-docs.ts";
 import type { ProcedureSpec } from "./procedure-spec.ts";
-import { type Reading, verificationOf } from "./verify.ts";
+import { type VerifyReading, verificationOf } from "./verify.ts";
 
 export const procedure: ResourceType<ProcedureSpec> = {
   type: "procedure",
@@ -62,7 +62,7 @@ function stepOf({ shell, run_as: runAs, parcel, node, payload }: ProcedureSpec, 
 }
 
 /** undefined: the node was not asked. */
-function readingOf(spec: ProcedureSpec, facts: NodeFacts): Reading | CheckFact | undefined {
+function readingOf(spec: ProcedureSpec, facts: NodeFacts): VerifyReading | CheckFact | undefined {
   if (spec.verify === null) return undefined;
   const verification = verificationOf(spec.verify);
   return verification.kind === "facts" ? verification.read(facts) : facts.checks.get(spec.id);

@@ -35,11 +35,11 @@ export type Verification =
       readonly kind: "facts";
       readonly run: string;
       readonly queries: NodeQueries;
-      readonly read: (facts: NodeFacts) => Reading;
+      readonly read: (facts: NodeFacts) => VerifyReading;
     }
   | { readonly kind: "step"; readonly run: string };
 
-export interface Reading {
+export interface VerifyReading {
   readonly holds: boolean;
   /** What the node has, in a few words. */
   readonly found: string;
@@ -83,7 +83,7 @@ function outputStep(run: string, equals: string): string {
   return `found=$(\n${run}\n) || exit\nprintf '%s\\n' "$found"\n[ "$found" = ${quote(equals)} ]`;
 }
 
-function facts(run: string, queries: Partial<NodeQueries>, read: (facts: NodeFacts) => Reading): Verification {
+function facts(run: string, queries: Partial<NodeQueries>, read: (facts: NodeFacts) => VerifyReading): Verification {
   return { kind: "facts", run, queries: { ...NO_QUERIES, ...queries }, read };
 }
 

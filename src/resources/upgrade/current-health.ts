@@ -4,7 +4,7 @@ import { quote } from "../../shell/text.ts";
 import type { UpgradeSpec } from "./upgrade-spec.ts";
 
 /** Runs the profile's health checks with every check and audit. A failure is retried once, in case the service is just starting. */
-export function healthChecks({ profile, health }: UpgradeSpec): readonly CheckQuery[] {
+export function healthQueries({ profile, health }: UpgradeSpec): readonly CheckQuery[] {
   const commands = [health.application, health.sync].filter((command) => command !== null);
   if (commands.length === 0) return [];
   const run = `passes() {

@@ -4,7 +4,7 @@ import { replayService } from "../../simulation/from-report.ts";
 import type { Action, Finding, ResourceType } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import { MINUTE, type Phase, UPGRADE_ACTIONS } from "./actions.ts";
-import { healthChecks, isServiceUnhealthy } from "./current-health.ts";
+import { healthQueries, isServiceUnhealthy } from "./current-health.ts";
 import type { Runtime, ServiceStatus } from "./runtimes/contract.ts";
 import { runtimeOf } from "./runtimes/index.ts";
 import { UPGRADE_DOCS } from "./upgrade-docs.ts";
@@ -27,7 +27,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   removal: () => null,
   queries: (spec) => {
     const own = runtimeOf(spec.runtime).queries(spec);
-    return { ...own, checks: [...own.checks, ...healthChecks(spec)] };
+    return { ...own, checks: [...own.checks, ...healthQueries(spec)] };
   },
   observe: ({ spec }, facts) => {
     const { version, differs, obstacle } = statusOf(spec, facts);

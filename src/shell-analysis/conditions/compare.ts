@@ -1,6 +1,6 @@
 import type { Advice } from "../world/advice.ts";
-import { ask, askNode, type QuestionKind, type Scope } from "../world/evaluation.ts";
-import { shown, strongerSource, type Value } from "../world/value.ts";
+import { askNode, branchOn, type QuestionKind, type ShellScope } from "../world/evaluation.ts";
+import { type ShellValue, shown, strongerSource } from "../world/value.ts";
 import { negated, reading, type World, withStatus } from "../world/world.ts";
 
 const NUMBERS: Readonly<Record<string, (left: number, right: number) => boolean>> = {
@@ -20,7 +20,13 @@ const TEXTS: Readonly<Record<string, (left: string, right: string) => boolean>> 
 };
 
 /** `[ left operator right ]`. */
-export function compare(left: Value, operator: string, right: Value, world: World, scope: Scope): World[] {
+export function compareOperands(
+  left: ShellValue,
+  operator: string,
+  right: ShellValue,
+  world: World,
+  scope: ShellScope,
+): World[] {
   const fault = compareFault(left, operator, right, scope);
   if (fault !== undefined) return [withStatus(world, 2, fault)];
   const constant = constantAnswer(left, operator, right);
@@ -41,10 +47,10 @@ export function compare(left: Value, operator: string, right: Value, world: Worl
   return not ? negated(worlds) : worlds;
 }
 
-const written = (value: Value): string => shown(value) || '""';
-const unknownSource = (value: Value) => (value.text === undefined ? value.source : "constant");
+const written = (value: ShellValue): string => shown(value) || '""';
+const unknownSource = (value: ShellValue) => (value.text === undefined ? value.source : "constant");
 
-function compareFault(left: Value, operator: string, right: Value, scope: Scope): Advice | undefined {
+function compareFault(left: ShellValue, operator: string, right: ShellValue, scope: ShellScope): Advice | undefined {
   if (operator === "==" && scope.dialect === "sh")
     return { reason: "sh has no == in [ ]", hint: "write = instead of ==" };
   const isNumeric = NUMBERS[operator] !== undefined;
@@ -57,7 +63,7 @@ function compareFault(left: Value, operator: string, right: Value, scope: Scope)
 }
 
 /** Whether the comparison holds when that is the same on every node; undefined: a node decides. */
-function constantAnswer(left: Value, operator: string, right: Value): boolean | undefined {
+function constantAnswer(left: ShellValue, operator: string, right: ShellValue): boolean | undefined {
   const numeric = NUMBERS[operator];
   const textual = TEXTS[operator];
   if (left.text !== undefined && right.text !== undefined)
@@ -72,18 +78,18 @@ function constantAnswer(left: Value, operator: string, right: Value): boolean | 
   return undefined;
 }
 
-const isPathAndWord = (one: Value, other: Value): boolean =>
+const isPathAndWord = (one: ShellValue, other: ShellValue): boolean =>
   one.path === true && one.text === undefined && other.text !== undefined && !other.text.startsWith("/");
 
 /** A question about values: what only the step itself decides is not read from the node. */
 export function askTest(
   text: string,
   question: { readonly kind: QuestionKind; readonly advice?: Advice | undefined },
-  operands: readonly Value[],
+  operands: readonly ShellValue[],
   world: World,
-  scope: Scope,
+  scope: ShellScope,
 ): World[] {
   const mayNotAnswer = operands.some((operand) => operand.mayNotAnswer);
   const own = question.kind === "environment" || question.kind === "count" || question.kind === "constant";
-  return (own ? ask : askNode)(world, scope, `test ${text}`, { ...question, mayNotAnswer });
+  return (own ? branchOn : askNode)(world, scope, `test ${text}`, { ...question, mayNotAnswer });
 }

@@ -1,12 +1,12 @@
 import type { TestExpression, Word } from "unbash";
 import { type Expanded, expandWhole } from "../expansion/words.ts";
-import { ask, type Scope } from "../world/evaluation.ts";
+import { branchOn, type ShellScope } from "../world/evaluation.ts";
 import { constant, shown } from "../world/value.ts";
 import { negated, reading, type World } from "../world/world.ts";
 import { testExpression } from "./test-command.ts";
 
 /** `[[ … ]]` of bash: values are not split, and `==` and `=~` take patterns. */
-export function doubleBrackets(expression: TestExpression, world: World, scope: Scope): World[] {
+export function doubleBrackets(expression: TestExpression, world: World, scope: ShellScope): World[] {
   switch (expression.type) {
     case "TestGroup":
       return doubleBrackets(expression.expression, world, scope);
@@ -32,20 +32,23 @@ export function doubleBrackets(expression: TestExpression, world: World, scope: 
   }
 }
 
-const whole = (word: Word, world: World, scope: Scope): Expanded[] =>
+const whole = (word: Word, world: World, scope: ShellScope): Expanded[] =>
   expandWhole(word, world, scope).map((one) => ({ ...one, value: { ...one.value, splits: false } }));
 
 function binary(
   { left, operator, right }: Extract<TestExpression, { type: "TestBinary" }>,
   world: World,
-  scope: Scope,
+  scope: ShellScope,
 ): World[] {
   const isPattern = operator === "=~" || (/[*?[]/.test(right.text) && !/["']/.test(right.text));
   return whole(left, world, scope).flatMap(({ world: at, value }) => {
     if (isPattern) {
       if (value.text !== undefined) return [{ ...at, status: 0 }];
       const text = `${shown(value)} ${operator} ${right.text}`;
-      return ask(reading(at, text), scope, text, { kind: value.source, mayNotAnswer: value.mayNotAnswer === true });
+      return branchOn(reading(at, text), scope, text, {
+        kind: value.source,
+        mayNotAnswer: value.mayNotAnswer === true,
+      });
     }
     return whole(right, at, scope).flatMap((other) =>
       testExpression([value, constant(operator), other.value], other.world, scope),

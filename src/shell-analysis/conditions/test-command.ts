@@ -1,20 +1,20 @@
 import { ALWAYS_PRINTS_ADVICE } from "../programs/always-prints.ts";
 import type { Advice } from "../world/advice.ts";
-import type { QuestionKind, Scope } from "../world/evaluation.ts";
-import { isFilled, shown, type Value } from "../world/value.ts";
+import type { QuestionKind, ShellScope } from "../world/evaluation.ts";
+import { isFilled, type ShellValue, shown } from "../world/value.ts";
 import { negated, reading, type World, withStatus } from "../world/world.ts";
-import { askTest, compare } from "./compare.ts";
+import { askTest, compareOperands } from "./compare.ts";
 import { isEverywhere } from "./everywhere.ts";
 
 /** `test …` and `[ … ]`. */
-export function testCommand(operands: readonly Value[], world: World, scope: Scope, name: string): World[] {
+export function testCommand(operands: readonly ShellValue[], world: World, scope: ShellScope, name: string): World[] {
   if (name !== "[") return testExpression(operands, world, scope);
   if (operands.at(-1)?.text !== "]")
     return [withStatus(world, 2, { reason: "[ has no ] of its own", hint: "put a space before the ]" })];
   return testExpression(operands.slice(0, -1), world, scope);
 }
 
-export function testExpression(operands: readonly Value[], world: World, scope: Scope): World[] {
+export function testExpression(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   const [first, second] = operands;
   if (first === undefined) return [withStatus(world, 1)];
   if (second === undefined) return emptiness("-n", { ...first, splits: false }, world, scope);
@@ -26,14 +26,14 @@ export function testExpression(operands: readonly Value[], world: World, scope: 
     return negated(testExpression(operands.slice(1), world, scope));
   if (operands.length === 2) return unary(shown(first), second, world, scope);
   const third = operands[2];
-  if (operands.length === 3 && third !== undefined) return compare(first, shown(second), third, world, scope);
+  if (operands.length === 3 && third !== undefined) return compareOperands(first, shown(second), third, world, scope);
   return [withStatus(world, 2, { reason: "test has too many words", hint: "put quotes around the values" })];
 }
 
-const isComparison = (operator: Value | undefined): boolean => /^(=|==|!=|-[a-z]{2})$/.test(operator?.text ?? "");
+const isComparison = (operator: ShellValue | undefined): boolean => /^(=|==|!=|-[a-z]{2})$/.test(operator?.text ?? "");
 
 /** Where `-o`, or else `-a`, joins two expressions. */
-function joint(operands: readonly Value[]): number | undefined {
+function joint(operands: readonly ShellValue[]): number | undefined {
   if (operands.length < 3) return undefined;
   for (const operator of ["-o", "-a"]) {
     const at = operands.findLastIndex((operand, index) => index > 0 && operand.text === operator);
@@ -42,7 +42,7 @@ function joint(operands: readonly Value[]): number | undefined {
   return undefined;
 }
 
-function both(operands: readonly Value[], at: number, world: World, scope: Scope): World[] {
+function both(operands: readonly ShellValue[], at: number, world: World, scope: ShellScope): World[] {
   const right = operands.slice(at + 1);
   if (right.length === 0)
     return [
@@ -62,7 +62,7 @@ const DIRECTORY: Advice = {
   hint: "ask for a file in it, or for what the file holds",
 };
 
-function unary(operator: string, operand: Value, world: World, scope: Scope): World[] {
+function unary(operator: string, operand: ShellValue, world: World, scope: ShellScope): World[] {
   if (operator === "-n" || operator === "-z") return emptiness(operator, operand, world, scope);
   if (/^(!?=|==|-[a-z]{2})$/.test(operator))
     return [
@@ -96,7 +96,7 @@ const UNQUOTED: Advice = {
   hint: 'put the value in quotes: [ -n "$(…)" ]',
 };
 
-function emptiness(operator: "-n" | "-z", operand: Value, world: World, scope: Scope): World[] {
+function emptiness(operator: "-n" | "-z", operand: ShellValue, world: World, scope: ShellScope): World[] {
   const answer = (filled: boolean) => (filled === (operator === "-n") ? 0 : 1);
   const seen = operand.source === "fact" || operand.source === "weak" ? reading(world, shown(operand)) : world;
   if (operand.text !== undefined) return [withStatus(world, answer(operand.text !== ""))];

@@ -1,5 +1,5 @@
 import type { ArithmeticExpression } from "unbash";
-import { constant, type Source, strongerSource, type Value } from "../world/value.ts";
+import { constant, type ShellValue, type Source, strongerSource } from "../world/value.ts";
 
 /** A number, or where the number comes from when only a node can tell. */
 type Amount = number | Source;
@@ -23,12 +23,15 @@ const OPERATIONS: Readonly<Record<string, (left: number, right: number) => numbe
 };
 
 /** `$((…))`, with variables looked up by `lookup`. */
-export function arithmeticValue(expression: ArithmeticExpression | undefined, lookup: (name: string) => Value): Value {
+export function arithmeticValue(
+  expression: ArithmeticExpression | undefined,
+  lookup: (name: string) => ShellValue,
+): ShellValue {
   const amount = expression === undefined ? 0 : amountOf(expression, lookup);
   return typeof amount === "number" ? constant(String(amount)) : { text: undefined, source: amount, filled: true };
 }
 
-function amountOf(expression: ArithmeticExpression, lookup: (name: string) => Value): Amount {
+function amountOf(expression: ArithmeticExpression, lookup: (name: string) => ShellValue): Amount {
   const of = (inner: ArithmeticExpression) => amountOf(inner, lookup);
   switch (expression.type) {
     case "ArithmeticWord":
@@ -53,7 +56,7 @@ function amountOf(expression: ArithmeticExpression, lookup: (name: string) => Va
   }
 }
 
-function wordAmount(written: string, lookup: (name: string) => Value): Amount {
+function wordAmount(written: string, lookup: (name: string) => ShellValue): Amount {
   const name = written.replace(/^\$\{?|\}$/g, "");
   if (/^\d+$/.test(name)) return Number(name);
   if (!/^(\w+|[?#!$])$/.test(name)) return "fact";

@@ -1,11 +1,11 @@
-import { constant, NODE_TEXT, NOTHING, type Value } from "../world/value.ts";
+import { constant, NODE_TEXT, NOTHING, type ShellValue } from "../world/value.ts";
 import type { World } from "../world/world.ts";
 
-const path: Value = { text: undefined, source: "environment", filled: true, path: true };
-const word: Value = { text: undefined, source: "environment", filled: true };
+const path: ShellValue = { text: undefined, source: "environment", filled: true, path: true };
+const word: ShellValue = { text: undefined, source: "environment", filled: true };
 
 /** What each step finds set (DESIGN §3.3), and what each login has. */
-const ALWAYS_SET: Readonly<Record<string, Value>> = {
+const ALWAYS_SET: Readonly<Record<string, ShellValue>> = {
   PARCEL: word,
   PAYLOAD: path,
   STATE: path,
@@ -22,7 +22,7 @@ const ALWAYS_SET: Readonly<Record<string, Value>> = {
 };
 
 /** What bash sets by itself, and sh does not. */
-export const BASH_VARIABLES: World["variables"] = new Map<string, Value>([
+export const BASH_VARIABLES: World["variables"] = new Map<string, ShellValue>([
   ["HOSTNAME", { ...NODE_TEXT, filled: true, origin: "$HOSTNAME" }],
   ...["UID", "EUID", "RANDOM", "SECONDS", "OSTYPE", "BASH_VERSION"].map(
     (name) => [name, { ...word, origin: `$${name}` }] as const,
@@ -30,7 +30,7 @@ export const BASH_VARIABLES: World["variables"] = new Map<string, Value>([
 ]);
 
 /** The value of `$name`; `quoted`: it stays one word. */
-export function variableValue(world: World, name: string, quoted: boolean): Value {
+export function variableValue(world: World, name: string, quoted: boolean): ShellValue {
   const special = specialValue(world, name);
   if (special !== undefined) return special;
   const value = /^[1-9]$/.test(name) ? positional(world, Number(name)) : world.variables.get(name);
@@ -40,7 +40,7 @@ export function variableValue(world: World, name: string, quoted: boolean): Valu
   return { ...(world.sourced ? { ...NODE_TEXT, origin: `$${name}` } : NOTHING), splits: !quoted };
 }
 
-function specialValue(world: World, name: string): Value | undefined {
+function specialValue(world: World, name: string): ShellValue | undefined {
   switch (name) {
     case "?":
       return world.status === "failed"
@@ -61,15 +61,15 @@ function specialValue(world: World, name: string): Value | undefined {
 }
 
 /** From a word on that may become several, only the node knows which one `$2` is. */
-function positional({ positional: words }: World, number: number): Value | undefined {
+function positional({ positional: words }: World, number: number): ShellValue | undefined {
   const several = words.slice(0, number).find(isSeveral);
   return several === undefined ? words[number - 1] : { ...several, origin: `$${number} of ${several.origin}` };
 }
 
 /** `$(…)` or a pattern for file names, given to `set --`. */
-const isSeveral = ({ text, splits, pattern }: Value): boolean => text === undefined && Boolean(splits || pattern);
+const isSeveral = ({ text, splits, pattern }: ShellValue): boolean => text === undefined && Boolean(splits || pattern);
 
-function maySplit(value: Value): boolean {
+function maySplit(value: ShellValue): boolean {
   if (value.text === undefined) return !value.nonzero && !value.temporary;
   return value.text === "" || /\s/.test(value.text);
 }

@@ -1,12 +1,12 @@
 import type { CommandArgument, CommandExpansionPart, ParameterExpansionPart, Word, WordPart } from "unbash";
-import { checkWork, type Scope } from "../world/evaluation.ts";
-import { constant, isFilled, joined, NODE_TEXT, NOTHING, type Value } from "../world/value.ts";
+import { checkWork, type ShellScope } from "../world/evaluation.ts";
+import { constant, isFilled, joined, NODE_TEXT, NOTHING, type ShellValue } from "../world/value.ts";
 import type { World } from "../world/world.ts";
 import { arithmeticValue } from "./arithmetic.ts";
 import { variableValue } from "./variables.ts";
 
 /** A value, and the world in which it has it: an expansion may run commands. */
-export interface Expanded<Result = Value> {
+export interface Expanded<Result = ShellValue> {
   readonly world: World;
   readonly value: Result;
 }
@@ -15,10 +15,10 @@ export interface Expanded<Result = Value> {
 export function expandWords(
   words: readonly CommandArgument[],
   world: World,
-  scope: Scope,
-): Expanded<readonly Value[]>[] {
+  scope: ShellScope,
+): Expanded<readonly ShellValue[]>[] {
   const start: Expanded<Fields | undefined> = { world, value: undefined };
-  const join = (before: Fields | undefined, own: readonly Value[]): Fields => ({ before, own });
+  const join = (before: Fields | undefined, own: readonly ShellValue[]): Fields => ({ before, own });
   const all = combine(words, start, scope, (word, at) => fieldsOf(word, at, scope), join);
   return all.map((one) => ({ world: one.world, value: inOrder(one.value) }));
 }
@@ -26,17 +26,17 @@ export function expandWords(
 /** Those of the last word, and of the words before it: worlds share their beginnings, and a long command is not copied for each word. */
 interface Fields {
   readonly before: Fields | undefined;
-  readonly own: readonly Value[];
+  readonly own: readonly ShellValue[];
 }
 
-function inOrder(last: Fields | undefined): readonly Value[] {
-  const words: (readonly Value[])[] = [];
+function inOrder(last: Fields | undefined): readonly ShellValue[] {
+  const words: (readonly ShellValue[])[] = [];
   for (let one = last; one !== undefined; one = one.before) words.push(one.own);
   return words.reverse().flat();
 }
 
 /** The value of a word that is not split: in an assignment, after `case`, in a here-document. */
-export function expandWhole(word: Word, world: World, scope: Scope): Expanded[] {
+export function expandWhole(word: Word, world: World, scope: ShellScope): Expanded[] {
   return expandParts(partsOf(word), world, scope, true);
 }
 
@@ -46,7 +46,7 @@ function partsOf(word: Word): readonly WordPart[] {
   return word.parts ?? [{ type: "Literal", text, value, pos, end }];
 }
 
-function fieldsOf(word: CommandArgument, world: World, scope: Scope): Expanded<readonly Value[]>[] {
+function fieldsOf(word: CommandArgument, world: World, scope: ShellScope): Expanded<readonly ShellValue[]>[] {
   if (word.type === "Assignment") return assignmentOperand(word, world, scope);
   if (word.text === '"$@"') return [{ world, value: world.positional }];
   if (word.text.startsWith("~")) return [{ world, value: [constant(word.text)] }];
@@ -67,8 +67,8 @@ function fieldsOf(word: CommandArgument, world: World, scope: Scope): Expanded<r
 function assignmentOperand(
   word: Extract<CommandArgument, { type: "Assignment" }>,
   world: World,
-  scope: Scope,
-): Expanded<readonly Value[]>[] {
+  scope: ShellScope,
+): Expanded<readonly ShellValue[]>[] {
   if (word.value.type !== "Word") return [{ world, value: [constant(word.text)] }];
   const name = constant(`${word.name}${word.append ? "+" : ""}=`);
   return expandWhole(word.value, world, scope).map(({ world: after, value }) => ({
@@ -77,7 +77,7 @@ function assignmentOperand(
   }));
 }
 
-export function expandParts(parts: readonly WordPart[], world: World, scope: Scope, quoted: boolean): Expanded[] {
+export function expandParts(parts: readonly WordPart[], world: World, scope: ShellScope, quoted: boolean): Expanded[] {
   const [only] = parts;
   if (parts.length === 1 && only !== undefined) return expandPart(only, world, scope, quoted);
   return combine(parts, { world, value: NOTHING }, scope, (part, at) => expandPart(part, at, scope, quoted), joined);
@@ -86,7 +86,7 @@ export function expandParts(parts: readonly WordPart[], world: World, scope: Sco
 function combine<Item, Part, Result>(
   items: readonly Item[],
   start: Expanded<Result>,
-  scope: Scope,
+  scope: ShellScope,
   expand: (item: Item, world: World) => readonly Expanded<Part>[],
   join: (result: Result, part: Part) => Result,
 ): Expanded<Result>[] {
@@ -100,8 +100,8 @@ function combine<Item, Part, Result>(
   return all;
 }
 
-function expandPart(part: WordPart, world: World, scope: Scope, quoted: boolean): Expanded[] {
-  const as = (value: Value): Expanded[] => [{ world, value }];
+function expandPart(part: WordPart, world: World, scope: ShellScope, quoted: boolean): Expanded[] {
+  const as = (value: ShellValue): Expanded[] => [{ world, value }];
   switch (part.type) {
     case "AnsiCQuoted":
       return as(constant(scope.dialect === "sh" ? `$${part.text.slice(2, -1)}` : part.value));
@@ -134,7 +134,7 @@ function expandPart(part: WordPart, world: World, scope: Scope, quoted: boolean)
 }
 
 /** `$(…)`: the output becomes the value. In bash, `set -e` does not reach into it. */
-function substitute(part: CommandExpansionPart, world: World, scope: Scope, quoted: boolean): Expanded[] {
+function substitute(part: CommandExpansionPart, world: World, scope: ShellScope, quoted: boolean): Expanded[] {
   const { script } = part;
   if (script === undefined) return [{ world, value: NOTHING }];
   const inside = { ...scope, condition: scope.dialect === "bash" };
@@ -143,14 +143,14 @@ function substitute(part: CommandExpansionPart, world: World, scope: Scope, quot
     .map((after) => {
       const text = after.output.text?.replace(/(?<!\n)\n+$/, "");
       const splits = !quoted && (text === undefined || text === "" || /\s/.test(text));
-      const value: Value = { ...after.output, text, origin: part.text, splits };
+      const value: ShellValue = { ...after.output, text, origin: part.text, splits };
       return { world: { ...after, output: world.output, substitution: after.status, status: world.status }, value };
     });
 }
 
 const BASH_ONLY = new Set(["Replace", "Slice", "CaseModification", "Transform", "Names"]);
 
-function expandParameter(part: ParameterExpansionPart, world: World, scope: Scope, quoted: boolean): Expanded[] {
+function expandParameter(part: ParameterExpansionPart, world: World, scope: ShellScope, quoted: boolean): Expanded[] {
   const { operation } = part;
   if (
     scope.dialect === "sh" &&
@@ -182,9 +182,9 @@ const badSubstitution = (world: World, text: string): World => ({
 function withDefault(
   name: string,
   { operator, operand }: { readonly operator: string; readonly operand: Word },
-  value: Value,
+  value: ShellValue,
   world: World,
-  scope: Scope,
+  scope: ShellScope,
 ): Expanded[] {
   const instead = () => expandWhole(operand, world, scope);
   const empty = value.text === "";

@@ -52,7 +52,7 @@ export const followedBy = (one: Outcome, other: Outcome): Outcome =>
   one.ends ? one : { ...other, ...seen(one, other), early: anyOf(one.early, other.early) };
 
 /** One of two branches. */
-export function either(one: Outcome, other: Outcome): Outcome {
+export function eitherOutcome(one: Outcome, other: Outcome): Outcome {
   const both = { ...seen(one, other), weak: one.weak || other.weak, early: anyOf(one.early, other.early) };
   if (one.ends === other.ends) return { ...one, ...both, ...anyOf(one, other) };
   const [ended, left] = one.ends ? [one, other] : [other, one];

@@ -1,5 +1,5 @@
 import { cmdletOutcome, readsNode } from "./cmdlets.ts";
-import { either, followedBy, type Outcome, outcome } from "./outcome.ts";
+import { eitherOutcome, followedBy, type Outcome, outcome } from "./outcome.ts";
 import { leadingBlock, splitText } from "./split-text.ts";
 
 /** Statements one after the other; undefined: quotes or brackets are not closed. */
@@ -57,7 +57,7 @@ function ifStatement(text: string): Outcome | undefined {
   if (yes === undefined || no === undefined) return undefined;
   const constant = /^\s*\$(true|false)\s*$/i.exec(condition.inside)?.[1]?.toLowerCase();
   if (constant !== undefined) return constant === "true" ? yes : no;
-  return { ...either(yes, no), reads: true };
+  return { ...eitherOutcome(yes, no), reads: true };
 }
 
 function otherwise(text: string): Outcome | undefined {
@@ -78,7 +78,7 @@ function tryStatement(text: string): Outcome | undefined {
     rest === undefined ? outcome({ green: false, red: true }) : statements(leadingBlock(rest)?.inside ?? "(");
   if (caught === undefined) return undefined;
   const kept = tried.ends || /\.exe\b/.test(body.inside) ? tried : { ...tried, red: false };
-  return { ...either(kept, caught), reads: tried.reads || caught.reads || readsNode(body.inside) };
+  return { ...eitherOutcome(kept, caught), reads: tried.reads || caught.reads || readsNode(body.inside) };
 }
 
 function exitStatement(code: string): Outcome {
@@ -96,7 +96,7 @@ function foreach(text: string): Outcome | undefined {
   const list = leadingBlock(text);
   const body = list && leadingBlock(list.after);
   const turn = body && statements(body.inside);
-  return turn && either(outcome(), { ...turn, reads: turn.reads || readsNode(text) });
+  return turn && eitherOutcome(outcome(), { ...turn, reads: turn.reads || readsNode(text) });
 }
 
 /** Assignments, `||`, `&&`, redirections and pipes around a command. */
@@ -128,7 +128,7 @@ const WRITES_FILE = /(^|[^-=\d])>{1,2}\s*(?!\$null|nul\b|&)[\w$'"]/i;
 function pipeMember(text: string): Outcome {
   const [, block] = /^(?:ForEach-Object|foreach|%)\s*(?:-Process\s*)?(\{.*)$/is.exec(text) ?? [];
   const turn = block === undefined ? undefined : statements(leadingBlock(block)?.inside ?? "");
-  return turn?.ends || turn?.early.red ? either(outcome(), turn) : cmdletOutcome(text);
+  return turn?.ends || turn?.early.red ? eitherOutcome(outcome(), turn) : cmdletOutcome(text);
 }
 
 /** The last command decides, and an error before it leaves the exit code 0. A change in front does hand its failure on. */

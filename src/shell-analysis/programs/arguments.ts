@@ -1,4 +1,4 @@
-import { type Program, programNamed } from "./catalogue.ts";
+import { type KnownProgram, programNamed } from "./catalogue.ts";
 
 /** What a program is given. */
 export interface Arguments {
@@ -31,7 +31,7 @@ export function readArguments(name: string, args: readonly string[]): Arguments 
 }
 
 /** From there on options are those of the command that this program runs: the `-i` of `sudo sed -i`. */
-function innerStart(program: Program | undefined, args: readonly string[]): number {
+function innerStart(program: KnownProgram | undefined, args: readonly string[]): number {
   const wraps = program?.rules.find(({ behaviour }) => behaviour.startsWith("wraps"));
   if (program === undefined || wraps === undefined) return args.length;
   return innerCommandAt({ args, valued: program.valued }, wraps.behaviour === "wraps-after-one" ? 1 : 0);

@@ -1,6 +1,13 @@
 import type { Advice } from "../world/advice.ts";
-import { ask, askNode, printing, printingAnyway, type QuestionKind, type Scope } from "../world/evaluation.ts";
-import { NODE_TEXT, shown, type Value } from "../world/value.ts";
+import {
+  askNode,
+  branchOn,
+  printing,
+  printingAnyway,
+  type QuestionKind,
+  type ShellScope,
+} from "../world/evaluation.ts";
+import { NODE_TEXT, type ShellValue, shown } from "../world/value.ts";
 import { changing, type World } from "../world/world.ts";
 import { alwaysPrints } from "./always-prints.ts";
 import { type Arguments, readArguments } from "./arguments.ts";
@@ -8,17 +15,17 @@ import { type Arguments, readArguments } from "./arguments.ts";
 /** A program with what it is given, in one world. */
 export interface Call extends Arguments {
   /** The words after the name; `args` are the same as text, with what only a node knows as it is made. */
-  readonly words: readonly Value[];
+  readonly words: readonly ShellValue[];
   /** The whole command as text. */
   readonly line: string;
   readonly advice: Advice | undefined;
   readonly world: World;
-  readonly scope: Scope;
+  readonly scope: ShellScope;
 }
 
 export type Behaviour = (call: Call) => World[];
 
-export function callOf(name: string, words: readonly Value[], world: World, scope: Scope): Call {
+export function callOf(name: string, words: readonly ShellValue[], world: World, scope: ShellScope): Call {
   const given = readArguments(name, words.map(shown));
   return { ...given, words, line: [name, ...given.args].join(" "), advice: undefined, world, scope };
 }
@@ -27,7 +34,7 @@ export function callOf(name: string, words: readonly Value[], world: World, scop
 const ASKS_SOMEBODY =
   /^(systemctl|loginctl|service|docker|podman|nerdctl|docker-compose|kubectl|curl|wget|nc|ncat|ssh|psql|mysql|mariadb|mysqladmin|redis-cli|pg_isready|supervisorctl|virsh|nmcli|host|dig|nslookup)$/;
 
-export const outputOf = (call: Call, more: Partial<Value> = {}): Value => ({
+export const outputOf = (call: Call, more: Partial<ShellValue> = {}): ShellValue => ({
   ...NODE_TEXT,
   origin: call.line,
   mayNotAnswer: ASKS_SOMEBODY.test(call.name),
@@ -44,12 +51,12 @@ export function asks(call: Call, kind: QuestionKind = "fact", advice = call.advi
 
 /** The program changes the node, and fails when it cannot. */
 export function changes(call: Call): World[] {
-  const after = ask(changing(call.world, call.line), call.scope, call.line, { kind: "change" });
+  const after = branchOn(changing(call.world, call.line), call.scope, call.line, { kind: "change" });
   return printingAnyway(after, outputOf(call));
 }
 
 /** Nobody here knows the program. */
 export function unknown(call: Call, advice: Advice): World[] {
   const world = { ...call.world, ranUnknown: true };
-  return printingAnyway(ask(world, call.scope, call.line, { kind: "unknown", advice }), outputOf(call));
+  return printingAnyway(branchOn(world, call.scope, call.line, { kind: "unknown", advice }), outputOf(call));
 }

@@ -11,14 +11,14 @@ import { SERVICES } from "./table/services.ts";
 import { USERS } from "./table/users.ts";
 
 /** What a program's exit status says, by what it is given. */
-export interface Program {
+export interface KnownProgram {
   /** Options whose value stands in the next word. */
   readonly valued: readonly string[];
   /** The first that fits decides. */
-  readonly rules: readonly Rule[];
+  readonly rules: readonly ProgramRule[];
 }
 
-export interface Rule {
+export interface ProgramRule {
   readonly behaviour: string;
   readonly patterns: readonly string[];
   readonly advice: Advice | undefined;
@@ -30,10 +30,10 @@ export const TABLES: readonly string[] = [
 
 /** Names → the lines about them. */
 let index: ReadonlyMap<string, string> | undefined;
-const programs = new Map<string, Program>();
+const programs = new Map<string, KnownProgram>();
 
 /** The program of this name, or undefined when the tables do not have it. */
-export function programNamed(name: string): Program | undefined {
+export function programNamed(name: string): KnownProgram | undefined {
   const known = programs.get(name);
   if (known !== undefined) return known;
   index ??= new Map(TABLES.flatMap(entriesOf));
@@ -65,9 +65,9 @@ function simpleEntries(line: string): (readonly [string, string])[] {
   return names.map((name) => [name, behaviour] as const);
 }
 
-function programOf(lines: string): Program {
+function programOf(lines: string): KnownProgram {
   const valued: string[] = [];
-  const rules: Rule[] = [];
+  const rules: ProgramRule[] = [];
   for (const line of lines.trim().split("\n")) {
     const [words = "", ...told] = line.trim().split(" : ");
     const [behaviour = "", ...patterns] = words.split(" ");

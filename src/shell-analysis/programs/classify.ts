@@ -1,5 +1,5 @@
 import { type Arguments, fits, hasOption } from "./arguments.ts";
-import { programNamed, type Rule } from "./catalogue.ts";
+import { type ProgramRule, programNamed } from "./catalogue.ts";
 
 const READS =
   /^(get|list|ls|show|status|info|check|test|validate|verify|query|describe|inspect|diff|lint|ping|health|healthcheck|view|print|stats?|find|search|version|help|history|state|vet|doctor|members|plan|certificates|services|whoami|outdated|audit|cat|top|tree|ps|(is|has|list|get|show|check|print|dump|view)[-_].*|.*[-_]?(status|list|info)|dom(state|info))$/;
@@ -12,7 +12,7 @@ const READS_ONLY =
 const isVerb = (word: string): boolean => READS.test(word) || CHANGES.test(word);
 
 /** What the program does when it is given this, by its table, or else by the first word after its name. */
-export function ruleFor(call: Arguments): Rule {
+export function ruleFor(call: Arguments): ProgramRule {
   const program = programNamed(call.name);
   if (program === undefined) return { behaviour: guess(call), patterns: [], advice: undefined };
   const rule = program.rules.find(({ patterns }) => patterns.some((pattern) => matches(pattern, call)));

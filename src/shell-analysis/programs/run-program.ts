@@ -1,20 +1,20 @@
 import { testCommand } from "../conditions/test-command.ts";
-import type { Scope } from "../world/evaluation.ts";
-import type { Value } from "../world/value.ts";
+import type { ShellScope } from "../world/evaluation.ts";
+import type { ShellValue } from "../world/value.ts";
 import { type World, withStatus } from "../world/world.ts";
 import { DOWNLOADS } from "./behaviours/downloads.ts";
 import { FILTERS } from "./behaviours/filters.ts";
 import { FOUND_FILES } from "./behaviours/found-files.ts";
 import { grep } from "./behaviours/grep.ts";
 import { PARTICULAR } from "./behaviours/particular.ts";
-import { PLAIN } from "./behaviours/plain-behaviours.ts";
+import { PLAIN_BEHAVIOURS } from "./behaviours/plain-behaviours.ts";
 import { script } from "./behaviours/scripts.ts";
 import { WRAPPERS } from "./behaviours/wrappers.ts";
 import { asks, type Behaviour, callOf, unknown } from "./call.ts";
 import { ruleFor } from "./classify.ts";
 
 export const BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
-  ...PLAIN,
+  ...PLAIN_BEHAVIOURS,
   ...FILTERS,
   ...WRAPPERS,
   ...DOWNLOADS,
@@ -31,7 +31,7 @@ const STARTS = {
 };
 
 /** Runs a program in thought: in each world where the node answers otherwise, it ends otherwise. */
-export function runProgram(name: string, words: readonly Value[], world: World, scope: Scope): World[] {
+export function evaluateProgram(name: string, words: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   const call = callOf(name, words, world, scope);
   if (/^[A-Z][a-z]+-[A-Z]\w+$/.test(name))
     return [

@@ -1,10 +1,10 @@
 import { isEverywhere, isInEveryShell } from "../conditions/everywhere.ts";
-import { ask, askNode, printing, printingOnSuccess, type Scope } from "../world/evaluation.ts";
-import { constant, NODE_LINE, NODE_TEXT, type Status, shown, strongerSource, type Value } from "../world/value.ts";
+import { askNode, branchOn, printing, printingOnSuccess, type ShellScope } from "../world/evaluation.ts";
+import { constant, NODE_LINE, NODE_TEXT, type ShellValue, type Status, shown, strongerSource } from "../world/value.ts";
 import { reading, type World, withStatus } from "../world/world.ts";
 import { printed } from "./print.ts";
 
-type Builtin = (operands: readonly Value[], world: World, scope: Scope, name: string) => World[];
+type Builtin = (operands: readonly ShellValue[], world: World, scope: ShellScope, name: string) => World[];
 
 /** Commands that act on the shell itself. */
 export const BUILTINS: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
@@ -37,23 +37,23 @@ const BASH_ONLY =
 
 export const missingInSh = (name: string): boolean => BASH_ONLY.test(name);
 
-function leave([status]: readonly Value[], world: World, scope: Scope, ending: "exit" | "return"): World[] {
+function leave([status]: readonly ShellValue[], world: World, scope: ShellScope, ending: "exit" | "return"): World[] {
   if (status === undefined) return [{ ...world, ending, status: world.statusAtExit ?? world.status }];
   if (status.text !== undefined) {
     const number = /^\d+$/.test(status.text) ? Number(status.text) % 256 : 2;
     return [{ ...world, ending, status: number }];
   }
   if (status.nonzero) return [{ ...world, ending, status: "failed" }];
-  return ask(world, scope, `exit ${shown(status)}`, { kind: status.source }).map((at) => ({ ...at, ending }));
+  return branchOn(world, scope, `exit ${shown(status)}`, { kind: status.source }).map((at) => ({ ...at, ending }));
 }
 
 /** Outside a function, dash ends the script and bash goes on with an error. */
-function returnFrom(operands: readonly Value[], world: World, scope: Scope): World[] {
+function returnFrom(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   if (world.inFunction) return leave(operands, world, scope, "return");
   return scope.dialect === "sh" ? leave(operands, world, scope, "exit") : [withStatus(world, 2)];
 }
 
-function setOptions(operands: readonly Value[], world: World, scope: Scope): World[] {
+function setOptions(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   let after: World = { ...world, status: 0 };
   const words = operands.map(shown);
   for (let at = 0; at < words.length; at += 1) {
@@ -77,26 +77,26 @@ const NO_PIPEFAIL = {
   hint: "run it with bash, or let the last command of the pipe decide",
 };
 
-function trap(operands: readonly Value[], world: World): World {
+function trap(operands: readonly ShellValue[], world: World): World {
   const [action, ...signals] = operands.map(shown);
   if (!signals.some((signal) => /^(EXIT|0)$/.test(signal))) return { ...world, status: 0 };
   return { ...world, status: 0, exitTrap: action === "-" ? undefined : action };
 }
 
-function evaluate(operands: readonly Value[], world: World, scope: Scope): World[] {
+function evaluate(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   const text = operands.map(shown).join(" ");
   if (operands.every((operand) => operand.text !== undefined)) return scope.evaluator.text(text, world, scope);
-  return ask({ ...world, ranUnknown: true }, scope, `eval ${text}`, { kind: "unknown", advice: NOT_KNOWN });
+  return branchOn({ ...world, ranUnknown: true }, scope, `eval ${text}`, { kind: "unknown", advice: NOT_KNOWN });
 }
 
 const NOT_KNOWN = { reason: "only the node knows the text that eval runs", hint: "write the commands into the step" };
 
-function execute(operands: readonly Value[], world: World, scope: Scope): World[] {
+function execute(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   if (operands.length === 0) return [{ ...world, status: 0 }];
   return scope.evaluator.command(operands, world, scope).map((at) => ({ ...at, ending: at.ending ?? "exit" }));
 }
 
-function command(operands: readonly Value[], world: World, scope: Scope): World[] {
+function command(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   const [option, program] = operands.map(shown);
   if (option !== "-v" && option !== "-V")
     return scope.evaluator.command(option === "-p" ? operands.slice(1) : operands, world, scope);
@@ -104,7 +104,7 @@ function command(operands: readonly Value[], world: World, scope: Scope): World[
   return printingOnSuccess(askNode(world, scope, `command -v ${program}`, { kind: "fact" }), NODE_LINE);
 }
 
-function source([file]: readonly Value[], world: World, scope: Scope): World[] {
+function source([file]: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   const name = file === undefined ? "a file" : shown(file);
   return askNode(world, scope, `open ${name}`, { kind: "fact" }).map((at) => {
     if (at.status === 0) return { ...at, sourced: true };
@@ -112,12 +112,12 @@ function source([file]: readonly Value[], world: World, scope: Scope): World[] {
   });
 }
 
-function waited(operands: readonly Value[], world: World): Status {
+function waited(operands: readonly ShellValue[], world: World): Status {
   const job = operands.at(-1);
   return job === undefined ? 0 : (job.job ?? world.lastJob ?? 0);
 }
 
-function changeDirectory([directory]: readonly Value[], world: World, scope: Scope): World[] {
+function changeDirectory([directory]: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   if (directory === undefined || isEverywhere(shown(directory)) || directory.origin === "$HOME")
     return [{ ...world, status: 0 }];
   const advice = {
@@ -127,21 +127,21 @@ function changeDirectory([directory]: readonly Value[], world: World, scope: Sco
   return askNode(world, scope, `test -d ${shown(directory)}`, { kind: "weak", advice });
 }
 
-function read(operands: readonly Value[], world: World, scope: Scope): World[] {
+function read(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   const names = operands.map(shown).filter((name) => /^[A-Za-z_]\w*$/.test(name));
-  const set = (value: Value) => new Map([...world.variables, ...names.map((name) => [name, value] as const)]);
+  const set = (value: ShellValue) => new Map([...world.variables, ...names.map((name) => [name, value] as const)]);
   const { input } = scope;
   if (input === undefined || input.text === "") return [{ ...world, status: 1, variables: set(constant("")) }];
-  const line: Value = {
+  const line: ShellValue = {
     text: undefined,
     source: strongerSource("count", input.source),
     origin: "a line that was read",
   };
-  return ask({ ...world, variables: set(line) }, scope, "read a line", { kind: "count" });
+  return branchOn({ ...world, variables: set(line) }, scope, "read a line", { kind: "count" });
 }
 
 /** `export X=$(…)` is 0 whatever the substitution said. */
-function declare(operands: readonly Value[], world: World): World[] {
+function declare(operands: readonly ShellValue[], world: World): World[] {
   const variables = new Map(world.variables);
   let after = world;
   for (const operand of operands) {

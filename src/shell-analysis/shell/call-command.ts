@@ -1,17 +1,17 @@
-import { runProgram } from "../programs/run-program.ts";
-import { checkWork, type Scope } from "../world/evaluation.ts";
-import { shown, type Value } from "../world/value.ts";
+import { evaluateProgram } from "../programs/run-program.ts";
+import { checkWork, type ShellScope } from "../world/evaluation.ts";
+import { type ShellValue, shown } from "../world/value.ts";
 import { hangs, type World, withStatus } from "../world/world.ts";
 import { BUILTINS, missingInSh } from "./builtins.ts";
 
 /** Deeper than this, a function or a script calls itself. */
-export const MAX_DEPTH = 12;
+export const MAX_CALL_DEPTH = 12;
 
 /** A program from here is the one of the tables that has its name. */
 const PROGRAM_DIRECTORY = /^\/(usr|lib)\/(.*\/)?|^\/(.*\/)?s?bin\//;
 
 /** Runs what the words call: a function, a builtin, or a program. */
-export function callCommand(words: readonly Value[], world: World, around: Scope): World[] {
+export function callCommand(words: readonly ShellValue[], world: World, around: ShellScope): World[] {
   const scope = { ...around, callers: around.callers + 1 };
   checkWork(1, scope);
   const [first, ...operands] = words;
@@ -31,16 +31,16 @@ export function callCommand(words: readonly Value[], world: World, around: Scope
       }),
     ];
   const builtin = first.text === undefined ? undefined : BUILTINS.get(name);
-  return builtin ? builtin(operands, world, scope, name) : runProgram(name, operands, world, scope);
+  return builtin ? builtin(operands, world, scope, name) : evaluateProgram(name, operands, world, scope);
 }
 
 function callFunction(
   body: NonNullable<ReturnType<World["functions"]["get"]>>,
-  positional: readonly Value[],
+  positional: readonly ShellValue[],
   world: World,
-  scope: Scope,
+  scope: ShellScope,
 ): World[] {
-  if (world.depth > MAX_DEPTH) return [endless(world)];
+  if (world.depth > MAX_CALL_DEPTH) return [endless(world)];
   const inside = { ...world, positional, depth: world.depth + 1, inFunction: true };
   return scope.evaluator.compound(body, inside, { ...scope, inLoop: false }).map((after) => ({
     ...after,

@@ -4,8 +4,8 @@ import { doubleBrackets } from "../conditions/double-brackets.ts";
 import { arithmeticValue } from "../expansion/arithmetic.ts";
 import { variableValue } from "../expansion/variables.ts";
 import { expandWhole } from "../expansion/words.ts";
-import { ask, onward, type Scope } from "../world/evaluation.ts";
-import { shown, type Value } from "../world/value.ts";
+import { branchOn, onward, type ShellScope } from "../world/evaluation.ts";
+import { type ShellValue, shown } from "../world/value.ts";
 import { hangs, type World, withStatus } from "../world/world.ts";
 import { forLoop, whileLoop } from "./loops.ts";
 import { pipeline } from "./pipeline.ts";
@@ -15,7 +15,7 @@ import { simpleCommand } from "./simple-command.ts";
 type Node = PipelineNode | AndOr | CompoundList;
 
 /** Commands one after the other. */
-export function runList(list: CompoundList | ParsedScript, world: World, scope: Scope): World[] {
+export function runList(list: CompoundList | ParsedScript, world: World, scope: ShellScope): World[] {
   let worlds = [world];
   for (const statement of list.commands) worlds = onward(worlds, scope, (at) => runStatement(statement, at, scope));
   return worlds;
@@ -26,7 +26,7 @@ const BACKGROUND = {
   hint: "leave out the &, or end with wait $!",
 };
 
-function runStatement(statement: Statement, world: World, scope: Scope): World[] {
+function runStatement(statement: Statement, world: World, scope: ShellScope): World[] {
   if (!statement.background) return runNode(statement.command, world, scope);
   const inside = { ...scope, condition: false };
   return scope.evaluator
@@ -34,7 +34,7 @@ function runStatement(statement: Statement, world: World, scope: Scope): World[]
     .map((at) => ({ ...at, status: 0, lastJob: at.status, ending: undefined, advice: BACKGROUND }));
 }
 
-export function runNode(node: Node, world: World, scope: Scope): World[] {
+export function runNode(node: Node, world: World, scope: ShellScope): World[] {
   switch (node.type) {
     case "AndOr":
       return andOr(node, world, scope);
@@ -69,7 +69,7 @@ export function runNode(node: Node, world: World, scope: Scope): World[] {
 function runCommand(
   node: Exclude<CommandNode, If | While | Case | { type: "For" | "BraceGroup" | "Redirected" | "Function" }>,
   world: World,
-  scope: Scope,
+  scope: ShellScope,
 ): World[] {
   switch (node.type) {
     case "Command":
@@ -83,7 +83,7 @@ function runCommand(
       if (scope.dialect === "sh") return [missing(world, "(( ))", "write [ A -gt B ]")];
       const value = arithmeticValue(node.expression, (name) => variableValue(world, name, true));
       if (value.text !== undefined) return [withStatus(world, value.text === "0" ? 1 : 0)];
-      return ask(world, scope, node.body, { kind: value.source });
+      return branchOn(world, scope, node.body, { kind: value.source });
     }
     case "ArithmeticFor":
       return runList(node.body, world, { ...scope, inLoop: true }).map(leaveLoop);
@@ -105,12 +105,12 @@ const leaveLoop = (world: World): World =>
   world.ending === "break" || world.ending === "continue" ? { ...world, ending: undefined } : world;
 
 /** `set -e`, which does not count in conditions. */
-function stopOnError(worlds: readonly World[], scope: Scope, negation: boolean): World[] {
+function stopOnError(worlds: readonly World[], scope: ShellScope, negation: boolean): World[] {
   if (scope.condition || negation) return [...worlds];
   return worlds.map((at) => (at.errexit && at.status !== 0 && !at.ending ? { ...at, ending: "exit" } : at));
 }
 
-function andOr(node: AndOr, world: World, scope: Scope): World[] {
+function andOr(node: AndOr, world: World, scope: ShellScope): World[] {
   let worlds = [world];
   for (const [at, command] of node.commands.entries()) {
     const operator = node.operators[at - 1];
@@ -124,7 +124,7 @@ function andOr(node: AndOr, world: World, scope: Scope): World[] {
   return worlds;
 }
 
-function runIf(node: If, world: World, scope: Scope): World[] {
+function runIf(node: If, world: World, scope: ShellScope): World[] {
   const branch = (clauses: readonly Pick<If, "clause" | "then">[], at: World): World[] => {
     const [first, ...rest] = clauses;
     if (first === undefined) return node.else ? runList(node.else, at, scope) : [{ ...at, status: 0 }];
@@ -135,7 +135,7 @@ function runIf(node: If, world: World, scope: Scope): World[] {
   return branch([node, ...node.elif], world);
 }
 
-function runCase(node: Case, world: World, scope: Scope): World[] {
+function runCase(node: Case, world: World, scope: ShellScope): World[] {
   const start = expandWhole(node.word, { ...world, substitution: undefined }, scope);
   return start.flatMap(({ world: at, value }) => {
     if (at.ending) return [at];
@@ -158,10 +158,10 @@ function runCase(node: Case, world: World, scope: Scope): World[] {
   });
 }
 
-function matchPattern(patterns: readonly string[], value: Value, world: World, scope: Scope): World[] {
+function matchPattern(patterns: readonly string[], value: ShellValue, world: World, scope: ShellScope): World[] {
   if (patterns.includes("*")) return [{ ...world, status: 0 }];
   const { text } = value;
   if (text !== undefined) return [{ ...world, status: patterns.some((pattern) => namePattern(pattern)(text)) ? 0 : 1 }];
   const question = { kind: value.source, mayNotAnswer: value.mayNotAnswer === true };
-  return ask(world, scope, `case ${shown(value)} in ${patterns.join("|")}`, question);
+  return branchOn(world, scope, `case ${shown(value)} in ${patterns.join("|")}`, question);
 }

@@ -1,7 +1,7 @@
 import { parseShell } from "../syntax/parse-shell.ts";
-import type { Evaluator, Scope } from "../world/evaluation.ts";
+import type { Evaluator, ShellScope } from "../world/evaluation.ts";
 import { type World, withStatus } from "../world/world.ts";
-import { callCommand, endless, MAX_DEPTH } from "./call-command.ts";
+import { callCommand, endless, MAX_CALL_DEPTH } from "./call-command.ts";
 import { runList, runNode } from "./control-flow.ts";
 
 /** The shell, put together: its parts call each other through this. */
@@ -13,8 +13,8 @@ export const EVALUATOR: Evaluator = {
   subshell,
 };
 
-function runText(text: string, world: World, scope: Scope): World[] {
-  if (world.depth > MAX_DEPTH) return [endless(world)];
+function runText(text: string, world: World, scope: ShellScope): World[] {
+  if (world.depth > MAX_CALL_DEPTH) return [endless(world)];
   const parsed = parseShell(text, scope.dialect);
   if (parsed.kind === "fault") return [{ ...withStatus(world, 2, parsed.fault), ending: "exit" }];
   return runList(parsed.script, { ...world, depth: world.depth + 1 }, scope).map((after) => ({
@@ -23,7 +23,7 @@ function runText(text: string, world: World, scope: Scope): World[] {
   }));
 }
 
-function subshell(world: World, scope: Scope, body: (world: World) => World[]): World[] {
+function subshell(world: World, scope: ShellScope, body: (world: World) => World[]): World[] {
   const ends = runExitTraps(body({ ...world, exitTrap: undefined, depth: world.depth + 1 }), scope);
   const { variables, functions, positional, errexit, pipefail, exitTrap, depth, sourced, inFunction } = world;
   return ends.map((end) => ({
@@ -34,7 +34,7 @@ function subshell(world: World, scope: Scope, body: (world: World) => World[]): 
 }
 
 /** `trap … EXIT`: an `exit N` in it has the last word; else the status from before stays. */
-export function runExitTraps(worlds: readonly World[], scope: Scope): World[] {
+export function runExitTraps(worlds: readonly World[], scope: ShellScope): World[] {
   return worlds.flatMap((world) => {
     const { exitTrap, status, ending } = world;
     if (exitTrap === undefined || ending === "hangs") return [world];

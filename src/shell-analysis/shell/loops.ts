@@ -1,19 +1,20 @@
 import { type For, forEachChild, type SyntaxNode, type While } from "unbash";
 import { expandWords } from "../expansion/words.ts";
-import { onward, type Scope } from "../world/evaluation.ts";
-import { strongerSource, type Value } from "../world/value.ts";
+import { onward, type ShellScope } from "../world/evaluation.ts";
+import { type ShellValue, strongerSource } from "../world/value.ts";
 import { hangs, type World } from "../world/world.ts";
 
 /** More words than these are taken together, as one word that nobody knows. */
 const WORDS_APART = 4;
 
 /** `for name in words`. */
-export function forLoop(node: For, world: World, scope: Scope): World[] {
-  const set = (at: World, value: Value): World => ({
+export function forLoop(node: For, world: World, scope: ShellScope): World[] {
+  const set = (at: World, value: ShellValue): World => ({
     ...at,
     variables: new Map(at.variables).set(node.name.value, value),
   });
-  const body = (at: World, value: Value) => scope.evaluator.list(node.body, set(at, value), { ...scope, inLoop: true });
+  const body = (at: World, value: ShellValue) =>
+    scope.evaluator.list(node.body, set(at, value), { ...scope, inLoop: true });
   return expandWords(node.wordlist ?? [], world, scope).flatMap(({ world: at, value: words }) => {
     const [first] = words;
     if (at.ending) return [at];
@@ -22,7 +23,7 @@ export function forLoop(node: For, world: World, scope: Scope): World[] {
       return words
         .reduce((worlds, word) => onward(worlds, scope, (one) => body(one, word).map(afterContinue)), [at])
         .map(afterBreak);
-    const some: Value =
+    const some: ShellValue =
       words.length === 1
         ? first
         : { text: undefined, source: words.map((word) => word.source).reduce(strongerSource, "count"), filled: true };
@@ -42,7 +43,7 @@ const afterBreak = (world: World): World =>
  * `while` and `until`: one turn, with what the body assigns taken as counted. The loop ends when something counted ends it, or
  * `timeout` does; what only a fact can end may never end.
  */
-export function whileLoop(node: While, world: World, scope: Scope): World[] {
+export function whileLoop(node: While, world: World, scope: ShellScope): World[] {
   const start = { ...world, status: 0, variables: new Map([...world.variables, ...counters(node)]) };
   const asked = onward([start], scope, (at) => scope.evaluator.list(node.clause, at, { ...scope, condition: true }));
   const enters = (at: World) => !at.ending && (at.status === 0) === (node.kind === "while");
@@ -66,8 +67,8 @@ export function whileLoop(node: While, world: World, scope: Scope): World[] {
 }
 
 /** What the loop assigns changes from turn to turn. */
-function counters(loop: While): Map<string, Value> {
-  const found = new Map<string, Value>();
+function counters(loop: While): Map<string, ShellValue> {
+  const found = new Map<string, ShellValue>();
   const visit = (node: SyntaxNode): void => {
     const name = assignedName(node);
     if (name !== undefined) found.set(name, { text: undefined, source: "count", filled: true, origin: `$${name}` });
@@ -89,6 +90,6 @@ function assignedName(node: SyntaxNode): string | undefined {
   return target?.type === "ArithmeticWord" ? target.value : undefined;
 }
 
-const countedOut = (at: World, before: World, scope: Scope): boolean =>
+const countedOut = (at: World, before: World, scope: ShellScope): boolean =>
   at.ending !== "hangs" &&
   [...at.answers.keys()].some((key) => !before.answers.has(key) && scope.questions.get(key)?.kind === "count");

@@ -1,12 +1,12 @@
 import type { CommandNode, Pipeline } from "unbash";
-import { onward, type Scope } from "../world/evaluation.ts";
-import { NOTHING, strongerSource, type Value } from "../world/value.ts";
+import { onward, type ShellScope } from "../world/evaluation.ts";
+import { NOTHING, type ShellValue, strongerSource } from "../world/value.ts";
 import { negated, succeeded, type World } from "../world/world.ts";
 
-type RunNode = (node: CommandNode, world: World, scope: Scope) => World[];
+type RunNode = (node: CommandNode, world: World, scope: ShellScope) => World[];
 
 /** `one | two`: each member is a shell of its own, and the last one decides. */
-export function pipeline(node: Pipeline, world: World, scope: Scope, run: RunNode): World[] {
+export function pipeline(node: Pipeline, world: World, scope: ShellScope, run: RunNode): World[] {
   const negation = node.prefixes.filter((prefix) => prefix.type === "Negation").length % 2 === 1;
   const inside = negation ? { ...scope, condition: true } : scope;
   const [first, ...readers] = node.commands;
@@ -19,11 +19,11 @@ export function pipeline(node: Pipeline, world: World, scope: Scope, run: RunNod
 /** A world in the middle of a pipe, with what the next member reads. */
 interface Flow {
   readonly world: World;
-  readonly input: Value | undefined;
+  readonly input: ShellValue | undefined;
   readonly failed: boolean;
 }
 
-function piped(members: readonly CommandNode[], world: World, scope: Scope, run: RunNode): World[] {
+function piped(members: readonly CommandNode[], world: World, scope: ShellScope, run: RunNode): World[] {
   let flows: Flow[] = [{ world, input: scope.input, failed: false }];
   for (const member of members.slice(0, -1)) flows = flows.flatMap((flow) => write(member, flow, scope, run));
   const last = members.at(-1);
@@ -35,7 +35,7 @@ function piped(members: readonly CommandNode[], world: World, scope: Scope, run:
   );
 }
 
-function write(member: CommandNode, flow: Flow, scope: Scope, run: RunNode): Flow[] {
+function write(member: CommandNode, flow: Flow, scope: ShellScope, run: RunNode): Flow[] {
   const inside = { ...scope, condition: true, input: flow.input };
   const before = flow.world;
   const after = onward([{ ...before, output: NOTHING }], scope, (at) =>
@@ -52,7 +52,7 @@ function write(member: CommandNode, flow: Flow, scope: Scope, run: RunNode): Flo
 }
 
 /** Without pipefail a writer's status is lost: only what it wrote goes on, known to no one. */
-function together(flows: readonly Flow[], before: World, scope: Scope): Flow {
+function together(flows: readonly Flow[], before: World, scope: ShellScope): Flow {
   const worlds = flows.map((flow) => flow.world);
   const best = worlds.find(succeeded) ?? worlds[0] ?? before;
   const changes = [...new Set(worlds.flatMap((at) => at.changes))];
@@ -80,7 +80,7 @@ function together(flows: readonly Flow[], before: World, scope: Scope): Flow {
 }
 
 /** The question that failed last was a download or a change, and not whether something is there. */
-function failedToDeliver(at: World, before: World, scope: Scope): boolean {
+function failedToDeliver(at: World, before: World, scope: ShellScope): boolean {
   const last = [...at.answers.keys()].at(-1);
   if (last === undefined || before.answers.has(last)) return false;
   const kind = scope.questions.get(last)?.kind;

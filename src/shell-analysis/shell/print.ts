@@ -1,9 +1,9 @@
-import { printing, type Scope } from "../world/evaluation.ts";
-import { constant, shown, strongerSource, type Value } from "../world/value.ts";
+import { printing, type ShellScope } from "../world/evaluation.ts";
+import { constant, type ShellValue, shown, strongerSource } from "../world/value.ts";
 import type { World } from "../world/world.ts";
 
 /** `echo` and `printf`: 0, and what they print. */
-export function printed(operands: readonly Value[], world: World, _scope: Scope, name: string): World[] {
+export function printed(operands: readonly ShellValue[], world: World, _scope: ShellScope, name: string): World[] {
   const text = name === "printf" ? format(operands) : line(operands);
   if (text !== undefined) return [printing({ ...world, status: 0 }, constant(text))];
   const source = operands.map((operand) => operand.source).reduce(strongerSource, "constant");
@@ -11,12 +11,12 @@ export function printed(operands: readonly Value[], world: World, _scope: Scope,
   return [printing({ ...world, status: 0 }, { text: undefined, source, filled: true, origin })];
 }
 
-const known = (operands: readonly Value[]): string[] | undefined => {
+const known = (operands: readonly ShellValue[]): string[] | undefined => {
   const texts = operands.flatMap((operand) => operand.text ?? []);
   return texts.length === operands.length ? texts : undefined;
 };
 
-function line(operands: readonly Value[]): string | undefined {
+function line(operands: readonly ShellValue[]): string | undefined {
   const words = known(operands);
   const options = words?.findIndex((word) => !/^-[neE]+$/.test(word)) ?? 0;
   const shownWords = options < 0 ? [] : words?.slice(options);
@@ -26,7 +26,7 @@ function line(operands: readonly Value[]): string | undefined {
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", "\\": "\\" };
 
 /** Undefined: a part is not known, or a conversion is not %s. */
-function format(operands: readonly Value[]): string | undefined {
+function format(operands: readonly ShellValue[]): string | undefined {
   const [pattern, ...words] = known(operands) ?? [];
   if (pattern === undefined || /%[^s%]/.test(pattern)) return undefined;
   const text = pattern.replace(/\\([ntr\\])/g, (_, letter: string) => ESCAPES[letter] ?? "");

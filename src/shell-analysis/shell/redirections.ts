@@ -1,13 +1,13 @@
 import type { HereDoc, Redirect, Redirection } from "unbash";
 import { expandParts, expandWhole } from "../expansion/words.ts";
-import { ask, askNode, checkWork, onward, type Scope } from "../world/evaluation.ts";
-import { constant, NODE_TEXT, NOTHING, type Value } from "../world/value.ts";
+import { askNode, branchOn, checkWork, onward, type ShellScope } from "../world/evaluation.ts";
+import { constant, NODE_TEXT, NOTHING, type ShellValue } from "../world/value.ts";
 import { changing, type World } from "../world/world.ts";
 
 /** A command's redirections that worked, or that did not: then it never runs. */
 export interface Redirected {
   readonly world: World;
-  readonly input: Value | undefined;
+  readonly input: ShellValue | undefined;
   readonly opened: boolean;
 }
 
@@ -22,7 +22,7 @@ export const divertsOutput = (redirections: readonly Redirection[]): boolean =>
       (one.descriptor === undefined || (one.descriptor.type === "FileDescriptor" && one.descriptor.value === 1)),
   );
 
-export function redirect(redirections: readonly Redirection[], world: World, scope: Scope): Redirected[] {
+export function redirect(redirections: readonly Redirection[], world: World, scope: ShellScope): Redirected[] {
   let all: Redirected[] = [{ world, input: scope.input, opened: true }];
   for (const one of redirections) {
     all = all.flatMap((before) => (before.opened && !before.world.ending ? redirectOne(one, before, scope) : [before]));
@@ -31,7 +31,7 @@ export function redirect(redirections: readonly Redirection[], world: World, sco
   return all;
 }
 
-function redirectOne(one: Redirection, before: Redirected, scope: Scope): Redirected[] {
+function redirectOne(one: Redirection, before: Redirected, scope: ShellScope): Redirected[] {
   if (one.type === "HereDoc") return hereDocument(one, before, scope);
   if (one.target === undefined) return [before];
   if (one.type === "HereString")
@@ -42,7 +42,7 @@ function redirectOne(one: Redirection, before: Redirected, scope: Scope): Redire
   );
 }
 
-function hereDocument(one: HereDoc, before: Redirected, scope: Scope): Redirected[] {
+function hereDocument(one: HereDoc, before: Redirected, scope: ShellScope): Redirected[] {
   if (one.delimiter?.quoted || one.body.parts === undefined) return [{ ...before, input: constant(one.body.text) }];
   return expandParts(one.body.parts, before.world, scope, true).map(({ world, value }) => ({
     ...before,
@@ -51,7 +51,7 @@ function hereDocument(one: HereDoc, before: Redirected, scope: Scope): Redirecte
   }));
 }
 
-function open(one: Redirect, target: Value, before: Redirected, scope: Scope): Redirected[] {
+function open(one: Redirect, target: ShellValue, before: Redirected, scope: ShellScope): Redirected[] {
   const name = target.text ?? one.target?.text ?? "a file";
   const { world } = before;
   // bash connects to a port this way.
@@ -68,14 +68,14 @@ function open(one: Redirect, target: Value, before: Redirected, scope: Scope): R
   }
   if (/^\/dev\/(null|stdout|stderr|tty|fd\/\d+)$/.test(name) || target.temporary) return [before];
   return settled(
-    ask(changing(world, `writes ${name}`), scope, `write ${name}`, { kind: "change" }),
+    branchOn(changing(world, `writes ${name}`), scope, `write ${name}`, { kind: "change" }),
     before,
     before.input,
   );
 }
 
 /** The status is the one from before, unless the file could not be opened. */
-const settled = (worlds: readonly World[], before: Redirected, input: Value | undefined): Redirected[] =>
+const settled = (worlds: readonly World[], before: Redirected, input: ShellValue | undefined): Redirected[] =>
   worlds.map((world) => {
     const opened = world.status === 0;
     return { world: opened ? { ...world, status: before.world.status } : world, input, opened };
@@ -85,8 +85,8 @@ const settled = (worlds: readonly World[], before: Redirected, input: Value | un
 export function redirectAround(
   redirections: readonly Redirection[],
   world: World,
-  scope: Scope,
-  body: (world: World, scope: Scope) => World[],
+  scope: ShellScope,
+  body: (world: World, scope: ShellScope) => World[],
 ): World[] {
   const after = redirect(redirections, world, scope).flatMap((one) =>
     one.opened ? onward([one.world], scope, (at) => body(at, { ...scope, input: one.input })) : [one.world],

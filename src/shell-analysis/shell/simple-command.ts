@@ -1,17 +1,17 @@
 import type { Assignment, Command, Redirection } from "unbash";
 import { expandWhole, expandWords } from "../expansion/words.ts";
-import { onward, type Scope } from "../world/evaluation.ts";
-import { NOTHING, type Value } from "../world/value.ts";
+import { onward, type ShellScope } from "../world/evaluation.ts";
+import { NOTHING, type ShellValue } from "../world/value.ts";
 import type { World } from "../world/world.ts";
 import { divertsOutput, redirect } from "./redirections.ts";
 
 /** `NAME=value command words >file`: assignments, redirections, and what the words call. */
-export function simpleCommand(node: Command, world: World, scope: Scope): World[] {
+export function simpleCommand(node: Command, world: World, scope: ShellScope): World[] {
   if (scope.dialect === "sh" && node.redirects.some(isBothOutputs)) return ampersand(node, world, scope);
   return commandWith(node, node.redirects, world, scope);
 }
 
-function commandWith(node: Command, redirects: readonly Redirection[], world: World, scope: Scope): World[] {
+function commandWith(node: Command, redirects: readonly Redirection[], world: World, scope: ShellScope): World[] {
   const after = redirect(redirects, world, scope).flatMap((one) => {
     if (!one.opened || one.world.ending) return [one.world];
     const inside = { ...scope, input: one.input };
@@ -25,7 +25,7 @@ function commandWith(node: Command, redirects: readonly Redirection[], world: Wo
 
 const assignments = (node: Command): Assignment[] => node.prefix.filter((part) => part.type === "Assignment");
 
-function assign(node: Command, world: World, scope: Scope): World[] {
+function assign(node: Command, world: World, scope: ShellScope): World[] {
   let worlds = [world];
   for (const { name, value } of assignments(node))
     worlds = onward(worlds, scope, (at) =>
@@ -40,15 +40,15 @@ function assign(node: Command, world: World, scope: Scope): World[] {
 function assignedValue(
   value: Assignment["value"] | undefined,
   world: World,
-  scope: Scope,
-): { world: World; value: Value }[] {
+  scope: ShellScope,
+): { world: World; value: ShellValue }[] {
   if (value === undefined) return [{ world, value: NOTHING }];
   if (value.type === "Word") return expandWhole(value, world, scope);
   return [{ world, value: { text: undefined, source: "constant", filled: value.elements.length > 0 } }];
 }
 
 /** Runs the words; what was assigned before them holds for this command alone. */
-function called(node: Command, before: World, world: World, scope: Scope): World[] {
+function called(node: Command, before: World, world: World, scope: ShellScope): World[] {
   if (node.name === undefined) return [world];
   const set = assignments(node).map(({ name }) => name);
   return expandWords([node.name, ...node.args], world, scope).flatMap(({ world: at, value: words }) => {
@@ -74,7 +74,7 @@ function restored(after: World["variables"], before: World["variables"], names: 
 const isBothOutputs = (one: Redirection): boolean => one.type === "Redirect" && one.operator.startsWith("&>");
 
 /** dash reads `x &>file` as `x &` and `>file`: the command runs in the background, and the step goes on with 0. */
-function ampersand(node: Command, world: World, scope: Scope): World[] {
+function ampersand(node: Command, world: World, scope: ShellScope): World[] {
   const others = node.redirects.filter((one) => !isBothOutputs(one));
   const advice = { reason: "sh reads &> as & and >, so the command runs in the background", hint: "write >FILE 2>&1" };
   const inside = (at: World) => commandWith(node, others, at, scope);

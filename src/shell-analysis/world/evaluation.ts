@@ -1,6 +1,6 @@
 import type { CompoundCommand, CompoundList, ParsedScript, Redirected } from "unbash";
 import type { Advice } from "./advice.ts";
-import { joined, type Source, type Value } from "./value.ts";
+import { joined, type ShellValue, type Source } from "./value.ts";
 import { reading, type World } from "./world.ts";
 
 /**
@@ -17,7 +17,7 @@ export interface Question {
 }
 
 /** What surrounds a command: it holds for all that runs inside. */
-export interface Scope {
+export interface ShellScope {
   readonly evaluator: Evaluator;
   /** All that was asked, in any world. */
   readonly questions: Map<string, Question>;
@@ -28,7 +28,7 @@ export interface Scope {
   /** `set -e` does not count here: a condition, or left of `||`. */
   readonly condition: boolean;
   /** Standard input; undefined: closed. */
-  readonly input: Value | undefined;
+  readonly input: ShellValue | undefined;
   /** `timeout` ends what would not end by itself. */
   readonly bounded: boolean;
   readonly inLoop: boolean;
@@ -38,13 +38,13 @@ export interface Scope {
 
 /** The parts of the shell that call each other. */
 export interface Evaluator {
-  readonly list: (list: CompoundList | ParsedScript, world: World, scope: Scope) => World[];
-  readonly compound: (node: CompoundCommand | Redirected | CompoundList, world: World, scope: Scope) => World[];
+  readonly list: (list: CompoundList | ParsedScript, world: World, scope: ShellScope) => World[];
+  readonly compound: (node: CompoundCommand | Redirected | CompoundList, world: World, scope: ShellScope) => World[];
   /** Runs text as a script of its own, as `eval` and `sh -c` do. */
-  readonly text: (text: string, world: World, scope: Scope) => World[];
-  readonly command: (words: readonly Value[], world: World, scope: Scope) => World[];
+  readonly text: (text: string, world: World, scope: ShellScope) => World[];
+  readonly command: (words: readonly ShellValue[], world: World, scope: ShellScope) => World[];
   /** Runs `body` in a shell of its own: only its changes, answers and output come back. */
-  readonly subshell: (world: World, scope: Scope, body: (world: World) => World[]) => World[];
+  readonly subshell: (world: World, scope: ShellScope, body: (world: World) => World[]) => World[];
 }
 
 /** Counts what is done, so that no step takes long. */
@@ -59,7 +59,7 @@ const MAX_CALLERS = 100;
 export class TooManyBranches extends Error {}
 
 /** Goes on in each world that has not ended. Worlds that can no longer go different ways are folded into one when they are many. */
-export function onward(worlds: readonly World[], scope: Scope, next: (world: World) => World[]): World[] {
+export function onward(worlds: readonly World[], scope: ShellScope, next: (world: World) => World[]): World[] {
   let after = worlds.flatMap((world) => (world.ending ? [world] : next(world)));
   if (after.length > MAX_WORLDS / 2) after = folded(after);
   checkWork(after.length, scope);
@@ -67,7 +67,7 @@ export function onward(worlds: readonly World[], scope: Scope, next: (world: Wor
 }
 
 /** To be called wherever worlds may have become more. */
-export function checkWork(worlds: number, scope: Scope): void {
+export function checkWork(worlds: number, scope: ShellScope): void {
   scope.work.steps += worlds;
   if (worlds > MAX_WORLDS || scope.work.steps > MAX_STEPS || scope.callers > MAX_CALLERS) throw new TooManyBranches();
 }
@@ -91,7 +91,7 @@ function common(one: World, other: World): World {
 }
 
 /** Splits the run in two, unless it has the answer already: the question succeeds, and it fails. */
-export function ask(world: World, scope: Scope, text: string, question: Question): World[] {
+export function branchOn(world: World, scope: ShellScope, text: string, question: Question): World[] {
   const key = `${text}@${world.epoch}`;
   const known = world.answers.get(key);
   if (known !== undefined) return [{ ...world, status: known ? 0 : "failed" }];
@@ -104,15 +104,18 @@ export function ask(world: World, scope: Scope, text: string, question: Question
 }
 
 /** Asks for something that is read from the node. */
-export const askNode = (world: World, scope: Scope, text: string, question: Question): World[] =>
-  ask(reading(world, text), scope, text, question);
+export const askNode = (world: World, scope: ShellScope, text: string, question: Question): World[] =>
+  branchOn(reading(world, text), scope, text, question);
 
-export const printing = (world: World, output: Value): World => ({ ...world, output: joined(world.output, output) });
+export const printing = (world: World, output: ShellValue): World => ({
+  ...world,
+  output: joined(world.output, output),
+});
 
 /** What is printed whether or not the command succeeds; after a failure it may be nothing. */
-export const printingAnyway = (worlds: readonly World[], output: Value): World[] =>
+export const printingAnyway = (worlds: readonly World[], output: ShellValue): World[] =>
   worlds.map((world) => printing(world, world.status === 0 ? output : { ...output, filled: false }));
 
 /** What is printed on success alone. */
-export const printingOnSuccess = (worlds: readonly World[], output: Value): World[] =>
+export const printingOnSuccess = (worlds: readonly World[], output: ShellValue): World[] =>
   worlds.map((world) => (world.status === 0 ? printing(world, output) : world));

@@ -6,7 +6,7 @@ const SOURCES = ["constant", "environment", "count", "unknown", "weak", "fact"] 
 export type Source = (typeof SOURCES)[number];
 
 /** What a word, a variable or a command's output holds, as far as that is known without a node. */
-export interface Value {
+export interface ShellValue {
   /** Undefined: only a node can tell. */
   readonly text: string | undefined;
   readonly source: Source;
@@ -34,21 +34,21 @@ export interface Value {
   readonly job?: Status | undefined;
 }
 
-export const constant = (text: string): Value => ({ text, source: "constant" });
+export const constant = (text: string): ShellValue => ({ text, source: "constant" });
 export const NOTHING = constant("");
 /** Text that the node decides, possibly empty. */
-export const NODE_TEXT: Value = { text: undefined, source: "fact" };
+export const NODE_TEXT: ShellValue = { text: undefined, source: "fact" };
 /** At least one line that the node decides. */
-export const NODE_LINE: Value = { text: undefined, source: "fact", filled: true };
+export const NODE_LINE: ShellValue = { text: undefined, source: "fact", filled: true };
 /** Text that is the same on every node, though not worked out here. */
-export const SOME_TEXT: Value = { text: undefined, source: "constant", filled: true };
+export const SOME_TEXT: ShellValue = { text: undefined, source: "constant", filled: true };
 
 export function strongerSource(one: Source, other: Source): Source {
   return SOURCES.indexOf(one) >= SOURCES.indexOf(other) ? one : other;
 }
 
 /** One value after the other, as in `a$b`, or two outputs in a row. */
-export function joined(one: Value, other: Value): Value {
+export function joined(one: ShellValue, other: ShellValue): ShellValue {
   const { text: first } = one;
   const { text: second } = other;
   return {
@@ -66,8 +66,8 @@ export function joined(one: Value, other: Value): Value {
   };
 }
 
-export const isFilled = (value: Value): boolean =>
+export const isFilled = (value: ShellValue): boolean =>
   value.text === undefined ? Boolean(value.filled) : value.text !== "";
 
 /** The text, or what it is made of where only a node knows it. */
-export const shown = (value: Value): string => value.text ?? value.origin ?? "…";
+export const shown = (value: ShellValue): string => value.text ?? value.origin ?? "…";

@@ -1,6 +1,6 @@
 import type { Function as ShellFunction } from "unbash";
 import type { Advice } from "./advice.ts";
-import type { Status, Value } from "./value.ts";
+import type { ShellValue, Status } from "./value.ts";
 
 export type Ending = "exit" | "return" | "break" | "continue" | "hangs";
 
@@ -9,8 +9,8 @@ export interface World {
   readonly status: Status;
   /** Undefined: it goes on with the next command. */
   readonly ending: Ending | undefined;
-  readonly variables: ReadonlyMap<string, Value>;
-  readonly positional: readonly Value[];
+  readonly variables: ReadonlyMap<string, ShellValue>;
+  readonly positional: readonly ShellValue[];
   readonly functions: ReadonlyMap<string, ShellFunction["body"]>;
   readonly errexit: boolean;
   readonly pipefail: boolean;
@@ -30,7 +30,7 @@ export interface World {
   /** The first thing that it read from the node. */
   readonly read: string | undefined;
   /** What was written to standard output so far. */
-  readonly output: Value;
+  readonly output: ShellValue;
   /** Status of the last command substitution, which a bare assignment takes over. */
   readonly substitution: Status | undefined;
   readonly lastJob: Status | undefined;

@@ -1,5 +1,5 @@
 import type { PackageChange } from "../../model/node/node-operation.ts";
-import { words } from "../text.ts";
+import { quoteWords } from "../text.ts";
 import apt from "./apt.sh";
 import dnf from "./dnf.sh";
 import transactions from "./package-transactions.sh";
@@ -8,7 +8,7 @@ export const PACKAGE_FUNCTIONS: string = [apt, dnf, transactions].join("\n");
 
 /** In apt's notation: `NAME`, `NAME=VERSION`, or `NAME-` for a removal. */
 export function packageWords(changes: readonly PackageChange[]): string {
-  return words(
+  return quoteWords(
     ...changes.map((change) => {
       if (change.do === "remove-package") return `${change.name}-`;
       return change.version === null ? change.name : `${change.name}=${change.version}`;

@@ -6,11 +6,19 @@ import { printContent } from "../upload.ts";
 import { notKept } from "./files.ts";
 
 /** A new file in the old one's place, whatever differs: whoever reads sees all of the old one or all of the new one (DESIGN §3.2). */
-export const writeFile: OperationBlock<"write-file"> = ({ path, content, mode, owner, group, onlyNew, keepsAcl }) =>
+export const renderWriteFile: OperationBlock<"write-file"> = ({
+  path,
+  content,
+  mode,
+  owner,
+  group,
+  onlyNew,
+  keepsAcl,
+}) =>
   `${onlyNew === true ? `if [ -e ${quote(path)} ] || [ -L ${quote(path)} ]; then return 0; fi\n` : ""}rc_my_at ${Math.ceil(content.size / 1024) + 1} rc_my_write ${words(path, owner, group, mode, content.sha256, notKept(keepsAcl))}`;
 
 /** Made closed, then owned, then opened as far as declared; run again after a cut it finishes what is missing. */
-export const makeDirectory: OperationBlock<"make-directory"> = ({ path, mode, owner, group, dropsAcl }) =>
+export const renderMakeDirectory: OperationBlock<"make-directory"> = ({ path, mode, owner, group, dropsAcl }) =>
   `rc_my_at 1 rc_my_make ${words(path, owner, group, mode, dropsAcl === true ? "drop" : "")}`;
 
 /** `rc_text_SHA256`, which prints these bytes, for each content that the effects write. */

@@ -4,7 +4,7 @@ import type { NodeOperation } from "../../model/node/node-operation.ts";
 import * as simulatedAccounts from "../../simulation/accounts.ts";
 import type { OperationBlock } from "../block.ts";
 import ACCOUNT_FUNCTIONS from "../functions/accounts.sh";
-import { quote, words } from "../text.ts";
+import { quote, quoteWords } from "../text.ts";
 import type { Inverse, OperationDefinitions } from "./contract.ts";
 
 /** Creates or changes an account. A null value keeps the current one, or the node's default. */
@@ -32,15 +32,15 @@ const setAccount: OperationBlock<"set-account"> = (operation) => {
     needsHome ? "--create-home" : "--no-create-home",
   ];
   return `if rc_my_account ${quote(name)}; then
-${changed.length === 0 ? ":" : `rc_my_check_uid ${words(number, directory)} && rc_timed usermod ${words(...changed, "--", name)}`}
+${changed.length === 0 ? ":" : `rc_my_check_uid ${quoteWords(number, directory)} && rc_timed usermod ${quoteWords(...changed, "--", name)}`}
 else
-rc_my_add_account ${words(name, number, directory, system ? "yes" : "", group ?? "", ...created)}
+rc_my_add_account ${quoteWords(name, number, directory, system ? "yes" : "", group ?? "", ...created)}
 fi && rc_my_reopen_home ${quote(name)}`;
 };
 
 /** The home directory is kept, because it may hold the only copy of something. */
 const removeAccount: OperationBlock<"remove-account"> = ({ name, keepsHomeOpen, keepsGroup }) =>
-  `rc_my_remove_account ${words(name, keepsHomeOpen ? "yes" : "", keepsGroup ? "yes" : "")}`;
+  `rc_my_remove_account ${quoteWords(name, keepsHomeOpen ? "yes" : "", keepsGroup ? "yes" : "")}`;
 
 function accountBefore(
   { name, uid, group, comment, password }: Extract<NodeOperation, { do: "set-account" }>,

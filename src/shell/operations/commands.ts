@@ -2,7 +2,7 @@ import * as simulatedCommands from "../../simulation/commands.ts";
 import type { OperationBlock } from "../block.ts";
 import { DIRECTORY_FUNCTIONS } from "../functions/directories.ts";
 import { onFive, STEP_FUNCTIONS } from "../functions/steps.ts";
-import { runStep } from "../parcels/run-step.ts";
+import { renderRunStep } from "../parcels/run-step.ts";
 import { quote } from "../text.ts";
 import type { OperationDefinitions } from "./contract.ts";
 import { undeclaredRollback } from "./contract.ts";
@@ -33,7 +33,7 @@ export const COMMAND_OPERATIONS = {
     mayStartServices: true,
   },
   "run-step": {
-    shell: runStep,
+    shell: renderRunStep,
     functions: [DIRECTORY_FUNCTIONS, STEP_FUNCTIONS],
     simulate: simulatedCommands.runStep,
     inverse: undeclaredRollback,

@@ -4,7 +4,7 @@ import type { OperationBlock } from "../block.ts";
 import { FILE_FUNCTIONS } from "../functions/files.ts";
 import { STEP_FUNCTIONS } from "../functions/steps.ts";
 import { candidateValidation } from "../functions/validation.ts";
-import { makeDirectory, writeFile } from "../functions/write-file.ts";
+import { renderMakeDirectory, renderWriteFile } from "../functions/write-file.ts";
 import { quote } from "../text.ts";
 import type { OperationDefinitions } from "./contract.ts";
 import { restoreDirectory, restoreFile } from "./contract.ts";
@@ -24,7 +24,7 @@ function remove(verb: string, path: string): string {
 export const FILE_OPERATIONS = {
   "write-file": {
     shell: (operation) =>
-      `${operation.validate === undefined ? "" : candidateValidation(operation.validate)}${writeFile(operation)}`,
+      `${operation.validate === undefined ? "" : candidateValidation(operation.validate)}${renderWriteFile(operation)}`,
     functions: [FILE_FUNCTIONS, STEP_FUNCTIONS],
     simulate: (node, operation) =>
       simulatedCommands.validate(node, operation.validate) ?? simulatedFiles.writeFile(node, operation),
@@ -37,7 +37,7 @@ export const FILE_OPERATIONS = {
     }),
   },
   "make-directory": {
-    shell: makeDirectory,
+    shell: renderMakeDirectory,
     functions: [FILE_FUNCTIONS],
     simulate: simulatedFiles.makeDirectory,
     inverse: ({ path }, facts) => [restoreDirectory(path, facts)],

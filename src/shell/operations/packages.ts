@@ -6,7 +6,7 @@ import * as simulatedPackages from "../../simulation/packages/packages.ts";
 import type { OperationBlock } from "../block.ts";
 import { PACKAGE_FUNCTIONS, packageWords } from "../functions/packages.ts";
 import { PATCH_FUNCTIONS, patchPackages } from "../parcels/patch.ts";
-import { words } from "../text.ts";
+import { quoteWords } from "../text.ts";
 import type { OperationDefinitions, RollbackStep } from "./contract.ts";
 
 /** Does exactly what the reviewer saw, in one transaction. It removes nothing else and lifts no hold. */
@@ -14,7 +14,7 @@ const changePackages: OperationBlock<"change-packages"> = ({ changes, reverts })
   if (reverts) return `rc_my_revert_packages ${packageWords(changes)}`;
   const installs = changes.filter((change) => change.do === "install-package");
   const repair = installs.some((change) => change.repair) ? "repair" : "";
-  return `rc_my_change_packages ${words(repair, String(installs[0]?.recommends ?? ""))} ${packageWords(changes)}`;
+  return `rc_my_change_packages ${quoteWords(repair, String(installs[0]?.recommends ?? ""))} ${packageWords(changes)}`;
 };
 
 function changePackage(change: PackageChange): string {

@@ -1,4 +1,4 @@
-import type { Replaced } from "../../model/container-operation.ts";
+import type { ContainerReplacement } from "../../model/container-operation.ts";
 import { UNWATCHED } from "../../model/upgrade-operation.ts";
 import type { OperationBlock } from "../block.ts";
 import { chosen } from "../functions/chosen-artifact.ts";
@@ -6,9 +6,10 @@ import { watching } from "../functions/watching.ts";
 import { quote, seconds } from "../text.ts";
 import containerWatchFunctionsScript from "./container-watch-functions.sh";
 
-const begin = ({ container, backup }: Replaced) => `rc_ct_begin ${quote(container)} ${quote(backup)} || return 1`;
+const begin = ({ container, backup }: ContainerReplacement) =>
+  `rc_ct_begin ${quote(container)} ${quote(backup)} || return 1`;
 
-export const keepContainer: OperationBlock<"keep-container"> = ({ container: name, backup, from, configs }) => {
+export const renderKeepContainer: OperationBlock<"keep-container"> = ({ container: name, backup, from, configs }) => {
   // One that a rollback brings back may stand there.
   const isWanted =
     from === null
@@ -39,7 +40,7 @@ rc_ct_define ${name} "$rc_ct_into" &&
 echo "$rc_ct_own" >"$rc_ct_into/id" && sync -- "$rc_ct_into"/* "$rc_ct_into" || rc_fail not-replaceable`;
 };
 
-export const fetchImage: OperationBlock<"fetch-image"> = ({ artifacts, from }) =>
+export const renderFetchImage: OperationBlock<"fetch-image"> = ({ artifacts, from }) =>
   from === null
     ? chosen(artifacts, ({ url }) => `rc_ct_pull ${quote(url)} ${quote(registryOf(url))} && rc_ct_fits ${quote(url)}`)
     : `rc_up_backup ${quote(from)}\nrc_ct_fetch_again`;
@@ -50,7 +51,7 @@ function registryOf(url: string): string {
   return url.includes("/") && /[.:]|^localhost$/.test(first) ? first : "";
 }
 
-export const makeContainer: OperationBlock<"make-container"> = ({ container: name, backup, artifacts, from }) => {
+export const renderMakeContainer: OperationBlock<"make-container"> = ({ container: name, backup, artifacts, from }) => {
   const drop = `{ [ -z "$rc_ct_new" ] || rc_ct rm -f -v "$rc_ct_new" >/dev/null; }`;
   const make =
     from === null
@@ -75,21 +76,21 @@ ${make}
 echo "$rc_ct_id" >"$rc_up_folder/container/made" && sync "$rc_up_folder/container/made"`;
 };
 
-export const stopContainer: OperationBlock<"stop-container"> = (operation) => `${begin(operation)}
+export const renderStopContainer: OperationBlock<"stop-container"> = (operation) => `${begin(operation)}
 : >"$rc_up_folder/${UNWATCHED}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" || { rc_fail write-failed; return 1; }
 [ -z "$rc_ct_bak" ] || rc_ct_quiet "$rc_ct_bak" -1 || return 1
 [ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" -1`;
 
-export const swapContainer: OperationBlock<"swap-container"> = (operation) => `${begin(operation)}
+export const renderSwapContainer: OperationBlock<"swap-container"> = (operation) => `${begin(operation)}
 [ -n "$rc_ct_new" ] || return 0
 [ -z "$rc_ct_own" ] || rc_ct rename "$rc_ct_own" ${operation.container}.bak || return 1
 rc_ct_still "\${rc_ct_own:-$rc_ct_bak}" -1 || return 1
 rc_ct rename "$rc_ct_new" ${operation.container}`;
 
-export const startContainer: OperationBlock<"start-container"> = (operation) => `${begin(operation)}
+export const renderStartContainer: OperationBlock<"start-container"> = (operation) => `${begin(operation)}
 rc_ct_start "$rc_ct_own"`;
 
-export const watchContainer: OperationBlock<"watch-container"> = (operation) => {
+export const renderWatchContainer: OperationBlock<"watch-container"> = (operation) => {
   const { container: name, backup, version, says } = operation;
   // Who says another version is taken back in a moment, and then the old one is still there.
   const own = quote((version ?? "").replace(/^v(?=[0-9])/, ""));
@@ -102,10 +103,10 @@ case $(timeout -k 2 30 sh -c ${quote(says)} </dev/null 2>&1) in *${own}*) ;; *[0
 rc_ct_retire`;
 };
 
-const awaitContainer = ({ container, backup }: Replaced) =>
+const awaitContainer = ({ container, backup }: ContainerReplacement) =>
   `rc_ct_await ${quote(container)} ${quote(backup)} || return 1`;
 
-export const dropContainer: OperationBlock<"drop-container"> = ({ container: name, backup, from }) => {
+export const renderDropContainer: OperationBlock<"drop-container"> = ({ container: name, backup, from }) => {
   const kept =
     from === null
       ? ""
@@ -118,15 +119,15 @@ ${kept}rc_ct rm -f -v "$rc_ct_new" >/dev/null`;
 };
 
 /** Of a container that the upgrade has not stopped there is nothing to take back. */
-const ifUpgradeBegan = (operation: Replaced, then: string) => `rc_up_backup ${quote(operation.backup)}
+const ifUpgradeBegan = (operation: ContainerReplacement, then: string) => `rc_up_backup ${quote(operation.backup)}
 rc_up_touched || return 0
 ${awaitContainer(operation)}
 ${then}`;
 
-export const undoContainerStart: OperationBlock<"undo-container-start"> = (operation) =>
+export const renderUndoContainerStart: OperationBlock<"undo-container-start"> = (operation) =>
   ifUpgradeBegan(operation, `[ -z "$rc_ct_own" ] || rc_ct_quiet "$rc_ct_own" 30`);
 
-export const undoContainerSwap: OperationBlock<"undo-container-swap"> = (operation) => {
+export const renderUndoContainerSwap: OperationBlock<"undo-container-swap"> = (operation) => {
   const name = operation.container;
   return ifUpgradeBegan(
     operation,
@@ -144,7 +145,7 @@ rc_ct_fetch_again && rc_ct_again ${name} && echo "$rc_ct_id" >"$rc_up_folder/con
   );
 };
 
-export const undoContainerStop: OperationBlock<"undo-container-stop"> = (operation) =>
+export const renderUndoContainerStop: OperationBlock<"undo-container-stop"> = (operation) =>
   ifUpgradeBegan(
     operation,
     `rc_ct_start "$rc_ct_own" && rc_ct_lasts ${operation.container} ${seconds(operation.waitMs)} &&

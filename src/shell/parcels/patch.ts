@@ -1,8 +1,8 @@
 import type { OperationBlock } from "../block.ts";
 import patch from "../functions/patch.sh";
-import { words } from "../text.ts";
+import { quoteWords } from "../text.ts";
 
 export const PATCH_FUNCTIONS: string = patch;
 
 export const patchPackages: OperationBlock<"patch-packages"> = ({ receipt, updates, exclude }) =>
-  `rc_pa_patch ${words(receipt, updates, ...exclude)}`;
+  `rc_pa_patch ${quoteWords(receipt, updates, ...exclude)}`;

@@ -10,7 +10,7 @@ import { undoStack } from "../undo/undo-directory.ts";
  * A step of a parcel (DESIGN §3.3). What it is about to change is copied first; a second run after a cut keeps the copies of the first,
  * which are how it was before. 124 is the exit status of a step that ran out of time.
  */
-export const runStep: OperationBlock<"run-step"> = ({ step, backup, ships }) => {
+export const renderRunStep: OperationBlock<"run-step"> = ({ step, backup, ships }) => {
   const before = `${undoStack(unitId("parcel", step.parcel))}/before`;
   const copies = backup.map(
     (path) => `if [ -e ${quote(path)} ] && ! [ -e ${before}${quote(path)} ]; then

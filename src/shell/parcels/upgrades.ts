@@ -17,7 +17,7 @@ function lineOf(path: string): string {
   return `  ${JSON.stringify(path)}: "`;
 }
 
-export const keepBackup: OperationBlock<"keep-backup"> = ({ backup, paths, profile, keep, baseline }) => {
+export const renderKeepBackup: OperationBlock<"keep-backup"> = ({ backup, paths, profile, keep, baseline }) => {
   const list = paths.map(
     (path, index) =>
       `rc_up_list ${quote(path)} ${quote(lineOf(path))} '${index === paths.length - 1 ? "" : ","}' || return 1`,
@@ -42,14 +42,14 @@ rc_up_keep ${quote(profile)} ${keep}`;
     : `rc_up_save() {\n${save}\n}\nrc_up_save || return 1\n${recordBaseline(baseline)}`;
 };
 
-export const fetchProgram: OperationBlock<"fetch-program"> = ({ path, artifacts, problem = "" }) =>
+export const renderFetchProgram: OperationBlock<"fetch-program"> = ({ path, artifacts, problem = "" }) =>
   chosen(artifacts, (artifact) => {
     const fetch = `rc_up_fetch ${quote(path)} ${quote(artifact.url)} ${artifact.sha256} ${quote(problem)}`;
     if (artifact.member === undefined) return fetch;
     return `rc_up_at ${quote(path)}\nif rc_up_unpacked ${unpackedSumFile(artifact)}; then rc_up_drop ${quote(path)}; else ${fetch}; fi`;
   });
 
-export const checkProgram: OperationBlock<"check-program"> = ({ path, artifacts, query, version }) => {
+export const renderCheckProgram: OperationBlock<"check-program"> = ({ path, artifacts, query, version }) => {
   const matches = (file: string, { sha256 }: Artifact): string =>
     `rc_up_sum "${file}" && { [ "$rc_up_said" = ${sha256} ] || rc_fail content-mismatch "its sha256 is $rc_up_said, not ${sha256}"; }`;
   const installed = chosen(artifacts, (one) =>
@@ -91,7 +91,7 @@ printf '%s\\n' "$rc_up_said" | grep -Eq ${quote(other)} || return 0
 rc_fail wrong-program "it says: $(printf '%s' "$rc_up_said" | head -n 1); declared is ${version.replace(/[^0-9A-Za-z.+~_-]/g, "")}"`;
 }
 
-export const stageFile: OperationBlock<"stage-file"> = ({ path, content }) => {
+export const renderStageFile: OperationBlock<"stage-file"> = ({ path, content }) => {
   return `rc_up_alone ${quote(path)} || return 1
 rm -f -- "$rc_up_new" "$rc_up_gone"
 { ! rc_up_sum "$rc_up_real" || [ "$rc_up_said" != ${content.sha256} ]; } 2>/dev/null || return 0
@@ -115,7 +115,7 @@ ${each("rc_up_check_copy")} || return 1
 ${each("rc_up_stage_copy")} || { [ -n "$rc_code" ] || rc_fail write-failed; return 1; }`;
 }
 
-export const stageBackup: OperationBlock<"stage-backup"> = ({
+export const renderStageBackup: OperationBlock<"stage-backup"> = ({
   backup,
   paths,
   optional,
@@ -137,13 +137,13 @@ ${checks.join("\n")}
 [ -z "$rc_up_edited" ] || rc_fail edited-since "changed after the upgrade:$rc_up_edited; nothing was replaced; rollout force overwrites them"`;
 };
 
-export const placeStaged: OperationBlock<"place-staged"> = ({ paths }) =>
+export const renderPlaceStaged: OperationBlock<"place-staged"> = ({ paths }) =>
   [...paths.map((path) => `rc_up_place ${quote(path)} || { rc_fail write-failed; return 1; }`), "true"].join("\n");
 
-export const dropStaged: OperationBlock<"drop-staged"> = ({ paths }) =>
+export const renderDropStaged: OperationBlock<"drop-staged"> = ({ paths }) =>
   [...paths.map((path) => `rc_up_drop ${quote(path)}`), "true"].join("\n");
 
-export const stopService: OperationBlock<"stop-service"> = ({ unit, backup }) => `rc_up_backup ${quote(backup)}
+export const renderStopService: OperationBlock<"stop-service"> = ({ unit, backup }) => `rc_up_backup ${quote(backup)}
 rc_up_note_dependents ${quote(unit.name)} &&
 : >"$rc_up_folder/${UNWATCHED}" && : >"$rc_up_folder/stopped" && sync "$rc_up_folder/stopped" "$rc_up_folder" ||
 { rc_fail write-failed; return 1; }
@@ -157,10 +157,10 @@ rc_up_touched || return 0
 ${then}`;
 }
 
-export const undoStart: OperationBlock<"undo-start"> = ({ unit, backup }) =>
+export const renderUndoStart: OperationBlock<"undo-start"> = ({ unit, backup }) =>
   ifUpgradeBegan(backup, `rc_my_stop ${quote(unit.user ?? "")} ${quote(unit.name)}`);
 
-export const undoFiles: OperationBlock<"undo-files"> = ({ backup, paths }) =>
+export const renderUndoFiles: OperationBlock<"undo-files"> = ({ backup, paths }) =>
   paths.length === 0
     ? "true"
     : ifUpgradeBegan(
@@ -169,7 +169,7 @@ export const undoFiles: OperationBlock<"undo-files"> = ({ backup, paths }) =>
 ${paths.map((path) => `rc_up_place ${quote(path)} || { rc_fail write-failed; return 1; }`).join("\n")}`,
       );
 
-export const undoStop: OperationBlock<"undo-stop"> = ({ unit, backup, waitMs }) =>
+export const renderUndoStop: OperationBlock<"undo-stop"> = ({ unit, backup, waitMs }) =>
   ifUpgradeBegan(
     backup,
     `rc_my_reload ${quote(unit.user ?? "")}

@@ -4,7 +4,9 @@ import { watching } from "../functions/watching.ts";
 import { quote } from "../text.ts";
 import watchFunctionsScript from "./watch-functions.sh";
 
-export const watchService: OperationBlock<"watch-service"> = (operation) => `rc_up_backup ${quote(operation.backup)}
+export const renderWatchService: OperationBlock<"watch-service"> = (
+  operation,
+) => `rc_up_backup ${quote(operation.backup)}
 # A dependent unit may fail while the service is still starting, so only the second attempt counts.
 rc_up_start_dependents || rc_code='' rc_detail=''
 ${watching(operation.unit.name, operation, "rc_up")}

@@ -10,7 +10,7 @@ import { PRINT_UNDO_RECORDS, parseUndoRecords } from "../undo/undo-directory.ts"
 import script from "./identity.sh";
 import rpmReboot from "./rpm-reboot.sh";
 
-/** The part of {@link NodeFacts} that is asked of every node. */
+/** The part of {@link NodeReachability} that is asked of every node. */
 export type IdentityFacts = Pick<
   NodeFacts,
   "identity" | "pending" | "fence" | "authority" | "busy" | "lastRun" | "undone" | "owned" | "newerState"

@@ -59,7 +59,7 @@ export function isRunning({ subState }: UnitFact): boolean {
 }
 
 /** The same process must still run: a service that runs now and did not when the wait began was started again. */
-export function withReplaced(
+export function withRestartedServices(
   units: ReadonlyMap<string, UnitFact>,
   running: ReadonlySet<string>,
 ): ReadonlyMap<string, UnitFact> {

@@ -2,7 +2,7 @@ import { directoryOf } from "../../kit/paths.ts";
 import type { OperationFailure } from "../../model/node/node-facts.ts";
 import { textContent } from "../../model/text-content.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
-import type { Entry, Place } from "./file-tree.ts";
+import type { FileEntry, ResolvedPath } from "./file-tree.ts";
 
 type Owner = { readonly owner: string; readonly group: string };
 
@@ -100,7 +100,7 @@ export function putLink(node: MemoryNode, path: string, target: string): void {
   put(node, path, { type: "link", target, mode: "0777", owner: "root", group: "root", immutable: false });
 }
 
-function put(node: MemoryNode, path: string, entry: Entry): void {
+function put(node: MemoryNode, path: string, entry: FileEntry): void {
   const place = node.files.place(path);
   if (place.kind === "place") node.files.put(place.path, entry);
 }
@@ -119,7 +119,10 @@ function setOwnerAndMode(node: MemoryNode, path: string, change: Owner & { reado
 }
 
 /** Why no name can be made, replaced or removed in a folder. */
-function directoryWriteFailure(node: MemoryNode, { directory }: Extract<Place, { kind: "place" }>): OperationResult {
+function directoryWriteFailure(
+  node: MemoryNode,
+  { directory }: Extract<ResolvedPath, { kind: "place" }>,
+): OperationResult {
   if (node.files.get(directory)?.immutable === true) return immutable(directory);
   return isReadOnly(node, directory) ? readOnly(directory) : null;
 }
@@ -130,7 +133,7 @@ function noRoom(node: MemoryNode, size: number, path: string): OperationResult {
   return full ? failed("disk-full", `the file system has no room for ${path}`) : null;
 }
 
-function inTheWay(path: string, entry: Entry): NonNullable<OperationResult> {
+function inTheWay(path: string, entry: FileEntry): NonNullable<OperationResult> {
   if (entry.type === "link") return failed("link-in-the-way", `${path} is a link to ${entry.target}`);
   if (entry.type === "directory") return failed("directory-in-the-way", `${path} is a directory`);
   return failed("special-in-the-way", `${path} is neither a file nor a directory`);

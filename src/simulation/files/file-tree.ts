@@ -2,7 +2,7 @@ import { directoryOf } from "../../kit/paths.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
 /** One thing at a path. Values: what changes is the tree. */
-export type Entry =
+export type FileEntry =
   | (Owned & {
       readonly type: "file";
       readonly content: FileContent;
@@ -23,10 +23,10 @@ interface Owned {
   readonly immutable: boolean;
 }
 
-const ROOT: Entry = { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false };
+const ROOT: FileEntry = { type: "directory", mode: "0755", owner: "root", group: "root", immutable: false };
 
 /** Where a path leads once links in its folders are followed; its last part is not followed, as lstat does not. */
-export type Place =
+export type ResolvedPath =
   | { readonly kind: "place"; readonly path: string; readonly directory: string }
   /** Some folder on the way is not there, or is not a folder. */
   | { readonly kind: "no-folder" };
@@ -36,7 +36,7 @@ const MAX_LINKS = 40;
 /** The files of a node. All paths are absolute and plain (see `absolutePath` in the model). */
 export class FileTree {
   /** By real path, so that a path which is found here as it stands needs no walk. */
-  readonly #entries: Map<string, Entry>;
+  readonly #entries: Map<string, FileEntry>;
   /** Real paths of the links, through which other paths may lead. */
   readonly #links = new Set<string>();
   #dropIns = false;
@@ -54,7 +54,7 @@ export class FileTree {
   }
 
   /** What lstat sees. */
-  get(path: string): Entry | undefined {
+  get(path: string): FileEntry | undefined {
     const entry = this.#entries.get(path);
     if (entry !== undefined || !this.#passesLink(path)) return entry;
     const place = this.place(path);
@@ -62,11 +62,11 @@ export class FileTree {
   }
 
   /** What stat sees: links followed to the end; undefined when they lead nowhere. */
-  follow(path: string): Entry | undefined {
+  follow(path: string): FileEntry | undefined {
     return this.#follow(path, 0);
   }
 
-  place(path: string): Place {
+  place(path: string): ResolvedPath {
     if (path === "/") return { kind: "place", path, directory: "/" };
     const directory = this.#realDirectory(directoryOf(path), 0);
     if (directory === null) return { kind: "no-folder" };
@@ -74,7 +74,7 @@ export class FileTree {
   }
 
   /** Puts an entry at a place that `place` found. */
-  put(real: string, entry: Entry): void {
+  put(real: string, entry: FileEntry): void {
     if (entry.type === "link") this.#links.add(real);
     else this.#links.delete(real);
     this.#dropIns ||= real.endsWith(".conf") && directoryOf(real).endsWith(".d");
@@ -108,11 +108,11 @@ export class FileTree {
   }
 
   /** All paths and what is there, sorted: for comparing a node before and after. */
-  entries(): [string, Entry][] {
+  entries(): [string, FileEntry][] {
     return [...this.#entries].sort(([a], [b]) => (a < b ? -1 : 1));
   }
 
-  #follow(path: string, depth: number): Entry | undefined {
+  #follow(path: string, depth: number): FileEntry | undefined {
     const entry = this.get(path);
     if (entry?.type !== "link") return entry;
     const place = this.place(path);

@@ -20,7 +20,7 @@ export interface UnitDefinition {
 }
 
 /** Reads a unit's fragment followed by its drop-ins, as one text. */
-export function parseUnit(name: string, text: string): UnitDefinition {
+export function parseUnitFile(name: string, text: string): UnitDefinition {
   const settings = readSettings(text);
   const list = (key: string): string[] => settings.get(key) ?? [];
   const words = (key: string): string[] => list(key).flatMap((value) => value.split(/\s+/).filter(Boolean));

@@ -1,9 +1,9 @@
 import { directoryOf } from "../../kit/paths.ts";
 import { type UnitName, unitKey } from "../../model/node/node-query.ts";
 import { contentText } from "../../model/text-content.ts";
-import { type Entry, lastPart, linkTarget } from "../files/file-tree.ts";
+import { type FileEntry, lastPart, linkTarget } from "../files/file-tree.ts";
 import type { LoadedUnit, MemoryNode } from "../memory-node.ts";
-import { parseUnit, type UnitDefinition } from "./unit-file.ts";
+import { parseUnitFile, type UnitDefinition } from "./unit-file.ts";
 
 /** Where the managers look for units, first match wins (systemd.unit(5), as Debian builds it). */
 const SYSTEM_DIRECTORIES = [
@@ -25,7 +25,7 @@ const USER_DIRECTORIES = [
 /** Where enabling until the next boot puts its links. */
 export const RUNTIME_ROOT = "/run/systemd/system";
 
-type File = Extract<Entry, { readonly type: "file" }>;
+type File = Extract<FileEntry, { readonly type: "file" }>;
 
 export type FoundUnit =
   | { readonly kind: "not-found"; readonly id: string }
@@ -113,12 +113,12 @@ function isDependencyLink(path: string, id: string): boolean {
 export function needsReload(node: MemoryNode, name: UnitName, found = findUnit(node, name)): boolean {
   const loaded = node.runtime.get(unitKey(name))?.loaded;
   // Of files that were gone when the manager last looked it takes the new ones by itself.
-  if (loaded === undefined || loaded.digest === NO_FILES) return false;
-  return loaded.digest !== (found?.kind === "found" ? found.unit.digest : NO_FILES);
+  if (loaded === undefined || loaded.digest === NO_UNIT_FILES) return false;
+  return loaded.digest !== (found?.kind === "found" ? found.unit.digest : NO_UNIT_FILES);
 }
 
 /** The digest of a unit whose files are gone or masked. */
-export const NO_FILES = "";
+export const NO_UNIT_FILES = "";
 
 function find(node: MemoryNode, directories: readonly string[], name: string, viaAlias: boolean): FoundUnit {
   const path = fragment(node, directories, name);
@@ -190,7 +190,7 @@ function loadedUnit(
   const key = `${name} ${fragmentPath} ${digest} ${dropIns.join(" ")}`;
   const known = loadedUnits.get(key);
   if (known !== undefined) return known;
-  const definition = parseUnit(name, files.map(({ content }) => contentText(content)).join("\n"));
+  const definition = parseUnitFile(name, files.map(({ content }) => contentText(content)).join("\n"));
   const unit = { fragmentPath, digest, definition, dropIns };
   loadedUnits.set(key, unit);
   return unit;

@@ -9,7 +9,7 @@ import {
   isReferenced,
   linkRoot,
   linksTo,
-  NO_FILES,
+  NO_UNIT_FILES,
   RUNTIME_ROOT,
   unitDirectories,
   unitFileState,
@@ -43,7 +43,7 @@ export function reloadDaemon(node: MemoryNode, user: string | null): OperationRe
     const name = nameOf(key);
     if (name.user !== user) continue;
     const found = findUnit(node, name);
-    const gone: LoadedUnit = { ...runtime.loaded, fragmentPath: "", digest: NO_FILES };
+    const gone: LoadedUnit = { ...runtime.loaded, fragmentPath: "", digest: NO_UNIT_FILES };
     node.runtime.set(key, { ...runtime, loaded: found?.kind === "found" ? found.unit : gone });
     forgetIfDone(node, key);
   }
@@ -180,7 +180,7 @@ function startable(node: MemoryNode, name: UnitName): Startable | NonNullable<Op
     forgetIfDone(node, key);
   }
   const loaded = node.runtime.get(key)?.loaded;
-  const known = loaded === undefined || loaded.digest === NO_FILES ? undefined : loaded;
+  const known = loaded === undefined || loaded.digest === NO_UNIT_FILES ? undefined : loaded;
   if (known === undefined && found.kind === "masked") return masked(name);
   const unit = known ?? (found.kind === "found" ? found.unit : undefined);
   if (unit === undefined) return failed(`Unit ${name.name} not found.`);

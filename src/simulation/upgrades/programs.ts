@@ -3,7 +3,7 @@ import { unitKey } from "../../model/node/node-query.ts";
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { UNWATCHED, type Watched } from "../../model/upgrade-operation.ts";
 import { putFile, removeFile } from "../files/file-operations.ts";
-import type { Entry } from "../files/file-tree.ts";
+import type { FileEntry } from "../files/file-tree.ts";
 import type { MemoryNode, OperationOf, OperationResult } from "../memory-node.ts";
 import { advanceTime } from "../passing-time.ts";
 import { reloadDaemon, startUnit, stopUnit } from "../units/unit-operations.ts";
@@ -37,7 +37,7 @@ export function stageBackup(
 ): OperationResult {
   const kept = node.backups.get(backup);
   if (kept === undefined) return { code: "backup-missing", detail: `there is no backup ${backup}` };
-  const sumOf = (entry: Entry | undefined): string | null => (entry?.type === "file" ? entry.content.sha256 : null);
+  const sumOf = (entry: FileEntry | undefined): string | null => (entry?.type === "file" ? entry.content.sha256 : null);
   const edited = unedited.filter(
     ({ path, installed }) =>
       ![null, ...installed.map(({ sha256 }) => sha256), sumOf(kept.files.get(path))].includes(
@@ -135,9 +135,9 @@ export function unwatched(backup: string): string {
 function staged(
   node: MemoryNode,
   path: string,
-  content: Extract<Entry, { type: "file" }>["content"],
+  content: Extract<FileEntry, { type: "file" }>["content"],
   mode: string,
-): Entry {
+): FileEntry {
   const old = node.files.get(path);
   const owned = old?.type === "file" ? old : { mode, owner: "root", group: "root", immutable: false, readable: true };
   return { ...owned, type: "file", content, modifiedMs: node.nowMs };

@@ -1,14 +1,14 @@
 import { FUNCTIONS, TESTS } from "./functions/index.ts";
 import {
-  type Arguments,
   argumentList,
+  asTextCode,
+  type CallArguments,
   type Code,
   condition,
   defined,
   hostCall,
   hostFilter,
   sequence,
-  text,
   undefinedError,
 } from "./guards.ts";
 import { syntaxError } from "./template-error.ts";
@@ -49,7 +49,7 @@ const VALUE_TESTS = new Set([
 ]);
 const MUTATING_METHODS = new Set(["append", "extend", "update", "pop", "insert", "remove", "setdefault"]);
 
-export function filterCall(name: string, input: Code, args: Arguments, inspect: Inspect): Code {
+export function filterCall(name: string, input: Code, args: CallArguments, inspect: Inspect): Code {
   const { place } = input;
   const [first, second] = args.positional;
   if (name === "default" || name === "d") return withDefault(input, args);
@@ -57,10 +57,10 @@ export function filterCall(name: string, input: Code, args: Arguments, inspect: 
   // The branch that is not taken may be undefined.
   if (name === "ternary" && first !== undefined && second !== undefined && args.positional.length === 2)
     return { code: `(${defined(first)} if ${condition(input)} else ${defined(second)})`, place };
-  if (name === "string") return { code: `(${text(input)} ~ "")`, place, type: "text" };
+  if (name === "string") return { code: `(${asTextCode(input)} ~ "")`, place, type: "text" };
   if (name === "abs") return { code: `(${defined(input)}|abs)`, place, type: "number" };
   if (Object.hasOwn(FUNCTIONS, name)) return numberTyped(name, input, hostFilter(name, input, args));
-  if (TEXT_FILTERS.has(name)) return { code: `(${text(inspect(input))}|${name})`, place, type: "text" };
+  if (TEXT_FILTERS.has(name)) return { code: `(${asTextCode(inspect(input))}|${name})`, place, type: "text" };
   const items = sequence(inspect(input));
   const code = `(${items}|${name}${argumentList(args)})`;
   if (name === "length" || name === "count") return { code, place, type: "number" };
@@ -86,7 +86,7 @@ function numberTyped(name: string, input: Code, result: Code): Code {
   return result;
 }
 
-function withDefault(input: Code, { positional, named }: Arguments): Code {
+function withDefault(input: Code, { positional, named }: CallArguments): Code {
   const [fallback = { code: '""', place: input.place }, alsoIfFalse = named.find(([key]) => key === "boolean")?.[1]] =
     positional;
   const keeps = alsoIfFalse === undefined ? "" : ` and (${input.code} or not ${defined(alsoIfFalse)})`;
@@ -95,12 +95,12 @@ function withDefault(input: Code, { positional, named }: Arguments): Code {
 }
 
 /** The attribute that every item must have. */
-function requiredAttribute(name: string, { positional, named }: Arguments): Code | undefined {
+function requiredAttribute(name: string, { positional, named }: CallArguments): Code | undefined {
   if (named.some(([key]) => key === "default") || /^(un)?defined$/.test(positional[1]?.literal ?? "")) return undefined;
   return name.endsWith("attr") || name === "groupby" ? positional[0] : named.find(([key]) => key === "attribute")?.[1];
 }
 
-export function testCall(name: string, input: Code, args: Arguments, inspect: Inspect): string {
+export function testCall(name: string, input: Code, args: CallArguments, inspect: Inspect): string {
   if (name === "defined" || name === "undefined") return `(${input.code} is ${name})`;
   if (TYPE_TESTS.has(name)) return `(${defined(input)} is ${name})`;
   if (VALUE_TESTS.has(name)) return `(${defined(inspect(input))} is ${name}${argumentList(args)})`;
@@ -108,7 +108,7 @@ export function testCall(name: string, input: Code, args: Arguments, inspect: In
   throw syntaxError(`there is no test ${name}`, input.place, UNSUPPORTED);
 }
 
-export function methodCall(name: string, input: Code, args: Arguments, inspect: Inspect): Code {
+export function methodCall(name: string, input: Code, args: CallArguments, inspect: Inspect): Code {
   const { place } = input;
   // `self.NAME()` renders a block again.
   if (input.code === "self") return { code: `self.${name}()`, place };
@@ -123,6 +123,6 @@ export function methodCall(name: string, input: Code, args: Arguments, inspect: 
 }
 
 /** The lists are globals of the engine, so that thousands of nodes are not copied for each rendering. */
-export function nodesCall({ place }: Code, { positional }: Arguments): Code {
+export function nodesCall({ place }: Code, { positional }: CallArguments): Code {
   return { code: `_nodes[${hostCall("_nodes", place, positional.map(defined))}]`, place, type: "list" };
 }

@@ -1,15 +1,15 @@
 import { filterCall, type Inspect, methodCall, nodesCall, testCall } from "./calls.ts";
 import { KEY_ORDER } from "./engine-values.ts";
 import {
-  type Arguments,
   argumentList,
+  asTextCode,
+  type CallArguments,
   type Code,
   condition,
   defined,
   hostCall,
   hostFilter,
   NO_ARGUMENTS,
-  text,
 } from "./guards.ts";
 import { syntaxError } from "./template-error.ts";
 import { stringValue, type Tokens } from "./tokens.ts";
@@ -115,7 +115,7 @@ export class ExpressionRewriter {
       operator = this.#tokens.accept(...operators)
     ) {
       const right = operand();
-      if (operator === "~") left = { code: `(${text(left)} ~ ${text(right)})`, place, type: "text" };
+      if (operator === "~") left = { code: `(${asTextCode(left)} ~ ${asTextCode(right)})`, place, type: "text" };
       else if (operator === "%") left = hostFilter("_percent", left, { positional: [right], named: [] });
       else
         left = {
@@ -150,7 +150,7 @@ export class ExpressionRewriter {
     return this.#filtered({ code: `(${not} ${test})`, place: input.place, type: "boolean" });
   }
 
-  #testArguments(): Arguments {
+  #testArguments(): CallArguments {
     if (this.#tokens.accept("(")) return this.#arguments();
     const next = this.#tokens.peek();
     const hasOne = next.kind === "operator" ? next.text === "[" : next.kind !== "end" && !AFTER_TEST.has(next.text);
@@ -227,7 +227,7 @@ export class ExpressionRewriter {
     };
   }
 
-  #arguments(): Arguments {
+  #arguments(): CallArguments {
     const positional: Code[] = [];
     const named: [string, Code][] = [];
     this.#until(")", () => {

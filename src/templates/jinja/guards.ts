@@ -15,12 +15,12 @@ export interface Code {
   readonly literal?: string;
 }
 
-export interface Arguments {
+export interface CallArguments {
   readonly positional: readonly Code[];
   readonly named: readonly (readonly [string, Code])[];
 }
 
-export const NO_ARGUMENTS: Arguments = { positional: [], named: [] };
+export const NO_ARGUMENTS: CallArguments = { positional: [], named: [] };
 
 /** Guards repeat their operand, so nested ones grow exponentially. */
 const LONGEST_CODE = 1_000_000;
@@ -54,7 +54,7 @@ export function sequence(value: Code): string {
   return value.type === "list" ? value.code : convertedIf("mapping", "_keys", value);
 }
 
-export function text(value: Code): string {
+export function asTextCode(value: Code): string {
   if (value.type === "text" || value.type === "number") return value.code;
   return `(${value.code} if ${value.code} is string or ${value.code} is float else ${hostCall("string", value.place, [defined(value)])})`;
 }
@@ -66,11 +66,11 @@ export function withoutSecret(value: Code): Code {
     : { code: convertedIf("string", "_no_secret", value), place: value.place };
 }
 
-export function argumentList({ positional, named }: Arguments, guard: (value: Code) => string = defined): string {
+export function argumentList({ positional, named }: CallArguments, guard: (value: Code) => string = defined): string {
   return `(${[...positional.map(guard), ...named.map(([name, value]) => `${name}=${guard(value)}`)].join(", ")})`;
 }
 
-export function hostFilter(name: string, input: Code, { positional, named }: Arguments): Code {
+export function hostFilter(name: string, input: Code, { positional, named }: CallArguments): Code {
   const options = `{${named.map(([key, value]) => `"${key}": ${defined(value)}`).join(", ")} }`;
   return { code: hostCall(name, input.place, [input, ...positional].map(defined), options), place: input.place };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answer } from "../../../src/adapters/memory/answers.ts";
+import { answerQueries } from "../../../src/adapters/memory/answers.ts";
 import type { OperationFailure } from "../../../src/model/node/node-facts.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
@@ -158,12 +158,12 @@ describe("an effect that cannot be done", () => {
   it("leaves a package half-configured, until its repair", () => {
     const web = node();
     perform(web, install("broken"));
-    expect(answer(web, asking({ packages: ["broken"] })).packages.get("broken")?.instances).toMatchObject([
+    expect(answerQueries(web, asking({ packages: ["broken"] })).packages.get("broken")?.instances).toMatchObject([
       { want: "install", status: "half-configured" },
     ]);
     web.repository = [...web.repository, repositoryPackage({ name: "broken", version: "1.1" })];
     all(web, install("broken", null, true));
-    expect(answer(web, asking({ packages: ["broken"] })).packages.get("broken")?.instances).toMatchObject([
+    expect(answerQueries(web, asking({ packages: ["broken"] })).packages.get("broken")?.instances).toMatchObject([
       { status: "installed" },
     ]);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answer } from "../../../src/adapters/memory/answers.ts";
+import { answerQueries } from "../../../src/adapters/memory/answers.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import { textContent } from "../../../src/model/text-content.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
@@ -187,7 +187,7 @@ describe("an effect", () => {
     const web = node();
     const facts = () => {
       const at = [path("/etc/gyrum/prober.yaml"), path("/etc/gyrum")];
-      return answer(web, asking({ packages: ["gyrum-prober"], paths: at, units: [prober] }));
+      return answerQueries(web, asking({ packages: ["gyrum-prober"], paths: at, units: [prober] }));
     };
     const file = () => facts().paths.get("/etc/gyrum/prober.yaml")?.found;
     const service = () => facts().units.get("gyrum-prober.service");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answer } from "../../../src/adapters/memory/answers.ts";
+import { answerQueries } from "../../../src/adapters/memory/answers.ts";
 import { type Boundary, boundariesOf, ControllerKilled, type Orphan } from "../../../src/adapters/memory/faults.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { ChangeResult } from "../../../src/ports/transport.ts";
@@ -85,7 +85,7 @@ describe("a link lost or a controller killed", () => {
       },
     });
     web.atWork = null;
-    expect(answer(web, NO_QUERIES)).toMatchObject({ busy: false, lastRun: { ended: false } });
+    expect(answerQueries(web, NO_QUERIES)).toMatchObject({ busy: false, lastRun: { ended: false } });
   });
 
   it("makes the next run's steps stale when it had to wait for the orphan", async () => {

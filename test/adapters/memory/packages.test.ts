@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answer } from "../../../src/adapters/memory/answers.ts";
+import { answerQueries } from "../../../src/adapters/memory/answers.ts";
 import { debianNode } from "../../../src/adapters/memory/debian-node.ts";
 import { contentText, textContent } from "../../../src/model/text-content.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
@@ -12,7 +12,7 @@ import { asking, node, PROBER_UNIT, path, REPOSITORY, unit } from "./fixture.ts"
 const install = (of: MemoryNode, name: string, version: string | null = null) =>
   perform(of, { do: "install-package", name, version, repair: false });
 const remove = (of: MemoryNode, name: string) => perform(of, { do: "remove-package", name });
-const fact = (of: MemoryNode, name: string) => answer(of, asking({ packages: [name] })).packages.get(name);
+const fact = (of: MemoryNode, name: string) => answerQueries(of, asking({ packages: [name] })).packages.get(name);
 const text = (of: MemoryNode, at: string) => {
   const entry = of.files.follow(at);
   return entry?.type === "file" ? contentText(entry.content) : undefined;
@@ -97,7 +97,7 @@ describe("packages of a node in memory", () => {
     const repository = [repositoryPackage({ name: "eager", version: "1", starts, files })];
     const web = debianNode({ name: "web", repository, installed: ["eager"] });
     const prober = () =>
-      answer(web, asking({ units: [unit("gyrum-prober.service")] })).units.get("gyrum-prober.service");
+      answerQueries(web, asking({ units: [unit("gyrum-prober.service")] })).units.get("gyrum-prober.service");
     expect(prober()).toMatchObject({ activeState: "active", unitFileState: "enabled" });
     remove(web, "eager");
     expect(prober()).toMatchObject({ activeState: "inactive", needDaemonReload: true });
@@ -108,7 +108,8 @@ describe("packages of a node in memory", () => {
 
 describe("add a node", () => {
   it("is the same for the same seed, and another machine for another name", () => {
-    const id = (name: string) => answer(debianNode({ name, repository: REPOSITORY }), asking({})).identity.machineId;
+    const id = (name: string) =>
+      answerQueries(debianNode({ name, repository: REPOSITORY }), asking({})).identity.machineId;
     expect(id("a")).toMatch(/^[0-9a-f]{64}$/);
     expect([id("a"), id("b")]).toEqual([id("a"), id("b")]);
     expect(id("a")).not.toBe(id("b"));
@@ -133,7 +134,10 @@ describe("the file tree", () => {
     expect(text(web, "/etc/data/x")).toBe("x");
     expect(web.files.get("/etc/loop/x")).toBeUndefined();
     expect(web.files.follow("/etc/loop")).toBeUndefined();
-    const facts = answer(web, asking({ paths: [path("/etc/data"), path("/etc/data/x"), path("/etc/hostname/x")] }));
+    const facts = answerQueries(
+      web,
+      asking({ paths: [path("/etc/data"), path("/etc/data/x"), path("/etc/hostname/x")] }),
+    );
     expect([...facts.paths.values()].map((fact) => fact.found?.type)).toEqual(["link", "file", undefined]);
     web.files.remove("/etc/data");
     expect(text(web, "/etc/data/x")).toBeUndefined();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answer } from "../../../src/adapters/memory/answers.ts";
+import { answerQueries } from "../../../src/adapters/memory/answers.ts";
 import type { Step, UnitRollback } from "../../../src/model/node/node-operation.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import { planRollback } from "../../../src/plan/drift/rollback.ts";
@@ -18,7 +18,7 @@ function prepared(steps: readonly Step[], confirmWaitMs = 180_000) {
   const web = node();
   putFile(web, "/etc/a", "before");
   const paths = ["/etc/a", "/etc/new"].map((path) => ({ path, hash: false, entries: false }));
-  const facts = answer(web, { ...NO_QUERIES, paths });
+  const facts = answerQueries(web, { ...NO_QUERIES, paths });
   const unit = { id: UNIT, onFailure: "rollback", confirmWaitMs, reversible: false } as const;
   const rollback = planRollback(steps, facts, { unit, digest: "d", earlier: undefined });
   return { web, way: reach(web), rollback: rollback as UnitRollback };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answer } from "../../../src/adapters/memory/answers.ts";
+import { answerQueries } from "../../../src/adapters/memory/answers.ts";
 import type { NodeOperation } from "../../../src/model/node/node-operation.ts";
 import type { UnitName } from "../../../src/model/node/node-query.ts";
 import { perform } from "../../../src/shell/operations/index.ts";
@@ -15,7 +15,7 @@ const simple = "[Service]\nExecStart=/bin/x\n[Install]\nWantedBy=multi-user.targ
 const does = (of: MemoryNode, verb: (NodeOperation & { unit: UnitName })["do"], name: UnitName) =>
   perform(of, { do: verb, unit: name, how: "restart", because: [] } as NodeOperation);
 const fact = (of: MemoryNode, name: UnitName) => {
-  const [found] = answer(of, asking({ units: [name] })).units.values();
+  const [found] = answerQueries(of, asking({ units: [name] })).units.values();
   if (found === undefined) throw new Error("no answer");
   return found;
 };

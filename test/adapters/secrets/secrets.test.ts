@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { armor, Encrypter, generateHybridIdentity, generateX25519Identity, identityToRecipient } from "age-encryption";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { SecretResolution } from "../../../src/adapters/secrets/contract.ts";
+import type { SourceResolution } from "../../../src/adapters/secrets/contract.ts";
 import { newHashKey, openSecrets } from "../../../src/adapters/secrets/index.ts";
 import { runSecrets } from "../../../src/adapters/secrets/run-secrets.ts";
 import { loadDesired } from "../../../src/desired/load-desired.ts";
@@ -38,7 +38,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(base, { recursive: true, force: true }));
 
-function resolve(ref: string, environment: NodeJS.ProcessEnv = {}, directory = root): Promise<SecretResolution> {
+function resolve(ref: string, environment: NodeJS.ProcessEnv = {}, directory = root): Promise<SourceResolution> {
   const settings = { PATH: process.env.PATH, ...environment };
   return openSecrets({ root, environment: settings }).resolve(secretRef.parse(ref), { env: LISTED, folder: directory });
 }
@@ -69,7 +69,7 @@ describe("a secret whose value is the name of a node and of a role", () => {
 
 const LISTED = ["TOKEN", "NONE", "constructor"];
 
-const value = (text: string): SecretResolution => ({ kind: "value", value: text });
+const value = (text: string): SourceResolution => ({ kind: "value", value: text });
 
 describe("env:", () => {
   it("is a variable of the runner, as it is", async () => {

@@ -1,5 +1,5 @@
 import path from "node:path/posix";
-import type { Entry } from "../../../src/simulation/files/file-tree.ts";
+import type { FileEntry } from "../../../src/simulation/files/file-tree.ts";
 import type { NodeFileSystem } from "../machine/file-system.ts";
 import { DONE, failed, type NodeCommand } from "./command.ts";
 import { readOptions } from "./options.ts";
@@ -25,7 +25,7 @@ const cp: NodeCommand = async (args, shell, { files }) => {
   return DONE;
 };
 
-async function alike(files: NodeFileSystem, { type, mode, owner, group }: Entry, copy: string): Promise<void> {
+async function alike(files: NodeFileSystem, { type, mode, owner, group }: FileEntry, copy: string): Promise<void> {
   if (type !== "link") await files.change(copy, { mode, owner, group });
 }
 

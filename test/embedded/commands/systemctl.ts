@@ -1,5 +1,5 @@
 import type { ExecResult } from "just-bash";
-import { answer } from "../../../src/adapters/memory/answers.ts";
+import { answerQueries } from "../../../src/adapters/memory/answers.ts";
 import { NO_QUERIES, type UnitName, unitKey } from "../../../src/model/node/node-query.ts";
 import type { MemoryNode, OperationResult } from "../../../src/simulation/memory-node.ts";
 import { findUnit } from "../../../src/simulation/units/unit-lookup.ts";
@@ -133,7 +133,7 @@ type Properties = ReturnType<typeof properties>;
 
 /** In systemd's own order, which is not the asked one. */
 function properties(node: MemoryNode, unit: UnitName) {
-  const fact = answer(node, { ...NO_QUERIES, units: [unit] }).units.get(unitKey(unit));
+  const fact = answerQueries(node, { ...NO_QUERIES, units: [unit] }).units.get(unitKey(unit));
   if (fact === undefined) throw new Error(`no answer about ${unit.name}`);
   const microseconds = (ms: number): string => String(Math.max(1, Math.round(ms * 1000)));
   const since = fact.activeForMs === null ? "0" : microseconds(node.nowMs - fact.activeForMs);

@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import path from "node:path/posix";
 import type { BufferEncoding, CpOptions, FileContent, FsStat, IFileSystem, MkdirOptions, RmOptions } from "just-bash";
 import { byteContent } from "../../../src/model/text-content.ts";
-import type { Entry, FileTree } from "../../../src/simulation/files/file-tree.ts";
+import type { FileEntry, FileTree } from "../../../src/simulation/files/file-tree.ts";
 import type { NodeProcess } from "./process.ts";
 
 type ReadOptions = Parameters<IFileSystem["readFile"]>[1];
@@ -196,11 +196,11 @@ export class NodeFileSystem implements IFileSystem {
   }
 
   /** What lstat sees, with owner and group. */
-  entry(file: string): Entry | undefined {
+  entry(file: string): FileEntry | undefined {
     return this.#tree.get(file);
   }
 
-  #existing(file: string, call: string): Entry {
+  #existing(file: string, call: string): FileEntry {
     const entry = this.#tree.get(file);
     if (entry === undefined) throw problem("ENOENT", call, file);
     return entry;
@@ -227,7 +227,7 @@ export class NodeFileSystem implements IFileSystem {
   }
 }
 
-function statOf(entry: Entry | undefined, file: string): FsStat {
+function statOf(entry: FileEntry | undefined, file: string): FsStat {
   if (entry === undefined) throw problem("ENOENT", "stat", file);
   const size = entry.type === "file" ? entry.content.size : entry.type === "link" ? entry.target.length : 4096;
   // just-bash asks for something that tells one file from another; two names of one file are not modelled.
@@ -235,7 +235,7 @@ function statOf(entry: Entry | undefined, file: string): FsStat {
   return { ...kindOf(entry), mode: Number.parseInt(entry.mode, 8), size, mtime, identity: file };
 }
 
-function kindOf(entry: Entry | undefined) {
+function kindOf(entry: FileEntry | undefined) {
   const type = entry?.type;
   return {
     isFile: type === "file" || type === "other",

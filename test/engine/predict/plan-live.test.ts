@@ -4,7 +4,7 @@ import { type MemoryFleet, MemoryTransport } from "../../../src/adapters/memory/
 import { memorySimulator } from "../../../src/adapters/memory/simulator.ts";
 import { parcelVerifier } from "../../../src/adapters/signatures/verify-signature.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
-import { sourceOf } from "../../../src/engine/predict/known-state.ts";
+import { declaredStateOf } from "../../../src/engine/predict/known-state.ts";
 import { type PlanItems, planItems } from "../../../src/engine/predict/plan-items.ts";
 import { SIMULATED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
 import { desired, fleetSpec, newNode } from "../generated-fleet.ts";
@@ -32,8 +32,8 @@ async function proved(base: DesiredState): Promise<MemoryFleet> {
 async function planned(before: DesiredState, after: DesiredState, fleet: MemoryFleet | null) {
   const visits = new Map([["web-01", UNITS.map((unit) => ({ unit, action: "converge" as const }))]]);
   const input = {
-    head: sourceOf(after),
-    sources: [sourceOf(before), sourceOf(after)],
+    head: declaredStateOf(after),
+    sources: [declaredStateOf(before), declaredStateOf(after)],
     observedState: provedRecord(before),
     simulator: memorySimulator,
     signatures: parcelVerifier,

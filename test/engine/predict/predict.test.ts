@@ -5,7 +5,7 @@ import { memorySimulator } from "../../../src/adapters/memory/simulator.ts";
 import type { DesiredState } from "../../../src/desired/desired-state.ts";
 import { nodeWork } from "../../../src/engine/node/node-work.ts";
 import { observeNode } from "../../../src/engine/node/observe-node.ts";
-import { sourceOf } from "../../../src/engine/predict/known-state.ts";
+import { declaredStateOf } from "../../../src/engine/predict/known-state.ts";
 import { predict } from "../../../src/engine/predict/predict.ts";
 import type { NodePrediction } from "../../../src/engine/predict/prediction.ts";
 import { SIMULATED_SECRETS } from "../../../src/engine/predict/simulated-run.ts";
@@ -23,8 +23,8 @@ const NOW = new Date("2026-11-30T10:00:00Z");
 async function predicted(before: DesiredState, after: DesiredState, observedState: ObservedState) {
   const visits = UNITS.map((unit) => ({ unit, action: "converge" as const }));
   const input = {
-    head: sourceOf(after),
-    sources: [sourceOf(before), sourceOf(after)],
+    head: declaredStateOf(after),
+    sources: [declaredStateOf(before), declaredStateOf(after)],
     observedState,
     simulator: memorySimulator,
     now: NOW,
@@ -174,7 +174,13 @@ describe("many nodes", () => {
       },
     };
     const visits = UNITS.map((unit) => ({ unit, action: "converge" as const }));
-    const input = { head: sourceOf(after), sources: [sourceOf(before)], observedState, simulator, now: NOW };
+    const input = {
+      head: declaredStateOf(after),
+      sources: [declaredStateOf(before)],
+      observedState,
+      simulator,
+      now: NOW,
+    };
     const predictions = await predict(new Map(after.nodes.map(({ name }) => [name, visits])), input);
     expect(simulated).toBe(2);
     expect(predictions.get("web-1")?.get("role:host")).toMatchObject([{ resource: "package:tool", verb: "upgrade" }]);

@@ -7,7 +7,7 @@ import { loadDesired } from "../../../src/desired/load-desired.ts";
 import { reconcile } from "../../../src/engine/run/reconcile.ts";
 import { RunRecorder } from "../../../src/engine/run/run-recorder.ts";
 import { applyShard } from "../../../src/engine/shards/apply-shard.ts";
-import { type Collected, collect, type HandedNodes } from "../../../src/engine/shards/collect.ts";
+import { type Collected, collectShards, type HandedNodes } from "../../../src/engine/shards/collect.ts";
 import type { HandedWave, Shard } from "../../../src/engine/shards/hand-out.ts";
 import { placed } from "../../../src/engine/shards/placement.ts";
 import { Visits } from "../../../src/engine/visit/visits.ts";
@@ -83,7 +83,7 @@ async function end(world: World, state: DesiredState, handed: HandedNodes, claim
   if (answer.kind === "refused") throw new Error(answer.message);
   const shared = { runId: handed.run_id, clock: world.clock, secrets: world.secrets, lock: answer.lock };
   const recorder = await RunRecorder.open(store, { ...shared, actor: "octocat", nodes: state.nodes, isMain: true });
-  const collected: Collected = collect(handed, claims, { recorder, epoch: answer.lock.epoch });
+  const collected: Collected = collectShards(handed, claims, { recorder, epoch: answer.lock.epoch });
   const visits = new Visits({
     state,
     secrets: world.secrets,

@@ -3,9 +3,9 @@ import * as real from "../../../src/plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../../src/plan/rollout/rollout.ts";
 
 export {
+  describeFailure,
   describeRollback,
   draftAfter,
-  failureWords,
   rolloutState,
   signalAnswer,
 } from "../../../src/plan/rollout/fold-rollout.ts";

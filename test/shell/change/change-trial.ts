@@ -2,7 +2,7 @@ import type { NodeAuthority, NodeFence, RunRecord } from "../../../src/model/nod
 import type { Step, UnitRollback } from "../../../src/model/node/node-operation.ts";
 import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
 import type { OwnedChange } from "../../../src/model/node/owned-resource.ts";
-import { parseVerdict, renderChange, type Verdict } from "../../../src/shell/change-script.ts";
+import { type ChangeVerdict, parseVerdict, renderChange } from "../../../src/shell/change-script.ts";
 import { STEP_FUNCTIONS } from "../../../src/shell/functions/steps.ts";
 import { type IdentityFacts, parseIdentity, renderIdentity } from "../../../src/shell/queries/identity.ts";
 import { type Answer, answerOf } from "../real-shells.ts";
@@ -20,7 +20,7 @@ export interface Trial {
 }
 
 export interface TrialResult {
-  readonly verdict: Verdict | undefined;
+  readonly verdict: ChangeVerdict | undefined;
   readonly facts: IdentityFacts;
   readonly answer: Answer;
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseOutcome, progressOf, READ_PROGRESS, runRecord } from "../../../src/shell/outcome-file.ts";
+import { parseOutcome, READ_PROGRESS, runProgress, runRecord } from "../../../src/shell/outcome-file.ts";
 import { answerOf, inDirectory, SHELLS } from "../real-shells.ts";
 
 const RUN = [
@@ -69,7 +69,7 @@ describe("parseOutcome", () => {
     fc.assert(
       fc.property(fc.array(line), (lines) => {
         const outcome = parseOutcome(lines.join("\n"));
-        progressOf(runRecord(outcome));
+        runProgress(runRecord(outcome));
       }),
     );
   });
@@ -95,6 +95,6 @@ describe.each(SHELLS)("rc_read_progress in %s %s", (...shell) => {
     ["a torn last line", `${RUN}\nend 4 d`],
     ["no record of ours", "nonsense\n"],
   ])("says of %s what the controller says of its record", async (_what, outcome) => {
-    expect(await shellProgress(outcome)).toBe(progressOf(runRecord(parseOutcome(outcome ?? ""))));
+    expect(await shellProgress(outcome)).toBe(runProgress(runRecord(parseOutcome(outcome ?? ""))));
   });
 });

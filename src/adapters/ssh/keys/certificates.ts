@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { type Certificate, readCertificate } from "../../../kit/ssh/certificate.ts";
-import { type Signer, SignerError, sign } from "./signer.ts";
+import { type Signer, SignerError, signCertificate } from "./signer.ts";
 
 /** A certificate of the controller's key. */
 export interface KeyCertificate {
@@ -55,7 +55,7 @@ export function signedCertificates(signer: Signer, key: string): Certificates {
 
 async function signed(signer: Signer, key: string, user: string): Promise<KeyCertificate | NoCertificate> {
   try {
-    return certificateIn(await sign(signer, key, user), `of ${new URL(signer.url).host}`);
+    return certificateIn(await signCertificate(signer, key, user), `of ${new URL(signer.url).host}`);
   } catch (error) {
     if (error instanceof SignerError) return { message: `no certificate for ${user}: ${error.message}` };
     throw error;

@@ -12,7 +12,7 @@ const WAIT_MS = 10_000;
 const TRIES = 3;
 
 /** `TYPE BASE64` of a certificate that lets this key in as `user`. Throws a {@link SignerError}. */
-export async function sign({ url, environment }: Signer, key: string, user: string): Promise<string> {
+export async function signCertificate({ url, environment }: Signer, key: string, user: string): Promise<string> {
   const address = addressOf(url);
   const token = (): Promise<string> => identityToken(address.origin, environment);
   const [, mount, role] = /^\/v1\/(.+)\/sign\/([^/]+)$/.exec(address.pathname) ?? [];

@@ -11,7 +11,7 @@ import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { type MergeView, mergeSummary } from "../../../render/github/merge-summary.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
-import type { FencedMerge, Judgement, MergeObserver } from "../../rollout/reconcile.ts";
+import type { FencedMerge, MergeApproval, MergeObserver } from "../../rollout/reconcile.ts";
 import type { Reporter } from "../github-reporter.ts";
 import { type EscalationCheck, escalationCheck } from "./escalation-check.ts";
 import type { MergeNotifications } from "./merge-notifications.ts";
@@ -91,7 +91,7 @@ export class MergeReport implements MergeObserver {
     return incrementedInPullRequests(this.#ports.reviews, since, merged);
   }
 
-  async judge(merge: FencedMerge): Promise<Refusal | Judgement> {
+  async judge(merge: FencedMerge): Promise<Refusal | MergeApproval> {
     this.#merge = merge;
     const check = await escalationCheck(this.#ports.reviews, merge);
     this.#check = check;

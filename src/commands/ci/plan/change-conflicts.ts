@@ -1,10 +1,10 @@
 import { nodesIn, unitOfFile } from "../../../desired/layout.ts";
-import { some } from "../../../kit/text.ts";
+import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { OpenPullRequest } from "../../../model/github/forge.ts";
 
 /** The plan with what other open pull requests change of the same units and nodes (DESIGN §6). */
-export function withConflicts(document: PlanDocument, others: readonly OpenPullRequest[]): PlanDocument {
+export function withPullRequestConflicts(document: PlanDocument, others: readonly OpenPullRequest[]): PlanDocument {
   const touched = others.map((other) => ({ other, ...touchedBy(other) }));
   return {
     ...document,
@@ -26,7 +26,7 @@ function conflictOf(unit: PlannedUnit, { other, units, nodes }: Touched): Planne
   const shared = unit.targets.map(({ node }) => node).filter((node) => nodes.has(node));
   const whys = [
     ...(units.has(unit.unit) ? [`it changes ${unit.unit} too`] : []),
-    ...(shared.length > 0 ? [`it changes ${some(shared, 4)}, which this change targets`] : []),
+    ...(shared.length > 0 ? [`it changes ${abbreviateList(shared, 4)}, which this change targets`] : []),
     ...(other.complete ? [] : ["it changes too many files to compare"]),
   ];
   if (whys.length === 0) return [];

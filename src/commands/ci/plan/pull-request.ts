@@ -20,7 +20,7 @@ import { fields } from "../../json/fields.ts";
 import { type PlanPorts, planDocumentOf } from "../../plan/plan-document-of.ts";
 import type { Ports } from "../../ports.ts";
 import { type CommandResult, EXIT, refused } from "../../result.ts";
-import { withConflicts } from "./change-conflicts.ts";
+import { withPullRequestConflicts } from "./change-conflicts.ts";
 import { failure, type Posting, postPlan } from "./post-plan.ts";
 import { previousPlan } from "./previous-plan.ts";
 import { type PullSubject, subjectOf } from "./pull-request-subject.ts";
@@ -135,7 +135,7 @@ async function comparedWithOthers({ forge, run }: ReportingPorts, subject: PullS
   const rest = others.value
     .filter(({ number }) => number !== subject.number)
     .map((other) => ({ ...other, files: other.files.flatMap(inFleet) }));
-  return { document: withConflicts(document, rest), notes: [] };
+  return { document: withPullRequestConflicts(document, rest), notes: [] };
 }
 
 function frameOf({ run }: ReportingPorts, subject: PullSubject, document: PlanDocument): PlanFrame {

@@ -37,7 +37,7 @@ function withAliases({ contents: root }: Document, lineAt: AnsibleYaml["lineAt"]
 }
 
 /** The entries of a map. Of two equal keys the later one wins. */
-export function entriesOf(node: unknown): ReadonlyMap<string, unknown> {
+export function mapEntries(node: unknown): ReadonlyMap<string, unknown> {
   return new Map(
     isMap(node) ? node.items.map(({ key, value }) => [isScalar(key) ? String(key.value) : "", value]) : [],
   );
@@ -48,7 +48,7 @@ export function typedValue(node: unknown, onMap?: (map: object, offset: number) 
   if (isSeq(node)) return node.items.map((item) => typedValue(item, onMap));
   if (isScalar(node)) return scalarValue(node);
   if (!isMap(node)) return null;
-  const map = Object.fromEntries([...entriesOf(node)].map(([key, value]) => [key, typedValue(value, onMap)]));
+  const map = Object.fromEntries([...mapEntries(node)].map(([key, value]) => [key, typedValue(value, onMap)]));
   if ("__ansible_vault" in map) return VAULTED;
   if ("__ansible_unsafe" in map) return literalText(String(map.__ansible_unsafe));
   onMap?.(map, node.range?.[0] ?? 0);

@@ -17,7 +17,7 @@ export type LeftOutReason =
   | "exists";
 
 /** A variable or a host that has no place here. */
-export interface LeftOut {
+export interface OmittedSetting {
   readonly what: string;
   readonly reason: LeftOutReason;
   /** As the inventory calls it. */
@@ -51,8 +51,8 @@ const SAID_HERE: ReadonlySet<string> = new Set(["ansible_become", "ansible_group
 export function hostNode(
   host: InventoryHost,
   { defaults, classes, nodeNames }: ImportContext,
-): { readonly node: ImportedNode | null; readonly leftOut: readonly LeftOut[] } {
-  const leftOut: LeftOut[] = [];
+): { readonly node: ImportedNode | null; readonly leftOut: readonly OmittedSetting[] } {
+  const leftOut: OmittedSetting[] = [];
   const leave = (what: string, reason: LeftOutReason): null => {
     leftOut.push({ what, reason, host: host.name });
     return null;

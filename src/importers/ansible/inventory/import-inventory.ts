@@ -1,7 +1,7 @@
 import type { Fleet } from "../../../desired/desired-state.ts";
 import { type ImportedNode, nameFrom } from "../../machine/node-text.ts";
 import { type Inventory, type InventoryHost, resolveInventory, type VariableFile } from "./groups.ts";
-import { hostNode, type LeftOut } from "./host-node.ts";
+import { hostNode, type OmittedSetting } from "./host-node.ts";
 import { hostText } from "./host-text.ts";
 import { readIniInventory } from "./ini-inventory.ts";
 import { type InventoryFile, type InventorySection, isEncrypted, type UnreadFile } from "./inventory.ts";
@@ -14,7 +14,7 @@ export interface ImportedInventory extends Inventory {
   readonly nodes: readonly ImportedNode[];
   /** What a node has where its file says nothing. */
   readonly defaults: Fleet["defaults"];
-  readonly leftOut: readonly LeftOut[];
+  readonly leftOut: readonly OmittedSetting[];
   /** Files that were not read. */
   readonly unread: readonly UnreadFile[];
   /** Groups of the inventory in which nobody is. */

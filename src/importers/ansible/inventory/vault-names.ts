@@ -1,13 +1,13 @@
 import { isMap } from "yaml";
 import type { VaultReader } from "../../../ports/ansible-source.ts";
-import { entriesOf, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
+import { mapEntries, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
 import { type InventoryFile, isEncrypted } from "./inventory.ts";
 
 /** The names that a file defines, or null if it is not a file of variables. */
 export function variableNames(text: string): readonly string[] | null {
   const parsed = parseAnsibleYaml(text);
   if ("line" in parsed || !(isMap(parsed.root) || typedValue(parsed.root) === null)) return null;
-  return [...entriesOf(parsed.root).keys()];
+  return [...mapEntries(parsed.root).keys()];
 }
 
 /** Rewrites an encrypted file of variables as if each value were encrypted on its own. Any other text stays as it is. */

@@ -1,5 +1,5 @@
 import { isMap, isScalar, isSeq } from "yaml";
-import { entriesOf, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
+import { mapEntries, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
 import { expandHosts, splitPort } from "./host-range.ts";
 import {
   type AnsibleValue,
@@ -13,10 +13,10 @@ import {
 export function readYamlInventory(text: string): readonly InventorySection[] | "plugin" | SyntaxProblem {
   const parsed = parseAnsibleYaml(text);
   if ("line" in parsed) return parsed;
-  const groups = entriesOf(parsed.root);
+  const groups = mapEntries(parsed.root);
   if (isScalar(groups.get("plugin"))) return "plugin";
   if (![...groups.values()].some((group) => isMap(group) || isSeq(group))) return { line: 1 };
-  const hosts = [...entriesOf(entriesOf(groups.get("_meta")).get("hostvars"))].map(([name, own]) => ({
+  const hosts = [...mapEntries(mapEntries(groups.get("_meta")).get("hostvars"))].map(([name, own]) => ({
     name,
     port: null,
     variables: variables(own),
@@ -35,7 +35,7 @@ export function readVariables(text: string): AnsibleVariables | SyntaxProblem {
 }
 
 function groupSections(group: string, node: unknown): InventorySection[] {
-  const keys = entriesOf(node);
+  const keys = mapEntries(node);
   const hosts = members(isSeq(node) ? node : keys.get("hosts")).flatMap(([written, own]) => {
     const { pattern, port } = splitPort(written);
     return expandHosts(pattern).map((name) => ({ name, port, variables: variables(own) }));
@@ -50,11 +50,11 @@ function groupSections(group: string, node: unknown): InventorySection[] {
 /** Hosts and children may be a map, a list of names or one name. */
 function members(node: unknown): readonly (readonly [string, unknown])[] {
   if (isSeq(node)) return node.items.flatMap(members);
-  return isScalar(node) && typedValue(node) !== null ? [[String(node.value), null]] : [...entriesOf(node)];
+  return isScalar(node) && typedValue(node) !== null ? [[String(node.value), null]] : [...mapEntries(node)];
 }
 
 function variables(node: unknown): AnsibleVariables {
-  return new Map([...entriesOf(node)].map(([name, value]) => [name, ansibleValue(value)]));
+  return new Map([...mapEntries(node)].map(([name, value]) => [name, ansibleValue(value)]));
 }
 
 function ansibleValue(node: unknown): AnsibleValue {

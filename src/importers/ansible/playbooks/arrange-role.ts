@@ -3,7 +3,7 @@ import type { Fields } from "./modules/module.ts";
 import { readsItem } from "./task-scope.ts";
 import type { TranslatedRole } from "./translate-role.ts";
 import type { Translation } from "./translate-step.ts";
-import { allOf, asList, availableName, expressionOf, grouped, isComputed, isSame, slug } from "./values.ts";
+import { allOf, ansibleList, availableName, expressionOf, grouped, isComputed, isSame, slug } from "./values.ts";
 
 /** One resource of the manifest with the tasks that it comes from, or without fields a task that stays a comment. */
 export interface Item {
@@ -35,7 +35,7 @@ export function arrangeRole(role: TranslatedRole): readonly Item[] {
     const isLate = unit.from.some((one) => role.lateUnits.has(one));
     const last = items.findLastIndex(
       ({ fields }) =>
-        isLate || [...asList(fields?.restarts), ...asList(fields?.reloads)].includes(unit.fields.name ?? ""),
+        isLate || [...ansibleList(fields?.restarts), ...ansibleList(fields?.reloads)].includes(unit.fields.name ?? ""),
     );
     if (last > items.indexOf(unit)) items.splice(last, 0, ...items.splice(items.indexOf(unit), 1));
   }
@@ -61,7 +61,7 @@ function add(items: Item[], fields: Fields, translation: Translation): void {
   const earlier = resourcesIn(items).find(({ fields: other }) => {
     if (other.type !== fields.type || identity(other) !== key || fields.run_on !== undefined) return false;
     const isImplied =
-      asList(other.when).every((one) => asList(fields.when).includes(one)) &&
+      ansibleList(other.when).every((one) => ansibleList(fields.when).includes(one)) &&
       stated.every(([name, value]) => isSame(other[name], value));
     const agrees = stated.every(
       ([name, value]) =>
@@ -70,7 +70,7 @@ function add(items: Item[], fields: Fields, translation: Translation): void {
     const isReplaced =
       (other.state === "absent") !== (fields.state === "absent") ||
       ((fields.content ?? fields.source) !== undefined && !isImplied);
-    return !isReplaced && (isImplied || (agrees && isSame(asList(other.when), asList(fields.when))));
+    return !isReplaced && (isImplied || (agrees && isSame(ansibleList(other.when), ansibleList(fields.when))));
   });
   if (earlier === undefined) {
     items.push({ from: [translation], fields });
@@ -94,7 +94,7 @@ function joined(one: Value, other: Value): Value {
 
 /** Makes the triggers cause a handler's action, and returns the resource that the handler itself becomes. */
 function connect(fields: Fields, triggers: readonly Resource[], items: readonly Item[]): Fields {
-  const own = asList(fields.when).map(String);
+  const own = ansibleList(fields.when).map(String);
   const when = [...new Set([...anyDeclared(triggers), ...own])];
   if (fields.type === "command")
     return (fields.creates ?? fields.unless) === undefined
@@ -104,7 +104,7 @@ function connect(fields: Fields, triggers: readonly Resource[], items: readonly 
   if (key === undefined) return { ...fields, when };
   const units = [fields.name ?? ""];
   for (const { fields: trigger } of triggers.filter((one) => identity(one.fields) !== identity(fields))) {
-    const isCertain = own.every((condition) => asList(trigger.when).includes(condition));
+    const isCertain = own.every((condition) => ansibleList(trigger.when).includes(condition));
     const value = isCertain ? units : `{{ ${expressionOf(units)} if ${allOf(own)} else [] }}`;
     trigger[key] = trigger[key] === undefined ? value : joined(trigger[key], value);
   }
@@ -114,7 +114,7 @@ function connect(fields: Fields, triggers: readonly Resource[], items: readonly 
 /** The conditions under which a node has at least one of these resources. Those that depend on a loop's item count as true. */
 function anyDeclared(resources: readonly Resource[]): readonly string[] {
   const cases = resources.map(({ fields: { when, for_each } }) => [
-    ...asList(when)
+    ...ansibleList(when)
       .map(String)
       .filter((condition) => !readsItem(`{{ ${condition} }}`)),
     ...(typeof for_each === "string" && !for_each.includes("{%") ? [`${expressionOf(for_each)} | length > 0`] : []),

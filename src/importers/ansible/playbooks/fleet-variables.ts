@@ -6,7 +6,7 @@ import type { ImportedInventory } from "../inventory/import-inventory.ts";
 import type { AnsibleValue, AnsibleVariables } from "../inventory/inventory.ts";
 import type { Play } from "./plays.ts";
 import type { Project } from "./project.ts";
-import { asMap, isSame } from "./values.ts";
+import { ansibleMap, isSame } from "./values.ts";
 
 const CONNECTION =
   /^ansible_(host|port|user|connection|group_priority|pass|password|private_key_file|(ssh|become|sudo|winrm)\w*|\w+_interpreter)$/;
@@ -103,5 +103,5 @@ export class FleetVariables {
 
 /** Ansible shows the defaults and vars of every role to the whole play. */
 export function roleVariables(project: Project, play: Play, kind: "defaults" | "vars"): ValueMap {
-  return asMap(play.roles.map(({ directory }) => project.variables(project.roleFile(directory, `${kind}/main`))));
+  return ansibleMap(play.roles.map(({ directory }) => project.variables(project.roleFile(directory, `${kind}/main`))));
 }

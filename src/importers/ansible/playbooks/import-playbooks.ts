@@ -25,7 +25,7 @@ import { type Play, PlaybookReader } from "./plays.ts";
 import { Project } from "./project.ts";
 import { rosterFiles } from "./roster-files.ts";
 import { PlaySteps } from "./steps.ts";
-import type { Assignment, Environment } from "./task-scope.ts";
+import type { Environment, VariableAssignment } from "./task-scope.ts";
 import { type TranslatedRole, translateRole } from "./translate-role.ts";
 import type { Translation } from "./translate-step.ts";
 import { validatedRoles } from "./validated-roles.ts";
@@ -137,7 +137,7 @@ function translatePlays(
 /** What `set_fact` and `register` left on the hosts in earlier plays of the same playbook. */
 function carriedOver(play: Play, assignments: ReadonlyMap<Play, Environment["assigned"]>): Environment["assigned"] {
   return new Map(
-    [...assignments].flatMap(([earlier, assigned]): (readonly [string, Assignment | Untranslatable])[] => {
+    [...assignments].flatMap(([earlier, assigned]): (readonly [string, VariableAssignment | Untranslatable])[] => {
       const common =
         earlier.playbook === play.playbook ? play.hosts.filter((host) => earlier.hosts.includes(host)).length : 0;
       if (common === 0) return [];

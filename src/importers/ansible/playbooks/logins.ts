@@ -4,7 +4,7 @@ import type { ImportedNode } from "../../machine/node-text.ts";
 import { type FleetVariables, roleVariables } from "./fleet-variables.ts";
 import { fillIn, type Play } from "./plays.ts";
 import type { Project } from "./project.ts";
-import { isComputed, isTrue } from "./values.ts";
+import { isAnsibleTrue, isComputed } from "./values.ts";
 
 type Setting = "user" | "port";
 
@@ -88,7 +88,8 @@ function lastSetting(
 /** Such a play may be meant for `ansible-playbook --become`, so its tasks are not given to the login user. */
 function noteMissingBecome(project: Project, play: Play, variables: ValueMap): void {
   const become = variables.ansible_become ?? play.written.become ?? project.source.settings.get("become");
-  if (isTrue(become) || play.written.become === false || settingOf("user", project, play, variables) === "root") return;
+  if (isAnsibleTrue(become) || play.written.become === false || settingOf("user", project, play, variables) === "root")
+    return;
   project.note(play, {
     reason: "this play does not become root, but its resources are applied as root",
     instead: "Set owner or user wherever a task relied on the login account, or add become: false and import again.",

@@ -5,7 +5,7 @@ import type { Item } from "./arrange-role.ts";
 import type { Fields } from "./modules/module.ts";
 import { isConfidential, replaceSecrets } from "./secrets.ts";
 import type { Translation } from "./translate-step.ts";
-import { asList } from "./values.ts";
+import { ansibleList } from "./values.ts";
 
 /** YAML with short lists on one line, and with quotes wherever some reader would not see text. */
 export function yamlText(value: unknown): string {
@@ -59,7 +59,7 @@ function untranslatedText({ task, obstacle }: Translation): string {
 }
 
 function resourceText({ type, id, for_each, when, ...fields }: Fields, from: readonly Translation[]): string {
-  const conditions = asList(when);
+  const conditions = ansibleList(when);
   const named = from.filter(({ kind }, index) => kind === "task" || index === 0);
   const remarks = [
     ...named.map(({ task }) => redacted(task.name)),

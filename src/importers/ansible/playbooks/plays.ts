@@ -6,7 +6,7 @@ import { type SourcePlace, tryTo, Untranslatable, untranslatable } from "./findi
 import { matchHosts } from "./host-pattern.ts";
 import type { Project } from "./project.ts";
 import { conditionsOf, KEYWORDS } from "./task.ts";
-import { asList, asMap, baseName, isComputed, isSame, OUTPUT_TAG, parentOf, slug } from "./values.ts";
+import { ansibleList, ansibleMap, baseName, isComputed, isSame, OUTPUT_TAG, parentOf, slug } from "./values.ts";
 
 /** One use of a role. */
 export interface RoleUse {
@@ -64,7 +64,7 @@ export function roleUses(
       directory,
       parameters: {
         ...parent?.parameters,
-        ...project.inlineVariables([asMap(keys.vars), parameters], project.placeOf(written)),
+        ...project.inlineVariables([ansibleMap(keys.vars), parameters], project.placeOf(written)),
       },
       keywords: {
         ...parent?.keywords,
@@ -79,7 +79,7 @@ export function roleUses(
     });
     if (project.source.list(directory).length === 0)
       untranslatable(`the role ${baseName(directory)} is empty`, "Check out its submodule and import again.");
-    const dependencies = asList(asMap(meta).dependencies);
+    const dependencies = ansibleList(ansibleMap(meta).dependencies);
     return [
       ...dependencies.flatMap((one) =>
         roleUses(project, one, playbookDirectory, project.placeOf(meta ?? null), [...parents, use]),
@@ -106,7 +106,7 @@ export class PlaybookReader {
   }
 
   read(path: string, outer: ValueMap = {}, chain: readonly string[] = []): readonly Play[] {
-    const key = JSON.stringify([path, asMap(outer.vars), asList(outer.when)]);
+    const key = JSON.stringify([path, ansibleMap(outer.vars), ansibleList(outer.when)]);
     if (this.#seen.has(key) || chain.includes(path)) return [];
     this.#seen.add(key);
     const project = this.#project;
@@ -116,7 +116,7 @@ export class PlaybookReader {
         untranslatable("this file is missing, or is not a list of plays", "Name a playbook, or a role with --role.");
       return document.filter(isMap).flatMap((play) => {
         const place = project.placeOf(play);
-        const vars = { ...project.inlineVariables(play.vars, place), ...asMap(outer.vars) };
+        const vars = { ...project.inlineVariables(play.vars, place), ...ansibleMap(outer.vars) };
         const written = { ...play, vars, when: [...conditionsOf(outer.when), ...conditionsOf(play.when)] };
         const imported = play.import_playbook ?? play["ansible.builtin.import_playbook"] ?? play.include;
         if (imported === undefined) return this.#noting(place, () => [this.#play(written, place, path, chain[0])]);
@@ -140,16 +140,16 @@ export class PlaybookReader {
       untranslatable("this is not a play, because it has no hosts", "Name a playbook, or a role with --role.");
     const project = this.#project;
     const directory = parentOf(path);
-    const known = { playbook_dir: directory, ...asMap(written.vars), ...this.#extraVariables };
-    const pattern = fillIn(asList(written.hosts).join(","), known);
+    const known = { playbook_dir: directory, ...ansibleMap(written.vars), ...this.#extraVariables };
+    const pattern = fillIn(ansibleList(written.hosts).join(","), known);
     const hosts = this.#noting(place, () => {
       const found = matchHosts(pattern, this.#hosts);
       return found.length > 0 || pattern === ""
         ? found
         : untranslatable(`no node matches ${pattern}`, "Add the play's roles to a node or a group.");
     });
-    const fileNames = asList(written.vars_files).map((names) =>
-      asList(names).map((name) => fillIn(String(name), known)),
+    const fileNames = ansibleList(written.vars_files).map((names) =>
+      ansibleList(names).map((name) => fillIn(String(name), known)),
     );
     const files = fileNames
       .filter((names) => !isComputed(names))
@@ -172,7 +172,7 @@ export class PlaybookReader {
         reason: "serial is not imported",
         instead: "Rollouts start with a canary; set the waves under rollout.",
       });
-    const roles = asList(written.roles).flatMap((role) => roleUses(project, role, directory, place));
+    const roles = ansibleList(written.roles).flatMap((role) => roleUses(project, role, directory, place));
     return {
       ...place,
       name: slug(`${baseName(path).replace(/\.ya?ml$/, "")} ${pattern}`),
@@ -180,7 +180,7 @@ export class PlaybookReader {
       pattern,
       playbook,
       hosts,
-      variables: asMap([asMap(written.vars), ...files]),
+      variables: ansibleMap([ansibleMap(written.vars), ...files]),
       computedFiles: fileNames.filter(isComputed).flatMap((names) => names.toReversed()),
       roles: roles.filter((use, index) => index === roles.findIndex((other) => isSameUse(use, other))),
       written,

@@ -6,7 +6,7 @@ import { isEncrypted } from "../inventory/inventory.ts";
 import { withVaultNames } from "../inventory/vault-names.ts";
 import { type Note, type Obstacle, type SourcePlace, untranslatable } from "./findings.ts";
 import { SecretNames } from "./secrets.ts";
-import { asMap, escapePattern, isComputed, parentOf } from "./values.ts";
+import { ansibleMap, escapePattern, isComputed, parentOf } from "./values.ts";
 
 export interface FoundFile {
   /** As a task would name it. */
@@ -73,8 +73,8 @@ export class Project {
     if (path === undefined) return {};
     return cached(this.#variables, path, () =>
       this.source.kind(path) === "file"
-        ? this.secrets.mask(asMap(this.document(path)), this.shown(path))
-        : asMap(
+        ? this.secrets.mask(ansibleMap(this.document(path)), this.shown(path))
+        : ansibleMap(
             this.source
               .list(path)
               .filter((name) => /\.(ya?ml|json)$|^[^.]+$/.test(name))
@@ -85,7 +85,7 @@ export class Project {
 
   /** The same for variables that are written in a play or a task. */
   inlineVariables(variables: Value | undefined, { file, line }: SourcePlace): ValueMap {
-    return this.secrets.mask(asMap(variables), `${file}:${line}`);
+    return this.secrets.mask(ansibleMap(variables), `${file}:${line}`);
   }
 
   find(directories: readonly string[], name: string): string | undefined {

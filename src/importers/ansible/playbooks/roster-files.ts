@@ -9,7 +9,7 @@ import type { Fields } from "./modules/module.ts";
 import type { Play } from "./plays.ts";
 import type { Project } from "./project.ts";
 import { NO_VARIABLES, TaskScope, variableName } from "./task-scope.ts";
-import { asMap, availableName, isSame } from "./values.ts";
+import { ansibleMap, availableName, isSame } from "./values.ts";
 
 /** Plays come after all groups of the inventory, and in their own order. */
 const PLAY_PRIORITY = 1000;
@@ -56,8 +56,8 @@ export function rosterFiles(
     const node = byName.get(nodeNames.get(host.name) ?? "");
     if (node === undefined) return [];
     // Ansible has more layers than rollcall, so the node states each value that its groups would get wrong.
-    const inherited = asMap(["all", ...host.groups].map((group) => fleet.groups.get(group) ?? {}));
-    const ofPlays = asMap(plays.filter(([play]) => play.hosts.includes(host)).map(([, own]) => own));
+    const inherited = ansibleMap(["all", ...host.groups].map((group) => fleet.groups.get(group) ?? {}));
+    const ofPlays = ansibleMap(plays.filter(([play]) => play.hosts.includes(host)).map(([, own]) => own));
     const own = Object.entries(variables).filter(
       ([name, value]) => !(Object.hasOwn(ofPlays, name) || isSame(inherited[name], value)),
     );

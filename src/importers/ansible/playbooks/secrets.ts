@@ -4,7 +4,7 @@ import { isSecretName, isSuspectedSecret } from "../../machine/suspected-secrets
 import { VAULTED } from "../inventory/inventory.ts";
 import type { SecretReport } from "./findings.ts";
 import type { Task } from "./task.ts";
-import { availableName, baseName, isTrue } from "./values.ts";
+import { availableName, baseName, isAnsibleTrue } from "./values.ts";
 
 const SECRET_LOOKUP =
   /^\s*\{\{\s*lookup\(\s*["'][\w.]*(password|passwordstore|ssm|secret|vault|onepassword|bitwarden)["']/;
@@ -36,7 +36,9 @@ export function replaceSecrets(
 export function isConfidential({ written, args }: Task): boolean {
   const isPrivate = /^0?[46][04]0$/.test(String(args.mode)) && /^\S*\s*$/.test(String(args.content ?? ""));
   const isNamed = isSecretName(baseName(String(args.dest))) || /\.key$/.test(String(args.dest));
-  return isTrue(written.no_log) || args.vtype === "password" || (args.content !== undefined && (isPrivate || isNamed));
+  return (
+    isAnsibleTrue(written.no_log) || args.vtype === "password" || (args.content !== undefined && (isPrivate || isNamed))
+  );
 }
 
 /** The secrets that an import leaves to be filled in. Each definition gets a name of its own. */

@@ -9,22 +9,22 @@ import type { TaskScope } from "./task-scope.ts";
 import { availableName, baseName, isComputed, isSame, parentOf } from "./values.ts";
 
 /** A translated template, or a file of the project that is copied as it is. */
-export type Shipped = { readonly text: string } | { readonly path: string };
+export type ShippedSource = { readonly text: string } | { readonly path: string };
 
 const INCLUDE = /(\{%[-+]?\s*(?:include|import|from|extends)\s*["'])([^"']+)(?=["']\s*[-+%\w])/g;
 const KEY_FILE = /\.(key|p12|pfx|jks|keytab|kdbx)$|(^|\/)(id_[a-z0-9]+|\.?(netrc|pgpass|htpasswd))$/;
 
 /** Finds the files that one task copies or renders, and gives them their names below the role's `files/`. */
 export class ShippedFiles {
-  readonly files = new Map<string, Shipped>();
+  readonly files = new Map<string, ShippedSource>();
   /** The paths of the templates that the task names. */
   readonly templates = new Set<string>();
   readonly #project: Project;
   readonly #directories: readonly string[];
   readonly #scope: TaskScope;
-  readonly #ofRole: Map<string, Shipped>;
+  readonly #ofRole: Map<string, ShippedSource>;
 
-  constructor(project: Project, directories: readonly string[], scope: TaskScope, ofRole: Map<string, Shipped>) {
+  constructor(project: Project, directories: readonly string[], scope: TaskScope, ofRole: Map<string, ShippedSource>) {
     this.#project = project;
     this.#directories = directories;
     this.#scope = scope;
@@ -51,7 +51,7 @@ export class ShippedFiles {
       found[0] ??
       untranslatable(`${name} is not a file of the project`, "Put it below the role's files/ and name it with source.");
     const template = kind === "templates" || undefined;
-    const read = (file: string): Shipped => (template ? this.#template(file, [], []) : this.#checked(file));
+    const read = (file: string): ShippedSource => (template ? this.#template(file, [], []) : this.#checked(file));
     const { source, secrets } = this.#project;
     if (source.kind(path) === "directory") {
       for (const file of source.list(path)) this.#addExactly(`${storedName(name)}/${file}`, read(`${path}/${file}`));
@@ -77,7 +77,7 @@ export class ShippedFiles {
     return text.includes("\0") ? null : suspectedLine(text);
   }
 
-  #checked(path: string): Shipped {
+  #checked(path: string): ShippedSource {
     const line = this.#secretIn(path);
     if (line !== null)
       untranslatable(
@@ -87,7 +87,7 @@ export class ShippedFiles {
     return { path };
   }
 
-  #template(path: string, outerNames: readonly string[], chain: readonly string[]): Shipped {
+  #template(path: string, outerNames: readonly string[], chain: readonly string[]): ShippedSource {
     if (chain.includes(path) || this.#project.source.kind(path) !== "file")
       untranslatable(`${this.#project.shown(path)} cannot be included`, "Name a file that does not include itself.");
     this.#checked(path);
@@ -104,14 +104,14 @@ export class ShippedFiles {
     return { text };
   }
 
-  #add(name: string, content: Shipped): string {
+  #add(name: string, content: ShippedSource): string {
     const chosen = availableName(name, (one) => isSame(this.#ofRole.get(one) ?? content, content), ".");
     this.#ofRole.set(chosen, content);
     this.files.set(chosen, content);
     return chosen;
   }
 
-  #addExactly(name: string, content: Shipped): void {
+  #addExactly(name: string, content: ShippedSource): void {
     if (this.#add(name, content) !== name)
       untranslatable(`two different files would be called ${name}`, "Ship them under different names.");
   }

@@ -6,7 +6,17 @@ import { type Play, type RoleUse, roleUses } from "./plays.ts";
 import type { Project } from "./project.ts";
 import { conditionsOf, loopOf, readTask, type Task } from "./task.ts";
 import { type Environment, NO_VARIABLES } from "./task-scope.ts";
-import { asList, asMap, baseName, expressionOf, isComputed, isSame, mapTexts, OUTPUT_TAG, parentOf } from "./values.ts";
+import {
+  ansibleList,
+  ansibleMap,
+  baseName,
+  expressionOf,
+  isComputed,
+  isSame,
+  mapAnsibleTexts,
+  OUTPUT_TAG,
+  parentOf,
+} from "./values.ts";
 
 /** What a task inherits from its play, role, includes and blocks. */
 interface Inherited {
@@ -23,7 +33,7 @@ interface Inherited {
 }
 
 /** A task with everything that it inherits. */
-export interface Step extends Inherited {
+export interface PlayStep extends Inherited {
   readonly task: Task;
 }
 
@@ -31,7 +41,7 @@ export interface Step extends Inherited {
 export interface Section {
   readonly name: string;
   readonly origin: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly PlayStep[];
 }
 
 const INHERITED = [
@@ -49,7 +59,7 @@ const MAX_TASKS = 20_000;
 /** Flattens the roles, includes and blocks of a play, and follows the variables that its tasks assign. */
 export class PlaySteps {
   readonly sections: readonly Section[];
-  readonly handlers: Step[] = [];
+  readonly handlers: PlayStep[] = [];
   assigned: Environment["assigned"];
   readonly #project: Project;
   readonly #play: Play;
@@ -73,8 +83,8 @@ export class PlaySteps {
       { ...play.written, vars: null, remote_user: null },
       play,
     );
-    for (const prompt of asList(play.written.vars_prompt))
-      this.#unknown(String(asMap(prompt).name), "is asked for at each run");
+    for (const prompt of ansibleList(play.written.vars_prompt))
+      this.#unknown(String(ansibleMap(prompt).name), "is asked for at each run");
     const variableFiles = this.#tasks(
       play.computedFiles.map((file) => ({ include_vars: { file } })),
       top,
@@ -101,8 +111,8 @@ export class PlaySteps {
   #inherit(outer: Inherited, written: ValueMap, place: SourcePlace): Inherited {
     const own = Object.fromEntries(Object.entries(written).filter(([key]) => INHERITED.includes(key)));
     const lists = {
-      tags: [...asList(outer.keywords.tags), ...asList(written.tags)],
-      environment: [...asList(outer.keywords.environment), ...asList(written.environment)],
+      tags: [...ansibleList(outer.keywords.tags), ...ansibleList(written.tags)],
+      environment: [...ansibleList(outer.keywords.environment), ...ansibleList(written.environment)],
     };
     const variables = written.vars
       ? { ...outer.environment.variables, ...this.#project.inlineVariables(written.vars, place) }
@@ -128,7 +138,7 @@ export class PlaySteps {
     };
   }
 
-  #role({ directory, parameters, keywords }: RoleUse, outer: Inherited, from: ValueMap): readonly Step[] {
+  #role({ directory, parameters, keywords }: RoleUse, outer: Inherited, from: ValueMap): readonly PlayStep[] {
     const project = this.#project;
     const file = (part: string): string | undefined =>
       project.roleFile(directory, `${part}/${String(from[`${part}_from`] ?? "main")}`);
@@ -158,15 +168,15 @@ export class PlaySteps {
     return steps;
   }
 
-  #file(path: string | undefined, outer: Inherited): readonly Step[] {
+  #file(path: string | undefined, outer: Inherited): readonly PlayStep[] {
     if (path === undefined || this.#project.source.kind(path) !== "file") return [];
     if (outer.files.includes(path) || this.#count > MAX_TASKS)
       untranslatable("the includes are recursive, or too many", "Write a loop with for_each.");
     return this.#tasks(this.#project.document(path), { ...outer, files: [...outer.files, path] });
   }
 
-  #tasks(list: Value | undefined, outer: Inherited): readonly Step[] {
-    return asList(list)
+  #tasks(list: Value | undefined, outer: Inherited): readonly PlayStep[] {
+    return ansibleList(list)
       .filter(isMap)
       .flatMap((written) => {
         this.#count++;
@@ -178,7 +188,7 @@ export class PlaySteps {
       });
   }
 
-  #expand(step: Step): readonly Step[] {
+  #expand(step: PlayStep): readonly PlayStep[] {
     const { module, written, args } = step.task;
     switch (module) {
       case "block": {
@@ -223,7 +233,7 @@ export class PlaySteps {
     }
   }
 
-  #includeRole(step: Step): readonly Step[] {
+  #includeRole(step: PlayStep): readonly PlayStep[] {
     const { task, directories } = step;
     const directory = this.#project.findRole(
       String(task.args.name ?? task.args.role),
@@ -241,10 +251,10 @@ export class PlaySteps {
   }
 
   /** An include over a fixed list is repeated. Any other loop is passed on to the included tasks. */
-  #iterations(step: Step): readonly Inherited[] {
+  #iterations(step: PlayStep): readonly Inherited[] {
     const { task } = step;
     const inner = this.#withParameters(
-      this.#inherit(step, asMap(task.args.apply), task),
+      this.#inherit(step, ansibleMap(task.args.apply), task),
       this.#project.inlineVariables(task.written.vars, task),
     );
     const loop = task.written.with_first_found === undefined ? loopOf(task) : undefined;
@@ -258,7 +268,7 @@ export class PlaySteps {
 
   /** The files that an include can name, each with the condition under which it does. */
   #choices(
-    { task, directories, files }: Step,
+    { task, directories, files }: PlayStep,
     kind: "tasks" | "vars",
   ): readonly { path: string; when: readonly string[] }[] {
     const here = files.slice(-1).map(parentOf);
@@ -267,7 +277,9 @@ export class PlaySteps {
       ...directories.flatMap((directory) => [`${directory}/${kind}`, directory]),
       ...here,
     ];
-    const alternatives = asList(task.written.with_first_found).flatMap((one) => (isMap(one) ? asList(one.files) : one));
+    const alternatives = ansibleList(task.written.with_first_found).flatMap((one) =>
+      isMap(one) ? ansibleList(one.files) : one,
+    );
     const names = (alternatives.length > 0 ? alternatives : [task.args._raw ?? task.args.file ?? task.args.dir]).map(
       String,
     );
@@ -292,7 +304,7 @@ export class PlaySteps {
     return [...paths].map(([name, path]) => ({ path, when: [`${chosen} == ${expressionOf(name)}`] }));
   }
 
-  #assign(variables: ValueMap, { task, when, environment, loop, obstacle }: Step): void {
+  #assign(variables: ValueMap, { task, when, environment, loop, obstacle }: PlayStep): void {
     const isLooped =
       loop !== undefined || Object.keys(task.written).some((key) => /^(loop$|with_(?!first_found))/.test(key));
     const before = { ...environment, assigned: this.assigned };
@@ -324,7 +336,7 @@ export const NESTED_LOOP = new Untranslatable(
 );
 
 export function loopVariableOf({ written }: Task): string {
-  return String(asMap(written.loop_control).loop_var ?? "item");
+  return String(ansibleMap(written.loop_control).loop_var ?? "item");
 }
 
 /** Fills in the controller's directories in the arguments that name files there. */
@@ -337,6 +349,8 @@ function withKnownDirectories(task: Task, directories: readonly string[]): Task 
     );
   return {
     ...task,
-    args: mapValues(task.args, (value, key) => (/^(src|file|dir|_raw)$/.test(key) ? mapTexts(value, fill) : value)),
+    args: mapValues(task.args, (value, key) =>
+      /^(src|file|dir|_raw)$/.test(key) ? mapAnsibleTexts(value, fill) : value,
+    ),
   };
 }

@@ -10,10 +10,19 @@ import type { FleetVariables } from "./fleet-variables.ts";
 import type { Play } from "./plays.ts";
 import type { Project } from "./project.ts";
 import { firstKey, localNames, RESERVED, rewriteNames } from "./rewrite-names.ts";
-import { allOf, availableName, baseName, expressionOf, grouped, isSame, mapTexts, OUTPUT_TAG } from "./values.ts";
+import {
+  allOf,
+  availableName,
+  baseName,
+  expressionOf,
+  grouped,
+  isSame,
+  mapAnsibleTexts,
+  OUTPUT_TAG,
+} from "./values.ts";
 
 /** A variable that `set_fact` or `include_vars` defines. */
-export interface Assignment {
+export interface VariableAssignment {
   readonly value: Value;
   readonly when: readonly string[];
   /** The variables at that moment. */
@@ -26,7 +35,7 @@ export interface Assignment {
 export interface Environment {
   readonly defaults: ValueMap;
   readonly variables: ValueMap;
-  readonly assigned: ReadonlyMap<string, Assignment | Untranslatable>;
+  readonly assigned: ReadonlyMap<string, VariableAssignment | Untranslatable>;
   readonly parameters: ValueMap;
   readonly loopVariable: string | null;
 }
@@ -76,7 +85,7 @@ export class TaskScope {
   }
 
   value(value: Value): Value {
-    return mapTexts(value, (text) => this.text(text));
+    return mapAnsibleTexts(value, (text) => this.text(text));
   }
 
   condition(condition: string): string {
@@ -242,7 +251,7 @@ export class TaskScope {
     );
   }
 
-  #assigned(name: string, assignment: Assignment | Untranslatable | undefined): string | undefined {
+  #assigned(name: string, assignment: VariableAssignment | Untranslatable | undefined): string | undefined {
     if (assignment === undefined) return undefined;
     if (assignment instanceof Untranslatable) throw assignment;
     const before = cached(

@@ -1,7 +1,7 @@
 import { stringValue } from "../../../templates/jinja/tokens.ts";
 import { isMap, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
 import { type SourcePlace, untranslatable } from "./findings.ts";
-import { asList, asMap, expressionOf, filtered, isComputed, splitWords } from "./values.ts";
+import { ansibleList, ansibleMap, expressionOf, filtered, isComputed, splitWords } from "./values.ts";
 
 export interface Task extends SourcePlace {
   readonly name: string;
@@ -25,8 +25,8 @@ export function readTask(written: ValueMap, place: SourcePlace): Task {
   const key = Object.keys(written).find((one) => !KEYWORDS.has(one) && !one.startsWith("with_"));
   const [name, given] = key === undefined ? splitAction(written.action ?? written.local_action) : [key, written[key]];
   const module = name.replace(/^(ansible\.(builtin|legacy|posix)|community\.\w+)\./, "");
-  const extra = typeof written.args === "string" ? { args: written.args } : asMap(written.args);
-  const args = { ...extra, ...(typeof given === "string" ? freeForm(module, given) : asMap(given)) };
+  const extra = typeof written.args === "string" ? { args: written.args } : ansibleMap(written.args);
+  const args = { ...extra, ...(typeof given === "string" ? freeForm(module, given) : ansibleMap(given)) };
   return { ...place, name: String(written.name ?? ""), module, args, written };
 }
 
@@ -54,7 +54,7 @@ function freeForm(module: string, text: string): ValueMap {
 }
 
 export function conditionsOf(when: Value | undefined): readonly string[] {
-  return asList(when)
+  return ansibleList(when)
     .flat()
     .map((condition) =>
       String(condition)
@@ -68,7 +68,7 @@ export function loopOf({ written }: Task): Value | undefined {
   const key = Object.keys(written).find((one) => one === "loop" || one.startsWith("with_"));
   if (key === undefined) return undefined;
   const value = written[key] ?? [];
-  const items = asList(value);
+  const items = ansibleList(value);
   const [first = [], ...rest] = items;
   switch (key) {
     case "loop":
@@ -88,7 +88,7 @@ export function loopOf({ written }: Task): Value | undefined {
     case "with_subelements":
       return filtered(
         first,
-        `subelements(${expressionOf(rest[0] ?? "")}${asMap(rest[1]).skip_missing ? ", true" : ""})`,
+        `subelements(${expressionOf(rest[0] ?? "")}${ansibleMap(rest[1]).skip_missing ? ", true" : ""})`,
       );
     default:
       return untranslatable(`${key} has no equivalent`, "List the items under for_each.");

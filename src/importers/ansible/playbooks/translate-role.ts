@@ -1,9 +1,9 @@
 import { cached } from "../../../kit/cached.ts";
 import type { Value } from "../../../templates/jinja/value.ts";
 import { DAEMON_RELOAD } from "./modules/system.ts";
-import type { Section, Step } from "./steps.ts";
+import type { PlayStep, Section } from "./steps.ts";
 import { type RoleContext, type Translation, translateStep } from "./translate-step.ts";
-import { asList, isSame } from "./values.ts";
+import { ansibleList, isSame } from "./values.ts";
 
 export interface TranslatedRole {
   name: string;
@@ -22,15 +22,15 @@ const REACTS = /^(command|shell|service|systemd|systemd_service)$/;
 
 export function translateRole(
   { name, origin, steps }: Section,
-  handlers: readonly Step[],
+  handlers: readonly PlayStep[],
   shared: Pick<RoleContext, "project" | "fleet" | "play" | "earlier">,
 ): TranslatedRole {
   shared.earlier.startRole();
   const context: RoleContext = { ...shared, roleVariables: new Map(), shipped: new Map(), missing: new Set() };
   const registered = new Map<Value | undefined, Translation>();
-  const notified = new Map<Step, Translation[]>();
-  const notify = (step: Step, translation: Translation, triggers: readonly Translation[]): void => {
-    for (const topic of asList(step.keywords.notify)) {
+  const notified = new Map<PlayStep, Translation[]>();
+  const notify = (step: PlayStep, translation: Translation, triggers: readonly Translation[]): void => {
+    for (const topic of ansibleList(step.keywords.notify)) {
       const found = handlersOf(String(topic), step, handlers);
       for (const handler of found) cached(notified, handler, () => []).push(...triggers);
       if (found.length === 0)
@@ -47,7 +47,7 @@ export function translateRole(
     return translation;
   });
   // Iterating a map also visits the handlers that other handlers add to it.
-  const reactions = new Map<Step, Translation>();
+  const reactions = new Map<PlayStep, Translation>();
   for (const [handler, triggers] of notified) {
     const translation = triggered(translateStep(handler, "handler", context), triggers);
     reactions.set(handler, translation);
@@ -65,18 +65,18 @@ export function translateRole(
 }
 
 /** The last handler of that name, preferring the task's own role, and all that listen to it. */
-function handlersOf(topic: string, step: Step, handlers: readonly Step[]): readonly Step[] {
+function handlersOf(topic: string, step: PlayStep, handlers: readonly PlayStep[]): readonly PlayStep[] {
   const named = handlers.filter(({ task }) => task.name === topic.replace(/^\S+ : /, ""));
   const own = named.filter(({ directories }) => directories[0] === step.directories[0]);
   const chosen =
     own.findLast(({ environment }) => isSame(environment.parameters, step.environment.parameters)) ??
     own.at(-1) ??
     named.at(-1);
-  return handlers.filter((handler) => handler === chosen || asList(handler.task.written.listen).includes(topic));
+  return handlers.filter((handler) => handler === chosen || ansibleList(handler.task.written.listen).includes(topic));
 }
 
 /** Turns "stat the path, then act if it is missing" into `creates` or `force: false`. */
-function withCreates(step: Step, registered: ReadonlyMap<unknown, Translation>): Step {
+function withCreates(step: PlayStep, registered: ReadonlyMap<unknown, Translation>): PlayStep {
   const { task } = step;
   for (const condition of step.when) {
     const probe = registered.get(MISSING.exec(condition)?.slice(1).join(""))?.task;
@@ -92,7 +92,11 @@ function withCreates(step: Step, registered: ReadonlyMap<unknown, Translation>):
   return step;
 }
 
-function translateTask(step: Step, registered: ReadonlyMap<unknown, Translation>, context: RoleContext): Translation {
+function translateTask(
+  step: PlayStep,
+  registered: ReadonlyMap<unknown, Translation>,
+  context: RoleContext,
+): Translation {
   for (const condition of REACTS.test(step.task.module) ? step.when : []) {
     const triggers = condition.split(/\s+or\s+/).map((part) => registered.get(CHANGED.exec(part)?.[1]));
     if (triggers.every((one) => one !== undefined))

@@ -6,20 +6,20 @@ import { moduleNamed, READ_ONLY } from "./modules/index.ts";
 import { type Fields, ModuleArguments } from "./modules/module.ts";
 import { fillIn } from "./plays.ts";
 import { isConfidential } from "./secrets.ts";
-import { type Shipped, ShippedFiles } from "./shipped-files.ts";
-import { loopVariableOf, NESTED_LOOP, type Step } from "./steps.ts";
+import { ShippedFiles, type ShippedSource } from "./shipped-files.ts";
+import { loopVariableOf, NESTED_LOOP, type PlayStep } from "./steps.ts";
 import { loopOf, type Task } from "./task.ts";
 import { readsItem, type ScopeContext, TaskScope } from "./task-scope.ts";
 import {
-  asList,
-  asMap,
+  ansibleList,
+  ansibleMap,
   baseName,
   expressionOf,
   filtered,
+  isAnsibleTrue,
   isComputed,
   isSame,
-  isTrue,
-  mapTexts,
+  mapAnsibleTexts,
   OUTPUT_TAG,
   parentOf,
   slug,
@@ -33,7 +33,7 @@ export interface Translation {
   /** Why it stays a comment. */
   obstacle: Obstacle | null;
   readonly caveats: Obstacle[];
-  readonly files: ReadonlyMap<string, Shipped>;
+  readonly files: ReadonlyMap<string, ShippedSource>;
   readonly templates: ReadonlySet<string>;
   readonly reads: Set<string>;
   /** For a restart or a command that runs on a change: the tasks that trigger it. */
@@ -42,10 +42,10 @@ export interface Translation {
 
 export interface RoleContext extends Omit<ScopeContext, "directories" | "reads"> {
   readonly earlier: EarlierTasks;
-  readonly shipped: Map<string, Shipped>;
+  readonly shipped: Map<string, ShippedSource>;
 }
 
-export function translateStep(step: Step, kind: Translation["kind"], context: RoleContext): Translation {
+export function translateStep(step: PlayStep, kind: Translation["kind"], context: RoleContext): Translation {
   const { task, directories } = step;
   const reads = new Set<string>();
   const hasLoop = Object.keys(task.written).some((key) => /^(loop$|with_)/.test(key));
@@ -76,32 +76,32 @@ export function translateStep(step: Step, kind: Translation["kind"], context: Ro
   };
 }
 
-function checkKeywords({ task, keywords, obstacle }: Step): void {
+function checkKeywords({ task, keywords, obstacle }: PlayStep): void {
   if (obstacle !== undefined) throw obstacle;
   if (keywords.delegate_to || task.written.local_action || keywords.connection === "local")
     untranslatable(
       "it runs on another machine",
       "Declare it in a role of that node, which can read the others with nodes().",
     );
-  if (isTrue(keywords.run_once))
+  if (isAnsibleTrue(keywords.run_once))
     untranslatable("it runs on only one of the hosts", "Name that node under only, or write a parcel.");
-  if (asList(keywords.tags).includes("never"))
+  if (ansibleList(keywords.tags).includes("never"))
     untranslatable("it is tagged never", "Write a parcel when it is needed.");
-  if (isTrue(keywords.check_mode)) untranslatable("it only checks", "Declare it in a role with mode: observe.");
-  if (Object.keys(asMap(keywords.module_defaults)).some((name) => name.endsWith(task.module)))
+  if (isAnsibleTrue(keywords.check_mode)) untranslatable("it only checks", "Declare it in a role with mode: observe.");
+  if (Object.keys(ansibleMap(keywords.module_defaults)).some((name) => name.endsWith(task.module)))
     untranslatable("it has module_defaults", "Write the defaults into the task and import again.");
-  const { index_var: index } = asMap(task.written.loop_control);
+  const { index_var: index } = ansibleMap(task.written.loop_control);
   if (index !== undefined) untranslatable("the loop has an index", "Add the number to each item.");
 }
 
 class StepTranslator {
   readonly caveats: Obstacle[] = [];
-  readonly #step: Step;
+  readonly #step: PlayStep;
   readonly #context: RoleContext;
   readonly #scope: TaskScope;
   readonly #files: ShippedFiles;
 
-  constructor(step: Step, context: RoleContext, scope: TaskScope, files: ShippedFiles) {
+  constructor(step: PlayStep, context: RoleContext, scope: TaskScope, files: ShippedFiles) {
     this.#step = step;
     this.#context = context;
     this.#scope = scope;
@@ -114,7 +114,7 @@ class StepTranslator {
       return [];
     checkKeywords(this.#step);
     moduleNamed(task.module);
-    if (isTrue(task.written.ignore_errors) || task.written.failed_when !== undefined)
+    if (isAnsibleTrue(task.written.ignore_errors) || task.written.failed_when !== undefined)
       this.caveats.push({
         reason: "a failure is no longer ignored, and fails the role",
         instead: "Add a condition for the nodes where it would fail.",
@@ -169,9 +169,9 @@ class StepTranslator {
     if (key === undefined) return loop;
     if (loop !== undefined) throw NESTED_LOOP;
     const written = project.inlineVariables({ [key]: task.written[key] ?? [] }, task);
-    if (key === "with_items") return this.#scope.flatList(asList(written[key])) ?? loopOf({ ...task, written });
+    if (key === "with_items") return this.#scope.flatList(ansibleList(written[key])) ?? loopOf({ ...task, written });
     if (key !== "with_fileglob" || isComputed(written)) return loopOf({ ...task, written });
-    return asList(task.written[key])
+    return ansibleList(task.written[key])
       .map(String)
       .flatMap((glob) =>
         this.#files
@@ -190,7 +190,7 @@ class StepTranslator {
         const filled = fillIn(tag, { [variable]: item });
         return /^(\[|\{'|None$)/.test(filled) || (/^\d+$/.test(filled) && text === args.mode) ? tag : filled;
       });
-    const resources = this.#instance(asMap(mapTexts(args, fill)), [item]);
+    const resources = this.#instance(ansibleMap(mapAnsibleTexts(args, fill)), [item]);
     return resources.map((resource) => {
       const parts = [
         JSON.stringify(resource),
@@ -225,7 +225,7 @@ class StepTranslator {
     return resources.map(({ type, when: own, ...fields }) => ({
       type,
       for_each: loop === undefined ? undefined : scope.value(loop),
-      when: [...new Set([...when.map((condition) => scope.condition(condition)), ...asList(own)])],
+      when: [...new Set([...when.map((condition) => scope.condition(condition)), ...ansibleList(own)])],
       ...fields,
       env: type === "command" ? this.#environment() : undefined,
     }));
@@ -239,7 +239,7 @@ class StepTranslator {
       scope.possibleValues(`{{ ${name} }}`).includes(`{{ ${name} }}`) ? undefined : `{{ ${name} }}`;
     const become = scope.settled(variable("ansible_become") ?? String(keywords.become ?? true));
     const user =
-      isTrue(become) || isComputed(become)
+      isAnsibleTrue(become) || isComputed(become)
         ? (variable("ansible_become_user") ?? keywords.become_user ?? "root")
         : (variable("ansible_ssh_user") ?? variable("ansible_user"));
     if (user === undefined)
@@ -252,12 +252,12 @@ class StepTranslator {
 
   #environment(): Value | undefined {
     const { task, keywords } = this.#step;
-    const layers = asList(keywords.environment).map((layer) =>
+    const layers = ansibleList(keywords.environment).map((layer) =>
       isMap(layer) ? this.#context.project.inlineVariables(layer, task) : layer,
     );
     const [first, ...rest] = layers;
     if (first === undefined) return undefined;
-    if (layers.every(isMap)) return this.#scope.value(asMap(layers));
+    if (layers.every(isMap)) return this.#scope.value(ansibleMap(layers));
     return this.#scope.value(
       rest.length === 0 ? first : filtered(first, `combine(${rest.map(expressionOf).join(", ")})`),
     );

@@ -2,17 +2,17 @@ import { hasJinja } from "../../../templates/jinja/template.ts";
 import { isList, isMap, mapValues, type Value, type ValueMap } from "../../../templates/jinja/value.ts";
 import { untranslatable } from "./findings.ts";
 
-export function asList(value: Value | undefined): readonly Value[] {
+export function ansibleList(value: Value | undefined): readonly Value[] {
   if (value === undefined || value === null) return [];
   return isList(value) ? value : [value];
 }
 
-export function asMap(value: Value | undefined): ValueMap {
+export function ansibleMap(value: Value | undefined): ValueMap {
   if (isList(value)) return Object.assign({}, ...value.filter(isMap));
   return isMap(value) ? value : {};
 }
 
-export function isTrue(value: Value | undefined): boolean {
+export function isAnsibleTrue(value: Value | undefined): boolean {
   return /^(true|yes|on|y|1)$/i.test(String(value));
 }
 
@@ -24,9 +24,9 @@ export function isSame(one: unknown, other: unknown): boolean {
   return one === other || JSON.stringify(one) === JSON.stringify(other);
 }
 
-export function mapTexts(value: Value, convert: (text: string) => Value): Value {
-  if (isList(value)) return value.map((item) => mapTexts(item, convert));
-  if (isMap(value)) return mapValues(value, (item) => mapTexts(item, convert));
+export function mapAnsibleTexts(value: Value, convert: (text: string) => Value): Value {
+  if (isList(value)) return value.map((item) => mapAnsibleTexts(item, convert));
+  if (isMap(value)) return mapValues(value, (item) => mapAnsibleTexts(item, convert));
   return typeof value === "string" ? convert(value) : value;
 }
 

@@ -1,6 +1,6 @@
 import { isEverywhere } from "../../conditions/everywhere.ts";
 import { printing } from "../../world/evaluation.ts";
-import { constant, isFilled, NODE_TEXT, NOTHING, SOME_TEXT, type Value } from "../../world/value.ts";
+import { constant, isFilled, NODE_TEXT, NOTHING, type ShellValue, SOME_TEXT } from "../../world/value.ts";
 import { hangs, hasWritten, reading, type World, withStatus } from "../../world/world.ts";
 import { hasOption } from "../arguments.ts";
 import { asks, type Behaviour, type Call, changes, outputOf } from "../call.ts";
@@ -14,7 +14,7 @@ const KEEPS_LINES = /^(cat|tac|sort|uniq|rev|nl|tee|head|tail|fold|column|expand
 const DROPS_LINES = /^(tail .*\+|head .*-n ?-|uniq .*-[dDu])/;
 
 /** What a filter reads: the files it is given, or else its input. */
-function inputOf(call: Call): Value {
+function inputOf(call: Call): ShellValue {
   const { name, operands, scope } = call;
   const ownScript = TAKES_SCRIPT.test(name) && !hasOption(call, "-e", "-f", "--expression", "--file", "--from-file");
   const files = operands.slice(ownScript ? 1 : 0).filter((operand) => operand !== "-" && !/^\d+$|^\w+=/.test(operand));
@@ -34,7 +34,7 @@ const filter: Behaviour = (call) => {
   return [printing(after, outcome(call, input))];
 };
 
-function outcome(call: Call, input: Value): Value {
+function outcome(call: Call, input: ShellValue): ShellValue {
   const { name, line } = call;
   if (input.text !== undefined) {
     if (/^(cat|sort|tac|tee)$/.test(name)) return input;
@@ -75,7 +75,7 @@ const tee: Behaviour = (call) => {
 };
 
 /** What a failed writer left in the pipe is put to use. */
-export function usingLostOutput(world: World, input: Value | undefined): World {
+export function usingLostOutput(world: World, input: ShellValue | undefined): World {
   return input?.writerFailed && world.lostFailure === "possible" ? { ...world, lostFailure: "used" } : world;
 }
 

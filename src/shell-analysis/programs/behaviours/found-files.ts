@@ -1,5 +1,5 @@
 import { printing } from "../../world/evaluation.ts";
-import { constant, type Value } from "../../world/value.ts";
+import { constant, type ShellValue } from "../../world/value.ts";
 import { reading, type World, withStatus } from "../../world/world.ts";
 import { hasOption, innerCommandAt } from "../arguments.ts";
 import { type Behaviour, type Call, changes, outputOf } from "../call.ts";
@@ -18,7 +18,7 @@ const find: Behaviour = (call) => {
   return [printing(reading(withStatus(world, 0, NO_MATCH), call.line), outputOf({ ...call, scope }))];
 };
 
-function changesNode({ world, scope }: Call, command: readonly Value[]): boolean {
+function changesNode({ world, scope }: Call, command: readonly ShellValue[]): boolean {
   const ends = scope.evaluator.subshell(world, scope, (at) => scope.evaluator.command(command, at, scope));
   return ends.some((end) => end.changes.length > world.changes.length || end.ranUnknown);
 }
@@ -27,7 +27,7 @@ function changesNode({ world, scope }: Call, command: readonly Value[]): boolean
 const xargs: Behaviour = (call) => {
   const { world, scope } = call;
   const command = call.words.slice(innerCommandAt(call, 0));
-  const input: Value = scope.input ?? constant("");
+  const input: ShellValue = scope.input ?? constant("");
   const operand = { ...input, text: input.text?.trim(), splits: false };
   const inside = { ...scope, input: undefined };
   const words = [...(command.length > 0 ? command : [constant("echo")]), operand];

@@ -1,6 +1,6 @@
 import type { Advice } from "../../world/advice.ts";
-import { ask, printing, printingOnSuccess } from "../../world/evaluation.ts";
-import { NODE_LINE, NODE_TEXT, SOME_TEXT, shown, type Value } from "../../world/value.ts";
+import { branchOn, printing, printingOnSuccess } from "../../world/evaluation.ts";
+import { NODE_LINE, NODE_TEXT, type ShellValue, SOME_TEXT, shown } from "../../world/value.ts";
 import { reading, type World, withStatus } from "../../world/world.ts";
 import { ALWAYS_PRINTS_ADVICE } from "../always-prints.ts";
 import { hasOption } from "../arguments.ts";
@@ -33,7 +33,7 @@ const ANY_TEXT = /^\^?((\.|\\S)(\*|\\?\+)?)?$/;
 const quiet = (call: Call): boolean => hasOption(call, "-q", "--quiet", "--silent");
 const inverted = (call: Call): boolean => hasOption(call, "-v", "--invert-match");
 
-function constantMatch(call: Call, pattern: string, input: Value): World[] {
+function constantMatch(call: Call, pattern: string, input: ShellValue): World[] {
   const found =
     input.text === undefined || input.text.split("\n").some((line) => line !== "" && lineFits(call, pattern, line));
   if (found === inverted(call)) return [withStatus(call.world, 1)];
@@ -69,14 +69,14 @@ const IN_ITS_OPPOSITE: Advice = {
   hint: "compare the whole line with grep -qx, or ask for the exit status alone",
 };
 
-function fitsOpposite(call: Call, pattern: string, input: Value): boolean {
+function fitsOpposite(call: Call, pattern: string, input: ShellValue): boolean {
   if (input.origin === undefined || hasOption(call, "-x")) return false;
   const word = pattern.toLowerCase();
   if (word === "running") return /^(service|rc-service) /.test(input.origin);
   return word === "active" && !hasOption(call, "-w") && /^(systemctl|ufw|service|loginctl) /.test(input.origin);
 }
 
-function search(call: Call, pattern: string, input: Value, files: readonly string[]): World[] {
+function search(call: Call, pattern: string, input: ShellValue, files: readonly string[]): World[] {
   const { world, scope, args } = call;
   const own = input.source === "environment" || input.source === "count";
   const processes = input.processes !== undefined && !/[[\]^$]/.test(pattern) && !hasOption(call, "-x");
@@ -91,13 +91,13 @@ function search(call: Call, pattern: string, input: Value, files: readonly strin
           : undefined;
   const kind = own ? input.source : advice === undefined ? "fact" : "weak";
   const text = `grep ${args.join(" ")} < ${files.join(" ") || shown(input)}`;
-  const asked = ask(own ? world : reading(world, call.line), scope, text, {
+  const asked = branchOn(own ? world : reading(world, call.line), scope, text, {
     kind,
     advice,
     mayNotAnswer: input.mayNotAnswer === true,
   });
   if (quiet(call)) return asked;
-  const output: Value = { ...NODE_LINE, origin: text, mayNotAnswer: input.mayNotAnswer === true };
+  const output: ShellValue = { ...NODE_LINE, origin: text, mayNotAnswer: input.mayNotAnswer === true };
   if (hasOption(call, "-c", "--count")) return asked.map((at) => printing(at, output));
   return printingOnSuccess(asked, { ...output, processes: processes ? "others" : undefined });
 }

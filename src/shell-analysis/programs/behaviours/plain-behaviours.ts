@@ -116,7 +116,7 @@ const processes: Behaviour = (call) => {
   return world === undefined ? [] : [{ ...world, output: { ...world.output, processes: shows ? "all" : undefined } }];
 };
 
-export const PLAIN: Readonly<Record<string, Behaviour>> = {
+export const PLAIN_BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
   constant: always,
   fails,
   lists,

@@ -1,5 +1,5 @@
-import { ask, printingAnyway, type Scope } from "../../world/evaluation.ts";
-import { constant, NODE_TEXT, shown, type Value } from "../../world/value.ts";
+import { branchOn, printingAnyway, type ShellScope } from "../../world/evaluation.ts";
+import { constant, NODE_TEXT, type ShellValue, shown } from "../../world/value.ts";
 import type { World } from "../../world/world.ts";
 import { hasOption } from "../arguments.ts";
 import { asks, type Behaviour, unknown } from "../call.ts";
@@ -43,20 +43,20 @@ const restoring = (after: World, before: World): World => ({
 });
 
 /** Runs text in a shell of its own. */
-export function shellText(text: Value | undefined, world: World, scope: Scope): World[] {
+export function shellText(text: ShellValue | undefined, world: World, scope: ShellScope): World[] {
   if (text?.text === undefined) return unknownText(text, world, scope);
-  const inside: Scope = { ...scope, condition: false, inLoop: false };
+  const inside: ShellScope = { ...scope, condition: false, inLoop: false };
   const { text: script } = text;
   return scope.evaluator.subshell(world, inside, (at) =>
     scope.evaluator.text(script, { ...at, functions: new Map(), status: 0, inFunction: false }, inside),
   );
 }
 
-function unknownText(text: Value | undefined, world: World, scope: Scope): World[] {
+function unknownText(text: ShellValue | undefined, world: World, scope: ShellScope): World[] {
   const name = `a script: ${text === undefined ? "" : shown(text)}`;
   const changed = scope.field === "apply" ? { ...world, changes: [...world.changes, name] } : world;
   return printingAnyway(
-    ask({ ...changed, ranUnknown: true }, scope, name, { kind: "unknown", advice: NOT_KNOWN }),
+    branchOn({ ...changed, ranUnknown: true }, scope, name, { kind: "unknown", advice: NOT_KNOWN }),
     NODE_TEXT,
   );
 }

@@ -1,5 +1,5 @@
 import { onward, printing } from "../../world/evaluation.ts";
-import { constant, NODE_LINE, type Value } from "../../world/value.ts";
+import { constant, NODE_LINE, type ShellValue } from "../../world/value.ts";
 import { hangs, type World, withStatus } from "../../world/world.ts";
 import { hasOption, innerCommandAt } from "../arguments.ts";
 import { asks, type Behaviour, type Call, changes, unknown } from "../call.ts";
@@ -48,7 +48,7 @@ const ssh: Behaviour = (call) => {
     return shellText(scope.input, world, { ...scope, dialect: "bash", input: undefined });
   }
   const known = command.every((word) => word.text !== undefined);
-  const text: Value | undefined = known ? constant(command.map((word) => word.text).join(" ")) : undefined;
+  const text: ShellValue | undefined = known ? constant(command.map((word) => word.text).join(" ")) : undefined;
   return reached({ ...call, line: `reach ${operands[0]}`, advice: OTHER_MACHINE }, "weak", (at) =>
     shellText(text, at, { ...scope, dialect: "bash" }),
   );

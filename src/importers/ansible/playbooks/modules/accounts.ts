@@ -1,6 +1,6 @@
 import type { Value } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { expressionOf, filtered, isComputed, isTrue } from "../values.ts";
+import { expressionOf, filtered, isAnsibleTrue, isComputed } from "../values.ts";
 import {
   checkedCommand,
   type Fields,
@@ -17,7 +17,7 @@ function creation(args: ModuleArguments, name: string): readonly Fields[] {
   if (!args.flag("system") || args.raw("shell") !== undefined) return [];
   const group = args.value("group");
   const choose = (value: Value, on: string, off: string): string =>
-    isComputed(value) ? filtered(value, `bool | ternary('${on}', '${off}')`) : isTrue(value) ? on : off;
+    isComputed(value) ? filtered(value, `bool | ternary('${on}', '${off}')`) : isAnsibleTrue(value) ? on : off;
   const options =
     choose(args.valueOr(false, "system"), " -r", "") +
     choose(args.valueOr(true, "create_home", "createhome"), " -m", " -M") +
@@ -66,7 +66,11 @@ function user(args: ModuleArguments): readonly Fields[] {
       group,
       comment,
       home,
-      create_home: isComputed(hasHome) ? hasHome : system || !isTrue(hasHome) ? isTrue(hasHome) : undefined,
+      create_home: isComputed(hasHome)
+        ? hasHome
+        : system || !isAnsibleTrue(hasHome)
+          ? isAnsibleTrue(hasHome)
+          : undefined,
       shell: args.value("shell"),
       groups,
       append: groups && (append || undefined),

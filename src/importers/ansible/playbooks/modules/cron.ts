@@ -43,7 +43,7 @@ function tableCommands(args: ModuleArguments, user: Value): { readonly read: str
 }
 
 /** The job stays where Ansible put it. A `cron` resource has a file of its own, so the job would run twice. */
-export function cron(args: ModuleArguments): readonly Fields[] {
+export function cronModule(args: ModuleArguments): readonly Fields[] {
   args.ignore("backup", "job", "value", "disabled", ...TIME_FIELDS.flat());
   for (const key of ["special_time", "cron_file"])
     if (mayBeOmitted(args.value(key)))

@@ -3,7 +3,7 @@ import { STANDARD_DIRECTORY } from "../earlier-tasks.ts";
 import { untranslatable } from "../findings.ts";
 import { baseName, expressionOf, isComputed } from "../values.ts";
 import { checkedCommand, type Fields, type ModuleArguments, type Modules, sh, shellOptions } from "./module.ts";
-import { attributes, attributesOnly, destination, directoryCheck, modeOf, newAttributes, PATH } from "./paths.ts";
+import { attributes, attributesOnly, destination, directoryCheck, fileModeOf, newAttributes, PATH } from "./paths.ts";
 
 /** A list, a map, or a single expression that may build one. */
 function mayBeCollection(value: Value): boolean {
@@ -27,7 +27,7 @@ function createdDestination(args: ModuleArguments): readonly Fields[] {
     return [];
   const path = args.path("dest");
   const { owner, group } = newAttributes(args);
-  const options = shellOptions({ "-o": owner, "-g": group, "-m": modeOf(args, "directory_mode", true) });
+  const options = shellOptions({ "-o": owner, "-g": group, "-m": fileModeOf(args, "directory_mode", true) });
   const create = `create() { test -d "$1" || { create "$(dirname "$1")" && install -d${options} "$1"; }; }\n`;
   return [
     {
@@ -88,7 +88,7 @@ function copy(args: ModuleArguments): readonly Fields[] {
       parents: true,
       ...args.files.ship(source, "files"),
       ...owners,
-      mode: modeOf(args, "directory_mode", true),
+      mode: fileModeOf(args, "directory_mode", true),
       file_mode: mode,
     },
   ];

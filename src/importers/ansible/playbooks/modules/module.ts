@@ -5,7 +5,7 @@ import { type Obstacle, untranslatable } from "../findings.ts";
 import { fillIn } from "../plays.ts";
 import type { ShippedFiles } from "../shipped-files.ts";
 import type { TaskScope } from "../task-scope.ts";
-import { asList, expressionOf, filtered, isComputed, isTrue } from "../values.ts";
+import { ansibleList, expressionOf, filtered, isAnsibleTrue, isComputed } from "../values.ts";
 
 /** A resource as it is written. Undefined keys are left out. */
 export type Fields = Record<string, Value | undefined>;
@@ -65,7 +65,7 @@ export class ModuleArguments {
   /** Accepts switches that have the given value. */
   allow(switches: Readonly<Record<string, boolean>>): void {
     for (const [name, value] of Object.entries(switches))
-      if (!isComputed(this.#written[name]) && isTrue(this.#written[name]) === value) this.ignore(name);
+      if (!isComputed(this.#written[name]) && isAnsibleTrue(this.#written[name]) === value) this.ignore(name);
   }
 
   /** The untranslated value of an argument or one of its aliases. */
@@ -129,9 +129,9 @@ export class ModuleArguments {
     if (isComputed(value)) {
       if (this.possibleValues(...names).some((one) => typeof one === "string" && !isComputed(one) && one.includes(",")))
         return filtered([value], "flatten | join(',') | split(',') | map('trim') | select | list");
-      const flat = this.#scope.flatList(asList(this.raw(...names)));
+      const flat = this.#scope.flatList(ansibleList(this.raw(...names)));
       if (flat !== undefined) return this.#scope.value(flat);
-      const flattened = `${expressionOf(asList(value))} | flatten`;
+      const flattened = `${expressionOf(ansibleList(value))} | flatten`;
       // An omitted list leaves things as they are, and an empty one does not.
       return /\bnone\b/.test(String(value))
         ? `{{ none if ${expressionOf(value)} is none else ${flattened} }}`
@@ -145,7 +145,7 @@ export class ModuleArguments {
 
   flag(...names: readonly string[]): Value | undefined {
     const value = this.value(...names);
-    return value === undefined || isComputed(value) ? value : isTrue(value);
+    return value === undefined || isComputed(value) ? value : isAnsibleTrue(value);
   }
 
   possibleValues(...names: readonly string[]): readonly Value[] {
@@ -156,7 +156,7 @@ export class ModuleArguments {
   isOn(name: string, fallback = false): boolean {
     const value = this.settled(name) ?? fallback;
     return !isComputed(value)
-      ? isTrue(value)
+      ? isAnsibleTrue(value)
       : untranslatable(`${name} depends on a variable`, "Write one resource for each case, with when.");
   }
 

@@ -1,6 +1,6 @@
 import { isList } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
-import { asList, expressionOf, filtered, isComputed } from "../values.ts";
+import { ansibleList, expressionOf, filtered, isComputed } from "../values.ts";
 import {
   checkedCommand,
   type Fields,
@@ -31,7 +31,7 @@ function packages(args: ModuleArguments): readonly Fields[] {
     untranslatable("upgrading everything is an event and not a state", "Write a parcel of kind: patch.");
   const written = args.value(...NAME);
   const names = /^\{\{\s*item[\w.]*\s*\}\}$|^\w[^,]*\{\{[^,]*$/.test(String(written))
-    ? asList(written)
+    ? ansibleList(written)
     : args.list(...NAME);
   if (names === undefined) return [];
   const wanted = isComputed(args.settled("state"))

@@ -5,7 +5,7 @@ import { checkedCommand, type Fields, type ModuleArguments, sh } from "./module.
 
 export const PATH = ["path", "dest", "destfile", "name"];
 
-export function modeOf(args: ModuleArguments, key: string, isDirectory: boolean): Value | undefined {
+export function fileModeOf(args: ModuleArguments, key: string, isDirectory: boolean): Value | undefined {
   const mode = args.value(key);
   if (typeof mode === "number") {
     const octal = mode.toString(8).padStart(4, "0");
@@ -32,7 +32,7 @@ export function modeOf(args: ModuleArguments, key: string, isDirectory: boolean)
 }
 
 export function attributes(args: ModuleArguments, isDirectory = false): Fields {
-  return { owner: args.value("owner"), group: args.value("group"), mode: modeOf(args, "mode", isDirectory) };
+  return { owner: args.value("owner"), group: args.value("group"), mode: fileModeOf(args, "mode", isDirectory) };
 }
 
 /** What a task creates belongs to the user who runs it. */

@@ -1,6 +1,6 @@
 import { untranslatable } from "../findings.ts";
-import { asList, escapePattern, expressionOf, filtered, isComputed, splitWords } from "../values.ts";
-import { cron } from "./cron.ts";
+import { ansibleList, escapePattern, expressionOf, filtered, isComputed, splitWords } from "../values.ts";
+import { cronModule } from "./cron.ts";
 import {
   checkedCommand,
   type Fields,
@@ -149,8 +149,8 @@ export const SYSTEM_MODULES: Modules = {
   alternatives,
   apache2_module: apacheModule,
   command: (args) =>
-    command(args, Array.isArray(args.raw("argv")) ? shellWord(asList(args.value("argv"))) : withoutShell(args)),
-  cron,
+    command(args, Array.isArray(args.raw("argv")) ? shellWord(ansibleList(args.value("argv"))) : withoutShell(args)),
+  cron: cronModule,
   hostname: named((name) => [
     sh`hostnamectl set-hostname ${name} && hostnamectl --pretty set-hostname ${name}`,
     sh`grep -qxF ${name} /etc/hostname`,

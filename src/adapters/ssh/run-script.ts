@@ -26,7 +26,7 @@ const STDERR_KEPT = 8 * 1024;
 /** Longer timers fire at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** Sends one script and takes its answer. Settles once; whatever comes later is ignored. */
-export async function converse(link: Link, talk: Conversation): Promise<Reply | Unopened> {
+export async function runScript(link: Link, talk: Conversation): Promise<Reply | Unopened> {
   const answer = answerTo(talk);
   const session = await link.run(talk.command, talk.openTimeoutMs, answer);
   return "why" in session ? session : exchange(link, session, talk, answer);

@@ -19,19 +19,19 @@ interface Merged {
 }
 
 /** What keeps this commit of main from being carried out (DESIGN §3.1); null: nothing. */
-export interface Fenced<Reason = Refusal> {
+export interface FenceResult<Reason = Refusal> {
   readonly refusal: Reason | null;
   readonly lineage: Lineage;
 }
 
 /** By its number and its history, and by what it changed that must not change. */
-export async function fenced(
+export async function checkMergeFence(
   repository: Pick<Repository, "lineage" | "at" | "fleetFileEdits">,
   merged: Merged & { readonly files: DesiredFiles },
   observedState: ObservedState,
   inPullRequests: IncrementLookup = async () => false,
-): Promise<Fenced> {
-  const { refusal, lineage } = await numberFenced(repository, merged, observedState, inPullRequests);
+): Promise<FenceResult> {
+  const { refusal, lineage } = await checkGenerationFence(repository, merged, observedState, inPullRequests);
   if (refusal !== null || lineage.same) return { refusal, lineage };
   const [first] = await contentFence(repository, merged.files, observedState);
   return { refusal: first === undefined ? null : refusalOf(first), lineage };
@@ -42,12 +42,12 @@ function refusalOf({ code, message, hint }: Diagnostic): Refusal {
 }
 
 /** An absent number is no fence: one that is merely illegible must not be taken for absent, so damage is looked for first. */
-export async function numberFenced(
+export async function checkGenerationFence(
   repository: Pick<Repository, "lineage" | "fleetFileEdits">,
   { state, commit }: Merged,
   observedState: ObservedState,
   inPullRequests: IncrementLookup = async () => false,
-): Promise<Fenced<MergeRefusal>> {
+): Promise<FenceResult<MergeRefusal>> {
   const { generation, observedBranch } = state.fleet;
   const lineage = await repository.lineage(commit, observedState.reconciled?.commit ?? null);
   const refusal =
