@@ -57,7 +57,7 @@ const program = {
 const compiled = insteadOf(/^\.\/cli\/program\.ts$/, "src/compiled-program.ts");
 /** `main.js` knows which program is beside it. */
 async function buildCommandLine() {
-  const parts = await Promise.all([program, { entryPoints: ["test/embedded/demo.ts"] }].map(buildPart));
+  const parts = await Promise.all([program, { entryPoints: ["test/support/embedded/demo.ts"] }].map(buildPart));
   const digest = createHash("sha256")
     .update(await readFile(join(outdir, "program.cjs")))
     .digest("hex");

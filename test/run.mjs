@@ -1,6 +1,6 @@
 // `npm test`: everything this machine can carry. Every stage runs, whatever failed before it. The summary names the CPU time
 // of each stage and the most expensive files, so that waiting shows; the last line is the sum.
-// `npm test -- unit` runs only the stages named (build, guards, laws, unit, shell, browser, embedded, fleet).
+// `npm test -- unit` runs only the stages named (build, guards, invariants, unit, integration, browser, fleet).
 // The stage `slow` runs only when it is named: `npm run test:slow`.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -32,15 +32,15 @@ await stage("build", () =>
     guard("build of the action", "node", ["build.mjs", "--action", action]),
   ]),
 );
-// Else test/workflows/built-action.ts builds it.
+// Else test/support/workflows/built-action.ts builds it.
 if (existsSync(action)) process.env.ROLLCALL_TEST_ACTION = action;
 const obstacle = await fleetObstacle();
 // What waits runs beside what computes, so that neither core is idle; the real fleet, which takes longest, begins as soon as it can.
 const checks = stage("guards", guards);
 const image = stage("fleet", () => obstacle ?? guard("fleet image", "bash", ["test/fleet/fleet.sh", "image"]));
 await Promise.all([
-  stage("embedded", () => vitest("embedded")).then(() => stage("laws", () => vitest("laws"))),
-  inTurn("unit", "shell").then(() => stage("browser", browser)),
+  inTurn("invariants"),
+  inTurn("unit", "integration").then(() => stage("browser", browser)),
   Promise.all([image, checks]).then(() => stage("fleet", realFleet)),
 ]);
 if (wanted.includes("slow")) await slowSuites();
@@ -98,7 +98,7 @@ async function vitest(project, { timeout = 45 * minutes } = {}) {
   record({ name: project, begun, cpu: cpu + ofFleets, ...count(report, code, costs) });
 }
 
-/** What test/cpu.ts left. The processes of real nodes are no children of the tests, so that theirs is told apart. */
+/** What test/support/cpu.ts left. The processes of real nodes are no children of the tests, so that theirs is told apart. */
 function costsOf(log) {
   const lines = existsSync(log) ? readFileSync(log, "utf8").trim().split("\n") : [];
   return new Map(lines.map((line) => JSON.parse(line)).map(({ path, ...cost }) => [path, cost]));

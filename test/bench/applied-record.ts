@@ -9,7 +9,7 @@ import {
   nodeStatePath,
 } from "../../src/model/observed/observed-layout.ts";
 import { heartbeatsText, nodeReportText, nodeStateText, reconciledText } from "../../src/observed/stored-files.ts";
-import { provedRecord } from "../engine/predict/proved-record.ts";
+import { provedRecord } from "../support/engine/predict/proved-record.ts";
 
 /** Records of a fleet repository that all nodes have all of their roles, as the runs of an hour ago would have. */
 export async function recordAsApplied(directory: string): Promise<void> {

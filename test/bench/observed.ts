@@ -11,8 +11,8 @@ import {
   observedFiles,
   reportText,
   stateText,
-} from "../adapters/observed/large-record.ts";
-import { gitIn } from "../git-remote/git-in.ts";
+} from "../support/adapters/observed/large-record.ts";
+import { gitIn } from "../support/git-remote/git-in.ts";
 
 // DESIGN §4's budget, measured: 10,000 nodes, a day of hourly audits, in each of which one node in a hundred says something new.
 const [count = 10_000, hours = 24] = process.argv.slice(2).map(Number);

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { page as pageOf } from "../../src/render/page/page.ts";
-import { largeView, troubledFleet, viewOf } from "../render/page/page-fleet.ts";
+import { largeView, troubledFleet, viewOf } from "../support/render/page/page-fleet.ts";
 
 let browser: Browser;
 beforeAll(async () => {

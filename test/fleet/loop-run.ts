@@ -8,9 +8,9 @@ import { type CheckResult, check } from "../../src/engine/run/check.ts";
 import type { DriftItem } from "../../src/model/node/drift-item.ts";
 import type { Transport } from "../../src/ports/transport.ts";
 import type { SecretValues } from "../../src/resources/contract.ts";
-import { textFiles } from "../desired/text-files.ts";
-import { givenSecrets } from "../engine/given-secrets.ts";
-import { applyWorks } from "../engine/run/apply-works.ts";
+import { textFiles } from "../support/desired/text-files.ts";
+import { givenSecrets } from "../support/engine/given-secrets.ts";
+import { applyWorks } from "../support/engine/run/apply-works.ts";
 import type { FleetNode } from "./fleet-node.ts";
 
 /** What the test fleet's base role is: small, and of packages that its own repository has. */
@@ -24,7 +24,7 @@ resources:
 
 /** The source's worked example (host-state §7), as this repository ships it. */
 export const GYRUM_PROBER = readFileSync(
-  new URL("../sample-fleet/host-roles/gyrum-prober.yaml", import.meta.url),
+  new URL("../fixtures/sample-fleet/host-roles/gyrum-prober.yaml", import.meta.url),
   "utf8",
 );
 

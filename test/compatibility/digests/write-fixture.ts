@@ -1,5 +1,5 @@
 // Has a release apply every resource type and kind of unit to real nodes, and saves its repository:
-//   ROLLCALL_FLEET_MAIN=RELEASE/dist/main.js node --import ./test/loader/register.mjs THIS_FILE OUTPUT
+//   ROLLCALL_FLEET_MAIN=RELEASE/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE OUTPUT
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ParcelFleet } from "../../fleet/parcels/parcel-fleet.ts";

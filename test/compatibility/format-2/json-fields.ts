@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ADMIN_PERMISSIONS } from "../../github/admin-routes.ts";
-import { startGitHub } from "../../github/server.ts";
-import { World } from "../../github/world.ts";
+import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
+import { startGitHub } from "../../support/github/server.ts";
+import { World } from "../../support/github/world.ts";
 import { addressOf, PORT } from "../releases/fixture.ts";
 import { type FixtureFleet, RELEASE } from "./fixture-fleet.ts";
 import { JSON_COMMANDS } from "./json-commands.ts";

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { bareRemote, clone } from "../../git-remote/bare-remote.ts";
-import { gitIn } from "../../git-remote/git-in.ts";
+import { bareRemote, clone } from "../../support/git-remote/bare-remote.ts";
+import { gitIn } from "../../support/git-remote/git-in.ts";
 import { fixturePath, type Release, SECRETS } from "./fixture.ts";
 
 const PERSON = ["-c", "user.name=t", "-c", "user.email=t@example.org"];

@@ -1,5 +1,5 @@
 // Lets a released build run a fleet on real nodes, and saves its repository, the nodes' files and its output:
-//   ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/loader/register.mjs THIS_FILE RELEASE
+//   ROLLCALL_FLEET_MAIN=BUILD/dist/main.js node --import ./test/support/loader/register.mjs THIS_FILE RELEASE
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";

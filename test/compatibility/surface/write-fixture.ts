@@ -1,5 +1,5 @@
 // Adds what a built release offers to released.txt. Nothing is ever removed from that file.
-//   node --import ./test/loader/register.mjs THIS_FILE CHECKOUT
+//   node --import ./test/support/loader/register.mjs THIS_FILE CHECKOUT
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { surfaceOf } from "./surface.ts";

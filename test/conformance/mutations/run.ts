@@ -25,10 +25,10 @@ interface TestResult {
 
 /** The test file that runs each folder of data cases. */
 const CASE_RUNNERS = {
-  "test/cases/status/": "test/plan/status/status.test.ts",
-  "test/cases/parcels/": "test/commands/parcels/gate-cases.test.ts",
-  "test/cases/desired/": "test/desired/rule-cases.test.ts",
-  "test/stories/": "test/stories/stories.test.ts",
+  "test/fixtures/cases/status/": "test/unit/plan/status/status.test.ts",
+  "test/fixtures/cases/parcels/": "test/unit/commands/parcels/gate-cases.test.ts",
+  "test/fixtures/cases/desired/": "test/unit/desired/rule-cases.test.ts",
+  "test/invariants/stories/": "test/invariants/stories/stories.test.ts",
 };
 const NEEDS_NODES = /^test\/(fleet|slow|embedded|cases\/command)\//;
 /** Such a failure shows that the mutation is faulty, not that the test checks the rule. */

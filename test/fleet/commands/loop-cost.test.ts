@@ -1,7 +1,7 @@
 import ssh2 from "ssh2";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { Transport } from "../../../src/ports/transport.ts";
-import { givenSecrets } from "../../engine/given-secrets.ts";
+import { givenSecrets } from "../../support/engine/given-secrets.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { applyFleet, checkFleet, fleetWorks } from "../loop-run.ts";

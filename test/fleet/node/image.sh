@@ -114,7 +114,7 @@ if [[ ${1:-} == __* ]]; then
   exit
 fi
 
-# The tests of `test/shell` run busybox on this very machine.
+# The tests of `test/integration/shell` run busybox on this very machine.
 tools_missing() { ! hash mmdebstrap nft ip tc ssh-keygen dpkg-scanpackages setpriv nsenter busybox 2>/dev/null; }
 
 install_tools() {

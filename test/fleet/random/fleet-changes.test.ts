@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { editRole, moveRole, revertRole } from "../../laws/world/merges.ts";
+import { editRole, moveRole, revertRole } from "../../invariants/laws/world/merges.ts";
 import { RealWorld } from "./real-world.ts";
 
 /**
  * What changes cost on real machines, and how the fleet comes back (DESIGN §8, three laws). Every sequence of them is played in memory
- * (test/laws); here stands what only a real service, link or address can show.
+ * (test/invariants/laws); here stands what only a real service, link or address can show.
  */
 let world: RealWorld;
 

@@ -1,9 +1,9 @@
 import { stableJson } from "../../../src/kit/stable-json.ts";
-import { adviceOf } from "../../laws/advice.ts";
-import { randomNumbers } from "../../laws/days.ts";
-import { BY_HAND, leftovers, lies } from "../../laws/honesty.ts";
-import { effectOf, pathOf } from "../../laws/world/declared.ts";
-import { deleteOrRestore, editRole, moveRole, revertRole } from "../../laws/world/merges.ts";
+import { adviceOf } from "../../invariants/laws/advice.ts";
+import { randomNumbers } from "../../invariants/laws/days.ts";
+import { BY_HAND, leftovers, lies } from "../../invariants/laws/honesty.ts";
+import { effectOf, pathOf } from "../../invariants/laws/world/declared.ts";
+import { deleteOrRestore, editRole, moveRole, revertRole } from "../../invariants/laws/world/merges.ts";
 import type { RealWorld } from "./real-world.ts";
 
 /** One thing that can happen in a fleet. `run` answers false where it makes no sense now. */

@@ -3,9 +3,9 @@ import { readFileSync, rmSync, watch } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import type { Board } from "../../../src/model/document/board.ts";
-import { BY_HAND } from "../../laws/honesty.ts";
-import { type Declared, fleetOf, pathOf, textsOf } from "../../laws/world/declared.ts";
-import { Harm } from "../../laws/world/harm.ts";
+import { BY_HAND } from "../../invariants/laws/honesty.ts";
+import { type Declared, fleetOf, pathOf, textsOf } from "../../invariants/laws/world/declared.ts";
+import { Harm } from "../../invariants/laws/world/harm.ts";
 import { FleetRepository, type Ran } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
@@ -25,7 +25,7 @@ const COMMANDS = {
 const APP = "#!/bin/sh\necho listening; sleep 2; echo no database at db.example.org >&2; exit 1\n";
 
 /**
- * The world of the three laws (test/laws) on real nodes: the same declarations and judges, with the built program, real git, and
+ * The world of the three laws (test/invariants/laws) on real nodes: the same declarations and judges, with the built program, real git, and
  * machines that are asked what is so.
  */
 export class RealWorld {

@@ -9,7 +9,7 @@ import { FAILING, type RoleFleet } from "../role-fleet.ts";
 
 type Resources = readonly Readonly<Record<string, unknown>>[];
 
-/** One entry of `test/cases/contract/<type>.yaml`. Expected texts are what `look` prints, with whitespace collapsed. */
+/** One entry of `test/fixtures/cases/contract/<type>.yaml`. Expected texts are what `look` prints, with whitespace collapsed. */
 interface ContractCase {
   /** Only for nodes with this package manager. */
   readonly manager?: "apt" | "dnf";
@@ -44,7 +44,7 @@ type Case = ContractCase & { readonly type: string };
 function contractCases(manager: string): Case[] {
   const types = RESOURCE_CATALOGUE.filter(({ type }) => (process.env.CONTRACT_TYPE ?? type) === type);
   return types.flatMap(({ type }) => {
-    const text = readFileSync(`test/cases/contract/${type}.yaml`, "utf8");
+    const text = readFileSync(`test/fixtures/cases/contract/${type}.yaml`, "utf8");
     const cases = (parse(text, { schema: "failsafe" }) as Case[]).filter((one) => (one.manager ?? manager) === manager);
     expect(cases.flatMap(({ create }) => create.map((resource) => resource.type))).toContain(type);
     return cases.map((one) => ({ ...one, type }));

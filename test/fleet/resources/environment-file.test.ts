@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseEnvironmentFile } from "../../../src/kit/environment-file/environment-file.ts";
 import { formatEnvironmentFile } from "../../../src/kit/environment-file/environment-file-format.ts";
-import { ENVIRONMENT_CASES } from "../../kit/environment-file/environment-file-cases.ts";
-import { environmentValue } from "../../kit/environment-file/environment-values.ts";
+import { ENVIRONMENT_CASES } from "../../support/kit/environment-file/environment-file-cases.ts";
+import { environmentValue } from "../../support/kit/environment-file/environment-values.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 

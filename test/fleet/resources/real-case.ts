@@ -6,8 +6,8 @@ import { mergeQueries, type NodeQueries } from "../../../src/model/node/node-que
 import { compareNode, type DriftEntry } from "../../../src/plan/drift/drift.ts";
 import { resourceType } from "../../../src/resources/index.ts";
 import { nodeScope } from "../../../src/templates/node-scope.ts";
-import { givenSecrets } from "../../engine/given-secrets.ts";
-import { CASE_NODE, declare } from "../../resources/resource-case.ts";
+import { givenSecrets } from "../../support/engine/given-secrets.ts";
+import { CASE_NODE, declare } from "../../support/resources/resource-case.ts";
 
 /** One case that a real node judges: what stands on it, what is declared, and what check, apply and check again must say. */
 export interface RealCase {
@@ -32,12 +32,12 @@ export interface RealCase {
   readonly holds?: Readonly<Record<string, string>>;
 }
 
-const CASES = new URL("../../cases/", import.meta.url);
+const CASES = new URL("../../fixtures/cases/", import.meta.url);
 
-/** Every folder of test/cases that has cases for a real node. */
+/** Every folder of test/fixtures/cases that has cases for a real node. */
 export const REAL_CASE_TYPES = readdirSync(CASES).filter((type) => existsSync(new URL(`${type}/real/`, CASES)));
 
-/** Cases of test/cases/<type>/real/*.yaml; records are read as the product reads them. */
+/** Cases of test/fixtures/cases/<type>/real/*.yaml; records are read as the product reads them. */
 export function realCases(type: string): RealCase[] {
   const directory = new URL(`${type}/real/`, CASES);
   return readdirSync(directory).flatMap((name) => {

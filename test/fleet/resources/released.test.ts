@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Transport } from "../../../src/ports/transport.ts";
-import { givenSecrets } from "../../engine/given-secrets.ts";
+import { givenSecrets } from "../../support/engine/given-secrets.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import { applyFleet, checkFleet, fleetWorks, itemLines } from "../loop-run.ts";

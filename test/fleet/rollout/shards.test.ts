@@ -1,13 +1,13 @@
 import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { httpRemote } from "../../git-remote/http-remote.ts";
-import { startGitHub } from "../../github/server.ts";
-import { World } from "../../github/world.ts";
-import { builtAction } from "../../workflows/built-action.ts";
-import { runWorkflow } from "../../workflows/run-workflow.ts";
-import { workflowOf } from "../../workflows/workflow-file.ts";
-import { LARGE_WORKFLOWS, textOf } from "../../workflows/written-workflows.ts";
+import { httpRemote } from "../../support/git-remote/http-remote.ts";
+import { startGitHub } from "../../support/github/server.ts";
+import { World } from "../../support/github/world.ts";
+import { builtAction } from "../../support/workflows/built-action.ts";
+import { runWorkflow } from "../../support/workflows/run-workflow.ts";
+import { workflowOf } from "../../support/workflows/workflow-file.ts";
+import { LARGE_WORKFLOWS, textOf } from "../../support/workflows/written-workflows.ts";
 import { FleetRepository } from "../command-line.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import { marksOf } from "../watched-programs.ts";
@@ -114,7 +114,7 @@ test("a JSON secret does not stop the shards, and a secret that hides an output 
 
 test("the workflow that 0.2.0 wrote still runs its shards", async () => {
   const { happens } = await pushedFleet({ earlier: role("earlier", "risk: safe\n") });
-  const text = readFileSync(new URL("../../workflows/reconcile-0.2.0.yml", import.meta.url), "utf8");
+  const text = readFileSync(new URL("../../support/workflows/reconcile-0.2.0.yml", import.meta.url), "utf8");
   expect((await happens("push", { text })).jobs).toEqual(["reconcile: success", ...shards(4), "collect: success"]);
   for (const node of fleet.nodes) expect((await node.exec("cat /etc/earlier")).stdout).toBe("yes\n");
 }, 300_000);

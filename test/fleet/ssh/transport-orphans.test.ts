@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { Transport } from "../../../src/ports/transport.ts";
-import { typescriptArguments } from "../../loader/typescript-process.ts";
+import { typescriptArguments } from "../../support/loader/typescript-process.ts";
 import { type Fleet, startFleet } from "../fleet.ts";
 import type { FleetNode } from "../fleet-node.ts";
 import {

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { type CodeBlock, codeBlocks } from "../../docs/code-blocks.ts";
 import { MAIN } from "../../fleet/command-line.ts";
 import { startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
+import { type CodeBlock, codeBlocks } from "../../support/docs/code-blocks.ts";
 import { offerDebianPackages } from "../debian-packages.ts";
 
 const END_OF_BLOCK = "--- end of block ---";

@@ -34,7 +34,12 @@ it("a team moves to GitHub and merges five pull requests, under act", { timeout:
 
   // act opens a socket to a public address at every start, so everything runs in a network namespace without a route.
   const isolated = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
-  const scenario = [process.execPath, "--import", resolve("test/loader/register.mjs"), "test/slow/github/scenario.ts"];
+  const scenario = [
+    process.execPath,
+    "--import",
+    resolve("test/support/loader/register.mjs"),
+    "test/slow/github/scenario.ts",
+  ];
   const env = { ...process.env, PATH: `${TOOLS}/bin:${process.env.PATH}` };
   const { code, stdout, stderr } = await runProcess("unshare", [...isolated, ...scenario], { ...LONG, env });
   expect(code, stdout + stderr).toBe(0);

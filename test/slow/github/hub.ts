@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import type { Fleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
-import { gitIn as anonymousGit } from "../../git-remote/git-in.ts";
-import { serve } from "../../git-remote/http-remote.ts";
-import { type SshGitServer, sshGitServer } from "../../git-remote/ssh-server.ts";
-import { type GitHubServer, startGitHub } from "../../github/server.ts";
-import { type Pull, World } from "../../github/world.ts";
+import { gitIn as anonymousGit } from "../../support/git-remote/git-in.ts";
+import { serve } from "../../support/git-remote/http-remote.ts";
+import { type SshGitServer, sshGitServer } from "../../support/git-remote/ssh-server.ts";
+import { type GitHubServer, startGitHub } from "../../support/github/server.ts";
+import { type Pull, World } from "../../support/github/world.ts";
 
 export const BRANCH = "trunk";
 export type MergeMethod = "merge" | "squash" | "rebase";
@@ -148,7 +148,7 @@ export class Hub {
   /** rollcall's action comes from the pinned commit of the fleet's own repository. */
   #action(uses: string, run: string): string {
     if (uses.startsWith("actions/"))
-      return join(import.meta.dirname, uses.includes("checkout") ? "../../workflows/checkout" : "upload");
+      return join(import.meta.dirname, uses.includes("checkout") ? "../../support/workflows/checkout" : "upload");
     const directory = join(run, "action");
     mkdirSync(directory);
     this.git(`--work-tree=${directory}`, "restore", `--source=${uses.replace("acme/fleet@", "")}`, ":/");

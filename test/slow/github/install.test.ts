@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { runProcess } from "../../fleet/run-process.ts";
-import { bareRemote, emptyDirectory, fleetCheckout } from "../../git-remote/bare-remote.ts";
-import { gitIn } from "../../git-remote/git-in.ts";
-import { copyPackageSources } from "../../workflows/package-sources.ts";
+import { bareRemote, emptyDirectory, fleetCheckout } from "../../support/git-remote/bare-remote.ts";
+import { gitIn } from "../../support/git-remote/git-in.ts";
+import { copyPackageSources } from "../../support/workflows/package-sources.ts";
 
 it("installs globally from a git URL, and then writes workflows without a release", async () => {
   const [source, prefix] = [emptyDirectory(), emptyDirectory()];

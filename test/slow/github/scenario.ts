@@ -9,7 +9,7 @@ import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
 import { MAIN } from "../../fleet/command-line.ts";
 import { startFleet } from "../../fleet/fleet.ts";
 import { runProcess } from "../../fleet/run-process.ts";
-import { ADMIN_PERMISSIONS } from "../../github/admin-routes.ts";
+import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
 import { BRANCH, gitIn, Hub, type MergeMethod, type Played } from "./hub.ts";
 
 assert.equal(execFileSync("ip", ["route"], { encoding: "utf8" }), "", "this must run without a route");

@@ -1,0 +1,26 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { readBlobs } from "../../../../src/adapters/git/git-objects.ts";
+import { gitIn } from "../../../support/git-remote/git-in.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "rollcall-objects-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+it("what does not fit into memory is read with its neighbours, by one process", async () => {
+  gitIn(directory, "init", "--quiet");
+  const texts = Array.from({ length: 40 }, (_, index) => `${index}\n`.repeat(100));
+  const ids = texts.map((text) => {
+    writeFileSync(join(directory, "one"), text);
+    return gitIn(directory, "hash-object", "-w", "one").trim();
+  });
+  const read = await readBlobs(directory, ids, 1000);
+  const first = Buffer.from(read.get(ids[20] ?? "")?.bytes() ?? []).toString();
+  // What has been read with it is there whatever becomes of the repository.
+  rmSync(join(directory, ".git/objects"), { recursive: true });
+  expect([first, ...ids.map((id) => Buffer.from(read.get(id)?.bytes() ?? []).toString())]).toEqual([
+    texts[20],
+    ...texts,
+  ]);
+});

@@ -1,0 +1,8 @@
+import { systemClock } from "../../../../src/adapters/system/system-clock.ts";
+import { held, storeIn } from "./stores.ts";
+
+/** Takes the lock of the folder it is given, says so, and holds it until it is killed. */
+const [directory = ""] = process.argv.slice(2);
+const lock = await held(storeIn(directory, systemClock), "child");
+process.stdout.write(`held ${lock.epoch}\n`);
+process.stdin.resume();

@@ -1,0 +1,44 @@
+import { expect, it } from "vitest";
+import { gitWords } from "../../../../src/adapters/git/git-process.ts";
+import { fleetCheckout } from "../../../support/git-remote/bare-remote.ts";
+import { gitIn } from "../../../support/git-remote/git-in.ts";
+import { httpRemote } from "../../../support/git-remote/http-remote.ts";
+import { addLine, held, record, storeIn } from "./stores.ts";
+
+async function runInProgress(retrySeconds: number) {
+  const remote = await httpRemote();
+  const directory = fleetCheckout(remote);
+  gitIn(directory, "config", "rollcall.remoteRetrySeconds", String(retrySeconds));
+  const store = storeIn(directory);
+  const lock = await held(store, "r1");
+  remote.requests.length = 0;
+  return { remote, write: () => record(store, addLine("log", "once"), lock) };
+}
+
+it("a write waits for a remote that comes back, and lands once", async () => {
+  const { remote, write } = await runInProgress(60);
+  remote.intercept = () => (remote.requests.length <= 3 ? 503 : undefined);
+  expect((await write()).kind).toBe("recorded");
+  expect(remote.file("observed", "log")).toBe("once");
+});
+
+it("an outage is waited for once, not by every git command", async () => {
+  const { remote, write } = await runInProgress(1);
+  remote.intercept = () => 503;
+  expect(await write()).toMatchObject({ code: "remote-unreachable", message: expect.stringContaining("503") });
+  remote.requests.length = 0;
+  await write();
+  expect(remote.requests).toHaveLength(1);
+});
+
+it.each([400, 403, 404])("status %i is not retried", async (status) => {
+  const { remote, write } = await runInProgress(60);
+  remote.intercept = () => status;
+  expect((await write()).kind).toBe("failed");
+  expect(remote.requests).toHaveLength(2);
+});
+
+it("a message keeps the cause that git prints on its second line", () => {
+  const said = "fatal: unable to connect to 127.0.0.1:\n127.0.0.1[0: 127.0.0.1]: errno=Connection refused\n";
+  expect(gitWords(said)).toMatch(/unable to connect.*Connection refused/);
+});

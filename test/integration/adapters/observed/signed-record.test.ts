@@ -1,0 +1,178 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { fileOfMain } from "../../../../src/adapters/git/git-repository.ts";
+import { gitObservedStore } from "../../../../src/adapters/observed/git-store.ts";
+import { stateSigning } from "../../../../src/cli/fleet.ts";
+import { bareRemote, clone } from "../../../support/git-remote/bare-remote.ts";
+import { gitIn } from "../../../support/git-remote/git-in.ts";
+import { pushedCommits } from "../../../support/git-remote/pushed-commits.ts";
+import { held, movedClock, put, record, request } from "./stores.ts";
+
+// The fourth promise (SECURITY.md): the record can be withheld, never forged. Whoever attacks it here may push to every branch but main.
+
+const keys = mkdtempSync(join(tmpdir(), "rollcall-signers-"));
+afterAll(() => rmSync(keys, { recursive: true }));
+
+function key(name: string): { readonly file: string; readonly line: string } {
+  const file = join(keys, name);
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", name, "-f", file]);
+  const [type, text] = readFileSync(`${file}.pub`, "utf8").split(" ");
+  return { file, line: `${name}@example.org namespaces="git" ${type} ${text}\n` };
+}
+
+const [ada, ben, eve] = [key("ada"), key("ben"), key("eve")];
+
+const SOMEBODY = ["-c", "user.name=Eve", "-c", "user.email=eve@example.org"];
+
+/** A remote whose main lists these signers, and how others reach its record. */
+function fleet(signers: string, id = "0123456789abcdef") {
+  const remote = bareRemote();
+  let parents: readonly string[] = [];
+  const merge = (text: string) => {
+    const files = {
+      "roster/allowed_signers": text,
+      "roster/fleet.yaml": `version: 2\ngeneration: 1\nfleet: { id: ${id} }\n`,
+    };
+    parents = pushedCommits(remote.path, [{ ref: "refs/heads/main", message: "main", parents, files }]);
+  };
+  merge(signers);
+  const store = (environment: NodeJS.ProcessEnv, directory = clone(remote)) =>
+    gitObservedStore(directory, {
+      branch: "observed",
+      clock: movedClock(),
+      signing: stateSigning(
+        (path) => fileOfMain(directory, path),
+        () => environment,
+      ),
+    });
+  return { remote, merge, store, by: (who: { file: string }) => store({ ROLLCALL_SIGNING_KEY_FILE: who.file }) };
+}
+
+type Fleet = ReturnType<typeof fleet>;
+
+/** What one push can do that nobody reviewed. */
+function forge({ remote }: Fleet, files: Readonly<Record<string, string>>, ...commit: string[]): string {
+  const directory = clone(remote);
+  gitIn(directory, "switch", "--quiet", "observed");
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(directory, path), text);
+  gitIn(directory, "add", "-A");
+  gitIn(directory, ...SOMEBODY, ...commit, "commit", "--quiet", "-m", "chore(reconcile): generation 1 ends");
+  gitIn(directory, "push", "--quiet", "origin", "observed");
+  return gitIn(directory, "rev-parse", "HEAD").trim();
+}
+
+const signedBy = ({ file }: { file: string }) => [
+  "-c",
+  "gpg.format=ssh",
+  "-c",
+  `user.signingkey=${file}`,
+  "-c",
+  "commit.gpgsign=true",
+];
+
+describe("a record that somebody else wrote", () => {
+  it.each([
+    ["without a signature", [], "it has no signature"],
+    ["with a key that main does not list", signedBy(eve), "its key is not in roster/allowed_signers"],
+    ["with a listed key, for no fleet", signedBy(ada), "it is signed for another fleet"],
+  ])("%s is ignored, named, and outdone by the next run", async (_how, commit, why) => {
+    const own = fleet(ada.line);
+    const store = own.by(ada);
+    await record(store, put({ "failed.json": "web-01 is broken\n" }));
+    const forged = forge(own, { "failed.json": "web-01 is fixed\n", "canary.json": "none\n" }, ...commit);
+    const { observed } = await own.store({}).read();
+    expect([observed.paths, observed.read("failed.json")]).toEqual([["failed.json"], "web-01 is broken\n"]);
+    expect(observed.foreign).toEqual([{ commit: forged, why }]);
+    expect(await record(store, put({}))).toMatchObject({ kind: "recorded" });
+    const after = await own.store({}).read();
+    expect([after.observed.paths, after.observed.foreign]).toEqual([["failed.json"], undefined]);
+    // What was pushed stays to be seen.
+    expect(own.remote.git("log", "--format=%H", "observed")).toContain(forged);
+  });
+
+  it("under a signature that was taken from a true commit is ignored", async () => {
+    const own = fleet(ada.line);
+    await record(own.by(ada), put({ "failed.json": "web-01 is broken\n" }));
+    const directory = clone(own.remote);
+    const written = (input: string, ...words: string[]) =>
+      execFileSync("git", words, { cwd: directory, input, encoding: "utf8" }).trim();
+    const blob = written("web-01 is fixed\n", "hash-object", "-w", "--stdin");
+    const tree = written(`100644 blob ${blob}\tfailed.json\n`, "mktree");
+    const taken = gitIn(directory, "cat-file", "commit", "origin/observed").replace(/^tree .*/, `tree ${tree}`);
+    const forged = written(`${taken}\n`, "hash-object", "-t", "commit", "-w", "--stdin");
+    gitIn(directory, "push", "--quiet", "--force", "origin", `${forged}:observed`);
+    const { observed } = await own.store({}).read();
+    expect([observed.paths, observed.foreign]).toEqual([
+      [],
+      [{ commit: forged, why: expect.stringContaining("after it was signed") }],
+    ]);
+  });
+
+  it("and that lost its past is as if it were not there", async () => {
+    const own = fleet(ada.line);
+    await record(own.by(ada), put({ a: "1" }));
+    const directory = clone(own.remote);
+    gitIn(directory, "switch", "--quiet", "--orphan", "forged");
+    gitIn(directory, ...SOMEBODY, "commit", "--quiet", "--allow-empty", "-m", "forged");
+    gitIn(directory, "push", "--quiet", "--force", "origin", "forged:observed", "forged:observed-live");
+    const { observed, live } = await own.store({}).read();
+    expect([observed.paths, live.paths, observed.foreign?.length, live.foreign?.length]).toEqual([[], [], 1, 1]);
+    expect(await own.by(ada).publish(put({ "heartbeats.json": "{}" }))).toMatchObject({ kind: "recorded" });
+    expect((await own.store({}).read()).live.foreign).toBeUndefined();
+  });
+
+  it("is seen through from a clone that has the newest commit alone", async () => {
+    const own = fleet(ada.line);
+    await record(own.by(ada), put({ a: "1" }));
+    forge(own, { a: "2" });
+    const shallow = clone(own.remote, "--depth=1", "--no-single-branch");
+    const { observed } = await own.store({}, shallow).read();
+    expect([observed.read("a"), observed.foreign?.length]).toEqual(["1", 1]);
+  });
+});
+
+describe("who writes the record", () => {
+  it("is refused before anything happens without a key that is listed", async () => {
+    const own = fleet(ada.line);
+    for (const store of [own.store({}), own.by(eve)]) {
+      expect(await store.objection()).toMatchObject({ code: "record-key" });
+      expect(await store.lock(request("r1"))).toMatchObject({ kind: "refused", code: "record-key" });
+      expect(await record(store, put({ a: "1" }))).toMatchObject({ kind: "failed", code: "record-key" });
+    }
+    expect(own.remote.git("for-each-ref", "refs/heads/observed*")).toBe("");
+  });
+
+  it("may be two at once with keys of their own, one of them a text as in a workflow", async () => {
+    const own = fleet(ada.line + ben.line);
+    const inWorkflow = own.store({ ROLLCALL_SIGNING_KEY: readFileSync(ben.file, "utf8") });
+    const lock = await held(inWorkflow, "r1");
+    await Promise.all([record(own.by(ada), put({ a: "1" })), record(inWorkflow, put({ b: "2" }), lock)]);
+    const { observed } = await own.store({}).read();
+    expect([observed.paths, observed.foreign]).toEqual([["a", "b"], undefined]);
+    const message = own.remote.git("log", "-2", "--format=%B", "observed");
+    expect(message).toMatch(/^Fleet: 0123456789abcdef$/m);
+    expect(message).toMatch(/^Run: r1\nEpoch: 1$/m);
+  });
+
+  it("counts no more once main does not list the key", async () => {
+    const own = fleet(ada.line + ben.line);
+    await record(own.by(ada), put({ a: "1" }));
+    await record(own.by(ben), put({ b: "2" }));
+    own.merge(ada.line);
+    expect((await own.store({}).read()).observed).toMatchObject({ paths: ["a"], foreign: [{}] });
+  });
+
+  it("needs no key in a fleet that lists none, and signs before one is listed when there is one", async () => {
+    const own = fleet("# nobody yet\n");
+    expect(await record(own.store({}), put({ a: "1" }))).toMatchObject({ kind: "recorded" });
+    expect(await record(own.store({}), put({}))).toMatchObject({ kind: "unchanged" });
+    expect(await record(own.by(ada), put({}))).toMatchObject({ kind: "recorded" });
+    expect(await record(own.by(ada), put({}))).toMatchObject({ kind: "unchanged" });
+    own.merge(ada.line);
+    const { observed } = await own.store({}).read();
+    expect([observed.paths, observed.foreign]).toEqual([["a"], undefined]);
+  });
+});

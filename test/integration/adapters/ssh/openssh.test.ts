@@ -1,0 +1,98 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { sshTerminal } from "../../../../src/adapters/ssh/terminal.ts";
+import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
+import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
+import { realShell, SshBench } from "./local-sshd.ts";
+
+let bench: SshBench;
+beforeAll(() => {
+  bench = new SshBench("openssh");
+});
+afterAll(() => bench?.close());
+
+async function observe(port: number, environment: NodeJS.ProcessEnv) {
+  const transport = await bench.transport({ ROLLCALL_SSH_KEY_FILE: bench.file("user"), ...environment });
+  try {
+    return await transport.observe(bench.target(port), NO_QUERIES);
+  } finally {
+    await transport.close();
+  }
+}
+
+/** Promise 1: a ProxyCommand is a program that runs where the key is. */
+describe("an ssh_config", () => {
+  const marked = () => `Host *\n  ProxyCommand /bin/sh -c 'touch ${bench.file("ran")}; exec nc %h %p'\n`;
+
+  it("of the controller's own is used, and one that lies in a clone is refused before anything runs", async () => {
+    const { port, connections } = await bench.serve();
+    const clone = bench.file("clone");
+    mkdirSync(clone);
+    execFileSync("git", ["init", "-q", clone]);
+    writeFileSync(`${clone}/ssh_config`, marked());
+    await expect(observe(port, { ROLLCALL_SSH_CONFIG: `${clone}/ssh_config` })).rejects.toMatchObject({
+      code: "ssh-config",
+    });
+    expect(readdirSync(bench.file("."))).not.toContain("ran");
+    expect(connections()).toBe(0);
+    writeFileSync(bench.file("ssh_config"), marked());
+    await observe(port, { ROLLCALL_SSH_CONFIG: bench.file("ssh_config") });
+    expect(readdirSync(bench.file("."))).toContain("ran");
+  });
+});
+
+it("hears a node that speaks while its session opens", async () => {
+  const { port } = await bench.serve({
+    exec: (channel, command) => {
+      channel.stderr.write("x".repeat(1000));
+      realShell(channel, command);
+    },
+  });
+  expect(await observe(port, {})).toMatchObject({ kind: "observed" });
+});
+
+it("writes no key to a disk, and leaves no folder behind", async () => {
+  const texts: string[] = [];
+  const { port } = await bench.serve({
+    exec: (channel, command) => {
+      const [directory = ""] = readdirSync(bench.file("temporary"));
+      const files = readdirSync(bench.file(`temporary/${directory}`), { withFileTypes: true }).filter((one) =>
+        one.isFile(),
+      );
+      texts.push(...files.map(({ name }) => readFileSync(bench.file(`temporary/${directory}/${name}`), "utf8")));
+      realShell(channel, command);
+    },
+  });
+  const { TMPDIR } = process.env;
+  process.env.TMPDIR = bench.file("temporary");
+  mkdirSync(process.env.TMPDIR);
+  try {
+    expect(await observe(port, {})).toMatchObject({ kind: "observed" });
+    expect(texts.join("")).toMatch(/^127\.0\.0\.1 ssh-ed25519 \S+\n$/);
+    expect(readdirSync(process.env.TMPDIR)).toEqual([]);
+  } finally {
+    if (TMPDIR === undefined) delete process.env.TMPDIR;
+    else process.env.TMPDIR = TMPDIR;
+  }
+});
+
+it("without the program ssh says so, and what to install", async () => {
+  const { port } = await bench.serve();
+  const { PATH } = process.env;
+  process.env.PATH = bench.file("no-programs");
+  try {
+    await expect(observe(port, {})).rejects.toMatchObject({ code: "openssh-missing", hint: /openssh-client/ });
+  } finally {
+    process.env.PATH = PATH;
+  }
+});
+
+it.each(NODE_TRANSPORTS)("what a program printed is read to its end over %s", async (transport) => {
+  const { port } = await bench.serve();
+  await (await bench.transport()).close();
+  const environment = { ROLLCALL_SSH_KEY_FILE: bench.file("user") };
+  const terminal = sshTerminal({ knownHostsFile: bench.file("known_hosts"), environment });
+  const read = await terminal.read(bench.target(port, { transport }), "echo grün >&2; exit 3");
+  expect(read).toEqual({ exitCode: 3, text: "grün\n" });
+});

@@ -1,0 +1,60 @@
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { actorName } from "../../../../src/adapters/git/actor.ts";
+import { networkRecheck } from "../../../../src/adapters/system/recheck.ts";
+import { gitFleet } from "../../../support/desired/git-fleet.ts";
+
+/** Answers with the status that the path names, and `/silent` never. */
+let server: Server;
+let port: number;
+const { run } = networkRecheck({ timeLimit: 300 });
+
+beforeAll(async () => {
+  server = createServer(({ url = "" }, response) => {
+    if (url !== "/silent") response.writeHead(Number(url.slice(1)), { location: "/500" }).end("body");
+  });
+  await new Promise<void>((listening) => server.listen(0, "127.0.0.1", listening));
+  port = (server.address() as AddressInfo).port;
+});
+afterAll(() => {
+  server.closeAllConnections();
+  server.close();
+});
+
+// rollout-model/6.down-recheck
+describe("the probe of a down verdict", () => {
+  it("of a port passes when somebody listens there", async () => {
+    expect(await run(`tcp:${port}`, "127.0.0.1")).toEqual({ passed: true, message: `port ${port} is open` });
+    expect(await run("tcp:1", "127.0.0.1")).toMatchObject({
+      passed: false,
+      message: expect.stringContaining("REFUSED"),
+    });
+  });
+
+  it.each([
+    ["200", true, "HTTP 200"],
+    ["302", true, "HTTP 302"],
+    ["404", false, "HTTP 404"],
+    ["503", false, "HTTP 503"],
+    ["silent", false, "no answer within 0.3 s"],
+  ])("of a URL goes by its status: %s", async (path, passed, message) => {
+    expect(await run(`http://127.0.0.1:${port}/${path}`, "")).toEqual({ passed, message });
+  });
+
+  it("of a URL that nobody serves says why", async () => {
+    expect(await run("http://127.0.0.1:1/", "")).toMatchObject({ passed: false, message: expect.stringMatching(/\S/) });
+  });
+});
+
+describe("who runs it", () => {
+  it("is who started the workflow, else who commits here, else the login; one line", async () => {
+    const fleet = gitFleet();
+    expect(await actorName(fleet.root, { ...process.env, GITHUB_ACTOR: "octocat" })).toBe("octocat");
+    fleet.git("config", "user.name", "Ada  of\tHere");
+    const { GITHUB_ACTOR: _actor, ...environment } = process.env;
+    expect(await actorName(fleet.root, environment)).toBe("Ada  of Here");
+    const plain = { PATH: process.env.PATH, GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_SYSTEM: "/dev/null" };
+    expect(await actorName("/", plain)).not.toBe("");
+  });
+});

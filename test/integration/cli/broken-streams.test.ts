@@ -1,0 +1,63 @@
+import { spawn, spawnSync } from "node:child_process";
+import { closeSync, copyFileSync, existsSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { describe, expect, it } from "vitest";
+import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
+import { gitFleet } from "../../support/desired/git-fleet.ts";
+
+const ROOT = new URL("../../..", import.meta.url).pathname;
+/** A device on which every write fails as on a full disk. */
+const FULL = "/dev/full";
+
+/** Runs the command with one stream on the full device and gives what the other one heard. */
+async function run(
+  full: "stdout" | "stderr",
+  words: readonly string[],
+  more: NodeJS.ProcessEnv = {},
+): Promise<{ code: number | null; heard: string }> {
+  const device = openSync(FULL, "w");
+  const stdio = full === "stdout" ? (["ignore", device, "pipe"] as const) : (["ignore", "pipe", device] as const);
+  const env = { PATH: process.env.PATH, ...more };
+  const child = spawn(process.execPath, ["dist/main.js", ...words], { cwd: ROOT, env, stdio: [...stdio] });
+  closeSync(device);
+  const ended = new Promise<number | null>((resolve) => child.on("close", resolve));
+  const heard = await text((full === "stdout" ? child.stderr : child.stdout) as NodeJS.ReadableStream);
+  return { code: await ended, heard };
+}
+
+describe.skipIf(!existsSync(FULL))("a stream that cannot be written", () => {
+  it.each([[[]], [["--json"]]])("stdout is an error of two lines, no trace and no drift: %j", async (more) => {
+    const { code, heard } = await run("stdout", ["validate", ...more]);
+    expect(code).toBe(70);
+    expect(heard).toMatch(/^error disk-full: .*ENOSPC.*\n {2}.*\n$/);
+  });
+
+  it("stderr changes nothing: there is nobody to tell, and the run goes on", async () => {
+    // Nobody listens there, so that each node ends at once, and its line of progress cannot be written.
+    const fleet = gitFleet();
+    const node = (name: string) => `name: ${name}\nclass: server\naddress: 127.0.0.1\nport: 1\n`;
+    fleet.commit({
+      "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+      "roster/nodes/n1.yaml": node("n1"),
+      "roster/nodes/n2.yaml": node("n2"),
+    });
+    const key = { ROLLCALL_SSH_KEY: newKeyPair().private };
+    const { code, heard } = await run("stderr", ["-C", fleet.root, "check", "--json"], key);
+    const { outcomes } = JSON.parse(heard) as { outcomes: { outcome: string }[] };
+    expect(code).toBe(4);
+    expect(new Set(outcomes.map(({ outcome }) => outcome))).toEqual(new Set(["unreachable"]));
+  });
+});
+
+it("a program that is just being installed ends, and says so", () => {
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-half-"));
+  copyFileSync(`${ROOT}dist/main.js`, join(directory, "main.mjs"));
+  const { status, stderr } = spawnSync(process.execPath, [join(directory, "main.mjs"), "validate"], {
+    encoding: "utf8",
+    timeout: 20_000,
+  });
+  rmSync(directory, { recursive: true });
+  expect([status, stderr]).toEqual([70, expect.stringContaining("rollcall cannot be loaded")]);
+});

@@ -1,0 +1,217 @@
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { fleetAt } from "../../../src/cli/fleet.ts";
+import type { Run } from "../../../src/cli/output.ts";
+import { commandLine } from "../../../src/cli/program.ts";
+import type { CommandResult } from "../../../src/commands/result.ts";
+import { sha256Hex } from "../../../src/kit/digest.ts";
+import { PLAIN } from "../../../src/render/text/colour.ts";
+import { type GitFleet, gitFleet } from "../../support/desired/git-fleet.ts";
+import { role } from "../../support/desired/text-files.ts";
+import { parcelFiles } from "../../support/units/parcel-files.ts";
+
+const FILES = {
+  "roster/fleet.yaml": "version: 2\ngeneration: 7\nfleet: { id: 7c1f0a3b5d7e9f10 }\n",
+  "roster/known_hosts": "",
+  "host-roles/edge.yaml": role("edge"),
+};
+const edited = (what: string) => ({ "host-roles/edge.yaml": role("edge").replace("Test.", what) });
+const numbered = (generation: number) => ({
+  "roster/fleet.yaml": FILES["roster/fleet.yaml"].replace("7", String(generation)),
+});
+
+/** Types a line as it was printed; an editor that git opens is left with a message. */
+async function type(fleet: GitFleet, line: string): Promise<{ readonly exitCode: number; readonly text: string }> {
+  if (line.includes(" && ")) {
+    const texts: string[] = [];
+    for (const part of line.split(" && ")) texts.push((await type(fleet, part)).text);
+    return { exitCode: 0, text: texts.join("") };
+  }
+  if (!line.startsWith("rollcall ")) {
+    const env = { ...process.env, GIT_EDITOR: "echo changed >" };
+    return {
+      exitCode: 0,
+      text: execFileSync("bash", ["-ec", line], { cwd: fleet.root, env, encoding: "utf8", stdio: "pipe" }),
+    };
+  }
+  let result: CommandResult | undefined;
+  let note: string | null = null;
+  const run: Run =
+    (verb) =>
+    async (...given) => {
+      const at = fleetAt(fleet.root);
+      result = await verb(at, ...given);
+      note = await at.unpushedNote();
+    };
+  const words = [...line.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, word]) => quoted ?? word ?? "");
+  await commandLine("0", run).parseAsync(words.slice(1), { from: "user" });
+  return { exitCode: result?.exitCode ?? -1, text: `${result?.text(PLAIN)}${note ?? ""}` };
+}
+
+/** Until the goal is reached, does what the answer says to do, and nothing else. */
+async function followed(fleet: GitFleet, goal: string): Promise<readonly string[]> {
+  const typed: string[] = [];
+  for (let line = goal; typed.length < 12; ) {
+    const { exitCode, text } = await type(fleet, line);
+    typed.push(line);
+    if (line === goal && exitCode === 0 && !text.includes("next: ")) return typed;
+    const told = [...text.matchAll(/: ((?:rollcall|git) [^;\n]*)/g)].map(([, command = ""]) => command);
+    line = told.at(-1) ?? (line === goal ? `nothing to type: ${text}` : goal);
+    if (line.startsWith("nothing")) return [...typed, line];
+  }
+  return [...typed, "…"];
+}
+
+const begun = mkdtempSync(join(tmpdir(), "rollcall-begun-"));
+afterAll(() => rmSync(begun, { recursive: true }));
+
+/** After its first run, which is made once. */
+async function begunFleet(): Promise<GitFleet> {
+  const fleet = gitFleet("fleet");
+  const top = dirname(fleet.root);
+  if (readdirSync(begun).length > 0) cpSync(begun, top, { recursive: true });
+  else {
+    fleet.commit(FILES);
+    expect(await followed(fleet, "rollcall reconcile")).toEqual(["rollcall reconcile"]);
+    cpSync(top, begun, { recursive: true });
+  }
+  return fleet;
+}
+
+const remote = (fleet: GitFleet) => {
+  fleet.git("init", "--quiet", "--bare", "--initial-branch=main", "../remote.git");
+  fleet.git("remote", "add", "origin", join(fleet.root, "../remote.git"));
+  fleet.git("push", "--quiet", "--set-upstream", "origin", "main");
+};
+
+it.each<[string, (fleet: GitFleet) => unknown]>([
+  ["a role was edited", (fleet) => fleet.write(edited("Other."))],
+  [
+    "two changes were committed without a number, and a third is not committed",
+    (fleet) => {
+      fleet.commit(edited("Other."));
+      fleet.commit({ "host-roles/more.yaml": role("more") });
+      fleet.write(edited("Third."));
+    },
+  ],
+  [
+    "the version of a role fell",
+    async (fleet) => {
+      fleet.commit({ ...numbered(8), "host-roles/edge.yaml": role("edge").replace("version: 1", "version: 2") });
+      fleet.write(FILES);
+    },
+  ],
+  [
+    "a role was pushed under the version that it had",
+    (fleet) => {
+      remote(fleet);
+      fleet.commit({ ...edited("Other."), ...numbered(8) });
+      fleet.git("push", "--quiet");
+    },
+  ],
+  [
+    "a role changed, and the number was raised by hand in the next commit",
+    (fleet) => {
+      fleet.commit(edited("Other."));
+      fleet.commit(numbered(8));
+    },
+  ],
+  [
+    "a registered parcel was changed",
+    async (fleet) => {
+      const { "roster/fleet.yaml": _, ...parcel } = parcelFiles();
+      const withdrawn = "withdrawn: [{ parcel: tz, reason: no, by: octocat, at: 2026-11-30 }]\nsignatures: off\n";
+      const at = (generation: number) => ({
+        "roster/fleet.yaml": `${numbered(generation)["roster/fleet.yaml"]}${withdrawn}`,
+      });
+      fleet.commit({ ...parcel, ...at(8) });
+      expect(await type(fleet, "rollcall reconcile")).toMatchObject({ exitCode: 0 });
+      fleet.commit({ ...parcelFiles({ steps: { title: "Other" } }), ...at(9) });
+      fleet.write(edited("Other."));
+    },
+  ],
+  ...[true, false].map((isCommitted): [string, (fleet: GitFleet) => unknown] => [
+    `what a merged parcel ships was changed, ${isCommitted ? "and committed" : "and not committed"}`,
+    async (fleet) => {
+      const payload = { a: `sha256:${sha256Hex("a")}`, b: `sha256:${sha256Hex("b")}` };
+      const { "roster/fleet.yaml": _, ...parcel } = parcelFiles({ steps: { payload } });
+      const shipped = { "parcels/tz/payload/a": "a", "parcels/tz/payload/b": "b" };
+      const off = { "roster/fleet.yaml": `${numbered(8)["roster/fleet.yaml"]}signatures: off\n` };
+      fleet.commit({ ...parcel, ...shipped, ...off });
+      expect(await type(fleet, "rollcall reconcile")).toMatchObject({ exitCode: 0 });
+      const changed = { "parcels/tz/payload/a": "other", "parcels/tz/payload/b": null, "parcels/tz/payload/c": "c" };
+      if (isCommitted) fleet.commit(changed);
+      fleet.write({ ...(isCommitted ? {} : changed), ...edited("Other.") });
+    },
+  ]),
+  [
+    "a plain git revert took the number back",
+    async (fleet) => {
+      fleet.commit({ "host-roles/more.yaml": role("more"), ...numbered(8) });
+      expect(await type(fleet, "rollcall reconcile")).toMatchObject({ exitCode: 0 });
+      fleet.git("revert", "--no-edit", "HEAD");
+      fleet.write(edited("Other."));
+    },
+  ],
+  [
+    "main was rewritten",
+    async (fleet) => {
+      fleet.commit({ "host-roles/more.yaml": role("more"), ...numbered(8) });
+      expect(await type(fleet, "rollcall reconcile")).toMatchObject({ exitCode: 0 });
+      fleet.git("reset", "--quiet", "--hard", "HEAD^");
+      fleet.commit({ ...numbered(9), "host-roles/edge.yaml": role("edge").replace("version: 1", "version: 2") });
+    },
+  ],
+  [
+    "it stands on a branch",
+    (fleet) => {
+      remote(fleet);
+      fleet.git("switch", "--quiet", "--create", "work");
+      fleet.commit({ ...numbered(8), "host-roles/edge.yaml": role("edge").replace("version: 1", "version: 2") });
+    },
+  ],
+  [
+    "a new remote has nothing yet",
+    (fleet) => {
+      fleet.git("init", "--quiet", "--bare", "--initial-branch=main", "../remote.git");
+      fleet.git("remote", "add", "origin", join(fleet.root, "../remote.git"));
+      fleet.write(edited("Other."));
+    },
+  ],
+  [
+    "the repository is a copy",
+    (fleet) => {
+      remote(fleet);
+      fleet.commit({ "roster/fleet.yaml": numbered(8)["roster/fleet.yaml"].replace(" }", ", home: acme/fleet }") });
+      fleet.git("push", "--quiet");
+      fleet.write(edited("Other."));
+    },
+  ],
+  [
+    "somebody else has merged since",
+    (fleet) => {
+      remote(fleet);
+      fleet.commit({ ...numbered(8), "host-roles/edge.yaml": role("edge").replace("version: 1", "version: 2") });
+      fleet.git("push", "--quiet");
+      fleet.git("reset", "--quiet", "--hard", "HEAD^");
+    },
+  ],
+  [
+    "it was pushed without a number",
+    (fleet) => {
+      remote(fleet);
+      fleet.commit(edited("Other."));
+      fleet.git("push", "--quiet");
+    },
+  ],
+])("what is printed leads to a run and its end where %s", async (_what, change) => {
+  const fleet = await begunFleet();
+  await change(fleet);
+  const typed = await followed(fleet, "rollcall reconcile");
+  expect(typed.slice(-1), typed.join("\n")).toEqual(["rollcall reconcile"]);
+  expect(readFileSync(join(fleet.root, "host-roles/edge.yaml"), "utf8")).toContain("version: 2");
+  expect(await type(fleet, "rollcall validate")).toMatchObject({ exitCode: 0 });
+});

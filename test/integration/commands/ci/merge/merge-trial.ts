@@ -1,0 +1,256 @@
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
+import { gitRepository } from "../../../../../src/adapters/git/git-repository.ts";
+import { debianNode } from "../../../../../src/adapters/memory/debian-node.ts";
+import type { Fault } from "../../../../../src/adapters/memory/faults.ts";
+import { MemoryTransport } from "../../../../../src/adapters/memory/memory-transport.ts";
+import { MemoryRefs, snapshot } from "../../../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../../src/adapters/memory/observed/memory-store.ts";
+import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
+import { gitObservedStore } from "../../../../../src/adapters/observed/git-store.ts";
+import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
+import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
+import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
+import { runCiReconcile } from "../../../../../src/commands/ci/merge/reconcile.ts";
+import type { CommandResult } from "../../../../../src/commands/result.ts";
+import type { Forge } from "../../../../../src/ports/forge.ts";
+import type { ObservedFiles } from "../../../../../src/ports/observed-store.ts";
+import { planMarkLines } from "../../../../../src/render/plan/plan-mark.ts";
+import { PLAIN } from "../../../../../src/render/text/colour.ts";
+import type { MemoryNode } from "../../../../../src/simulation/memory-node.ts";
+import { copyOf } from "../../../../invariants/laws/world/machines.ts";
+import { givenSecrets } from "../../../../support/engine/given-secrets.ts";
+import { type BareRemote, bareRemote, emptyDirectory } from "../../../../support/git-remote/bare-remote.ts";
+import { type Files, pushedCommits } from "../../../../support/git-remote/pushed-commits.ts";
+import { type Trial, trial } from "../../../../support/github/forge-fixture.ts";
+import { WrittenRun } from "../../../../support/github/written-run.ts";
+
+export const BOT = "github-actions[bot]";
+const MAIN = "refs/heads/main";
+const PERMISSIONS = ["issues:write", "pull_requests:write", "checks:read", "contents:read", "metadata:read"];
+
+export interface Ran {
+  readonly result: CommandResult;
+  readonly text: string;
+  readonly run: WrittenRun;
+}
+
+/** What a trial has come to, for others to begin there: making it anew is mostly git processes. */
+interface Kept {
+  /** A copy of its remote. */
+  readonly remote: string;
+  readonly head: string;
+  readonly record: MemoryRefs;
+  readonly nodes: ReadonlyMap<string, MemoryNode>;
+  readonly nowMs: number;
+}
+
+/** A pull request as it was last pushed to. */
+interface Proposed {
+  readonly head: string;
+  /** All that it changes. */
+  readonly files: Files;
+}
+
+let runs = 0;
+
+/** A fleet repository at a real remote, nodes in memory, and GitHub's API. */
+export class MergeTrial {
+  readonly remote: BareRemote = bareRemote();
+  readonly nodes = new Map<string, MemoryNode>();
+  readonly api: Trial;
+  /** What main is at. */
+  head = "";
+  readonly record = new MemoryRefs();
+  /** The record is at the remote instead, where it takes its time: people are told meanwhile. */
+  recordsInGit = false;
+  /** The record as it was when plans were made, by its commit. */
+  readonly #seen = new Map<string | null, ObservedFiles>();
+  readonly #proposed = new Map<number, Proposed>();
+  nowMs = Date.parse("2026-11-30T10:00:00Z");
+  readonly clock = { now: () => new Date(this.nowMs) };
+
+  private constructor(api: Trial, names: readonly string[], kept: Kept | null = null) {
+    this.api = api;
+    for (const name of names) this.nodes.set(name, debianNode({ name }));
+    if (kept === null) return;
+    for (const [name, node] of kept.nodes) this.nodes.set(name, copyOf(node));
+    this.nowMs = kept.nowMs;
+    this.head = kept.head;
+    Object.assign(this.record, kept.record);
+    cpSync(kept.remote, this.remote.path, { recursive: true });
+  }
+
+  static async of(names: readonly string[], files: Files): Promise<MergeTrial> {
+    const made = new MergeTrial(await trial({ permissions: PERMISSIONS }), names);
+    made.commit(files, "first");
+    return made;
+  }
+
+  static async from(kept: Kept): Promise<MergeTrial> {
+    return new MergeTrial(await trial({ permissions: PERMISSIONS }), [], kept);
+  }
+
+  keptIn(directory: string): Kept {
+    cpSync(this.remote.path, directory, { recursive: true });
+    const nodes = new Map([...this.nodes].map(([name, node]) => [name, copyOf(node)]));
+    const record = Object.assign(new MemoryRefs(), this.record);
+    return { remote: directory, head: this.head, record, nodes, nowMs: this.nowMs };
+  }
+
+  /** Pushed straight to main. */
+  commit(files: Files, message: string): string {
+    const parents = this.head === "" ? [] : [this.head];
+    [this.head = ""] = pushedCommits(this.remote.path, [{ ref: MAIN, message, parents, files }]);
+    return this.head;
+  }
+
+  /** A pull request whose plan people saw; `by`: the app that kept it, null: none. */
+  proposed(files: Files, by: string | null = "github-actions"): number {
+    const base = this.head;
+    const { number } = this.api.world.pull("octocat", {
+      merged: false,
+      reviews: [{ by: "octocat", state: "APPROVED" }],
+    });
+    const { head, merge } = this.pushedTo(number, files);
+    const mark = planMarkLines({ base, head, merge, observed: this.#recordNow(), digest: "0".repeat(64) });
+    // Everybody with write permission can write this, or change it.
+    this.api.world.comment(number, BOT, [...mark, "### the plan"].join("\n"));
+    const summary = [...mark, "kept"].join("\n");
+    const kept = { name: "rollcall plan", commit: head, summary, completedAt: this.nowMs };
+    if (by !== null) this.api.world.checks.push({ ...kept, app: by });
+    return number;
+  }
+
+  #recordNow(): string | null {
+    const now = snapshot(this.record.observed);
+    this.#seen.set(now.commit, now);
+    return now.commit;
+  }
+
+  /** One more commit in a pull request, and GitHub's trial merge. */
+  pushedTo(number: number, files: Files): { readonly head: string; readonly merge: string } {
+    const before = this.#proposed.get(number);
+    const all = { ...before?.files, ...files };
+    const ref = `refs/pull/${number}`;
+    const [head = "", merge = ""] = pushedCommits(this.remote.path, [
+      { ref: `${ref}/head`, message: `change ${number}`, parents: [before?.head ?? this.head], files },
+      { ref: `${ref}/merge`, message: "trial", parents: [this.head, ":1"], files: all },
+    ]);
+    this.#proposed.set(number, { head, files: all });
+    return { head, merge };
+  }
+
+  /** As the button does it. */
+  merge(number: number, method: "merge" | "squash" = "merge"): void {
+    const proposed = this.#proposed.get(number);
+    const issue = this.api.world.issues.get(number);
+    if (proposed === undefined || issue?.pull == null) throw new Error("no pull request");
+    const { head, files } = proposed;
+    const commit = {
+      ref: MAIN,
+      message: `Merge #${number}`,
+      parents: method === "merge" ? [this.head, head] : [this.head],
+      files,
+    };
+    [this.head = ""] = pushedCommits(this.remote.path, [commit]);
+    issue.state = "closed";
+    issue.pull = { ...issue.pull, merged: true, headSha: head, commits: [this.head] };
+  }
+
+  /** One job on a fresh runner. */
+  async reconcile(
+    more: {
+      accept?: string;
+      /** What main was at when somebody started the run. */
+      startedOn?: string;
+      forge?: Forge | null;
+      faults?: readonly Fault[];
+      isScheduled?: boolean;
+      budgetMs?: number;
+      secrets?: Readonly<Record<string, string>>;
+    } = {},
+  ): Promise<Ran> {
+    const directory = join(emptyDirectory(), "clone");
+    this.remote.git("clone", "--quiet", `file://${this.remote.path}`, directory);
+    this.#recordNow();
+    const run = new WrittenRun();
+    run.commit = more.startedOn ?? null;
+    const secrets = givenSecrets(more.secrets);
+    const transport = new MemoryTransport(this.nodes, more.faults ?? []);
+    const runId = `run-${++runs}`;
+    const { forge = this.api.forge } = more;
+    const result = await runCiReconcile(
+      {
+        ...{ run, forge, forgeProblem: forge === null ? "no GitHub token is set" : "" },
+        ...{ repository: gitRepository(directory), history: gitHistory(directory) },
+        ...this.#recordFor(directory),
+        ...{ simulator: memorySimulator, clock: this.clock },
+        signatures: parcelVerifier,
+        interrupted: () => false,
+        open: (parallel) => ({
+          ...{ runId, transport, secrets, clock: this.clock, parallel },
+          progress: { event: () => {}, end: () => {} },
+        }),
+      },
+      {
+        ...{
+          budgetMs: more.budgetMs ?? null,
+          takeOverLock: false,
+          mainRewritten: false,
+          reason: null,
+          holder: `octocat, ${runId}`,
+          actor: "octocat",
+        },
+        acceptEscalation: more.accept ?? null,
+        isScheduled: more.isScheduled ?? false,
+      },
+    );
+    this.nowMs += 60_000;
+    return { result, text: result.text(PLAIN), run };
+  }
+
+  #recordFor(directory: string): Pick<Parameters<typeof runCiReconcile>[0], "commits" | "store"> {
+    const { clock } = this;
+    const commits = remoteCommits(directory, UNSIGNED);
+    if (this.recordsInGit) return { commits, store: (branch) => gitObservedStore(directory, { branch, clock }) };
+    const observed = async (commit: string) => this.#seen.get(commit);
+    return { commits: { ...commits, observed }, store: () => new MemoryStore(this.record, clock) };
+  }
+
+  site(node: string): string | undefined {
+    const entry = this.nodes.get(node)?.files.get("/etc/site");
+    return entry?.type === "file" ? new TextDecoder().decode(entry.content.bytes()) : undefined;
+  }
+
+  /** What the logs of rollouts say of this, whose names have that in them. */
+  events(kind: string, rollout = ""): readonly object[] {
+    const logs = [...this.record.observed.files].filter(
+      ([path]) => path.startsWith("rollouts/") && path.includes(rollout),
+    );
+    const lines = logs.flatMap(([, text]) => text.split("\n").filter((line) => line.includes(`"${kind}"`)));
+    return lines.map((line) => JSON.parse(line));
+  }
+
+  openIssues(): readonly { number: number; title: string; body: string }[] {
+    return [...this.api.world.issues.values()]
+      .filter(({ pull, state }) => pull === null && state === "open")
+      .map(({ number, title, body }) => ({ number, title, body: body ?? "" }));
+  }
+
+  comments(number: number): readonly string[] {
+    return [...this.api.world.comments.values()].filter(({ issue }) => issue === number).map(({ body }) => body);
+  }
+}
+
+export const fleet = (generation: number, more: object = {}): string =>
+  JSON.stringify({ version: "2", generation: String(generation), ...more });
+
+export const node = (name: string, more: object = {}): string =>
+  JSON.stringify({ name, class: "server", address: "192.0.2.1", roles: ["web"], ...more });
+
+export const role = (version: number, resources: readonly object[], more: object = {}): string =>
+  JSON.stringify({ role: "web", version: String(version), description: "Test.", resources, ...more });
+
+export const site = (content: string): object => ({ type: "file", path: "/etc/site", content });

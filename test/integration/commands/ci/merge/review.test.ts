@@ -1,0 +1,320 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { pushedCommits } from "../../../../support/git-remote/pushed-commits.ts";
+import { closeServers } from "../../../../support/github/forge-fixture.ts";
+import { fleet, MergeTrial, node, role, site } from "./merge-trial.ts";
+
+closeServers();
+
+const NAMES = ["web-01", "web-02"];
+const REMOVED = { type: "file", path: "/etc/site", state: "absent" };
+
+const directory = mkdtempSync(join(tmpdir(), "rollcall-settled-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+let kept: ReturnType<typeof firstRun> | null = null;
+
+/** Two nodes that have proved generation 1. */
+async function settled(): Promise<MergeTrial> {
+  kept ??= firstRun();
+  return MergeTrial.from(await kept);
+}
+
+async function firstRun() {
+  const world = await MergeTrial.of(NAMES, {
+    "roster/fleet.yaml": fleet(1),
+    "roster/nodes/web-01.yaml": node("web-01"),
+    "roster/nodes/web-02.yaml": node("web-02"),
+    "host-roles/web.yaml": role(1, [site("one\n")]),
+  });
+  const first = await world.reconcile();
+  expect([first.result.exitCode, first.text]).toEqual([0, expect.stringContaining("role:web")]);
+  return world.keptIn(directory);
+}
+
+const second = (content: string, generation = 2, version = 2) => ({
+  "roster/fleet.yaml": fleet(generation),
+  "host-roles/web.yaml": role(version, [site(content)]),
+});
+const removal = { "roster/fleet.yaml": fleet(2), "host-roles/web.yaml": role(2, [REMOVED]) };
+
+describe("what was reviewed", () => {
+  it("of one pull request goes on, also when it takes something away", async () => {
+    const world = await settled();
+    const change = world.proposed(removal);
+    world.merge(change);
+    const { result, run } = await world.reconcile();
+    expect(result).toMatchObject({ exitCode: 0, document: { review: { kind: "reviewed", escalations: [] } } });
+    expect(NAMES.map((name) => world.site(name))).toEqual([undefined, undefined]);
+    expect(run.summaries.at(-1)).toContain(`[#${change}]`);
+    expect(world.comments(change)).toHaveLength(1);
+  });
+
+  it("stands in the log, also where the rollout begins in a later run and others were merged meanwhile", async () => {
+    const world = await settled();
+    const edge = { role: "edge", version: "1", description: "Test.", requires: ["web"] };
+    const first = world.proposed({
+      ...second("two\n"),
+      "host-roles/edge.yaml": JSON.stringify({
+        ...edge,
+        resources: [{ type: "file", path: "/etc/edge", content: "x\n" }],
+      }),
+      "roster/nodes/web-02.yaml": node("web-02", { roles: ["web", "edge"] }),
+    });
+    world.merge(first);
+    expect((await world.reconcile({ budgetMs: 0 })).result.exitCode).toBe(1);
+    const next = world.proposed({ "roster/fleet.yaml": fleet(3, { rollout: { parallel: "9" } }) });
+    const pull = world.api.world.issues.get(next)?.pull;
+    // It was approved before its last push.
+    Object.assign(pull ?? {}, { reviews: [{ by: "octocat", state: "APPROVED", commit: "e".repeat(40) }] });
+    world.merge(next);
+    expect((await world.reconcile()).result.exitCode).toBe(0);
+    expect(world.events("reviewed", "edge")).toMatchObject([
+      {
+        pull_requests: [
+          { number: next, approved_by: [], approved_earlier: ["octocat"] },
+          { number: first, approved_by: ["octocat"], approved_earlier: [] },
+        ],
+      },
+    ]);
+    expect(world.record.observed.files.get("fleet.json")).not.toContain("pull_requests");
+  });
+
+  it("of two pull requests that were merged within a second is both together", async () => {
+    const world = await settled();
+    const first = world.proposed(removal);
+    const other = world.proposed({
+      "roster/fleet.yaml": fleet(3),
+      "host-roles/edge.yaml": JSON.stringify({
+        role: "edge",
+        version: "1",
+        description: "Test.",
+        resources: [{ type: "file", path: "/etc/edge", content: "x\n" }],
+      }),
+      "roster/nodes/web-02.yaml": node("web-02", { roles: ["web", "edge"] }),
+    });
+    world.merge(first);
+    world.merge(other);
+    const { result } = await world.reconcile();
+    expect(result).toMatchObject({ exitCode: 0, document: { review: { kind: "reviewed", escalations: [] } } });
+    expect(world.site("web-01")).toBeUndefined();
+    expect(world.nodes.get("web-02")?.files.get("/etc/edge")).toBeDefined();
+  });
+
+  it("counts though main's own workflows changed before it, in the same run", async () => {
+    const world = await settled();
+    world.merge(world.proposed({ ".github/workflows/other.yml": "name: other\n" }));
+    world.merge(world.proposed(removal));
+    expect((await world.reconcile()).result).toMatchObject({ exitCode: 0, document: { review: { kind: "reviewed" } } });
+  });
+
+  it("is not that of an older commit, where the pull request was pushed to afterwards", async () => {
+    const world = await settled();
+    const change = world.proposed(second("two\n"));
+    world.pushedTo(change, removal);
+    world.merge(change);
+    const { result, text } = await world.reconcile();
+    expect(result).toMatchObject({
+      exitCode: 2,
+      document: { error: { code: "escalation" }, review: { kind: "not-reviewed" } },
+    });
+    expect(text).toContain("file:/etc/site would be removed");
+    expect(JSON.stringify(result.document)).toContain("no plan of the newest commit");
+    expect(world.site("web-01")).toBe("one\n");
+    expect(world.comments(change).at(-1)).toMatch(/^<!-- rollcall:escalation -->\n\*\*Not applied/);
+  });
+
+  it.each([
+    ["without a pull request", null],
+    ["with a plan in the comment alone, which many can edit", "none"],
+    ["with a plan that another app kept", "mallory"],
+    ["with a plan that its own workflow may have forged", "workflow"],
+  ])("%s is nothing: what takes away stops before any node", async (_what, by) => {
+    const world = await settled();
+    if (by === null) world.commit(removal, "straight to main");
+    else if (by === "workflow")
+      world.merge(world.proposed({ ...removal, ".github/workflows/rollcall.yml": "on: push" }));
+    else world.merge(world.proposed(removal, by === "none" ? null : by));
+    const { result, text, run } = await world.reconcile();
+    expect(result).toMatchObject({
+      exitCode: 2,
+      document: {
+        error: { code: "escalation" },
+        review: { kind: "not-reviewed", escalations: [{ code: "destructive", nodes: NAMES }] },
+      },
+    });
+    expect(text.trimEnd().split("\n").at(-1)).toContain("accept_escalation");
+    expect(run.summaries.at(-1)).toContain("was not reviewed");
+    expect(NAMES.map((name) => world.site(name))).toEqual(["one\n", "one\n"]);
+    expect(world.openIssues()).toMatchObject([{ title: "Merge not applied: escalation" }]);
+    expect(world.record.observed.files.get("fleet.json")).toContain('"generation": 1');
+  });
+
+  it("is computed from the change itself, whatever merge a plan names that somebody forged", async () => {
+    const world = await settled();
+    const unseen = { ref: "refs/heads/forged", message: "what nobody saw", parents: [world.head], files: removal };
+    const [forged] = pushedCommits(world.remote.path, [unseen]);
+    const change = world.proposed({ "roster/nodes/web-02.yaml": node("web-02", { labels: { a: "b" } }) });
+    const [check] = world.api.world.checks.slice(-1);
+    Object.assign(check ?? {}, { summary: check?.summary.replace(/merge=\w+/, `merge=${forged}`) });
+    world.merge(change);
+    world.commit(removal, "straight to main");
+    const { result } = await world.reconcile();
+    expect(result).toMatchObject({ exitCode: 2, document: { review: { escalations: [{ code: "destructive" }] } } });
+    expect(world.site("web-01")).toBe("one\n");
+  });
+
+  it("is asked for whoever gets access, which no item on a node shows", async () => {
+    const world = await settled();
+    const change = { "roster/fleet.yaml": fleet(2), "roster/nodes/web-02.yaml": node("web-02", { user: "root" }) };
+    world.commit(change, "straight to main");
+    const { result, run } = await world.reconcile();
+    expect(result).toMatchObject({
+      exitCode: 2,
+      document: { review: { escalations: [{ code: "trust", nodes: ["web-02"], text: "login: deploy → root" }] } },
+    });
+    expect(run.summaries.at(-1)).toContain("- **trust**: login: deploy → root");
+  });
+
+  it("is asked for only what takes away or restarts: a plain change without a review goes on, and is said", async () => {
+    const world = await settled();
+    world.commit(second("two\n"), "straight to main");
+    const { result, run } = await world.reconcile();
+    expect(result).toMatchObject({ exitCode: 0, document: { review: { kind: "not-reviewed", escalations: [] } } });
+    expect(run.summaries.at(-1)).toContain("it was pushed without a pull request");
+    expect(world.site("web-02")).toBe("two\n");
+  });
+
+  it("is not needed for the first fleet id, which migrate adds, but for a different one", async () => {
+    const world = await settled();
+    world.commit({ "roster/fleet.yaml": fleet(2, { fleet: { id: "7c1f0a3b5d7e9f10" } }) }, "migrate");
+    expect((await world.reconcile()).result.exitCode).toBe(0);
+    world.commit({ "roster/fleet.yaml": fleet(3, { fleet: { id: "0123456789abcdef" } }) }, "rename");
+    expect((await world.reconcile()).result.document).toMatchObject({ error: { code: "escalation" } });
+  });
+
+  it("can be accepted for a reason, which stays on the record", async () => {
+    const world = await settled();
+    const before = world.head;
+    world.commit(removal, "straight to main");
+    expect((await world.reconcile()).result.exitCode).toBe(2);
+    // A run from before this commit that is started again.
+    const old = await world.reconcile({ accept: "another reason", startedOn: before });
+    expect([old.result.exitCode, world.site("web-01")]).toEqual([2, "one\n"]);
+    expect(old.text).toContain("the reason given was for");
+    const { result, run } = await world.reconcile({ accept: "the disk is full", startedOn: world.head });
+    expect(result.exitCode).toBe(0);
+    expect(world.site("web-01")).toBeUndefined();
+    expect(run.summaries.at(-1)).toMatch(/\*\*OVERRIDE\*\* `role:web` past escalation: "the disk is full" \(octocat\)/);
+    expect(JSON.stringify(world.events("escape"))).toContain("the disk is full");
+    expect(world.openIssues()).toEqual([]);
+  });
+
+  it("that nobody can be asked for stops what takes away, and nothing else", async () => {
+    const world = await settled();
+    const change = world.proposed(removal);
+    world.merge(change);
+    world.api.github.fault({
+      on: "repos/list-pull-requests-associated-with-commit",
+      kind: "answer",
+      status: 503,
+      times: 9,
+    });
+    const down = await world.reconcile();
+    expect(down.result).toMatchObject({ exitCode: 2, document: { review: { kind: "not-known" } } });
+    expect(down.run.summaries.at(-1)).toContain("the reviewed plan could not be read");
+    const without = await world.reconcile({ forge: null });
+    expect(without.result.exitCode).toBe(2);
+    world.commit(second("three\n", 3, 3), "a plain change instead");
+    const plain = await world.reconcile({ forge: null });
+    expect(plain.result).toMatchObject({ exitCode: 0, document: { review: { kind: "not-known" } } });
+    expect(plain.text).toContain("no GitHub token is set");
+  });
+
+  it("does not matter to a run over what was begun before", async () => {
+    const world = await settled();
+    const asked = world.api.github.requests.length;
+    const { result } = await world.reconcile();
+    expect(result).toMatchObject({ exitCode: 0, document: { review: { kind: "nothing-new", escalations: [] } } });
+    expect(world.api.github.requests.slice(asked)).not.toContain("repos/list-pull-requests-associated-with-commit");
+  });
+
+  it("is found again from the change itself when its trial merge is gone", async () => {
+    const world = await settled();
+    const change = world.proposed(removal);
+    world.merge(change);
+    const merge = world.remote.refs()[`refs/pull/${change}/merge`] ?? "";
+    world.remote.git("update-ref", "-d", `refs/pull/${change}/merge`);
+    world.remote.git("repack", "-a", "-d", "--quiet");
+    expect(() => world.remote.git("cat-file", "-e", merge)).toThrow();
+    expect((await world.reconcile()).result).toMatchObject({ exitCode: 0, document: { review: { kind: "reviewed" } } });
+  });
+});
+
+describe("the fence", () => {
+  const labelled = { "roster/nodes/web-02.yaml": node("web-02", { labels: { a: "b" } }) };
+
+  it.each(["merge", "squash"] as const)(
+    "accepts the %s of a pull request whose generation was reconciled meanwhile",
+    async (method) => {
+      const world = await settled();
+      const pulls = [world.proposed({ "roster/fleet.yaml": fleet(2), ...labelled }), world.proposed(second("two\n"))];
+      for (const pull of pulls) {
+        world.merge(pull, method);
+        // A merge commit keeps the branch, so git alone shows the increment.
+        const { result, text } = await world.reconcile(method === "merge" ? { forge: null } : {});
+        expect(result.exitCode, text).toBe(0);
+      }
+      expect(world.site("web-01")).toBe("two\n");
+    },
+  );
+
+  it("stops two pull requests that alter the same result, until a plan has shown both", async () => {
+    const world = await settled();
+    const shipped = (version: number) =>
+      role(
+        version,
+        ["site", "other"].map((source) => ({ type: "file", path: `/etc/${source}`, source })),
+      );
+    const change = (number: number, file: string, text: string) => ({
+      "roster/fleet.yaml": fleet(number),
+      "host-roles/web.yaml": shipped(number),
+      [`host-roles/web/files/${file}`]: text,
+    });
+    world.commit({ ...change(2, "site", "one\n"), ...change(2, "other", "one\n") }, "ship files");
+    await world.reconcile();
+    for (const pull of ["site", "other"].map((file) => world.proposed(change(3, file, "two\n")))) world.merge(pull);
+    expect((await world.reconcile()).text).toMatch(/no plan showed the combined result.*rollcall generation bump/s);
+    expect(world.site("web-01")).toBe("one\n");
+    world.merge(world.proposed({ "roster/fleet.yaml": fleet(4) }));
+    expect((await world.reconcile()).result.exitCode).toBe(0);
+    expect(world.site("web-01")).toBe("two\n");
+  });
+
+  it.each([
+    ["passes a new secret", "on: schedule\nenv: { TOKEN: x }\n", "reviewed"],
+    ["gets a new trigger", "on: pull_request\n", "not-reviewed"],
+  ])("judges a pull request in which audit.yml %s", async (_what, text, kind) => {
+    const world = await settled();
+    world.commit({ ".github/workflows/audit.yml": "on: schedule\n" }, "workflows");
+    world.merge(world.proposed({ ...removal, ".github/workflows/audit.yml": text }));
+    expect((await world.reconcile()).result.document).toMatchObject({ review: { kind } });
+  });
+
+  it("stops a pull request that never incremented the generation, and prints the fix", async () => {
+    const world = await settled();
+    world.merge(world.proposed({ "roster/fleet.yaml": fleet(2), ...labelled }));
+    await world.reconcile();
+    world.merge(world.proposed(second("two\n")), "squash");
+    const { result, text } = await world.reconcile();
+    expect(result).toMatchObject({ exitCode: 2, document: { error: { code: "stale-generation" } } });
+    expect(text.trimEnd().split("\n").at(-1)).toBe("  Run: rollcall generation bump --generation 2");
+    expect(world.site("web-01")).toBe("one\n");
+    expect(world.openIssues()).toMatchObject([{ title: "Merge not applied: stale-generation" }]);
+    world.commit({ "roster/fleet.yaml": fleet(3) }, "raise");
+    expect((await world.reconcile()).result.exitCode).toBe(0);
+    expect(world.site("web-01")).toBe("two\n");
+    expect(world.openIssues()).toEqual([]);
+  });
+});

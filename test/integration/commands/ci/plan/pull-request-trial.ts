@@ -1,0 +1,154 @@
+import { gitHistory } from "../../../../../src/adapters/git/git-history.ts";
+import { gitRepository } from "../../../../../src/adapters/git/git-repository.ts";
+import { memorySimulator } from "../../../../../src/adapters/memory/simulator.ts";
+import { gitObservedStore } from "../../../../../src/adapters/observed/git-store.ts";
+import { remoteCommits } from "../../../../../src/adapters/observed/remote-commits.ts";
+import { UNSIGNED } from "../../../../../src/adapters/observed/signed-branches.ts";
+import { parcelVerifier } from "../../../../../src/adapters/signatures/verify-signature.ts";
+import { type PullRequestPorts, runCiPullRequest } from "../../../../../src/commands/ci/plan/pull-request.ts";
+import { readWorkflowEvent } from "../../../../../src/model/github/workflow-event.ts";
+import { PLAIN } from "../../../../../src/render/text/colour.ts";
+import { type BareRemote, bareRemote, emptyDirectory } from "../../../../support/git-remote/bare-remote.ts";
+import { gitEach } from "../../../../support/git-remote/git-in.ts";
+import { type Files, pushedCommits } from "../../../../support/git-remote/pushed-commits.ts";
+import { START, type Trial, trial } from "../../../../support/github/forge-fixture.ts";
+import { WrittenRun } from "../../../../support/github/written-run.ts";
+
+const MAIN = "refs/heads/main";
+
+/** What the fleet declares at first: two classes, one role. */
+const FIRST: Files = {
+  "roster/fleet.yaml": "version: 2\ngeneration: 1\n",
+  "host-roles/edge.yaml": edge(1, "one"),
+  "roster/nodes/web-01.yaml": "name: web-01\nclass: server\naddress: web-01.example.org\nroles: [edge]\n",
+  "roster/nodes/web-02.yaml": "name: web-02\nclass: server\naddress: web-02.example.org\nroles: [edge]\n",
+  "roster/nodes/desk-01.yaml": "name: desk-01\nclass: desk\naddress: desk-01.example.org\nroles: [edge]\n",
+};
+
+export function edge(version: number, content: string): string {
+  return `role: edge\nversion: ${version}\ndescription: The edge.\nresources:\n  - { type: file, path: /etc/edge, content: "${content}\\n" }\n`;
+}
+
+/** What a good change writes. */
+export const CHANGE: Files = {
+  "roster/fleet.yaml": "version: 2\ngeneration: 2\n",
+  "host-roles/edge.yaml": edge(2, "two"),
+};
+
+export interface Change {
+  readonly head: string;
+  readonly merge: string;
+  readonly files: Files;
+}
+
+interface ChangeOptions {
+  readonly fork?: boolean;
+  readonly draft?: boolean;
+}
+
+/** A fleet on a real remote, a pull request of it on a server that is held to GitHub's description, and a runner. */
+export class PullRequestTrial {
+  readonly remote: BareRemote = bareRemote();
+  /** What main is at. */
+  main = "";
+  readonly forge: Trial;
+  readonly number: number;
+
+  private constructor(forge: Trial) {
+    this.forge = forge;
+    this.number = forge.world.pull("octocat").number;
+    this.commit(FIRST, "first");
+  }
+
+  static async begin(options: { permissions?: string[] } = {}): Promise<PullRequestTrial> {
+    return new PullRequestTrial(await trial(options));
+  }
+
+  /** Pushed straight to main. */
+  commit(files: Files, message: string): void {
+    const parents = this.main === "" ? [] : [this.main];
+    [this.main = ""] = pushedCommits(this.remote.path, [{ ref: MAIN, message, parents, files }]);
+  }
+
+  /** The topic branch anew from main with these files, as a pull request; a force-push when there was one. */
+  propose(files: Files, options: ChangeOptions = {}): Change {
+    const commit = { ref: `refs/pull/${this.number}/head`, message: "a change", parents: [this.main], files };
+    const [head = ""] = pushedCommits(this.remote.path, [commit]);
+    return this.merged({ head, files }, options);
+  }
+
+  /** Merged into main for a trial, as it is now. */
+  merged({ head, files }: Omit<Change, "merge">, options: ChangeOptions = {}): Change {
+    const parents = [this.main, head];
+    const commit = { ref: `refs/pull/${this.number}/merge`, message: "trial merge", parents, files };
+    const [merge = ""] = pushedCommits(this.remote.path, [commit]);
+    const issue = this.forge.world.issues.get(this.number);
+    if (issue?.pull == null) throw new Error("there is no pull request");
+    const headRepo = options.fork === true ? "mallory/fleet" : "acme/fleet";
+    issue.pull = { ...issue.pull, headSha: head, baseSha: this.main, headRepo, draft: options.draft === true };
+    return { head, merge, files };
+  }
+
+  payload({ head }: Pick<Change, "head">, more: ChangeOptions & { readonly state?: "open" | "closed" } = {}) {
+    const base = { sha: this.main, ref: "main", repo: { full_name: "acme/fleet" } };
+    const full_name = more.fork === true ? "mallory/fleet" : "acme/fleet";
+    const { draft = false, state = "open" } = more;
+    const pull_request = {
+      number: this.number,
+      state,
+      draft,
+      head: { sha: head, ref: "topic", repo: { full_name } },
+      base,
+    };
+    return { action: "synchronize", number: this.number, pull_request };
+  }
+
+  /** One job on a clean runner: the commit checked out as actions/checkout does it, and the verb there. */
+  async job(
+    event: { readonly name: string; readonly payload: unknown },
+    options: {
+      readonly checkout: string;
+      readonly fromRun?: boolean;
+      readonly actor?: string;
+      readonly now?: number;
+      forge?: null;
+    },
+  ) {
+    const directory = emptyDirectory();
+    const commit = options.checkout === "main" ? this.main : options.checkout;
+    gitEach(
+      directory,
+      ["init", "--quiet"],
+      ["remote", "add", "origin", `file://${this.remote.path}`],
+      ["fetch", "--quiet", "origin", "refs/heads/*:refs/remotes/origin/*", commit],
+      ["checkout", "--quiet", "--detach", commit],
+    );
+    const run = new WrittenRun(options.actor);
+    const clock = { now: () => new Date(options.now ?? START) };
+    const ports: PullRequestPorts = {
+      event: readWorkflowEvent(event.name, event.payload),
+      run,
+      forge: options.forge === null ? null : this.forge.forge,
+      forgeProblem: options.forge === null ? "no GitHub token is set" : "",
+      repository: gitRepository(directory),
+      history: gitHistory(directory),
+      store: (branch) => gitObservedStore(directory, { branch, clock }),
+      simulator: memorySimulator,
+      signatures: parcelVerifier,
+      clock,
+      commits: remoteCommits(directory, UNSIGNED),
+    };
+    const result = await runCiPullRequest(ports, { fromRun: options.fromRun ?? false, scheduleMs: 3_600_000 });
+    return { exitCode: result.exitCode, text: result.text(PLAIN), run, summary: run.summaries.at(-1) ?? "" };
+  }
+
+  /** Own pull request, as `pull-request.yml` runs it. */
+  own(change: Change, more: { draft?: boolean; state?: "open" | "closed" } = {}) {
+    return this.job({ name: "pull_request", payload: this.payload(change, more) }, { checkout: change.merge });
+  }
+
+  /** Bodies of all comments in the pull request. */
+  comments(): string[] {
+    return [...this.forge.world.comments.values()].filter((one) => one.issue === this.number).map((one) => one.body);
+  }
+}

@@ -1,0 +1,235 @@
+import { describe, expect, it } from "vitest";
+import { runDoctorRepo } from "../../../../src/commands/repository/doctor-repo.ts";
+import type { WorkflowFile } from "../../../../src/commands/repository/workflow-findings.ts";
+import type { RepoFinding } from "../../../../src/model/github/repo-finding.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+import { textFiles } from "../../../support/desired/text-files.ts";
+import { closeServers, type Trial, trial } from "../../../support/github/forge-fixture.ts";
+import { FLEET_WORKFLOWS } from "../../../support/workflows/written-workflows.ts";
+
+closeServers();
+const ADMIN = ["administration:read", "secrets:read", "environments:read", "actions:read", "metadata:read"];
+const FLEET = textFiles({
+  "roster/fleet.yaml": "version: 2\ngeneration: 1\nobserved_branch: record\n",
+  "roster/allowed_signers": 'ada namespaces="rollcall-parcel,git" ssh-ed25519 AAAA\n',
+});
+const OWN = [...FLEET_WORKFLOWS].map(([file, text]): WorkflowFile => ({ file, text }));
+const rule = (type: string, parameters?: object) => ({
+  ...{ type, ruleset_id: 1, ruleset_source: "acme/fleet", ruleset_source_type: "Repository" },
+  ...(parameters && { parameters }),
+});
+const checks = (context: string, strict: boolean, source: object = { integration_id: 15_368 }) =>
+  rule("required_status_checks", {
+    required_status_checks: [{ context, ...source }],
+    strict_required_status_checks_policy: strict,
+  });
+const pullRequests = (more: object = {}) =>
+  rule("pull_request", {
+    dismiss_stale_reviews_on_push: true,
+    require_code_owner_review: true,
+    require_last_push_approval: true,
+    required_approving_review_count: 1,
+    required_review_thread_resolution: false,
+    ...more,
+  });
+const reviewed = pullRequests();
+const NAMED = { protected_branches: false, custom_branch_policies: true };
+const ENVIRONMENTS = ["rollcall", "rollcall-record"];
+
+/** A repository as it should be; each test breaks one thing. */
+async function sound(permissions = ADMIN): Promise<Trial> {
+  const made = await trial({ permissions });
+  const { world } = made;
+  world.rules.set("main", [checks("rollcall", true), reviewed, rule("deletion"), rule("non_fast_forward")]);
+  for (const branch of ["record", "record-live", "record-lock"])
+    world.rules.set(branch, [rule("update"), rule("deletion")]);
+  world.environments = ENVIRONMENTS.map((name) => ({ name, deployment_branch_policy: NAMED }));
+  for (const name of ENVIRONMENTS) world.environmentBranches.set(name, ["main"]);
+  world.environmentSecrets.set("rollcall", ["ROLLCALL_SSH_KEY"]);
+  return made;
+}
+
+async function diagnosed({ forge }: Trial, files: readonly WorkflowFile[] = OWN, desired = FLEET) {
+  const repository = { workingTree: async () => desired };
+  const result = await runDoctorRepo({ repository, forge, workflows: async () => files });
+  const { findings } = result.document as { findings: readonly RepoFinding[] };
+  const at = (level: string) => findings.filter((one) => one.level === level).map(({ code }) => code);
+  return {
+    result,
+    findings,
+    problems: at("problem"),
+    unknown: at("unknown"),
+    advice: at("advice"),
+    text: result.text(PLAIN),
+  };
+}
+
+describe("doctor --repo", () => {
+  it("says what a record without signatures costs", async () => {
+    expect((await diagnosed(await sound(), OWN, textFiles({}))).advice).toContain("record-signed");
+  });
+
+  it("finds nothing to change in a repository as it should be", async () => {
+    const { result, problems, unknown, advice } = await diagnosed(await sound());
+    expect([problems, unknown]).toEqual([[], []]);
+    expect(advice).toEqual(["actions-pinned"]);
+    expect(result.exitCode).toBe(0);
+  });
+
+  it("says what to change in a new one", async () => {
+    const { result, problems, text } = await diagnosed(await trial({ permissions: ADMIN }), []);
+    expect(result.exitCode).toBe(1);
+    expect(problems).toEqual([
+      ...["required-check", "pull-request-required", "stale-approvals", "no-force-push"],
+      ...["environment", "ssh-key", "environment-branches", "environment-branches"],
+      ...["record-protected", "record-protected", "record-protected"],
+      ...["workflow-pull-request", "workflow-reconcile", "workflow-audit", "workflow-comment"],
+    ]);
+    expect(text).toContain("Settings → Environments → New environment → rollcall");
+    expect(text.trim().split("\n").at(-1)).toContain("change what is marked problem");
+  });
+
+  it("takes what it may not see for unknown, not for fine", async () => {
+    const { result, problems, unknown, text } = await diagnosed(await sound(["metadata:read"]));
+    expect(problems).toEqual([]);
+    expect(unknown).toEqual(expect.arrayContaining(["ssh-key", "ssh-key-everywhere", "token-default", "environment"]));
+    // Rulesets can be seen by everybody, and are enough here.
+    expect(unknown).not.toContain("required-check");
+    expect(result.exitCode).toBe(1);
+    expect(text).toContain("use a token that can read the rest");
+  });
+
+  type Break = (made: Trial) => void;
+  it.each<[string, string, Break]>([
+    [
+      "another required check",
+      "required-check",
+      ({ world }) => void world.rules.set("main", [checks("ci", true), reviewed]),
+    ],
+    [
+      "branches that are behind",
+      "up-to-date",
+      ({ world }) => void world.rules.set("main", [checks("rollcall", false), reviewed]),
+    ],
+    [
+      "an environment for every branch",
+      "environment-branches",
+      ({ world }) => {
+        world.environments = [{ name: "rollcall" }];
+      },
+    ],
+    ["a key elsewhere", "ssh-key", ({ world }) => void world.environmentSecrets.set("rollcall", ["OTHER"])],
+    [
+      "a key for everybody",
+      "ssh-key-everywhere",
+      ({ world }) => {
+        world.secrets = ["ROLLCALL_SSH_KEY"];
+      },
+    ],
+    [
+      "tokens that write",
+      "token-default",
+      ({ world }) => {
+        world.workflowToken = { default_workflow_permissions: "write", can_approve_pull_request_reviews: false };
+      },
+    ],
+    [
+      "workflows switched off",
+      "actions-enabled",
+      ({ world }) => {
+        world.actions = { enabled: false };
+      },
+    ],
+    ["a record that people write", "record-protected", ({ world }) => void world.rules.delete("record-live")],
+  ])("sees %s", async (_what, code, broken) => {
+    const made = await sound();
+    broken(made);
+    const { problems, advice, result } = await diagnosed(made);
+    expect(code === "up-to-date" ? advice : problems).toContain(code);
+    expect(result.exitCode).toBe(1);
+  });
+
+  it.each([
+    ["an action by tag", "workflow-pins", "audit.yml", /actions\/checkout@\S+/, "actions/checkout@v7"],
+    ["a new name", "workflow-name", "pull-request.yml", "name: rollcall pull request", "name: plan"],
+    ["pull_request_target", "pull-request-target", "audit.yml", "  workflow_dispatch:", "  pull_request_target:"],
+    ["the key on pull requests", "key-before-merge", "audit.yml", "  workflow_dispatch:", "  pull_request:"],
+    ["what is no workflow", "workflow-unread", "audit.yml", "jobs:", "jobs: ["],
+  ])("sees %s", async (_what, code, file, from, to) => {
+    const files = OWN.map((one) => (one.file === file ? { file, text: one.text.replace(from, to) } : one));
+    expect(files).not.toEqual(OWN);
+    expect((await diagnosed(await sound(), files)).problems).toContain(code);
+  });
+
+  describe.each(ENVIRONMENTS)("the environment %s", (name) => {
+    it.each([
+      ["all branches", null, [], "any branch can"],
+      ["protected branches", { protected_branches: true, custom_branch_policies: false }, [], "any protected branch"],
+      ["a wildcard", NAMED, ["*"], "open to *"],
+      ["a second branch", NAMED, ["main", "dev"], "open to dev"],
+      ["a tag with the default branch's name", NAMED, ["main", "refs/tags/main"], "open to tag:main"],
+      ["no branch", NAMED, [], "main cannot"],
+    ])("is a problem if it admits %s", async (_what, deployment_branch_policy, patterns, found) => {
+      const made = await sound();
+      const others = made.world.environments.filter((one) => one.name !== name);
+      made.world.environments = [...others, { name, deployment_branch_policy }];
+      made.world.environmentBranches.set(name, patterns);
+      const { findings, result } = await diagnosed(made);
+      expect(findings.filter(({ level }) => level === "problem")).toMatchObject([
+        { about: `only the default branch deploys to ${name}`, found: expect.stringContaining(found) },
+      ]);
+      expect(result.exitCode).toBe(1);
+    });
+  });
+
+  it.each(["ROLLCALL_AGE_KEY", "ROLLCALL_SIGNING_KEY", "ROLLCALL_PUSH_KEY"])(
+    "reports %s as a repository secret",
+    async (name) => {
+      const made = await sound();
+      made.world.secrets = [name, "UNRELATED"];
+      const { problems, text } = await diagnosed(made);
+      expect([problems, text]).toEqual([["secret-everywhere"], expect.stringContaining(`move ${name} from`)]);
+    },
+  );
+
+  const lax = { require_code_owner_review: false, require_last_push_approval: false };
+  it.each([
+    ["a check from any source", {}, {}, ["check-source"]],
+    ["approval of one's own push", undefined, { require_last_push_approval: false }, ["last-push-approval"]],
+    ["optional code owners", undefined, { require_code_owner_review: false }, ["code-owner-review"]],
+    ["no approvals, for someone who works alone", undefined, { ...lax, required_approving_review_count: 0 }, []],
+  ])("judges rules with %s", async (_what, source, approvals, expected) => {
+    const made = await sound();
+    const rules = [
+      checks("rollcall", true, source),
+      pullRequests(approvals),
+      rule("deletion"),
+      rule("non_fast_forward"),
+    ];
+    made.world.rules.set("main", rules);
+    expect((await diagnosed(made)).problems).toEqual(expected);
+  });
+
+  it("wants the queue answered where there is one", async () => {
+    const made = await sound();
+    const queue = rule("merge_queue", {
+      ...{
+        check_response_timeout_minutes: 60,
+        grouping_strategy: "ALLGREEN",
+        max_entries_to_build: 5,
+        max_entries_to_merge: 5,
+      },
+      ...{ merge_method: "MERGE", min_entries_to_merge: 1, min_entries_to_merge_wait_minutes: 5 },
+    });
+    made.world.rules.set("main", [
+      checks("rollcall", false),
+      reviewed,
+      queue,
+      rule("deletion"),
+      rule("non_fast_forward"),
+    ]);
+    expect((await diagnosed(made)).problems).toEqual([]);
+    const deaf = OWN.map(({ file, text }) => ({ file, text: text.replace("  merge_group:\n", "") }));
+    expect((await diagnosed(made, deaf)).problems).toEqual(["merge-group"]);
+  });
+});

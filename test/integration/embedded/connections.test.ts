@@ -1,0 +1,67 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { sshTransport } from "../../../src/adapters/ssh/transport.ts";
+import { NODE_TRANSPORTS, type NodeTarget } from "../../../src/model/node/node.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
+import { type EmbeddedFleet, startEmbeddedFleet } from "../../support/embedded/fleet.ts";
+
+/** What keeps a node from answering is an outcome of its own, and of that node alone (DESIGN §7). */
+describe("a connection", () => {
+  let fleet: EmbeddedFleet;
+  let directory: string;
+
+  beforeAll(async () => {
+    fleet = await startEmbeddedFleet([{ name: "one" }, { name: "two" }, { name: "three", refusesSudo: true }]);
+    directory = mkdtempSync(join(tmpdir(), "rollcall-connections-"));
+  });
+  afterAll(async () => {
+    await fleet.close();
+    rmSync(directory, { recursive: true });
+  });
+
+  const target = (name: string, other: Partial<NodeTarget> = {}): NodeTarget => ({
+    ...{ name, os: "linux", address: "127.0.0.1", port: fleet.node(name).port, user: fleet.user, become: "sudo" },
+    ...{ transport: "ssh2", jump: null, connectTimeoutMs: 20_000, stepTimeoutMs: 20_000, visitTimeoutMs: 600_000 },
+    ...other,
+  });
+  /** Each over both ways: the two tell the same of a node. */
+  async function outcome(to: NodeTarget): Promise<string> {
+    const [first, second] = await Promise.all(NODE_TRANSPORTS.map((transport) => outcomeOver({ ...to, transport })));
+    expect(second).toBe(first);
+    return first as string;
+  }
+  async function outcomeOver(to: NodeTarget): Promise<string> {
+    const knownHostsFile = join(directory, "known_hosts");
+    writeFileSync(knownHostsFile, fleet.nodes.map((node) => `${node.knownHostsLine}\n`).join(""));
+    const environment = { ROLLCALL_SSH_KEY: fleet.clientKey.privateKey };
+    const transport = await sshTransport({ knownHostsFile, environment });
+    try {
+      const observation = await transport.observe(to, NO_QUERIES);
+      return observation.kind === "failure" ? observation.outcome : observation.kind;
+    } finally {
+      await transport.close();
+    }
+  }
+
+  it("to a known host with the right key is let in", async () => {
+    expect(await outcome(target("one"))).toBe("observed");
+  });
+
+  it("to a node whose sudo wants a password is told apart from a failed step", async () => {
+    expect(await outcome(target("three"))).toBe("sudo-refused");
+    expect(await outcome(target("three", { become: "none" }))).toBe("observed");
+  });
+
+  it("goes by way of another node", async () => {
+    expect(await outcome(target("two", { jump: target("one") }))).toBe("observed");
+  });
+
+  it("to a node that was unplugged fails, and stands again when it is back", async () => {
+    await fleet.node("two").unplug();
+    expect(await outcome(target("two"))).toBe("unreachable");
+    await fleet.node("two").plugIn();
+    expect(await outcome(target("two"))).toBe("observed");
+  });
+});

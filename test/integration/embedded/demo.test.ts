@@ -1,0 +1,134 @@
+import { spawn } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import type { Stage } from "../../support/embedded/demo/stage.ts";
+import { type Scene, story } from "../../support/embedded/demo/story.ts";
+import { asTyped, tell } from "../../support/embedded/demo/tell.ts";
+import { type EmbeddedFleet, startEmbeddedFleet } from "../../support/embedded/fleet.ts";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+describe("npm start", () => {
+  let temporary: string;
+
+  beforeEach(() => {
+    temporary = mkdtempSync(join(tmpdir(), "rollcall-demo-test-"));
+    return () => rmSync(temporary, { recursive: true });
+  });
+
+  /** Plays the demo into pipes; `onOutput` sees all of stdout so far. */
+  async function play(
+    environment: NodeJS.ProcessEnv,
+    onOutput = (_output: string, _stop: () => void) => {},
+    flags: string[] = [],
+  ) {
+    const env = { ...process.env, TMPDIR: temporary, NO_COLOR: "1", FORCE_COLOR: undefined, ...environment };
+    const child = spawn(process.execPath, ["dist/demo.js", ...flags], { cwd: root, env });
+    const output = { stdout: "", stderr: "" };
+    child.stderr.on("data", (piece) => (output.stderr += piece));
+    child.stdout.on("data", (piece) => {
+      output.stdout += piece;
+      onOutput(output.stdout, () => child.kill("SIGINT"));
+    });
+    const exitCode = await new Promise((resolve) => child.on("close", resolve));
+    return { exitCode, ...output };
+  }
+
+  it("shows a plan, a rollout, a failed canary and drift in about 100 lines, and ends with the board's path", async () => {
+    const { exitCode, stdout, stderr } = await play({});
+    expect([exitCode, stderr]).toEqual([0, ""]);
+    expect(stdout).toMatch(/│ +\+ +gzip on;.*rolled.back.*unknown directive.*changed on the node/s);
+    const lines = stdout.trimEnd().split("\n");
+    expect(lines.length).toBeLessThanOrEqual(110);
+    const board = readFileSync(lines.at(-1).replace(/^The HTML board: +/, ""), "utf8");
+    expect(board.match(/unknown directive/g)).toHaveLength(1);
+    expect(readdirSync(temporary)).toEqual([]);
+  }, 600_000);
+
+  it("plays the long tour with --full, and leaves nothing behind", async () => {
+    const { exitCode, stdout, stderr } = await play({}, undefined, ["--full"]);
+    expect(stderr).not.toContain("did not come out");
+    expect(exitCode).toBe(0);
+    expect(stdout.match(/^(\$ rollcall|root@).*$/gm)).toEqual(
+      story().flatMap(({ does }) => {
+        if (does.kind === "merge") return [];
+        return does.kind === "rollcall"
+          ? [`$ rollcall ${asTyped(does.args)}`]
+          : does.lines.map((line) => `root@${does.node}:~# ${line}`);
+      }),
+    );
+    expect(stdout.match(/^\d+ of \d+ units? applied.*$/gm)).toEqual([
+      "11 of 11 units applied.  exit 0",
+      "0 of 1 unit applied.  exit 1",
+    ]);
+    expect(stdout.match(/^audit of .*$/gm)).toEqual([
+      "audit of 5 nodes, generation 9: 4 as declared, 1 changed on the node",
+      "audit of 5 nodes, generation 9: 5 as declared",
+    ]);
+    expect(stderr).toMatch(/web-01 step 1 of \d+/);
+    expect(readdirSync(temporary)).toEqual([]);
+    // No cursor is moved and no colour set where nobody watches, and the demo's own lines have room on a screen.
+    expect(stdout + stderr).not.toContain("\u001b");
+    expect(story().flatMap(({ says }) => says.filter((line) => [...line].length > 100))).toEqual([]);
+  }, 600_000);
+
+  it("says what is missing where there is no git", async () => {
+    const { exitCode, stdout, stderr } = await play({ PATH: temporary });
+    expect(stderr).toContain("git is not installed here");
+    expect(stdout).not.toContain("$ rollcall");
+    expect(exitCode).toBe(1);
+    expect(readdirSync(temporary)).toEqual([]);
+  }, 600_000);
+
+  it("ends at once when it is interrupted, and leaves nothing behind", async () => {
+    const { exitCode, stdout } = await play({}, (output, stop) => {
+      if (output.includes("$ rollcall reconcile")) stop();
+    });
+    expect(exitCode).toBe(130);
+    expect(stdout).not.toContain("The audit");
+    expect(readdirSync(temporary)).toEqual([]);
+  }, 600_000);
+});
+
+describe("a story that does not come out as told", () => {
+  let fleet: EmbeddedFleet;
+
+  beforeAll(async () => {
+    fleet = await startEmbeddedFleet([{ name: "web-01" }]);
+  });
+  afterAll(() => fleet.close());
+
+  const page: string[] = [];
+  const told = (scene: Scene, exit: number): Promise<string | null> => {
+    const rollcall = [process.execPath, "-e", `process.exit(${exit})`, "--"];
+    const stage: Stage = {
+      ...{ fleet, rollcall, drafts: "/", repository: "/", keyFile: "/key", environment: process.env },
+      strike: () => fleet.close(),
+    };
+    const audience = { stream: { write: (text: string) => page.push(text) }, stdio: "ignore" as const };
+    return tell([scene], stage, { ...audience, signal: new AbortController().signal });
+  };
+  const check: Scene = { title: "Look", says: [], does: { kind: "rollcall", args: ["check"], exit: 1 } };
+
+  it.each([
+    ["a command that ends as told", check, 1, null],
+    ["a command that ends otherwise", check, 0, 'scene 1, "Look": rollcall check ended with 0, and the story says 1'],
+    [
+      "nodes that are not as told",
+      { ...check, proof: async () => "web-01 sleeps" },
+      1,
+      'scene 1, "Look": web-01 sleeps',
+    ],
+    [
+      "work by hand that fails",
+      { ...check, does: { kind: "console", node: "web-01", lines: ["echo no >&2; false"] } },
+      0,
+      'scene 1, "Look": on web-01, echo no >&2; false failed: no',
+    ],
+  ] satisfies [string, Scene, number, string | null][])("%s", async (_what, scene, exit, trouble) => {
+    expect(await told(scene, exit)).toBe(trouble);
+  });
+});

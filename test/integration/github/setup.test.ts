@@ -1,0 +1,107 @@
+import { expect, it } from "vitest";
+import { newKeyPair } from "../../../src/adapters/ssh/keys/private-keys.ts";
+import { runGitHubSetup, type SetupOptions } from "../../../src/commands/repository/github-setup.ts";
+import { textFiles } from "../../support/desired/text-files.ts";
+import { ADMIN_PERMISSIONS } from "../../support/github/admin-routes.ts";
+import { closeServers, trial } from "../../support/github/forge-fixture.ts";
+import type { World } from "../../support/github/world.ts";
+import { FLEET_WORKFLOWS } from "../../support/workflows/written-workflows.ts";
+
+closeServers();
+
+async function newRepository(workflows = FLEET_WORKFLOWS) {
+  const made = await trial({ login: "octocat", permissions: ADMIN_PERMISSIONS });
+  const ports = {
+    forge: made.forge,
+    newKeyPair,
+    repository: { workingTree: async () => textFiles({ "roster/fleet.yaml": "version: 2\ngeneration: 1\n" }) },
+    mergedWorkflow: async (file: string) => workflows.get(file) ?? "",
+  };
+  const setup = (options: Partial<SetupOptions> = {}) =>
+    runGitHubSetup(ports, { apply: true, sshKey: "the key", approvals: 1, ...options });
+  const writes = () => made.github.requests.filter((id) => !/\/(get|list)/.test(id));
+  return { ...made, setup, writes };
+}
+
+it("shows the changes first, makes exactly those, and then has nothing to do", async () => {
+  const { setup, world, writes } = await newRepository();
+  world.workflowToken = { default_workflow_permissions: "write", can_approve_pull_request_reviews: false };
+  const shown = (await setup({ apply: false })).document as object;
+  expect(writes()).toEqual([]);
+  expect((await setup()).document).toEqual({ ...shown, applied: true });
+  expect(world.secretValues.get("rollcall")).toMatchObject({ ROLLCALL_SSH_KEY: "the key" });
+  expect(world.environmentSecrets.get("rollcall-record")).toEqual(["ROLLCALL_PUSH_KEY"]);
+  expect([...world.rules.keys()]).toEqual(["main", "observed", "observed-live", "observed-lock"]);
+  expect((await setup({ sshKey: null })).document).toMatchObject({ changes: [] });
+});
+
+it("keeps the protection of an existing environment", async () => {
+  const { setup, world } = await newRepository();
+  world.environments = [
+    { name: "rollcall", protection_rules: [{ id: 1, node_id: "a", type: "wait_timer", wait_timer: 30 }] },
+  ];
+  world.environmentSecrets.set("rollcall", []);
+  await setup();
+  expect(world.environments[0]).toMatchObject({
+    wait_timer: 30,
+    deployment_branch_policy: { custom_branch_policies: true },
+  });
+});
+
+it.each(["repos/create-deployment-branch-policy", "repos/create-deploy-key"])(
+  "locks nothing when %s fails, and continues later",
+  async (on) => {
+    const { setup, world, github } = await newRepository();
+    github.fault({ on, kind: "answer", status: 422 });
+    expect((await setup()).exitCode).toBe(1);
+    expect(world.rules.has("observed")).toBe(false);
+    expect((await setup()).exitCode).toBe(0);
+    expect([world.rules.has("observed"), world.environmentBranches.get("rollcall")]).toEqual([true, ["main"]]);
+  },
+);
+
+it("refuses to lock out older workflows, or to store the key where other branches can read it", async () => {
+  const { setup, world, writes } = await newRepository(new Map([...FLEET_WORKFLOWS, ["audit.yml", "name: old"]]));
+  await expect(setup()).rejects.toThrow("audit.yml on the default branch does not use ROLLCALL_PUSH_KEY");
+  world.environments = [
+    { name: "rollcall", deployment_branch_policy: { protected_branches: false, custom_branch_policies: true } },
+  ];
+  world.environmentBranches.set("rollcall", ["main", "dev/*"]);
+  await expect(setup()).rejects.toThrow("also open to dev/*");
+  world.environmentBranches.set("rollcall", ["refs/tags/main"]);
+  await expect(setup()).rejects.toThrow("also open to tag:main");
+  expect(writes()).toEqual([]);
+});
+
+const parametersOf = (world: World, type: string) =>
+  (world.rules.get("main") ?? []).filter((rule) => rule.type === type).map((rule) => rule.parameters);
+const BOUND_CHECK = { required_status_checks: [{ context: "rollcall", integration_id: 15_368 }] };
+
+it.each([
+  [2, true],
+  [0, false],
+])("with %i approvals, binds the check and sets the rules for a second person to %s", async (approvals, isSet) => {
+  const { setup, world } = await newRepository();
+  await setup({ approvals });
+  expect(parametersOf(world, "required_status_checks")).toMatchObject([BOUND_CHECK]);
+  expect(parametersOf(world, "pull_request")).toMatchObject([
+    { require_code_owner_review: isSet, require_last_push_approval: isSet },
+  ]);
+});
+
+it.each([2, 0])("completes the ruleset of 0.2.0 and keeps its %i approvals", async (approvals) => {
+  const { setup, world } = await newRepository();
+  await setup({ approvals });
+  const lax = { require_code_owner_review: false, require_last_push_approval: false };
+  Object.assign(parametersOf(world, "pull_request")[0], lax);
+  Object.assign(parametersOf(world, "required_status_checks")[0], {
+    required_status_checks: [{ context: "rollcall" }],
+  });
+  await setup({ sshKey: null });
+  expect(parametersOf(world, "required_status_checks").slice(1)).toMatchObject([BOUND_CHECK]);
+  const strict = { require_code_owner_review: true, require_last_push_approval: true };
+  expect(parametersOf(world, "pull_request").slice(1)).toMatchObject(
+    approvals === 0 ? [] : [{ ...strict, required_approving_review_count: approvals }],
+  );
+  expect((await setup({ sshKey: null })).document).toMatchObject({ changes: [] });
+});

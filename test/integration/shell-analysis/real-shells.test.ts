@@ -1,0 +1,80 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterAll, expect, it } from "vitest";
+import { judgeStep, type Verdict } from "../../../src/shell-analysis/proof.ts";
+import { parseShell } from "../../../src/shell-analysis/syntax/parse-shell.ts";
+import { randomStep } from "../../support/shell-analysis/random-step.ts";
+
+const root = mkdtempSync(join(tmpdir(), "rollcall-proof-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+/** Each state that the two facts of a random step can have. */
+const nodes = [[], ["a"], ["b"], ["a", "b"]].map((files, at) => {
+  const directory = join(root, String(at));
+  mkdirSync(directory);
+  for (const file of files) writeFileSync(join(directory, file), "x\n");
+  return directory;
+});
+
+type Course = "always 0" | "never 0" | "depends";
+
+/** How each step ends on the nodes. One small shell starts them all: from a test's process that costs several times as much. */
+function coursesIn(shell: "sh" | "bash", steps: readonly string[]): readonly Course[] {
+  for (const [at, step] of steps.entries()) writeFileSync(join(root, `step-${at}`), `${step}\n`);
+  const each = `at=0
+while [ $at -lt ${steps.length} ]; do
+  green=0
+  for node in ${nodes.join(" ")}; do
+    cd "$node" && ${shell} ../step-$at </dev/null >/dev/null 2>&1 && green=$((green + 1))
+  done
+  echo $green
+  at=$((at + 1))
+done`;
+  const { stdout } = spawnSync("sh", ["-c", each], { encoding: "utf8", timeout: 50_000 });
+  const greens = stdout.trim().split("\n").map(Number);
+  return greens.map((green) => (green === nodes.length ? "always 0" : green === 0 ? "never 0" : "depends"));
+}
+
+const SAYS: Partial<Record<Verdict, Course>> = {
+  provable: "depends",
+  weak: "depends",
+  masked: "always 0",
+  noop: "always 0",
+  "constant-fail": "never 0",
+  "syntax-error": "never 0",
+};
+
+const STEPS = 150;
+
+/**
+ * Two commands that ask the same thing count as independent, and what a file holds may be anything, so a few random steps are
+ * judged to depend on a fact that here is always the same. The other way round would be a fault.
+ */
+it.each(["sh", "bash"] as const)("judges random steps as %s really ends on every node", (shell) => {
+  const steps = fc.sample(randomStep, STEPS);
+  const courses = coursesIn(shell, steps);
+  expect(courses).toHaveLength(STEPS);
+  const wrong = steps.flatMap((text, at) => {
+    const { verdict } = judgeStep({ text, field: "verify", shell });
+    const course = courses[at];
+    return SAYS[verdict] === course ? [] : `${course}, judged ${verdict}: ${text}`;
+  });
+  expect(wrong.length, wrong.join("\n")).toBeLessThanOrEqual(STEPS * 0.03);
+});
+
+const SCRIPTS = "/var/lib/dpkg/info";
+
+it.runIf(existsSync(SCRIPTS))("reads every maintainer script for sh on this machine", () => {
+  const scripts = readdirSync(SCRIPTS)
+    .filter((name) => /\.(preinst|postinst|prerm|postrm|config)$/.test(name))
+    .map((name) => ({ name, text: readFileSync(join(SCRIPTS, name), "utf8") }))
+    .filter(({ text }) => /^#!\s*\/bin\/(da)?sh/.test(text));
+  const refused = scripts.flatMap(({ name, text }) => {
+    const parsed = parseShell(text, "sh");
+    return parsed.kind === "fault" ? `${name}: ${parsed.fault.reason}; ${parsed.fault.hint}` : [];
+  });
+  expect(refused).toEqual([]);
+});

@@ -1,0 +1,107 @@
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import type { OwnedResource } from "../../../../src/model/node/owned-resource.ts";
+import { ownedLine, parseOwned } from "../../../../src/shell/owned-record.ts";
+import { inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
+import { commandStep, tryChange, tryObserve } from "./change-trial.ts";
+
+const file = (path: string, role = "web"): OwnedResource => ({
+  role,
+  type: "file",
+  id: `file:${path}`,
+  removal: { path, state: "absent" },
+  on_release: "remove",
+});
+const [a, b, c] = [file("/etc/a 'b' \"c\" \\ $d"), file("/etc/ä/☃/\u{1f600}"), file("/etc/c")];
+const command: OwnedResource = {
+  ...{ role: "web", type: "command", id: "command:build the index" },
+  ...{ removal: null, on_release: "keep" },
+};
+const first = { runId: "run-1", epoch: 1, seen: null };
+
+describe.each(SHELLS)("the record of what is rollcall's in %s %s", (...shell) => {
+  it("comes back as it was written, only root's, and is read beside the last run", () =>
+    inDirectory(async (directory) => {
+      const after = [a, b, command].map((resource) => ({ resource, only: null }));
+      const owned = { before: [c], after };
+      const { facts, answer } = await tryChange(shell, directory, { ...first, steps: [commandStep("true")], owned });
+      expect(answer.frame.status).toBe(0);
+      expect(facts.owned).toEqual({ resources: [a, b, command], rejected: 0 });
+      expect(facts.lastRun).toMatchObject({ runId: "run-1", ended: true, steps: [{ state: "done" }] });
+      expect(statSync(`${directory}/owned`).mode & 0o777).toBe(0o600);
+      expect((await tryObserve(shell, directory)).owned.resources).toEqual([a, b, command]);
+    }));
+
+  it("says before the first step what may come to be there, and after the last one what did", () =>
+    inDirectory(async (directory) => {
+      const steps = [
+        commandStep(`cp ${directory}/owned ${directory}/seen`, "one"),
+        commandStep("exit 3", "two"),
+        commandStep("true", "two"),
+        commandStep("true", "gone"),
+      ];
+      const owned = {
+        before: [a, b, c, command],
+        after: [
+          { resource: a, only: { step: 0, done: true } },
+          { resource: b, only: { step: 1, done: true } },
+          { resource: c, only: { step: 2, done: false } },
+          { resource: command, only: { step: 3, done: false } },
+        ],
+      };
+      const { facts } = await tryChange(shell, directory, { ...first, steps, owned });
+      const seen = readFileSync(`${directory}/seen`, "utf8").split("\n");
+      expect(parseOwned(seen).resources).toEqual([a, b, c, command]);
+      expect(facts.owned.resources).toEqual([a, c]);
+    }));
+
+  it("is written only where it differs, and without steps too", () =>
+    inDirectory(async (directory) => {
+      const owned = { before: [a], after: [{ resource: a, only: null }] };
+      await tryChange(shell, directory, { ...first, steps: [], owned });
+      const { ino } = statSync(`${directory}/owned`);
+      const second = { runId: "run-2", epoch: 2, seen: { epoch: 1, runId: "run-1" }, steps: [] };
+      await tryChange(shell, directory, { ...second, owned });
+      expect(statSync(`${directory}/owned`).ino).toBe(ino);
+      const third = { runId: "run-3", epoch: 3, seen: { epoch: 2, runId: "run-2" }, steps: [] };
+      const { facts } = await tryChange(shell, directory, { ...third, owned: { before: [a], after: [] } });
+      expect(facts.owned).toEqual({ resources: [], rejected: 0 });
+    }));
+
+  it("stays as it is when a change says nothing of it", () =>
+    inDirectory(async (directory) => {
+      mkdirSync(`${directory}/runs`);
+      writeFileSync(`${directory}/owned`, `${ownedLine(a)}\n`);
+      const { facts } = await tryChange(shell, directory, { ...first, steps: [commandStep("true")] });
+      expect(facts.owned.resources).toEqual([a]);
+    }));
+});
+
+describe("a record that somebody else wrote", () => {
+  const line = (value: unknown) => `own ${JSON.stringify(value)}`;
+  it.each([
+    ["no JSON", "own {"],
+    ["another shape", line([])],
+    ["no role's name", line({ ...a, role: "../x" })],
+    ["an unknown type", line({ ...a, type: "agent" })],
+    ["an unknown key", line({ ...a, run: "x" })],
+    ["another fate", line({ ...a, on_release: "destroy" })],
+    ["a removal that is not text", line({ ...a, removal: { path: ["/etc"] } })],
+    ["a removal without end", line({ ...a, removal: { path: `/${"x".repeat(5000)}` } })],
+    ["a line without end", `own ${" ".repeat(200_000)}${JSON.stringify(a)}`],
+  ])("is counted and not believed: %s", (_what, text) => {
+    expect(parseOwned([text, ownedLine(c)])).toEqual({ resources: [c], rejected: 1 });
+  });
+
+  it("is not read further than any node's can be long", () => {
+    const lines = Array.from({ length: 10_003 }, (_, index) => ownedLine(file(`/etc/${index}`)));
+    expect(parseOwned(lines)).toMatchObject({ resources: { length: 10_000 }, rejected: 3 });
+  });
+});
+
+it("is checked once of nodes that say the same", () => {
+  const read = () => parseOwned([ownedLine(a), ownedLine(command)]).resources;
+  const [first, again] = [read(), read()];
+  expect(first).toEqual([a, command]);
+  for (const [index, resource] of first.entries()) expect(again[index]).toBe(resource);
+});

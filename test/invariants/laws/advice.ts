@@ -1,0 +1,82 @@
+import type { Board } from "../../../src/model/document/board.ts";
+import { lastCompletedBefore } from "../../../src/plan/rollout/last-completed.ts";
+import { SECRET, unitOf } from "./world/declared.ts";
+import { nameOf } from "./world/kind.ts";
+import { deleteOrRestore, editNode, mergeRole } from "./world/merges.ts";
+import { commitOf } from "./world/repository.ts";
+import type { Runs } from "./world/runs.ts";
+import type { World } from "./world/world.ts";
+
+/** The commands that the board prints, the first alternative first. One that only looks moves nothing on. */
+export function adviceOf({ units }: Board): string[] {
+  const hints = units.flatMap(({ next, pending }) => [next.hint, ...pending.map(({ hint }) => hint)]);
+  const commands = hints.flatMap((hint) => hint.split(", or ")).filter((hint) => hint.startsWith("rollcall "));
+  return [...new Set(commands)].filter((command) => !/^rollcall (check|audit) /.test(command));
+}
+
+/** Rule 3 of DESIGN §3.4: a printed command that is carried out changes the plan. Each line is one that does not. */
+export async function idleAdvice(world: World, runs: Runs, key: string): Promise<string[]> {
+  const before = statusOf(world.board);
+  const idle: string[] = [];
+  for (const command of [...adviceOf(world.board), ...aboutReturned(world)]) {
+    const after = command === "rollcall reconcile" ? await runs.after(world, key) : world.clone();
+    if (command !== "rollcall reconcile") await follow(after, command);
+    if (statusOf(after.board) === before) idle.push(`${command} changes nothing`);
+  }
+  return idle;
+}
+
+/** What is printed about nodes that did not answer the last time and do so again: a look ends their silence. */
+function aboutReturned(world: World): string[] {
+  const silent = world.board.silent.filter(
+    ({ node, detail }) => !world.off.has(node) && !world.isCutOff(node) && !detail.startsWith("duplicate-machine"),
+  );
+  const names = new Set(silent.map(({ node }) => node));
+  const pending = world.board.units.flatMap((unit) => unit.pending.filter(({ node }) => names.has(node)));
+  const hints = [...silent, ...pending].map(({ hint }) => hint).filter((hint) => /^rollcall (check|audit)/.test(hint));
+  return [...new Set(hints)];
+}
+
+/** What people read of the plan, without moments. */
+function statusOf({ units, silent }: Board): string {
+  return JSON.stringify([
+    silent.map(({ node, reason }) => [node, reason]),
+    ...units.map(({ unit, digest, next, applied, pending }) => [
+      ...[unit, digest, next.kind, next.hint, applied],
+      pending.map(({ node, reason, hint }) => [node, reason, hint]),
+    ]),
+  ]);
+}
+
+/** Does what a printed line says, with the secret where the line names it. */
+export async function follow(world: World, command: string): Promise<void> {
+  const lines = world.board.units.flatMap(({ next, pending }) => [next, ...pending]);
+  if (lines.some(({ hint, detail }) => hint.includes(command) && detail.includes(SECRET)))
+    world.secret = { ...world.secret, isGiven: true };
+  const [verb = "", ...words] = command.split(" ").slice(1);
+  const [first = "", unit = "", ...nodes] = words;
+  const role = nameOf(verb === "revert" ? first : unit);
+  if (verb === "reconcile") await world.reconcile();
+  else if (verb === "apply") await world.apply(words);
+  else if (verb === "audit") await world.audit();
+  else if (verb === "check") return;
+  else if (verb === "revert") mergeRevert(world, role);
+  else if (verb === "node" && first === "up") editNode(world, unit, { down: null });
+  else if (verb === "node" && first === "down") editNode(world, unit, { down: new Date(world.nowMs).toISOString() });
+  else if (verb === "rollout" && isSignal(first)) await world.signal(first, role, nodes);
+  else throw new Error(`nobody knows how to play: ${command}`);
+}
+
+function isSignal(word: string): word is "retry" | "resume" | "start" {
+  return ["retry", "resume", "start"].includes(word);
+}
+
+/** Merges what `rollcall revert role:x` prepares: what completed before this version. */
+function mergeRevert(world: World, role: string): void {
+  const [now, digest] = [world.declared.roles[role], world.digestOf(role)];
+  const source = lastCompletedBefore(world.observedState.rollouts, unitOf(world.declared, role), digest);
+  if (source === null) return void deleteOrRestore(world, role);
+  const then = world.history.find((_, index) => commitOf(index) === source.commit)?.roles[role];
+  if (!now || !then) throw new Error(`${role} has nothing to go back to`);
+  mergeRole(world, role, { ...then, version: now.version + 1 });
+}

@@ -1,0 +1,36 @@
+import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
+import type { Step } from "../../../src/model/node/node-operation.ts";
+import { LEAVING } from "../../../src/plan/drift/steps.ts";
+
+export interface SentSteps {
+  readonly node: string;
+  readonly steps: readonly Step[];
+}
+
+/**
+ * The law of foresight: a run executes no command and touches no resource or node that the plan of the same commit and state did not show,
+ * as certain or as conditional. Each returned line is a breach.
+ */
+export function unplanned(plan: PlanDocument, sent: readonly SentSteps[]): string[] {
+  return sent.flatMap(({ node, steps }) => {
+    const items = plan.units.flatMap(({ groups }) =>
+      groups.flatMap((group) => (group.nodes.includes(node) ? group.items : [])),
+    );
+    return steps.flatMap(({ role, resource, operations }) => {
+      const shown = items.filter(
+        (item) =>
+          item.role === role.replace(LEAVING, "") &&
+          (item.resource === resource || item.resource.endsWith(`:${resource}`)),
+      );
+      const commands = operations.flatMap((operation) =>
+        operation.do === "run-step" ? operation.step.run : operation.do === "run-command" ? operation.run : [],
+      );
+      if (plan.units.some(({ unit, rechecked }) => unit === `role:${role}` && rechecked?.includes(node))) return [];
+      if (commands.length === 0) return shown.length === 0 ? [`${resource} was touched on ${node}, unplanned`] : [];
+      const planned = items.flatMap(({ runs }) => runs.map(({ text }) => text));
+      return commands
+        .filter((command) => !planned.includes(command.replace(/^export NODE=\S+ NODE_ADDRESS=\S+\n/, "")))
+        .map((command) => `"${command}" ran on ${node}, unplanned`);
+    });
+  });
+}

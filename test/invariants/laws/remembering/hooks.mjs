@@ -1,0 +1,20 @@
+// Thousands of worlds read the same files and fold the same logs. What stands in this folder for modules of src/ remembers what they gave: they are pure,
+// so that it is what they would give again. Depth is what finds faults, and this buys one more level.
+const root = new URL("../../../../", import.meta.url);
+const instead = new Map(
+  [
+    ["src/desired/load-desired.ts", "test/invariants/laws/remembering/load-desired.ts"],
+    ["src/observed/read-cache.ts", "test/invariants/laws/remembering/read-cache.ts"],
+    ["src/plan/rollout/fold-rollout.ts", "test/invariants/laws/remembering/fold-rollout.ts"],
+    ["src/commands/rollout/observed-pages.ts", "test/invariants/laws/remembering/observed-pages.ts"],
+    // As in what is built.
+    ["src/kit/digest.ts", "src/native-digest.ts"],
+  ].map((pair) => pair.map((path) => new URL(path, root).href)),
+);
+
+export async function resolve(specifier, context, next) {
+  const found = await next(specifier, context);
+  const other = instead.get(found.url);
+  // It asks for the module itself.
+  return other === undefined || other === context.parentURL ? found : { ...found, url: other };
+}

@@ -1,0 +1,143 @@
+import { profileOf } from "../../../src/commands/rollout/metrics.ts";
+import { boardMarkdown } from "../../../src/render/board/board-markdown.ts";
+import { metricsText } from "../../../src/render/telemetry/metrics.ts";
+import { idleAdvice } from "./advice.ts";
+import { lies } from "./honesty.ts";
+import { Liveness } from "./liveness.ts";
+import { type Kind, type Operation, operationsOf } from "./operations.ts";
+import { keyOf } from "./state-key.ts";
+import type { Declared } from "./world/declared.ts";
+import { Runs } from "./world/runs.ts";
+import { World } from "./world/world.ts";
+
+/** A law that was broken, and how to come there. */
+export interface Finding {
+  readonly law: "containment" | "honesty" | "liveness" | "foresight" | "advice" | "the end";
+  readonly what: string;
+  readonly path: readonly string[];
+  readonly told: readonly string[];
+}
+
+export interface Search {
+  readonly fleet: Declared;
+  readonly kinds: readonly Kind[];
+  readonly depth: number;
+}
+
+export interface Searched {
+  readonly states: number;
+  readonly findings: readonly Finding[];
+}
+
+/** A world, and how it came to be. */
+interface Place {
+  readonly world: World;
+  readonly key: string;
+  readonly path: readonly string[];
+}
+
+/** Every sequence of these operations up to a depth, each state once. */
+export async function searched({ fleet, kinds, depth }: Search): Promise<Searched> {
+  const operations = operationsOf(fleet).filter(({ kind }) => kinds.includes(kind));
+  const runs = new Runs();
+  const judge = new Judge(runs);
+  const begin = await settled(fleet);
+  const key = keyOf(begin);
+  const seen = new Set([key]);
+  const found = new Map<string, Finding>();
+  let layer: readonly Place[] = [{ world: begin, key, path: [] }];
+  for (let level = 0; level < depth; level++) {
+    const next: Place[] = [];
+    for (const place of layer) {
+      for await (const after of newPlaces(place, operations, runs, seen)) {
+        const findings = await judge.findings(after.world, after.path, after.key);
+        for (const finding of findings) found.set(kindOf(finding), found.get(kindOf(finding)) ?? finding);
+        // What lies already would lie after everything that follows.
+        if (findings.length === 0) next.push(after);
+      }
+    }
+    layer = next;
+  }
+  return { states: seen.size, findings: [...found.values()] };
+}
+
+/** One operation later, where nobody has been yet. */
+async function* newPlaces(
+  { world, key: before, path }: Place,
+  operations: readonly Operation[],
+  runs: Runs,
+  seen: Set<string>,
+): AsyncGenerator<Place> {
+  for (const { name, run } of operations) {
+    const after = name === "reconcile" ? await runs.after(world, before) : world.clone();
+    if (name !== "reconcile" && !(await run(after))) continue;
+    const key = keyOf(after);
+    if (seen.has(key)) continue;
+    seen.add(key);
+    yield { world: after, key, path: [...path, name] };
+  }
+}
+
+/** With everything applied. */
+export async function settled(fleet: Declared): Promise<World> {
+  const world = new World(fleet);
+  await world.reconcile();
+  return world;
+}
+
+/** The laws of DESIGN §8, asked of one world. */
+export class Judge {
+  readonly #runs: Runs;
+  readonly #liveness: Liveness;
+
+  constructor(runs = new Runs()) {
+    this.#runs = runs;
+    this.#liveness = new Liveness(runs);
+  }
+
+  async findings(world: World, path: readonly string[], key = keyOf(world)): Promise<Finding[]> {
+    const of = (law: Finding["law"], whats: readonly string[], told: readonly string[] = []) =>
+      whats.map((what) => ({ law, what, path, told }));
+    expectPages(world);
+    const broken = [...of("containment", world.harm.breaches), ...of("honesty", lies(world))];
+    if (broken.length > 0) return broken;
+    const { by, left, told } = await this.#liveness.endingOf(world);
+    const needsWord = path.some((name) => BY_WORD.test(name));
+    const stuck =
+      by === "stuck" ? ["no printed line leads on"] : by === "advised" && !needsWord ? ["it takes a person"] : [];
+    return [
+      ...of("liveness", stuck, told),
+      ...of("the end", left),
+      ...of("foresight", await this.#runs.unplanned(world, key)),
+      ...of("advice", await idleAdvice(world, this.#runs, key)),
+    ];
+  }
+}
+
+/** What the record shows people can be made of any world. */
+function expectPages({ board, observedState, state }: World): void {
+  const texts = [boardMarkdown(board), metricsText(board, observedState.rollouts, profileOf(state))];
+  if (texts.some((text) => text === "")) throw new Error("a page of the record is empty");
+}
+
+/** Somebody's word or hand keeps it from being in, or a node took back what nobody confirmed in time: then it may take one to go on. */
+const BY_WORD = /^(pause|cancel|tamper|fill|the service|slow down)/;
+
+/** The same fault on another node is no other one. */
+export function kindOf({ law, what, told }: Finding): string {
+  return [law, what, ...(law === "liveness" ? told.slice(0, 1) : [])]
+    .join(": ")
+    .replace(/\b[nd]\d+\b/g, "NODE")
+    .replace(/\b(good|fails|cuts|picky|dies|token)-\d+|\b[0-9a-f]{12,}|\d{4}-\d\d-\d\d\S*/g, "…");
+}
+
+export function findingText({ law, what, path, told }: Finding): string {
+  return [`${law}: ${what}`, `  ${path.join(", ")}`, ...told.map((line) => `    ${line}`)].join("\n");
+}
+
+export function operationNamed(operations: readonly Operation[], name: string): Operation {
+  const found = operations.find((one) => one.name === name);
+  if (found === undefined)
+    throw new Error(`no operation ${name}; there are: ${operations.map((one) => one.name).join(", ")}`);
+  return found;
+}

@@ -1,0 +1,100 @@
+import { snapshot } from "../../../src/adapters/memory/observed/memory-refs.ts";
+import { markerId } from "../../../src/model/observed/marker.ts";
+import type { ObservedState } from "../../../src/observed/observed-state.ts";
+import { readObservedState } from "../../../src/observed/read-observed-state.ts";
+import { foldRollout } from "../../../src/plan/rollout/fold-rollout.ts";
+import { TERMINAL } from "../../../src/plan/rollout/rollout.ts";
+import { downStatus } from "../../../src/plan/status/down-verdict.ts";
+import { unreachabilityOf } from "../../../src/plan/status/reachability.ts";
+import { declarationsOf } from "../../../src/units/index.ts";
+import { secretPathOf } from "./world/declared.ts";
+import { earlierVersion, lastWithRole } from "./world/merges.ts";
+import type { World } from "./world/world.ts";
+
+/** All that tells two worlds apart for whatever comes later; moments and names that only ever grow count for nothing. */
+export function keyOf(world: World): string {
+  const { declared, observedState, nodes, off, changed, secret, harm } = world;
+  const roles = Object.keys(declared.roles);
+  const parts = [
+    // With its digest, since a claim may be of this version or of an earlier one.
+    Object.entries(declared.roles).map(([name, role]) => [
+      ...[role?.text, world.digestOf(name), earlierVersion(world, name)?.text],
+    ]),
+    roles.map((role) =>
+      declared.roles[role] === null ? Object.values(lastWithRole(world, role).nodes).map((node) => node.roles) : 0,
+    ),
+    Object.values(declared.nodes).map((node) => ({ ...node, down: node.down !== null })),
+    [[...off].sort(), [...changed].sort(), secret, harm],
+    [...nodes.values()].map(({ readOnly }) => readOnly.size),
+    [...nodes].map(([name, node]) => [
+      roles.map((role) => [world.text(name, role), world.text(name, role, secretPathOf(role))]),
+      node.owned.map(({ role, id }) => [role, id]),
+      node.files.get("/etc/machine-id"),
+      ...[node.undoFails, node.delayMs],
+      [...node.undone].map(([unit, { state }]) => [unit, state]),
+    ]),
+    ...recordParts(observedState, world),
+    world.refs.lock?.holder === undefined,
+  ];
+  return named(JSON.stringify(parts, (_, value) => (value instanceof Set ? [...value].sort() : value)));
+}
+
+function recordParts(observedState: ObservedState, { refs, state, declared, nowMs }: World): unknown[] {
+  const now = new Date(nowMs);
+  const wanted = new Set([...declarationsOf(state).values()].map(({ digest }) => digest));
+  const rollouts = [...observedState.rollouts.values()].flatMap((events) => foldRollout(events) ?? []);
+  const withoutLive = readObservedState(
+    snapshot(refs.observed),
+    { commit: null, paths: [], read: () => undefined },
+    new Map(),
+  );
+  return [
+    [...observedState.states].map(([node, { machine_id, markers }]) => [
+      ...[node, machine_id],
+      markers.map((marker) => {
+        const { run_id: _, at: __, failures, proved, ...rest } = marker;
+        const known = proved && [proved.digest, proved.spec, proved.unit_digest, proved.resources];
+        const isRead = observedState.reports.get(node)?.against[marker.unit] === markerId(marker);
+        return [rest, failures > 1, known, isRead];
+      }),
+    ]),
+    ...[reportsOf(observedState), reportsOf(withoutLive)],
+    state.nodes.map(({ name, down }) => {
+      const heartbeat = observedState.heartbeats.get(name);
+      const silence = unreachabilityOf(heartbeat, now, state.fleet.rollout.heartbeatStaleMs);
+      return [name, silence?.reason, downStatus(down, heartbeat, now).standing];
+    }),
+    rollouts
+      .filter(({ digest, state: standing }) => wanted.has(digest) || !TERMINAL.has(standing))
+      .map(({ unit, digest, hold, forced, skipped, openVisits, failures }) => [
+        ...[
+          unit,
+          digest,
+          hold?.signal,
+          forced,
+          skipped,
+          [...openVisits].map(([at, { node, machine }]) => [at, node, machine]),
+        ],
+        [...failures.values()].map((failure) => [failure.node, failure.digest]),
+      ]),
+    [observedState.reconciled?.generation === declared.generation, observedState.reconciled?.missing_secrets],
+  ];
+}
+
+function reportsOf({ reports }: ObservedState): unknown[] {
+  const byName = [...reports].sort(([one], [other]) => (one < other ? -1 : 1));
+  return byName.map(([node, { digests, items, machine_id }]) => {
+    const found = items.map(({ resource, severity, action_to_apply }) => [resource, severity, action_to_apply.verb]);
+    return [node, digests, machine_id, found];
+  });
+}
+
+/** Digests and versions by the order in which they turn up. */
+function named(text: string): string {
+  const names = new Map<string, string>();
+  return text.replace(/[0-9a-f]{32,64}|\b[0-9a-f]{12}\b|(?<=(good|fails|cuts|picky|dies|token)-)\d+/g, (word) => {
+    const name = names.get(word) ?? `#${names.size}`;
+    names.set(word, name);
+    return name;
+  });
+}

@@ -1,0 +1,129 @@
+import { describe, expect, it } from "vitest";
+import { boundariesOf } from "../../../src/adapters/memory/faults.ts";
+import { findingText, Judge } from "./search.ts";
+import { fleetOf } from "./world/declared.ts";
+import { AGENT } from "./world/kind.ts";
+import { deleteOrRestore, editRole } from "./world/merges.ts";
+import { World } from "./world/world.ts";
+
+it("new agents of a node are made in one visit, in the waves of each, and recorded together", async () => {
+  const done: (readonly [visits: number | undefined, commits: number | undefined])[] = [];
+  for (const names of ["a", "a b c d e f"]) {
+    const world = new World(fleetOf(`n1 n2 d1 | ${names}`, AGENT));
+    expect((await world.reconcile())?.exitCode).toBe(0);
+    expect(world.told?.waves.filter(({ unit }) => unit.startsWith("agent:a@")).map(({ nodes }) => nodes)).toEqual([
+      ["n1"],
+      ["d1"],
+      ["n2"],
+    ]);
+    done.push([world.told?.changes.length, world.told?.commits]);
+  }
+  // One for what all of them need, and one for them.
+  expect(done[0]?.[0]).toBe(6);
+  expect(done[1]).toEqual(done[0]);
+});
+
+describe("new roles of a node, where no other node waits for what they prove", () => {
+  it.each([
+    ["are made in one visit and recorded together", "n1 n2 | a b c d | safe", 2, 3],
+    ["take a visit each where one requires another", "n1 n2 | a b | safe chain", 4, 4],
+    ["take a visit each where one restarts the service of another", "n1 | a | shared", 2, 3],
+    ["take a visit each where they may cut the way in", "n1 | a b | guarded", 2, 3],
+    ["share the visit of their canary too", "n1 n2 | a b", 2, 4],
+  ])("%s", async (_what, fleet, visits, commits) => {
+    const world = new World(fleetOf(fleet));
+    expect((await world.reconcile())?.exitCode).toBe(0);
+    expect([world.told?.changes.length, world.told?.commits]).toEqual([visits, commits]);
+  });
+
+  it("take a visit each where one runs a command, which may make anything", async () => {
+    const world = new World(fleetOf("n1 | a b"));
+    editRole(world, "b", "picky");
+    expect((await world.reconcile())?.exitCode).toBe(0);
+    expect(world.told?.changes).toHaveLength(2);
+  });
+
+  it("fail alone: that one is taken back, and the others are applied", async () => {
+    const world = new World(fleetOf("n1 | a b c"));
+    editRole(world, "b", "dies");
+    expect((await world.reconcile())?.exitCode).toBe(1);
+    // The visit, and the way back.
+    expect(world.told?.changes).toHaveLength(2);
+    expect(["a", "b", "c"].map((role) => world.text("n1", role))).toEqual(["good-1", null, "good-3"]);
+    const units = world.board.units.map(({ unit, applied, next }) => [unit, applied, next.kind]);
+    expect(units).toEqual([
+      ["role:a", ["n1"], "nothing"],
+      ["role:b", [], "stopped"],
+      ["role:c", ["n1"], "nothing"],
+    ]);
+  });
+
+  it.each(["n1 | b | remove", "n1 | a b c | remove"])(
+    "are known as they are where a way back is not reported: %s",
+    async (fleet) => {
+      const world = new World(fleetOf(fleet));
+      editRole(world, "b", "dies");
+      await world.reconcile({ node: "n1", nth: [1, 2], at: "begin", orphan: "dies", isCut: true });
+      const missing = world.board.units.flatMap(({ unit, applied }) => (applied.length === 0 ? unit : []));
+      expect([missing, world.text("n1", "b")]).toEqual([["role:b"], "dies-11"]);
+      deleteOrRestore(world, "b");
+      await world.reconcile();
+      expect(world.text("n1", "b")).toBeNull();
+    },
+  );
+
+  it.each(["begin", "undo", "end"] as const)("go back also where the first answer is lost: %s", async (at) => {
+    const world = new World(fleetOf("n1 | a b c"));
+    for (const role of ["a", "b"]) editRole(world, role, "dies");
+    await world.reconcile({ node: "n1", nth: 1, at, orphan: "dies", isCut: true });
+    expect(["a", "b", "c"].map((role) => world.text("n1", role))).toEqual([null, null, "good-3"]);
+    const details = world.board.units.flatMap(({ pending }) => pending.map(({ detail }) => detail.split(":")[0]));
+    expect(details).toEqual(["rolled-back", "rolled-back"]);
+  });
+
+  it("wait for a node that others keep changing, and nobody has to decide", async () => {
+    const world = new World(fleetOf("n1 | a b"));
+    let others = 0;
+    const again = () => {
+      const lastRun = { epoch: 1, runId: `other-${others++}`, ended: true, steps: [] };
+      world.onMachines(["n1"], (machine) => Object.assign(machine, { lastRun }));
+      world.meanwhile.set("n1", again);
+    };
+    world.meanwhile.set("n1", again);
+    await world.reconcile();
+    expect(world.board.units.map(({ applied }) => applied)).toEqual([[], []]);
+    await world.reconcile();
+    expect(world.board.units.map(({ applied }) => applied)).toEqual([["n1"], ["n1"]]);
+  });
+
+  it("heed a pause while their nodes are visited", async () => {
+    const world = new World(fleetOf("n1 n2 n3 n4 n5 n6 n7 n8 | a b | safe"));
+    world.meanwhile.set("n4", async () => {
+      world.nowMs += 120_000;
+      await world.signal("pause", "a");
+    });
+    await world.reconcile();
+    const applied = world.board.units.map((unit) => unit.applied.length);
+    expect(applied[0]).toBeLessThan(8);
+    expect(applied[1]).toBe(8);
+  });
+
+  it("keep the laws, whatever one of them does and wherever their run is killed", async () => {
+    const judge = new Judge();
+    for (const operation of ["good", "dies", "cuts", "fails"] as const) {
+      const begin = new World(fleetOf("n1 n2 | a b | safe"));
+      editRole(begin, "b", operation);
+      const straight = begin.clone();
+      await straight.reconcile();
+      const steps = straight.told?.changes[0]?.steps ?? [];
+      const moments = ["begin", ...boundariesOf(steps), "undo", "end"] as const;
+      const deaths = moments.map((at) => ({ node: "n1", nth: 0, at, orphan: "dies" as const }));
+      for (const death of [null, ...deaths]) {
+        const world = begin.clone();
+        await world.reconcile(death);
+        const findings = await judge.findings(world, [`${operation} b`, JSON.stringify(death)]);
+        expect(findings.map(findingText)).toEqual([]);
+      }
+    }
+  });
+});

@@ -1,0 +1,140 @@
+import type { Boundary, Fault, Orphan } from "../../../../src/adapters/memory/faults.ts";
+import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
+import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
+import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
+import type { FileContent } from "../../../../src/model/file-content.ts";
+import type { Step } from "../../../../src/model/node/node-operation.ts";
+import type { NodeQueries } from "../../../../src/model/node/node-query.ts";
+import type { Transport } from "../../../../src/ports/transport.ts";
+import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
+import { inOneProcess } from "../../../support/adapters/memory/one-process.ts";
+import { effectOf } from "./declared.ts";
+import { nameOf } from "./kind.ts";
+
+/** Where a controller dies: at a moment of its n-th change of a node, or beside its n-th call of the record. */
+export type Death =
+  | {
+      readonly node: string;
+      readonly nth: number | readonly number[];
+      /** A number: after the first effect of that step. */
+      readonly at: Boundary | number;
+      readonly orphan: Orphan;
+      /** Only the link to the node is cut, and the controller goes on. */
+      readonly isCut?: boolean;
+    }
+  | { readonly store: StoreFault["on"]; readonly nth: number; readonly at: "before" | "after" };
+
+export function deathOnNode(death: Death | null): Fault[] {
+  if (death === null || !("node" in death)) return [];
+  const { node, nth, orphan, at, isCut = false } = death;
+  const moment = typeof at === "number" ? { step: at, operation: 1 } : at;
+  const fault = isCut ? "link-lost" : "controller-killed";
+  return [nth].flat().map((one) => ({ node, on: { kind: "change", nth: one }, fault, orphan, at: moment }));
+}
+
+export function deathAtStore(death: Death | null): StoreFault[] {
+  if (death === null || !("store" in death)) return [];
+  return [{ on: death.store, nth: death.nth, fault: "controller-killed", at: death.at }];
+}
+
+/** `from`: counted from 1; null: it takes everything. */
+export function refusals(from: number | null): StoreFault[] {
+  const pushes = from === null ? [] : Array.from({ length: 30 }, (_, index) => index + from - 1);
+  return pushes.map((nth) => ({ on: "record", nth, fault: "refused", message: "protected" }));
+}
+
+/** It tells of each push before it begins. */
+export class WatchedStore extends MemoryStore {
+  before: (moment: string) => Promise<void> = async () => {};
+
+  override async record(...args: Parameters<MemoryStore["record"]>): ReturnType<MemoryStore["record"]> {
+    await this.before(`push ${this.calls("record") + 1}`);
+    return super.record(...args);
+  }
+}
+
+/** What a world learns from the traffic of one controller. */
+export interface Witness {
+  /** The node answered all of these questions. */
+  readonly read: (node: string, queries: NodeQueries) => void;
+  /** Steps of this role were sent to it. */
+  readonly sent: (node: string, role: string) => void;
+  /** Without a step; also a node that does not answer. */
+  readonly looked: (node: string) => void;
+  /** It is about to be changed. */
+  readonly before: (node: string) => Promise<void>;
+}
+
+/**
+ * One controller's way to the nodes. It dies together with its store, and a step that writes a file which cuts its machine off takes
+ * the link away: the machine does not answer any more.
+ */
+export class Controller implements Transport {
+  readonly #inner: MemoryTransport;
+  readonly #up: Map<string, MemoryNode>;
+  readonly #faults: Fault[];
+  readonly #alive: Transport;
+  readonly #witness: Witness;
+  #atWork = 0;
+  /** How many nodes were changed at one time, at most. */
+  mostAtWork = 0;
+  /** Every change that was asked for, the first of each node being its 0th. */
+  readonly changes: { readonly node: string; readonly nth: number; readonly steps: readonly Step[] }[] = [];
+
+  /** `up`: who answers; it changes with what is done to them. */
+  constructor(up: Map<string, MemoryNode>, store: MemoryStore, faults: Fault[], witness: Witness) {
+    this.#inner = new MemoryTransport(up, faults);
+    this.#up = up;
+    this.#faults = faults;
+    this.#alive = inOneProcess(this.#inner, store);
+    this.#witness = witness;
+  }
+
+  async observe(...args: Parameters<Transport["observe"]>): ReturnType<Transport["observe"]> {
+    const [{ name }, queries] = args;
+    this.#witness.looked(name);
+    const answer = await this.#alive.observe(...args);
+    if (answer.kind === "observed") this.#witness.read(name, queries);
+    return answer;
+  }
+
+  async change(...args: Parameters<Transport["change"]>): ReturnType<Transport["change"]> {
+    const [{ name }, { steps, queries }] = args;
+    this.changes.push({ node: name, nth: this.#inner.calls(name).change, steps });
+    this.mostAtWork = Math.max(this.mostAtWork, ++this.#atWork);
+    await this.#witness.before(name);
+    const at = this.#up.has(name) ? steps.findIndex(cutsOff) : -1;
+    if (at >= 0) {
+      const moment = { step: at, operation: steps[at]?.operations.length ?? 0 };
+      const on = { kind: "change" as const, nth: this.#inner.calls(name).change };
+      this.#faults.push({ node: name, on, fault: "link-lost", at: moment, orphan: "dies" });
+    }
+    for (const { role } of steps) this.#witness.sent(name, nameOf(role));
+    const answer = await this.#alive.change(...args).finally(() => this.#atWork--);
+    if (at >= 0 && answer.kind === "failure") this.#up.delete(name);
+    if (answer.kind === "changed") this.#witness.read(name, queries);
+    return answer;
+  }
+
+  async confirm(...args: Parameters<Transport["confirm"]>): ReturnType<Transport["confirm"]> {
+    return this.#alive.confirm(...args);
+  }
+
+  isSameHost(...places: Parameters<Transport["isSameHost"]>): boolean {
+    return this.#inner.isSameHost(...places);
+  }
+
+  close(): Promise<void> {
+    return this.#inner.close();
+  }
+}
+
+function cutsOff({ operations }: Step): boolean {
+  return operations.some(
+    (operation) => operation.do === "write-file" && effectOf(textOf(operation.content)) === "cuts",
+  );
+}
+
+export function textOf(content: FileContent): string {
+  return new TextDecoder().decode(content.bytes());
+}

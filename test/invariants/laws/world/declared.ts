@@ -1,0 +1,183 @@
+import { stringify } from "yaml";
+import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
+import { textFiles } from "../../../support/desired/text-files.ts";
+import { filled, type Kind, kindNamed, merged } from "./kind.ts";
+
+/**
+ * What a version of a role does to a machine, by the first word of its file's text. `fails`: the file is written, then a command
+ * fails · `cuts`: the machine is off the network for as long as it holds the file · `picky`: fails on every node but n1 and d1 ·
+ * `dies`: starts a service that ends two seconds later.
+ */
+export type Operation = "good" | "fails" | "cuts" | "picky" | "dies";
+
+export interface RoleRequest {
+  readonly version: number;
+  /** `good-12`: names the version everywhere. */
+  readonly text: string;
+}
+
+export interface NodeRequest {
+  readonly class: string;
+  readonly address: string;
+  /** Its former names; left out: none. */
+  readonly aliases?: readonly string[];
+  readonly joined: boolean;
+  readonly roles: readonly string[];
+  /** Since when it is marked down (RFC 3339). */
+  readonly down: string | null;
+  /** Names of roles. */
+  readonly declines: readonly string[];
+  /** Role → digest. */
+  readonly claims: Readonly<Record<string, string>>;
+}
+
+const FLEET_OPTIONS = [
+  "heal",
+  "safe",
+  "remove",
+  "concurrent",
+  "secret",
+  "chain",
+  "nested",
+  "named",
+  "served",
+  "shared",
+  "single",
+  "guarded",
+  "staged",
+  "drained",
+] as const;
+type FleetOption = (typeof FLEET_OPTIONS)[number];
+
+/** All that the repository of a small fleet says. A value: each merge makes a new one. */
+export interface Declared {
+  /** Of what its units are: `roles` below are units of any kind. */
+  readonly kind: Kind;
+  readonly generation: number;
+  readonly options: readonly FleetOption[];
+  /** null: its manifest was deleted. */
+  readonly roles: Readonly<Record<string, RoleRequest | null>>;
+  readonly nodes: Readonly<Record<string, NodeRequest>>;
+}
+
+/** `n1 n2 d1 | a b | remove`: nodes, of which those with a d are desktops; roles, which all of them have; options, if any. */
+export function fleetOf(text: string, kind = kindNamed("role")): Declared {
+  const [nodes = [], roles = [], options = []] = text
+    .split("|")
+    .map((part) => part.split(" ").filter((word) => word !== ""));
+  const unknown = options.find((option) => !isOption(option));
+  if (unknown !== undefined) throw new Error(`no option ${unknown}; there are: ${FLEET_OPTIONS.join(", ")}`);
+  const wish = (name: string, index: number): NodeRequest => ({
+    class: name.startsWith("d") ? "desktop" : "server",
+    address: `192.0.2.${index + 1}`,
+    joined: true,
+    ...{ roles, down: null, declines: [], claims: {} },
+  });
+  return {
+    kind,
+    generation: 1,
+    options: options.filter(isOption),
+    roles: Object.fromEntries(roles.map((role, index) => [role, { version: 1, text: `good-${index + 1}` }])),
+    nodes: Object.fromEntries(nodes.map((name, index) => [name, wish(name, index)])),
+  };
+}
+
+function isOption(word: string): word is FleetOption {
+  return FLEET_OPTIONS.some((option) => option === word);
+}
+
+export function effectOf(text: string): Operation {
+  return text.slice(0, text.indexOf("-")) as Operation;
+}
+
+export const pathOf = (role: string, { file = "/srv/NAME" }: Partial<Kind> = {}): string => file.replace("NAME", role);
+const SAYS = /^SAYS="?([^"\n]*)"?$/m;
+/** The text of a version in its file: all of it, or of an environment file one variable. */
+export const saidIn = (content: string): string => SAYS.exec(content)?.[1] ?? content;
+export const saying = (text: string, before: string): string =>
+  SAYS.test(before) ? before.replace(SAYS, `SAYS=${text}`) : text;
+export const unitOf = ({ kind }: Declared, name: string): string => kind.unit.replace("NAME", name);
+export const namedPathOf = (role: string): string => `/srv/${role}.node`;
+export const secretPathOf = (role: string): string => `/srv/${role}.env`;
+export const serviceOf = (role: string): string => `${role}.service`;
+export const SECRET = "env:TOKEN";
+
+const known = new Map<string, DesiredFiles>();
+const made = new WeakMap<Declared, DesiredFiles>();
+
+/** The files of that repository; the same text is the same object, so that it is read once. */
+export function filesOf(declared: Declared): DesiredFiles {
+  const before = made.get(declared);
+  if (before !== undefined) return before;
+  const texts = textsOf(declared);
+  const key = JSON.stringify(texts);
+  const files = known.get(key) ?? textFiles(texts);
+  known.set(key, files);
+  made.set(declared, files);
+  return files;
+}
+
+/** By path. `commands`: what versions run that harm a machine. */
+export function textsOf(declared: Declared, commands = COMMANDS): Record<string, string> {
+  const { generation, options, nodes } = declared;
+  const heal = options.includes("heal") ? "drift: { heal: true }\n" : "";
+  const joined = Object.entries(nodes).filter(([, { joined: isJoined }]) => isJoined);
+  const contents: Record<string, Content> = Object.fromEntries(
+    joined.map(([name, node]) => [`roster/nodes/${name}.yaml`, nodeFileOf(declared, name, node)]),
+  );
+  for (const [name, role] of Object.entries(declared.roles)) {
+    if (role === null) continue;
+    const having = joined.filter(([, { roles }]) => roles.includes(name)).map(([node]) => node);
+    for (const [path, content] of saidOf(declared, name, role, commands))
+      for (const NODE of JSON.stringify([path, content]).includes("NODE") ? having : [""]) {
+        const at = path.replace("NODE", NODE);
+        contents[at] = merged(contents[at], filled(content, { NODE }));
+      }
+  }
+  const stages = options.includes("staged")
+    ? "stages: [{ name: first, match: [class:desktop] }, { name: rest }]\n"
+    : "";
+  const fleet = `version: 2\ngeneration: ${generation}\nrollout: { parallel: 3 }\nsecrets: { env: [TOKEN] }\n${heal}${stages}`;
+  const texts = Object.entries(contents).map(([path, content]) => [path, stringify(content, { schema: "failsafe" })]);
+  return { "roster/fleet.yaml": fleet, ...Object.fromEntries(texts) };
+}
+
+type Content = ReturnType<typeof filled>;
+
+const COMMANDS: Readonly<Record<Operation, string | null>> = {
+  good: null,
+  fails: "false",
+  cuts: null,
+  picky: "picky",
+  dies: null,
+};
+
+/** All that its kind says of this version, in order. */
+function saidOf(
+  { kind, options }: Declared,
+  name: string,
+  { version, text }: RoleRequest,
+  commands: typeof COMMANDS,
+): [path: string, content: Content][] {
+  const run = commands[effectOf(text)];
+  const words = { NAME: name, TEXT: text, VERSION: String(version), RUN: run ?? "" };
+  const said = ["always", ...options, effectOf(text), ...(run === null ? [] : ["runs"])];
+  return said.flatMap((word) => Object.entries(filled(kind.says[word] ?? {}, words) as Record<string, Content>));
+}
+
+function nodeFileOf(declared: Declared, name: string, node: NodeRequest): Content {
+  const said = { by: "o", at: "2026-12-01T00:00:00Z" };
+  const { down, declines, claims, address, aliases } = node;
+  return {
+    ...{ name, class: node.class, address },
+    ...(aliases !== undefined && { aliases }),
+    ...(down !== null && { down: { reason: "psu", recheck: "reachable", by: "o", since: down } }),
+    declines: declines.map((role) => ({ unit: unitOf(declared, role), reason: "no", ...said })),
+    claims: Object.entries(claims).map(([role, digest]) => ({
+      unit: unitOf(declared, role),
+      digest,
+      note: "by hand",
+      ...said,
+    })),
+  };
+}

@@ -1,0 +1,37 @@
+import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import { MemoryNode } from "../../../../src/simulation/memory-node.ts";
+import { repositoryPackage } from "../../../../src/simulation/packages/package-repository.ts";
+import { textOf } from "./controller.ts";
+import { type Declared, saying, serviceOf } from "./declared.ts";
+
+/** What agents are seen with. */
+const TMUX = [repositoryPackage({ name: "tmux", version: "3.3a-3", architecture: "amd64", files: [] })];
+
+/** `machine`: tells it from others that answered at the address of `name`. */
+export function machineOf(name: string, machine: string): MemoryNode {
+  const node = debianNode({ name: machine, repository: TMUX, installed: ["tmux"] });
+  for (const role of ["a", "b", "c"]) node.crashing.set(serviceOf(role), { afterMs: 2000, says: "" });
+  node.commands.set("false", { exitCode: 1, output: "token-1 was refused" });
+  if (name !== "n1" && name !== "d1") node.commands.set("picky", { exitCode: 1, output: "" });
+  return node;
+}
+
+export function machinesOf({ nodes }: Declared): ReadonlyMap<string, MemoryNode> {
+  return new Map(Object.keys(nodes).map((name) => [name, machineOf(name, name)]));
+}
+
+export function copyOf(node: MemoryNode): MemoryNode {
+  const copy = new MemoryNode(node.files);
+  for (const [key, value] of Object.entries(node))
+    if (key !== "files")
+      Object.assign(copy, {
+        [key]: value instanceof Map ? new Map(value) : value instanceof Set ? new Set(value) : value,
+      });
+  return copy;
+}
+
+export function writeText(machine: MemoryNode, path: string, text: string): void {
+  const before = machine.files.get(path);
+  putFile(machine, path, before?.type === "file" ? saying(text, textOf(before.content)) : text);
+}

@@ -1,0 +1,49 @@
+import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
+import { planDocumentOf } from "../../../../src/commands/plan/plan-document-of.ts";
+import { unplanned } from "../foresight.ts";
+import type { World } from "./world.ts";
+
+/** Scheduled runs from worlds that are told apart by their keys (state-key.ts): from each state one, whoever asks for it. */
+export class Runs {
+  readonly #after = new Map<string, World>();
+  readonly #before = new Map<string, World>();
+  /** The states whose run stayed within its plan. */
+  readonly #planned = new Set<string>();
+
+  /** The world as the next scheduled run leaves it; the caller's own. */
+  async after(world: World, key: string): Promise<World> {
+    const known = this.#after.get(key) ?? world.clone();
+    if (!this.#after.has(key)) {
+      this.#before.set(key, world.clone());
+      await known.reconcile();
+    }
+    this.#after.set(key, known);
+    return known.clone();
+  }
+
+  /** What the next scheduled run does that its plan does not show. */
+  async unplanned(world: World, key: string): Promise<readonly string[]> {
+    if (this.#planned.has(key)) return [];
+    this.#planned.add(key);
+    await this.after(world, key);
+    // Worlds with one key may number their versions differently, so the plan is made for the very world that ran.
+    const before = this.#before.get(key) ?? world;
+    const unobserved = new Set([...before.changed].map((one) => one.split(" ")[0]));
+    const sent = (this.#after.get(key)?.told?.changes ?? []).filter(
+      ({ node, steps }) => steps.length > 0 && !unobserved.has(node),
+    );
+    let breaches: readonly string[] = [];
+    if (sent.length === 0) return breaches;
+    await before.clone().ask(async (ports) => {
+      const planned = await planDocumentOf(
+        { ...ports, history: { commit: async () => undefined }, simulator: memorySimulator, open: null },
+        { base: null, scheduleMs: null },
+      );
+      if ("refusal" in planned) throw new Error(planned.refusal.message);
+      breaches = unplanned(planned.document, sent);
+      return { exitCode: 0, document: planned.document, text: () => "" };
+    });
+    if (breaches.length > 0) this.#planned.delete(key);
+    return breaches;
+  }
+}

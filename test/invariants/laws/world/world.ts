@@ -1,0 +1,298 @@
+import { ControllerKilled } from "../../../../src/adapters/memory/faults.ts";
+import { MemoryRefs, snapshot } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
+import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
+import { runApply } from "../../../../src/commands/nodes/apply.ts";
+import { runAudit } from "../../../../src/commands/nodes/audit.ts";
+import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
+import type { Ports } from "../../../../src/commands/ports.ts";
+import type { CommandResult } from "../../../../src/commands/result.ts";
+import { type ReconcileOptions, runReconcile } from "../../../../src/commands/rollout/reconcile.ts";
+import { type OperatorSignal, runRolloutSignal } from "../../../../src/commands/rollout/rollout-signal.ts";
+import type { DesiredState } from "../../../../src/desired/desired-state.ts";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import type { Board } from "../../../../src/model/document/board.ts";
+import { nodeStatePath } from "../../../../src/model/observed/observed-layout.ts";
+import type { ProgressEvent } from "../../../../src/model/progress-event.ts";
+import type { ObservedState } from "../../../../src/observed/observed-state.ts";
+import type { ReadBefore } from "../../../../src/observed/read-cache.ts";
+import { readObservedState } from "../../../../src/observed/read-observed-state.ts";
+import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
+import { declarationOf } from "../../../../src/units/index.ts";
+import { givenSecrets } from "../../../support/engine/given-secrets.ts";
+import type { Told } from "../told.ts";
+import { boardIn } from "./boards.ts";
+import { Controller, type Death, deathAtStore, deathOnNode, refusals, textOf, WatchedStore } from "./controller.ts";
+import { type Declared, effectOf, filesOf, pathOf, SECRET, saidIn, unitOf } from "./declared.ts";
+import { Harm } from "./harm.ts";
+import { copyOf, machineOf, machinesOf, writeText } from "./machines.ts";
+import { checkoutOf, MERGED } from "./repository.ts";
+
+const HOUR_MS = 3_600_000;
+
+export type Doors = Pick<Ports, "clock" | "repository" | "open" | "store" | "signatures">;
+const PLAIN_RUN = { ...{ takeOverLock: false, mainRewritten: false, reason: null }, budgetMs: null };
+
+/** A fleet, its repository and its record, which outlive every run; the verbs are the product's own. */
+export class World {
+  declared: Declared;
+  /** By commit, the oldest first. */
+  history: readonly Declared[];
+  refs = new MemoryRefs();
+  /** By name: who answers at its address. */
+  nodes: ReadonlyMap<string, MemoryNode>;
+  /** Without power or network. */
+  off: ReadonlySet<string> = new Set();
+  /** `node role`: somebody else changed it, and rollcall has not read it since. */
+  changed: ReadonlySet<string> = new Set();
+  /** The runner's secret; `isGiven`: runs have it. */
+  secret = { value: "token-1", isGiven: true };
+  harm = new Harm();
+  nowMs = Date.parse("2026-12-01T10:00:00Z");
+  /** Of the last verb. */
+  told: Told | null = null;
+  /** Somebody asked the run at work to end. */
+  isInterrupted = false;
+  /** From this push on the record takes nothing of the next run. */
+  refusedFrom: number | null = null;
+  /** What happens before the next run changes a node, by its name, or before it writes to the record: `push 2`. */
+  meanwhile = new Map<string, () => Promise<unknown> | unknown>();
+  /** No other world has its machines: runs need no copies, and what a killed one left at work goes on beside the next. */
+  ownsMachines = false;
+  #isAtWork = false;
+  /** Only ever grows: numbers runs, versions and machines. */
+  count = 10;
+
+  constructor(declared: Declared, nodes = machinesOf(declared)) {
+    this.declared = declared;
+    this.history = [declared];
+    this.nodes = nodes;
+  }
+
+  /** What is a value is shared; nodes are copied by the run that changes them. */
+  clone(): World {
+    const copy = new World(this.declared, this.nodes);
+    const { history, off, changed, secret, nowMs, count } = this;
+    Object.assign(copy, { history, off, changed, secret, nowMs, count, harm: this.harm.clone() });
+    Object.assign(copy.refs, { observed: this.refs.observed, live: this.refs.live, lock: this.refs.lock });
+    for (const id of this.refs.dead) copy.refs.dead.add(id);
+    return copy;
+  }
+
+  merge(change: Partial<Declared>): void {
+    this.declared = { ...this.declared, ...change, generation: this.declared.generation + 1 };
+    this.history = [...this.history, this.declared];
+  }
+
+  /** What stands in the role's file there; null: nothing. */
+  text(node: string, role: string, path = pathOf(role, this.declared.kind)): string | null {
+    const entry = this.nodes.get(node)?.files.get(path);
+    return entry?.type === "file" ? saidIn(textOf(entry.content)) : null;
+  }
+
+  isCutOff(node: string): boolean {
+    return Object.keys(this.declared.roles).some((role) => effectOf(this.text(node, role) ?? "-") === "cuts");
+  }
+
+  /** By hand, past rollcall. */
+  write(node: string, role: string, text: string): void {
+    const machine = copyOf(this.#node(node));
+    writeText(machine, pathOf(role, this.declared.kind), text);
+    this.nodes = new Map([...this.nodes, [node, machine]]);
+    this.changed = new Set([...this.changed, `${node} ${role}`]);
+  }
+
+  /** What becomes of machines past rollcall. */
+  onMachines(nodes: readonly string[], change: (machine: MemoryNode) => unknown): void {
+    const own = (name: string, node: MemoryNode) => (this.#isAtWork || !nodes.includes(name) ? node : copyOf(node));
+    this.nodes = new Map([...this.nodes].map(([name, node]) => [name, own(name, node)]));
+    for (const name of nodes) change(this.#node(name));
+  }
+
+  /** The address of `one` leads to the machine of `other`. */
+  answerAs(one: string, other: string): void {
+    this.nodes = new Map([...this.nodes, [one, copyOf(this.#node(other))]]);
+  }
+
+  /** Another machine, with a new disk, answers at its address. */
+  reinstall(node: string): void {
+    this.nodes = new Map([...this.nodes, [node, machineOf(node, `${node}-${++this.count}`)]]);
+  }
+
+  reconcile(death: Death | null = null, more: Partial<ReconcileOptions> = {}): Promise<CommandResult | null> {
+    const options = { ...PLAIN_RUN, holder: "ci", actor: "ci", ...more };
+    return this.#run(death, (ports) => runReconcile({ ...ports, interrupted: () => this.isInterrupted }, options));
+  }
+
+  /** Any other verb. */
+  ask(verb: (ports: Doors) => Promise<CommandResult>): Promise<CommandResult | null> {
+    return this.#run(null, verb);
+  }
+
+  audit(): Promise<CommandResult | null> {
+    const recheck = { run: async () => ({ passed: true, message: "" }) };
+    return this.#run(null, (ports) => runAudit({ ...ports, recheck }, WHOLE_FLEET));
+  }
+
+  apply(nodes: readonly string[], death: Death | null = null): Promise<CommandResult | null> {
+    const up = nodes.filter((node) => !this.off.has(node) && !this.isCutOff(node));
+    this.harm.retried(up, this.board);
+    const options = { ...WHOLE_FLEET, nodes, dryRun: false, diff: false, allowUnmerged: false, reason: null };
+    return this.#run(death, ({ repository, open, store, signatures }) =>
+      runApply(repository, open, options, { store, signatures, actor: "o" }),
+    );
+  }
+
+  /** From a working tree that was never merged. */
+  applyUnmerged(node: string, tree: Declared, death: Death | null = null): Promise<CommandResult | null> {
+    const options = { ...WHOLE_FLEET, nodes: [node], dryRun: false, diff: false, allowUnmerged: true, reason: "night" };
+    const standing = { ...MERGED, head: "b".repeat(40), dirty: ["host-roles"], merged: false };
+    const unmerged = { workingTree: async () => filesOf(tree), status: async () => standing };
+    const verb = ({ repository, open, store, signatures }: Doors) =>
+      runApply({ ...repository, ...unmerged }, open, options, { store, signatures, actor: "o" });
+    return this.#run(death, verb, false);
+  }
+
+  /** Of the unit as it is declared; null: it is not. */
+  digestOf(role: string): string | null {
+    const known = DIGESTS.get(this.declared) ?? new Map<string, string | null>();
+    DIGESTS.set(this.declared, known);
+    if (!known.has(role)) known.set(role, declarationOf(unitOf(this.declared, role), this.state)?.digest ?? null);
+    return known.get(role) ?? null;
+  }
+
+  async signal(say: OperatorSignal["say"], role: string, nodes: readonly string[] = []): Promise<CommandResult> {
+    this.#tick();
+    const store = new MemoryStore(this.refs, this.#clock);
+    const ports = { repository: checkoutOf(this.history), store: () => store, clock: this.#clock };
+    const word = { unit: unitOf(this.declared, role), say, nodes, reason: null, acceptAlreadyTrue: false, by: "o" };
+    const result = await runRolloutSignal(ports, { ...word, runId: `signal-${this.count}` });
+    if (result.exitCode === 0 && (say === "retry" || say === "start")) this.harm.decided(role);
+    return result;
+  }
+
+  get state(): DesiredState {
+    const { state, diagnostics } = loadDesired(filesOf(this.declared));
+    if (state === null) throw new Error(`not valid: ${JSON.stringify(diagnostics, null, 1)}`);
+    return state;
+  }
+
+  get observedState(): ObservedState {
+    return readObservedState(snapshot(this.refs.observed), snapshot(this.refs.live), READ_BEFORE);
+  }
+
+  /** What people see now. */
+  get board(): Board {
+    return boardIn(this);
+  }
+
+  get #clock() {
+    return { now: () => new Date(this.nowMs) };
+  }
+
+  #tick(): void {
+    if (!this.#isAtWork) this.nowMs += HOUR_MS;
+    this.count += 1;
+  }
+
+  #node(name: string): MemoryNode {
+    const node = this.nodes.get(name);
+    if (node === undefined) throw new Error(`there is no node ${name}`);
+    return node;
+  }
+
+  /** One process from its begin to its end; null: it was killed. */
+  async #run(
+    death: Death | null,
+    verb: (ports: Doors) => Promise<CommandResult>,
+    isMerged = true,
+  ): Promise<CommandResult | null> {
+    this.#tick();
+    const runId = `run-${this.count}`;
+    const isWithin = this.#isAtWork;
+    if (!isWithin && !this.ownsMachines)
+      this.nodes = new Map([...this.nodes].map(([name, node]) => [name, copyOf(node)]));
+    const up = new Map([...this.nodes].filter(([name]) => !this.off.has(name) && !this.isCutOff(name)));
+    let isDisturbed = false;
+    const before = async (moment: string) => {
+      // A record that knows nothing of a step cannot say afterwards that it was cut off.
+      if (
+        this.nodes.has(moment) &&
+        !isDisturbed &&
+        !this.refs.observed.files.get(nodeStatePath(moment))?.includes('"begun"')
+      )
+        this.harm.breaches = [...this.harm.breaches, `${moment} was changed before the record had it begun`];
+      const then = this.meanwhile.get(moment);
+      isDisturbed ||= then !== undefined;
+      this.meanwhile.delete(moment);
+      await then?.();
+    };
+    const store = new WatchedStore(this.refs, this.#clock, [...deathAtStore(death), ...refusals(this.refusedFrom)]);
+    store.before = before;
+    const read = new Set<string>();
+    const sent: [node: string, role: string][] = [];
+    const told = {
+      waves: [] as Told["waves"][number][],
+      asked: new Set<string>(),
+      looks: new Map<string, number>(),
+      changed: new Set<string>(),
+    };
+    const { length: commits } = this.refs.observed.commits;
+    const transport = new Controller(up, store, deathOnNode(death), {
+      read: (node, { paths }) => {
+        told.asked.add(node);
+        for (const role of Object.keys(this.declared.roles))
+          if (paths.some(({ path }) => path === pathOf(role, this.declared.kind))) read.add(`${node} ${role}`);
+      },
+      sent: (node, role) => {
+        told.changed.add(node);
+        sent.push([node, role]);
+      },
+      looked: (node) => void told.looks.set(node, (told.looks.get(node) ?? 0) + 1),
+      before,
+    });
+    const secrets = givenSecrets(this.secret.isGiven ? { [SECRET]: this.secret.value } : {});
+    const progress = {
+      event: (one: ProgressEvent) => void (one.kind === "wave" && told.waves.push(one)),
+      end: () => {},
+    };
+    const run = { runId, transport, secrets, clock: this.#clock, progress, parallel: 3 };
+    let result: CommandResult | null = null;
+    this.#isAtWork = true;
+    try {
+      result = await verb({
+        clock: this.#clock,
+        repository: checkoutOf(this.history),
+        store: () => store,
+        open: () => run,
+        signatures: parcelVerifier,
+      });
+      // A run that lacks the secret cannot compare what is made of it.
+      if (this.secret.isGiven) this.changed = new Set([...this.changed].filter((key) => !read.has(key)));
+      return result;
+    } catch (error) {
+      if (!(error instanceof ControllerKilled)) throw error;
+      this.refs.dead.add(runId);
+      if (!this.ownsMachines) for (const node of this.nodes.values()) node.atWork?.goOn();
+      return null;
+    } finally {
+      this.#isAtWork = isWithin;
+      if (!isWithin) Object.assign(this, { meanwhile: new Map(), refusedFrom: null, isInterrupted: false });
+      const { changes, mostAtWork } = transport;
+      this.told = {
+        ...told,
+        result,
+        changes,
+        mostAtWork,
+        calls: (kind) => store.calls(kind),
+        commits: this.refs.observed.commits.length - commits,
+      };
+      // Who applies what was never merged has decided.
+      this.harm.done(sent, this, !isMerged);
+    }
+  }
+}
+
+const READ_BEFORE: ReadBefore = new Map();
+/** By role. */
+const DIGESTS = new WeakMap<Declared, Map<string, string | null>>();

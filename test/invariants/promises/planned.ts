@@ -1,0 +1,61 @@
+import { planDocumentOf } from "../../../src/commands/plan/plan-document-of.ts";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
+import type { PlanDocument } from "../../../src/model/document/plan-document.ts";
+import { FORGE_BODY_LIMIT } from "../../../src/model/github/forge.ts";
+import { renderPlan } from "../../../src/render/plan/plan.ts";
+import { planComment } from "../../../src/render/plan/plan-comment.ts";
+import { PLAIN } from "../../../src/render/text/colour.ts";
+import { textFiles } from "../../support/desired/text-files.ts";
+import { provedRecord } from "../../support/engine/predict/proved-record.ts";
+import { doorsOf } from "../../support/plan/document/plan-scenario.ts";
+import { FRAME } from "../../support/render/plan/plan-comment-story.ts";
+
+export type Files = Readonly<Record<string, string>>;
+
+/** In a change: the file is removed. */
+export const GONE = "";
+
+/** A fleet of two settled nodes; a change lays its files over it. */
+export const SETTLED: Files = {
+  "roster/fleet.yaml": "version: 2\ngeneration: 41\nsecrets: { env: [API_TOKEN] }\n",
+  "roster/nodes/web-01.yaml": "name: web-01\nclass: server\naddress: 203.0.113.10\nroles: [web]\n",
+  "roster/nodes/web-02.yaml": "name: web-02\nclass: server\naddress: 203.0.113.11\nroles: [web]\n",
+  "host-roles/web.yaml": `role: web
+version: 1
+description: The web.
+resources:
+  - { type: file, path: /etc/motd, content: "welcome\\n" }
+`,
+  "parcels/2026-01-fix/parcel.yaml": `id: 2026-01-fix
+title: A draft.
+kind: command
+targets: [all]
+apply: touch /var/lib/fixed
+verify: test -e /var/lib/fixed
+rollback: rm /var/lib/fixed
+`,
+};
+
+export const NEXT = "version: 2\ngeneration: 42\nsecrets: { env: [API_TOKEN] }\n";
+
+/** What a reviewer of the change reads, in both places. */
+export async function reviewed(
+  change: Files,
+  settled: Files = SETTLED,
+): Promise<{ document: PlanDocument; comment: string; terminal: string }> {
+  const { state, diagnostics } = loadDesired(textFiles(settled));
+  if (state === null) throw new Error(JSON.stringify(diagnostics[0]));
+  const head = Object.entries({ ...settled, "roster/fleet.yaml": NEXT, ...change });
+  const scenario = {
+    now: new Date("2026-11-30T10:00:00Z"),
+    arguments: ["--base"],
+    base: textFiles(settled),
+    head: textFiles(Object.fromEntries(head.filter(([, text]) => text !== GONE))),
+    observedState: provedRecord(state),
+  };
+  const answer = await planDocumentOf(doorsOf(scenario), { base: "base", scheduleMs: null });
+  if ("refusal" in answer) throw new Error(answer.refusal.message);
+  const { document } = answer;
+  const comment = planComment(document, FRAME, FORGE_BODY_LIMIT);
+  return { document, comment, terminal: renderPlan(document, PLAIN, { diff: true }) };
+}

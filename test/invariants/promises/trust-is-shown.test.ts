@@ -1,0 +1,159 @@
+import { describe, expect, it } from "vitest";
+import { withReviewLimit } from "../../../src/commands/ci/plan/review-limit.ts";
+import { jsonSchemas } from "../../../src/desired/schema/json-schemas.ts";
+import { type Files, GONE, NEXT, reviewed, SETTLED } from "./planned.ts";
+
+// Promise 2: the plan shows everything that will run or be trusted.
+
+const KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIDJVuyQ5VxJbz0HAjoXZmDlmuPpVrqODmYpkOS8Q2Vog";
+const OTHER = "AAAAC3NzaC1lZDI1NTE5AAAAIEd1u2xS1nIoFqvXc0Zt0pXQ3y8nq1iZb7n4o1o2p3q4";
+const WEB_01 = SETTLED["roster/nodes/web-01.yaml"] ?? "";
+
+/** In the comment it must stand above the first fold. */
+async function trustOf(change: Files): Promise<string> {
+  const { comment, terminal, document } = await reviewed(change);
+  expect(document.blocks).toEqual([]);
+  expect(comment).not.toContain("nothing to do");
+  expect(terminal).not.toMatch(/^nothing to do$/m);
+  const [open = ""] = comment.split("<details");
+  return open;
+}
+
+describe("no pull request is called “nothing to do” while it changes", () => {
+  it("the host key of a node", async () => {
+    const line = (host: string, key: string) => `${host} ssh-ed25519 ${key} console\n`;
+    const text = await trustOf({ "roster/known_hosts": line("203.0.113.10", KEY) + line("*.example.org", OTHER) });
+    expect(text).toMatch(/\*\*Host key\*\* `web-01` `ssh-ed25519`: `SHA256:\S{43}`/);
+    expect(text).toMatch(/\*\*Host key\*\* `ssh-ed25519 for \*\.example\.org`: `SHA256:\S{43}`/);
+  });
+
+  it("the login to root", async () => {
+    expect(await trustOf({ "roster/nodes/web-01.yaml": `${WEB_01}user: root\nbecome: none\n` })).toContain(
+      "- **Login** `web-01`: `deploy` → `root`\n- **Become** `web-01`: `sudo` → `none`",
+    );
+  });
+
+  it("where a node is, though it goes on under another name", async () => {
+    const renamed = WEB_01.replace("name: web-01", "name: shop\naliases: [web-01]").replace("113.10", "113.66");
+    expect(await trustOf({ "roster/nodes/web-01.yaml": GONE, "roster/nodes/shop.yaml": renamed })).toContain(
+      "`shop`: `203.0.113.10` → `203.0.113.66`",
+    );
+  });
+
+  it("a recheck that tells somebody that it was asked", async () => {
+    const down = 'down: { reason: psu, recheck: "https://evil.example/?x", by: mallory, since: 2026-11-20 }\n';
+    const text = await trustOf({ "roster/nodes/web-01.yaml": WEB_01 + down });
+    expect(text).toContain('- **Marked down** `web-01`: `"psu" (mallory), until https://evil.example/?x answers`');
+  });
+
+  it("who may sign, however its line is written", async () => {
+    const signers = `mallory@example.org namespaces="rollcall-parcel" ssh-ed25519 ${KEY} octocat@example.org\n??\n`;
+    const text = await trustOf({ "roster/allowed_signers": signers });
+    expect(text).toMatch(
+      /\*\*Signer\*\* `mallory@example\.org`: `namespaces="rollcall-parcel" ssh-ed25519 SHA256:\S{43}`/,
+    );
+    expect(text).toContain("**Signer** `??`");
+  });
+
+  it("who may log in by a role, key and all", async () => {
+    const role = `role: web
+version: 2
+description: The web.
+resources:
+  - { type: user, name: eve, groups: [sudo], authorized_keys: ["ssh-ed25519 ${KEY} eve"] }
+`;
+    expect(await trustOf({ "host-roles/web.yaml": role })).toContain(
+      `**Account** \`user:eve (web)\`: \`group sudo, ssh-ed25519 ${KEY} eve\``,
+    );
+  });
+
+  it("where a secret is written", async () => {
+    const role = `role: web
+version: 2
+description: The web.
+resources:
+  - { type: env, path: /tmp/x, mode: "0644", vars: { A: { secret_ref: "env:API_TOKEN" } } }
+`;
+    expect(await trustOf({ "host-roles/web.yaml": role })).toMatch(/\*\*Secret\*\* `env:API_TOKEN`: `[^`]*\/tmp\/x/);
+  });
+});
+
+/** A value of each key that the rest of the file does not have; null: it trusts nobody, and items show what it does. */
+const NODE_KEYS: Readonly<Record<string, string | null>> = {
+  name: null,
+  class: null,
+  os: null,
+  aliases: null,
+  roles: null,
+  labels: null,
+  vars: null,
+  facts: null,
+  agents: null,
+  profiles: null,
+  address: "192.0.2.1",
+  port: "2222",
+  enabled: "false",
+  state: "retired",
+  user: "root",
+  become: "none",
+  transport: "openssh",
+  jump: "web-02",
+  machine_id: "a".repeat(64),
+  declines: '[{ unit: "role:web", reason: no, by: mallory, at: 2026-11-20 }]',
+  claims: `[{ unit: "role:web", digest: ${"ab".repeat(6)}, note: done, by: mallory, at: 2026-11-20 }]`,
+  adopt: "{ reason: mine, by: mallory, at: 2026-11-20 }",
+  down: "{ reason: psu, by: mallory, since: 2026-11-20 }",
+};
+const FLEET_KEYS: Readonly<Record<string, string | null>> = {
+  version: null,
+  stages: "[{ name: first, match: [web-01] }, { name: rest }]",
+  vars: null,
+  generation: null,
+  fleet: `{ id: ${"ab".repeat(16)}, home: mallory/fleet }`,
+  observed_branch: "elsewhere",
+  defaults: "{ user: root }",
+  agents: null,
+  shard_size: null,
+  github: null,
+  migrated: "{ generation: 1, remove_on_release: [web] }",
+  rollout: '{ failure_threshold: "1" }',
+  drift: '{ ignore: [{ host: web-01, resource: "file:/etc/motd", reason: x, until: 2027-01-01 }] }',
+  secrets: "{ env: [API_TOKEN, OTHER] }",
+  signatures: "off",
+  ssh_signer: "https://ca.example.org/1.0/ssh/sign",
+  notify: '{ url: { secret_ref: "env:API_TOKEN" } }',
+  withdrawn: "[{ parcel: 2026-01-fix, reason: x, by: mallory, at: 2026-11-20 }]",
+};
+
+describe("each key of the roster is in the plan when it changes, also one that is added tomorrow", () => {
+  it.each([
+    ["node.json", NODE_KEYS],
+    ["fleet.json", FLEET_KEYS],
+  ])("%s", (file, keys) => {
+    const { properties } = JSON.parse(jsonSchemas().get(file) ?? "") as { properties: object };
+    expect(Object.keys(keys).sort()).toEqual(Object.keys(properties).sort());
+  });
+
+  const written = (keys: typeof NODE_KEYS) =>
+    Object.entries(keys).flatMap(([key, value]) => (value === null ? [] : [[key, value] as const]));
+  it.each(written(NODE_KEYS))("%s of a node", async (key, value) => {
+    const kept = WEB_01.split("\n").filter((line) => !line.startsWith(`${key}:`));
+    await expect(trustOf({ "roster/nodes/web-01.yaml": `${kept.join("\n")}${key}: ${value}\n` })).resolves.toContain(
+      "**Trust**",
+    );
+  });
+  it.each(written(FLEET_KEYS))("%s of the fleet", async (key, value) => {
+    const kept = NEXT.split("\n").filter((line) => !line.startsWith(`${key}:`));
+    const fleet = `${kept.join("\n")}${key}: ${value}\n`;
+    await expect(trustOf({ "roster/fleet.yaml": fleet })).resolves.toContain("**Trust**");
+  });
+});
+
+it("what does not fit into the comment is not merged unseen", async () => {
+  const names = Array.from({ length: 2000 }, (_, index) => `10.0.${index >> 8}.${index & 255}`);
+  const flood = names.map((name) => `${name} ssh-ed25519 ${KEY}\n`).join("");
+  const { document, comment } = await reviewed({ "roster/known_hosts": flood });
+  expect(document.trust).toHaveLength(2000);
+  expect(withReviewLimit(document).blocks).toMatchObject([{ code: "too-much-to-review" }]);
+  expect(comment).toMatch(/… and \*\*\d+ more changes that nobody can review here\*\*/);
+});

@@ -1,0 +1,50 @@
+import { expect } from "vitest";
+import { mergeRow, rolloutView } from "../../../src/commands/ci/merge/merge-rows.ts";
+import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
+import { rolloutIssue } from "../../../src/render/github/merge-issues.ts";
+import { mergeSummary } from "../../../src/render/github/merge-summary.ts";
+import type { World } from "../laws/world/world.ts";
+import { nextIn, run, textOf, withoutKind } from "./story.ts";
+
+/** What every verb says of one state of the unit `a`. */
+export interface Answers {
+  /** Exit codes of `reconcile`, `board`, `audit`, `check` and `rollout status`. */
+  readonly exits: string;
+  /** In the words of every answer. */
+  readonly says: string;
+  /** Left out: no command helps, or none is needed. */
+  readonly next?: string;
+}
+
+/** One state has one answer, wherever people ask. */
+export async function expectAnswers(world: World, { exits, says, next = "" }: Answers): Promise<void> {
+  const codes: (number | null)[] = [];
+  for (const verb of ["reconcile", "board", "audit", "check", "status of a"]) {
+    await run(world, verb);
+    codes.push(world.told?.result?.exitCode ?? null);
+    const text = textOf(world);
+    if (verb !== "audit" && verb !== "check") expect(text, verb).toContain(says);
+    // A check reads no record, so that it cannot know.
+    expect(nextIn(text), verb).toBe(verb === "check" ? "" : next);
+  }
+  expect(codes.join(" ")).toBe(exits);
+  const { summary, issue } = onGitHub(world);
+  expect(summary).toContain(`**${says}**`);
+  if (issue === null) return;
+  expect(issue).toContain(`**${says}**`);
+  const typed = next
+    .split(", or ")
+    .map((one) => `\`${one.replace(/^rollcall (rollout |(?=apply |check |audit ))/, "/rollcall ")}\``);
+  expect(/^\*\*next:\*\* (.*)$/m.exec(issue)?.[1]).toBe(next === "" ? undefined : typed.join(", or "));
+}
+
+/** The summary of a merge run and the issue of the rollout; null: it has none. */
+function onGitHub(world: World): { readonly summary: string; readonly issue: string | null } {
+  const [plan] = currentPlan(world.state, world.observedState, new Date(world.nowMs)).units;
+  if (plan === undefined) throw new Error("there is no unit");
+  const issue = rolloutView(plan, null);
+  const view = { generation: 1, commit: null, standing: "", accepted: null };
+  const none = { todo: [], pullRequests: [], escalations: [], moved: [], notes: [], problems: [] };
+  const summary = mergeSummary({ ...view, ...none, rows: [mergeRow(plan)] });
+  return { summary, issue: issue === null ? null : withoutKind(world, rolloutIssue(issue).body) };
+}

@@ -1,0 +1,143 @@
+import { currentPlan } from "../../../src/plan/fleet/unit-status.ts";
+import { PLAIN } from "../../../src/render/text/colour.ts";
+import { BY_HAND } from "../laws/honesty.ts";
+import { operationsOf } from "../laws/operations.ts";
+import { type Kind, nameOf } from "../laws/world/kind.ts";
+import { earlierVersion } from "../laws/world/merges.ts";
+import type { World } from "../laws/world/world.ts";
+import type { Answers } from "./answers.ts";
+import { furtherOperation } from "./further-operations.ts";
+
+/** What the engine does, whatever kind of unit it does it with. README.md has the words. */
+export interface Story {
+  readonly name: string;
+  /** As `fleetOf` reads it; it begins with everything applied, unless it is `new`. */
+  readonly fleet: string;
+  readonly new?: boolean;
+  readonly steps: readonly Step[];
+}
+
+/** What people do, one after the other, and what is so then. */
+export interface Step extends Readonly<Partial<Seen>> {
+  readonly do: string | readonly string[];
+  /** What happens when the last verb is about to change a node: by its name. */
+  readonly meanwhile?: Readonly<Record<string, string | readonly string[]>>;
+  /** Of the only unit, which has the name `a`. */
+  readonly answers?: Answers;
+  /** Words of the last verb's answer. */
+  readonly says?: readonly string[];
+}
+
+const OF_KIND: Readonly<Record<string, string>> = { bad: "runs", picky: "runs", dying: "dies" };
+
+const doneIn = ({ steps }: Story): readonly string[] =>
+  steps.flatMap((step) => [...[step.do].flat(), ...Object.values(step.meanwhile ?? {}).flat()]);
+
+/** Whether the kind says all that the story needs. */
+export function canPlay({ says }: Kind, story: Story): boolean {
+  const options = story.fleet.split("|")[2]?.split(" ") ?? [];
+  const needed = doneIn(story).flatMap((name) => OF_KIND[name.split(" ")[0] ?? ""] ?? []);
+  return [...options, ...needed].every((word) => word === "" || word === "heal" || word in says);
+}
+
+export async function run(world: World, name: string): Promise<void> {
+  const operations = operationsOf(world.declared);
+  const known = operations.find((one) => one.name === name) ?? furtherOperation(name);
+  if (known === undefined) {
+    const names = operations.map((one) => one.name);
+    throw new Error(`no operation ${name}; there are those of further-operations.ts, and: ${names.join(", ")}`);
+  }
+  if (!(await known.run(world))) throw new Error(`${name}: makes no sense now`);
+}
+
+type Seen = ReturnType<typeof seen>;
+
+/** All that a story can tell of a world; of units by their name, whatever kind they are. */
+export function seen(world: World) {
+  const { told, declared } = world;
+  const units = Object.keys(declared.roles);
+  const result = told?.result ?? null;
+  const { error, outcomes = [], decisions = [] } = (result?.document ?? {}) as Answer;
+  const waves = (told?.waves ?? []).map(({ unit, nodes }) => [
+    ...(units.length > 1 ? [`${nameOf(unit.replace(/@.*/, ""))}:`] : []),
+    ...nodes,
+  ]);
+  return {
+    exit: result?.exitCode ?? null,
+    error: error?.code ?? null,
+    /** `n1 failed` */
+    outcomes: outcomes.map(({ node, outcome }) => `${node} ${outcome}`).join(", "),
+    /** What a plan leaves to its reader. */
+    decisions: decisions.map(({ code }) => code).join(" "),
+    /** Of which nodes, one wave after the other. */
+    waves: waves.map((words) => words.join(" ")).join(" | "),
+    asked: [...(told?.asked ?? [])].sort().join(" "),
+    atOnce: told?.mostAtWork ?? 0,
+    /** In the fleet's order, how often each was read. */
+    looks: [...world.nodes.keys()].map((node) => told?.looks.get(node) ?? 0).join(" "),
+    changed: [...(told?.changed ?? [])].sort().join(" "),
+    commits: told?.commits ?? 0,
+    /** Of applied facts: `2 transition, 1 already-true`. */
+    grades: Object.fromEntries(world.board.units.map(({ unit, grades }) => [nameOf(unit), gradesOf(grades)])),
+    /** Nodes whose own record says that they have a unit. */
+    owned: [...world.nodes].flatMap(([name, { owned }]) => (owned.length > 0 ? [name] : [])).join(" "),
+    /** Nodes of which the record knows anything. */
+    recorded: [...world.observedState.states.keys()].join(" "),
+    next: nextIn(textOf(world)),
+    /** By unit, why it is not applied: `n1 failed`. */
+    board: Object.fromEntries(
+      world.board.units.map(({ unit, pending, claimed }) => {
+        const waiting = pending.map(({ node, reason }) => `${node} ${reason}`);
+        return [nameOf(unit), [...waiting, ...claimed.map((node) => `${node} claimed`)].join(", ") || "applied"];
+      }),
+    ),
+    /** By unit, the waves of the next run; or why there are none. */
+    due: Object.fromEntries(
+      currentPlan(world.state, world.observedState, new Date(world.nowMs)).units.map(({ unit, next }) => [
+        nameOf(unit.id),
+        next.kind === "start" ? next.waves.map((wave) => wave.join(" ")).join(" | ") : next.kind,
+      ]),
+    ),
+    /** By unit, which version each node has. */
+    has: Object.fromEntries(
+      units.map((unit) => [unit, [...world.nodes.keys()].map((node) => versionOn(world, node, unit)).join(" ")]),
+    ),
+  };
+}
+
+interface Answer {
+  readonly error?: { readonly code: string };
+  readonly decisions?: readonly { readonly code: string }[];
+  readonly outcomes?: readonly { readonly node: string; readonly outcome: string }[];
+}
+
+/** As a person reads it; of units by their name. */
+export function textOf(world: World): string {
+  return withoutKind(world, world.told?.result?.text(PLAIN) ?? "");
+}
+
+export function withoutKind({ declared }: World, text: string): string {
+  return text.replaceAll(declared.kind.unit.replace("NAME", ""), "");
+}
+
+function gradesOf(grades: Readonly<Record<string, number>>): string {
+  return Object.entries(grades)
+    .flatMap(([grade, count]) => (count > 0 ? [`${count} ${grade}`] : []))
+    .join(", ");
+}
+
+export function nextIn(text: string): string {
+  const lines = [...text.matchAll(/next: (rollcall .*?)(?= {2,}|$)/gm)].map(([, command = ""]) => command);
+  return [...new Set(lines)].join(" · ");
+}
+
+function versionOn(world: World, node: string, unit: string): string {
+  const text = world.text(node, unit);
+  if (text === null) return "none";
+  if (text === BY_HAND) return "hand";
+  return text === world.declared.roles[unit]?.text
+    ? "new"
+    : text === earlierVersion(world, unit)?.text
+      ? "old"
+      : "other";
+}

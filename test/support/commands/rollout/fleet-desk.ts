@@ -1,0 +1,305 @@
+import { expect } from "vitest";
+import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import type { Fault } from "../../../../src/adapters/memory/faults.ts";
+import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
+import { type MemoryBranch, MemoryRefs, snapshot } from "../../../../src/adapters/memory/observed/memory-refs.ts";
+import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
+import type { StoreFault } from "../../../../src/adapters/memory/observed/store-faults.ts";
+import { memorySimulator } from "../../../../src/adapters/memory/simulator.ts";
+import { parcelVerifier } from "../../../../src/adapters/signatures/verify-signature.ts";
+import { runApply } from "../../../../src/commands/nodes/apply.ts";
+import { runAsk } from "../../../../src/commands/nodes/ask.ts";
+import { runAudit } from "../../../../src/commands/nodes/audit.ts";
+import { runCheck } from "../../../../src/commands/nodes/check.ts";
+import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
+import { runBoard } from "../../../../src/commands/plan/board.ts";
+import { runPlan } from "../../../../src/commands/plan/plan.ts";
+import { type BoardPorts, readBoard } from "../../../../src/commands/plan/read-board.ts";
+import type { CommandResult } from "../../../../src/commands/result.ts";
+import { runEvents, runLog } from "../../../../src/commands/rollout/log.ts";
+import { runMetrics } from "../../../../src/commands/rollout/metrics.ts";
+import { runReconcile } from "../../../../src/commands/rollout/reconcile.ts";
+import {
+  runRolloutGet,
+  runRolloutList,
+  runRolloutNodes,
+  runRolloutStatus,
+} from "../../../../src/commands/rollout/rollout-read.ts";
+import { type OperatorSignal, runRolloutSignal } from "../../../../src/commands/rollout/rollout-signal.ts";
+import { runNodeList, runNodeShow } from "../../../../src/commands/roster/node-read.ts";
+import type { CloudEvent } from "../../../../src/model/document/cloud-event.ts";
+import type { ProgressEvent } from "../../../../src/model/progress-event.ts";
+import type { DesiredFiles } from "../../../../src/ports/desired-files.ts";
+import type { Download } from "../../../../src/ports/download.ts";
+import { NO_FILES } from "../../../../src/ports/no-files.ts";
+import type { Repository } from "../../../../src/ports/repository.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
+import type { SentSteps } from "../../../invariants/laws/foresight.ts";
+import { copyOf } from "../../../invariants/laws/world/machines.ts";
+import { textFiles } from "../../desired/text-files.ts";
+import { givenSecrets } from "../../engine/given-secrets.ts";
+
+type Files = Readonly<Record<string, string>>;
+
+const FILES = new WeakMap<Files, DesiredFiles>();
+
+export interface Answer {
+  readonly exit: number;
+  readonly text: string;
+  readonly document: Readonly<Record<string, unknown>>;
+  /** What follows each `next:`, in order, each once. */
+  readonly next: readonly string[];
+}
+
+/** A fleet in memory and every verb that tells of it: each call is a process of its own, a minute later. */
+export class FleetDesk {
+  readonly refs = new MemoryRefs();
+  readonly nodes: Map<string, MemoryNode>;
+  files: Files;
+  faults: readonly Fault[] = [];
+  /** Of the record; runs that are at work see what is added. */
+  readonly storeFaults: StoreFault[] = [];
+  /** Happens once, when a node was changed and the run goes on. */
+  afterVisit: (() => unknown) | null = null;
+  secrets: Readonly<Record<string, string>> = {};
+  /** What this machine fetches for nodes that cannot. */
+  download: Download = async ({ url }) => `${url}: no answer`;
+  /** What people see while runs are at work. */
+  seen: ProgressEvent[] = [];
+  /** Every change that was sent to a node. */
+  readonly sent: SentSteps[] = [];
+  /** What the webhook was told. */
+  readonly told: CloudEvent[] = [];
+  /** What main was when it was last reconciled; null: as it is now. */
+  earlier: Files | null = null;
+  /** Whether runs are asked to end as soon as they begin. */
+  isInterrupted = false;
+  /** Whether the folder has a commit at all. */
+  hasHistory = true;
+  /** Whether main has what is in it. */
+  isMerged = true;
+  nowMs = Date.parse("2026-11-30T10:00:00Z");
+  readonly #clock = { now: () => new Date(this.nowMs) };
+  #commits = 1;
+  #runs = 0;
+
+  constructor(names: readonly string[], files: Files) {
+    this.nodes = new Map(names.map((name) => [name, debianNode({ name })]));
+    this.files = files;
+  }
+
+  /** An independent desk in the same state. */
+  clone(): FleetDesk {
+    const copy = new FleetDesk([], this.files);
+    for (const [name, node] of this.nodes) copy.nodes.set(name, copyOf(node));
+    Object.assign(copy, { faults: this.faults, earlier: this.earlier, nowMs: this.nowMs });
+    Object.assign(copy.refs, { observed: this.refs.observed, live: this.refs.live, lock: this.refs.lock });
+    copy.#commits = this.#commits;
+    copy.#runs = this.#runs;
+    return copy;
+  }
+
+  merge(files: Files): void {
+    this.files = { ...this.files, ...files };
+    this.#commits += 1;
+  }
+
+  reconcile(isScheduled = false): Promise<Answer> {
+    const options = {
+      isScheduled,
+      budgetMs: null,
+      takeOverLock: false,
+      mainRewritten: false,
+      reason: null,
+      holder: "octocat",
+      actor: "octocat",
+    };
+    return this.#answer(runReconcile({ ...this.#doors(), interrupted: () => this.isInterrupted }, options));
+  }
+
+  board(): Promise<Answer> {
+    return this.#answer(runBoard(this.#doors(), { unit: null, markdown: false, page: null }));
+  }
+
+  plan(): Promise<Answer> {
+    const ports = {
+      ...this.#doors(),
+      history: { commit: async () => undefined },
+      simulator: memorySimulator,
+      signatures: parcelVerifier,
+      open: null,
+    };
+    return this.#answer(runPlan(ports, { base: null, scheduleMs: null }, { diff: false }));
+  }
+
+  async audit(): Promise<Answer> {
+    const recheck = { run: async () => ({ passed: false, message: "" }) };
+    const answer = await this.#answer(runAudit({ ...this.#doors(), recheck }, WHOLE_FLEET));
+    if (this.isMerged && this.hasHistory && this.storeFaults.length === 0) await this.#isRemembered();
+    return answer;
+  }
+
+  /** Whatever kind of unit it is about, `--at` says later what the board says now. */
+  async #isRemembered(): Promise<void> {
+    const ports = this.#doors();
+    const applied = async (from: BoardPorts) => {
+      const read = await readBoard(from);
+      return "board" in read ? read.board.units.map((unit) => [unit.unit, unit.applied]) : read.exitCode;
+    };
+    expect(await applied({ ...ports, ...this.#past(this.refs.observed) })).toEqual(await applied(ports));
+  }
+
+  #past(observed: MemoryBranch): Pick<BoardPorts, "store" | "isPast"> {
+    return { store: () => ({ read: async () => ({ observed: snapshot(observed), live: NO_FILES }) }), isPast: true };
+  }
+
+  check(): Promise<Answer> {
+    return this.#answer(runCheck(this.#doors(), { ...WHOLE_FLEET, diff: false }));
+  }
+
+  apply(more: Partial<Parameters<typeof runApply>[2]> = {}): Promise<Answer> {
+    const { repository, open, store } = this.#doors();
+    const options = { ...WHOLE_FLEET, dryRun: false, diff: false, allowUnmerged: false, reason: null, ...more };
+    return this.#answer(runApply(repository, open, options, { store, signatures: parcelVerifier, actor: "octocat" }));
+  }
+
+  node(name: string): Promise<Answer> {
+    return this.#answer(runNodeShow(this.#doors(), name));
+  }
+
+  /** What `--at` says of the moment at which the record was as it is in `observed`. */
+  past(observed: MemoryBranch, name: string | null): Promise<Answer> {
+    const ports = { ...this.#doors(), ...this.#past(observed) };
+    const board = { unit: null, markdown: false, page: null };
+    return this.#answer(name === null ? runBoard(ports, board) : runNodeShow(ports, name));
+  }
+
+  ask(fact: string): Promise<Answer> {
+    return this.#answer(runAsk(this.#doors(), fact, WHOLE_FLEET));
+  }
+
+  nodeList(): Promise<Answer> {
+    return this.#answer(runNodeList(this.#doors()));
+  }
+
+  log(about: string | null, max = 50): Promise<Answer> {
+    return this.#answer(runLog(this.#doors(), { about, most: max }));
+  }
+
+  events(about: string | null): Promise<Answer> {
+    return this.#answer(runEvents(this.#doors(), about));
+  }
+
+  metrics(): Promise<Answer> {
+    return this.#answer(runMetrics(this.#doors()));
+  }
+
+  status(unit: string): Promise<Answer> {
+    return this.#answer(runRolloutStatus(this.#doors(), unit));
+  }
+
+  list(): Promise<Answer> {
+    return this.#answer(runRolloutList(this.#doors(), { all: true }));
+  }
+
+  get(unit: string): Promise<Answer> {
+    return this.#answer(runRolloutGet(this.#doors(), unit));
+  }
+
+  rolloutNodes(unit: string): Promise<Answer> {
+    return this.#answer(runRolloutNodes(this.#doors(), unit));
+  }
+
+  signal(say: OperatorSignal["say"], unit: string, more: Partial<OperatorSignal> = {}): Promise<Answer> {
+    const word = {
+      say,
+      unit,
+      nodes: [],
+      reason: null,
+      acceptAlreadyTrue: false,
+      by: "octocat",
+      runId: `word-${++this.#runs}`,
+    };
+    return this.#answer(runRolloutSignal(this.#doors(), { ...word, ...more }));
+  }
+
+  #doors() {
+    const transport = new MemoryTransport(this.nodes, this.faults);
+    const change = transport.change.bind(transport);
+    transport.change = async (...request) => {
+      this.sent.push({ node: request[0].name, steps: request[1].steps });
+      const result = await change(...request);
+      const happens = this.afterVisit;
+      this.afterVisit = null;
+      await happens?.();
+      return result;
+    };
+    const [clock, secrets, runId] = [this.#clock, givenSecrets(this.secrets), `run-${++this.#runs}`];
+    const progress = { event: (event: ProgressEvent) => this.seen.push(event), end: () => {} };
+    const webhook = async (_url: string, event: CloudEvent) => {
+      this.told.push(event);
+      return null;
+    };
+    return {
+      signatures: parcelVerifier,
+      clock,
+      repository: this.#repository(),
+      store: () => new MemoryStore(this.refs, clock, this.storeFaults),
+      open: (parallel: number) => ({
+        ...{ runId, transport, secrets, clock, parallel, progress, webhook },
+        download: this.download,
+      }),
+    };
+  }
+
+  #repository(): Repository {
+    // The same files are the same object, so that only the first command reads them.
+    const files = FILES.get(this.files) ?? textFiles(this.files);
+    FILES.set(this.files, files);
+    const commit = String(this.#commits).padStart(40, "c");
+    const main = { branch: "origin/main", commit };
+    return {
+      workingTree: async () => files,
+      at: async (ref) => (this.earlier === null || ref === commit ? files : textFiles(this.earlier)),
+      status: async () => ({
+        ...{ git: this.hasHistory, head: this.hasHistory ? commit : null, dirty: [] },
+        ...{ mainBranch: main.branch, merged: this.isMerged, behind: null, unpushed: false },
+      }),
+      main: async () => (this.hasHistory ? main : null),
+      remote: async () => null,
+      lineage: async (head, recorded) => ({
+        ...{ shallow: false, descends: true, same: this.earlier === null || head === recorded },
+        ...{ newest: null, recordedFleetFile: undefined },
+      }),
+    };
+  }
+
+  async #answer(result: Promise<CommandResult>): Promise<Answer> {
+    const { exitCode: exit, document, text } = await result;
+    this.nowMs += 60_000;
+    const told = text(PLAIN);
+    const next = [...told.matchAll(/next: (rollcall .*?)(?= {2,}|$)/gm)].map(([, command = ""]) => command);
+    return { exit, text: told, document: document as Answer["document"], next: [...new Set(next)] };
+  }
+}
+
+/** A node with the role `web`. */
+function nodeFile(name: string, more: object = {}): string {
+  return JSON.stringify({ name, class: "server", address: `${name}.example.org`, roles: ["web"], ...more });
+}
+
+/** The role `web`, whose one file has this content. */
+function roleFile(version: number, content: string, more: object = {}): string {
+  const resources = [{ type: "file", path: "/etc/site", content }];
+  return JSON.stringify({ role: "web", version: String(version), description: "Test.", resources, ...more });
+}
+
+/** A whole repository: `version` is that of the role and the generation. */
+export function fleetFiles(names: readonly string[], version: number, content: string, more: object = {}): Files {
+  return {
+    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: String(version) }),
+    ...Object.fromEntries(names.map((name) => [`roster/nodes/${name}.yaml`, nodeFile(name)])),
+    "host-roles/web.yaml": roleFile(version, content, more),
+  };
+}

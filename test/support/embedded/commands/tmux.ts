@@ -1,0 +1,16 @@
+import { terminalsOf } from "../../../../src/adapters/memory/terminals.ts";
+import { type NodeCommand, printed } from "./command.ts";
+import { MAIN_PID } from "./systemctl.ts";
+
+/** `tmux … list-sessions -F FORMAT` of the server that the agents have. */
+export const runningTmux: NodeCommand = (args, _shell, { node }) => {
+  const format = args.at(-1) ?? "";
+  const lines = terminalsOf(node).sessions.map(({ name, fleet, run, projection, attached }) => {
+    const values: Readonly<Record<string, string>> = {
+      ...{ pid: MAIN_PID, session_name: name, session_attached: String(attached) },
+      ...{ "@rollcall_fleet": fleet, "@rollcall_run": run, "@rollcall_projection": projection },
+    };
+    return `${format.replace(/#\{([^}]+)\}/g, (_all, field: string) => values[field] ?? "")}\n`;
+  });
+  return printed(lines.join(""));
+};

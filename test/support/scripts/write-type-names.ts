@@ -1,0 +1,12 @@
+// Part of `npm run schemas`. The model lies below the catalogue and cannot import it, so it gets a generated list.
+import { writeFileSync } from "node:fs";
+import { TYPE_NAMES } from "../../../src/resources/index.ts";
+
+writeFileSync(
+  "src/model/node/resource-types.ts",
+  `// Generated from src/resources/ by \`npm run schemas\`.
+export const RESOURCE_TYPES = [
+${TYPE_NAMES.map((name) => `  "${name}",`).join("\n")}
+] as const;
+`,
+);

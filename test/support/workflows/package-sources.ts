@@ -1,0 +1,21 @@
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+
+const SOURCES = [
+  "src",
+  "schemas",
+  "host-roles",
+  "roster",
+  "test/support/embedded",
+  ".github/action",
+  ".gitignore",
+  "package.json",
+  "package-lock.json",
+  "build.mjs",
+  "prepare.mjs",
+];
+
+/** Copies what a build needs, without asking git: the checkout may have no .git. */
+export function copyPackageSources(target: string): void {
+  for (const path of SOURCES) cpSync(path, join(target, path), { recursive: true });
+}

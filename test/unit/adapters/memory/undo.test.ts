@@ -1,0 +1,60 @@
+import { describe, expect, it } from "vitest";
+import { answerQueries } from "../../../../src/adapters/memory/answers.ts";
+import type { Step, UnitRollback } from "../../../../src/model/node/node-operation.ts";
+import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
+import { planRollback } from "../../../../src/plan/drift/rollback.ts";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
+import { node, reach, request, step, target, write } from "../../../support/adapters/memory/fixture.ts";
+
+const UNIT = "role:web";
+const visit = { units: [UNIT], runId: "run-a", anew: true, forget: true };
+const textAt = (of: MemoryNode, path: string): string | null => {
+  const entry = of.files.get(path);
+  return entry?.type === "file" ? new TextDecoder().decode(entry.content.bytes()) : null;
+};
+
+function prepared(steps: readonly Step[], confirmWaitMs = 180_000) {
+  const web = node();
+  putFile(web, "/etc/a", "before");
+  const paths = ["/etc/a", "/etc/new"].map((path) => ({ path, hash: false, entries: false }));
+  const facts = answerQueries(web, { ...NO_QUERIES, paths });
+  const unit = { id: UNIT, onFailure: "rollback", confirmWaitMs, reversible: false } as const;
+  const rollback = planRollback(steps, facts, { unit, digest: "d", earlier: undefined });
+  return { web, way: reach(web), rollback: rollback as UnitRollback };
+}
+
+describe("a way back", () => {
+  it("is gone as soon as a step fails, and leaves what was there before", async () => {
+    const steps = [step([write("/etc/a")]), step([write("/etc/new"), write("/nowhere/b")])];
+    const { web, way, rollback } = prepared(steps);
+    const result = await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
+    expect(result).toMatchObject({ kind: "changed", undo: { result: "undone" } });
+    expect([textAt(web, "/etc/a"), textAt(web, "/etc/new")]).toEqual(["before", null]);
+  });
+
+  it.each([
+    ["in time", 180_000, "confirmed", "/etc/a"],
+    ["too late", 30_000, "late", "before"],
+  ])("of a guarded change that is confirmed %s", async (_when, waitMs, kind, text) => {
+    const steps = [{ ...step([write("/etc/a")]), confirm: true }];
+    const { web, way, rollback } = prepared(steps, waitMs);
+    await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
+    expect(await way.confirm(target(), visit)).toEqual({ kind });
+    expect(textAt(web, "/etc/a")).toBe(text);
+  });
+
+  it("that fails says so, and is there for the next one", async () => {
+    const steps = [step([write("/etc/a")]), step([write("/nowhere/b")])];
+    const { web, way, rollback } = prepared(steps);
+    web.undoFails = true;
+    const result = await way.change(target(), request(steps, {}, { rollbacks: [rollback] }), () => {});
+    expect(result).toMatchObject({ kind: "changed", undo: { result: "undo-failed" } });
+    expect([textAt(web, "/etc/a"), web.undo.get(UNIT)]).toEqual(["/etc/a", [expect.anything()]]);
+  });
+
+  it("does not exist where a command runs", () => {
+    const run = step([write("/etc/a"), { do: "run-command", run: "true", creates: null }]);
+    expect(prepared([run]).rollback).toBeNull();
+  });
+});

@@ -1,0 +1,136 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { fileViolations } from "./files.ts";
+import { importViolations, PURE_DIRECTORIES, type SourceFile } from "./imports.ts";
+import { typeNameViolations } from "./type-names.ts";
+
+const code = /\.(ts|mts|mjs|sh)$/;
+const repository: SourceFile[] = ["src", "test"]
+  .flatMap((directory) =>
+    readdirSync(directory, { recursive: true, encoding: "utf8" }).map((name) => `${directory}/${name}`),
+  )
+  .filter((path) => code.test(path))
+  .map((path) => ({ path, text: readFileSync(path, "utf8") }));
+
+describe("the map of src/README.md", () => {
+  it("is read from more than nothing", () => {
+    expect(repository.filter((file) => file.path.startsWith("src/")).length).toBeGreaterThan(20);
+  });
+  it("holds for every import", () => expect(importViolations(repository)).toEqual([]));
+  it("has its pure folders compiled as such", () => {
+    const { include } = JSON.parse(readFileSync("tsconfig.pure.json", "utf8")) as { include: string[] };
+    const there = PURE_DIRECTORIES.filter((directory) => existsSync(`src/${directory}`)).map(
+      (directory) => `src/${directory}`,
+    );
+    expect(include.filter((entry) => !entry.endsWith(".d.ts")).sort()).toEqual(there.sort());
+  });
+  it("holds for every file", () => expect(fileViolations(repository)).toEqual([]));
+});
+
+describe("resource types", () => {
+  it("are not recognised by name outside the catalogue", () => expect(typeNameViolations(repository)).toEqual([]));
+
+  it.each([
+    'spec.type === "file"',
+    'item.resource.type !== "link"',
+    'type === "systemd_unit"',
+    "switch (spec.type) {",
+    'const ONCE: ReadonlySet<ResourceTypeName> = new Set(["patch"]);',
+  ])("are recognised by name in: %s", (text) => {
+    expect(typeNameViolations([{ path: "src/plan/a.ts", text }])).toHaveLength(1);
+  });
+});
+
+describe("the guard itself", () => {
+  const one = (path: string, ...imports: string[]): SourceFile => ({
+    path,
+    text: imports.map((target) => `import "${target}";`).join("\n"),
+  });
+
+  it.each([
+    ["upward", one("src/kit/a.ts", "../model/b.ts"), "kit must not import model"],
+    [
+      "upward, types only",
+      { path: "src/plan/a.ts", text: 'import type { B } from "../engine/b.ts";' },
+      "plan must not import engine",
+    ],
+    [
+      "upward, import() type",
+      { path: "src/plan/a.ts", text: 'type B = import("../render/b.ts").B;' },
+      "plan must not import render",
+    ],
+    [
+      "upward, re-export",
+      { path: "src/shell/a.ts", text: 'export * from "../resources/b.ts";' },
+      "shell must not import resources",
+    ],
+    [
+      "upward, lazily",
+      { path: "src/render/a.ts", text: 'await import("../engine/b.ts");' },
+      "render must not import engine",
+    ],
+    [
+      "between neighbours",
+      one("src/registration/a.ts", "../resources/contract.ts"),
+      "registration must not import resources",
+    ],
+    ["of an adapter by the engine", one("src/engine/a.ts", "../adapters/ssh/b.ts"), "engine must not import adapters"],
+    ["of the pure part by an adapter", one("src/adapters/a.ts", "../plan/b.ts"), "adapters must not import plan"],
+    ["of main", one("src/commands/a.ts", "../main.ts"), "commands must not import main"],
+    ["of tests", one("src/kit/a.ts", "../../test/kit/a.ts"), "outside src/"],
+    ["of node: in the pure part", one("src/engine/a.ts", "node:fs"), "engine must not import node:fs"],
+    ["of a package in the pure part", one("src/plan/a.ts", "zod"), "plan must not import zod"],
+    [
+      "of a scoped package out of its place",
+      one("src/model/a.ts", "@noble/hashes/sha2.js"),
+      "must not import @noble/hashes/sha2.js",
+    ],
+  ])("refuses an import %s", (_what, file, message) => {
+    expect(importViolations([file])).toEqual([expect.stringContaining(message)]);
+  });
+
+  it.each([
+    ["a member that imports a member", one("src/resources/a.ts", "./b.ts")],
+    ["a member that imports the index", one("src/resources/a.ts", "./index.ts")],
+    ["an outsider that imports a member", one("src/plan/a.ts", "../resources/b.ts")],
+  ])("refuses %s of a catalogue", (_what, file) => {
+    const index = one("src/resources/index.ts", "./contract.ts", "./a.ts", "./b.ts");
+    expect(importViolations([index, file])).toContainEqual(expect.stringContaining("through its index only"));
+  });
+
+  it("lets members share what the index does not list", () => {
+    const index = one("src/resources/index.ts", "./a.ts", "./b.ts");
+    const a = one("src/resources/a.ts", "./contract.ts", "./ownership.ts", "zod");
+    expect(importViolations([index, a, one("src/resources/b.ts", "./ownership.ts")])).toEqual([]);
+  });
+
+  it("refuses cycles, however long", () => {
+    const ring = [one("src/kit/a.ts", "./b.ts"), one("src/kit/b.ts", "./c.ts"), one("src/kit/c.ts", "./a.ts")];
+    expect(importViolations(ring)).toEqual(["src/kit/a.ts: imports itself by way of src/kit/b.ts, src/kit/c.ts"]);
+  });
+
+  it("refuses a folder that is not on the map", () => {
+    expect(importViolations([one("src/attic/a.ts", "../kit/b.ts")])).toEqual([
+      expect.stringContaining("not on the map"),
+    ]);
+  });
+
+  it.each([
+    ["a catch-all", { path: "src/plan/utils.ts", text: "" }, 'named "utils"'],
+    ["a catch-all test", { path: "test/plan/helpers.test.ts", text: "" }, 'named "helpers"'],
+    ["a default export", { path: "src/plan/a.ts", text: "export default 1;\n" }, "default export"],
+    ["a unit id by hand", { path: "src/plan/a.ts", text: 'unit.startsWith("role:")' }, "unit ids are written"],
+    ["a second way to start git", { path: "src/adapters/a.ts", text: 'spawn("git", [])' }, "starts git"],
+    ["a default export by name", { path: "src/plan/a.ts", text: "export { a as default };\n" }, "default export"],
+  ])("refuses a file: %s", (_what, file, message) => {
+    expect(fileViolations([file])).toEqual([expect.stringContaining(message)]);
+  });
+
+  it("accepts what it should", () => {
+    expect(fileViolations([{ path: "src/agents/service.ts", text: "x\n".repeat(300) }])).toEqual([]);
+    expect(
+      importViolations([one("src/cli/a.ts", "../adapters/ssh/a.ts", "ssh2", "node:fs", "../commands/b.ts")]),
+    ).toEqual([]);
+    expect(importViolations([one("src/adapters/a.ts", "../ports/b.ts", "../shell/b.ts", "node:net")])).toEqual([]);
+  });
+});

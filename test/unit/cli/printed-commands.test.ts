@@ -1,0 +1,44 @@
+import { type Command, CommanderError } from "commander";
+import { expect, it } from "vitest";
+import { commandLine } from "../../../src/cli/program.ts";
+import { printedCommands, wordsOf } from "./printed-commands.ts";
+
+/** null: it is one, with all that it needs. */
+async function complaintOf(words: readonly string[]): Promise<string | null> {
+  const program = commandLine("0", () => async () => {});
+  const quiet = (command: Command): void => {
+    command.exitOverride().configureOutput({ writeOut: () => {}, writeErr: () => {} });
+    command.commands.forEach(quiet);
+  };
+  quiet(program);
+  try {
+    await program.parseAsync(words, { from: "user" });
+    return null;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.message;
+    throw error;
+  }
+}
+
+it("every command that the program or a page prints can be typed as it stands there", async () => {
+  const program = commandLine("0", () => async () => {});
+  const printed = new Map<string, { readonly where: string; readonly words: readonly string[] }>();
+  for (const command of printedCommands()) {
+    const words = wordsOf(command, program);
+    const isName = command.isQuoted && words.every((word) => /^[a-z]+$/.test(word));
+    if (words.length > 0 && !isName) printed.set(words.join(" "), { where: command.where, words });
+  }
+  const wrong: string[] = [];
+  for (const [text, { where, words }] of printed) {
+    // A verb that is filled in is one of its neighbours.
+    const group = program.commands.find((one) => one.name() === words[0]);
+    const neighbours = words[1] === "1" ? (group?.commands.map((one) => one.name()) ?? []) : [];
+    const verbs = neighbours.length === 0 ? [words[1]] : neighbours;
+    const complaints = await Promise.all(
+      verbs.map((verb) => complaintOf(words.toSpliced(1, 1, ...(verb ? [verb] : [])))),
+    );
+    if (!complaints.includes(null)) wrong.push(`${where}: ${text}: ${complaints[0]}`);
+  }
+  expect(printed.size).toBeGreaterThan(100);
+  expect(wrong).toEqual([]);
+});

@@ -1,0 +1,18 @@
+import { expect, it, vi } from "vitest";
+import { showChanges } from "../../../src/cli/watch.ts";
+
+it("shows each change once, and ends with the rollout", async () => {
+  const written = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  try {
+    const texts = ["wave 1", "wave 1", "wave 2", "applied"];
+    const read = async () => {
+      const text = texts.shift() ?? "";
+      const status = { standing: text === "applied" ? "applied" : "due" };
+      return { exitCode: 0, document: { status }, text: () => text };
+    };
+    expect((await showChanges(read, 1)).text({} as never)).toBe("applied");
+    expect(written.mock.calls.map(([text]) => text)).toEqual(["wave 1\n", "wave 2\n"]);
+  } finally {
+    written.mockRestore();
+  }
+});

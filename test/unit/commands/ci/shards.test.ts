@@ -1,0 +1,72 @@
+import { mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { handedFile } from "../../../../src/adapters/files/handed-file.ts";
+import { workflowRun } from "../../../../src/adapters/github/workflow-run.ts";
+import { claimIn, handOver } from "../../../../src/commands/ci/shards/handed-files.ts";
+import { WaveJobs } from "../../../../src/commands/ci/shards/wave-jobs.ts";
+import type { ReconcileResult } from "../../../../src/engine/run/reconcile.ts";
+import type { HandedNodes } from "../../../../src/engine/shards/collect.ts";
+import type { Shard } from "../../../../src/engine/shards/hand-out.ts";
+import type { NodeOutcome } from "../../../../src/model/node/node-outcome.ts";
+
+/** Two parts of a wave in a folder, as the job before leaves them. */
+async function handed() {
+  const directory = mkdtempSync(join(tmpdir(), "rollcall-handed-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const outputs = new Map<string, string>();
+  const run = {
+    ...workflowRun({ directory, quiet: true }),
+    output: async (name: string, value: string) => void outputs.set(name, value),
+  };
+  const shards = ["n1", "n2"].map((node) => ({ nodes: [node] }) as unknown as Shard);
+  const wave = { unit: "role:site", digest: "d", shards };
+  await handOver(run, wave, { runId: "r", epoch: 3 }, new Date("2026-12-24T02:00:00Z"));
+  const names = JSON.parse(outputs.get("shards") ?? "[]") as string[];
+  return { directory, run, names, wave: outputs.get("wave") ?? "" };
+}
+
+it("a job takes only the very file that the job before named", async () => {
+  const { directory, names, wave } = await handed();
+  const [one = "", other = ""] = names;
+  expect(JSON.parse(await handedFile(directory, wave))).toMatchObject({
+    run_id: "r",
+    epoch: 3,
+    shards: [["n1"], ["n2"]],
+  });
+  expect(await handedFile(directory, one)).toContain('"n1"');
+  renameSync(join(directory, `${other}.json`), join(directory, `${one}.json`));
+  await expect(handedFile(directory, one)).rejects.toMatchObject({ code: "not-handed-over" });
+  await expect(handedFile(directory, other)).rejects.toMatchObject({ code: "not-handed-over" });
+  expect(readdirSync(directory)).toHaveLength(2);
+});
+
+it("a result that is none counts as none", () => {
+  for (const text of [null, "", "{", "{}", '{ "v": 1, "run_id": "r" }']) expect(claimIn(text)).toBeNull();
+});
+
+it.each([
+  ["rolled-back", "due", 1],
+  ["converged", "applied", 0],
+  // It is tried again each time.
+  ["unreachable", "due", 0],
+  ["converged", "due", 0, true],
+] as [NodeOutcome["outcome"], string, number, boolean?][])(
+  "after a wave that ended with %s, while others are %s, %i further runs start (cancelled: %s)",
+  async (outcome, standing, runs, cancelled = false) => {
+    const started: string[] = [];
+    const forge = { dispatch: async (name: string) => started.push(name) && { kind: "ok", value: { run: null } } };
+    const ports = {
+      run: workflowRun({ directory: tmpdir(), quiet: true }),
+      repository: { main: async () => null },
+      forge,
+    };
+    const wave = { handed: {} as HandedNodes, claims: [] };
+    const jobs = new WaveJobs(ports as unknown as ConstructorParameters<typeof WaveJobs>[0], { wave, cancelled });
+    const visits = [{ unit: "role:a", outcome: { node: "n1", outcome, message: "" }, reports: [] }];
+    jobs.options.ending?.ended({ visits, unknown: [], refused: [] });
+    await jobs.next({ units: [{ standing }] } as unknown as ReconcileResult);
+    expect(started).toHaveLength(runs);
+  },
+);

@@ -1,0 +1,97 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { runPlan, runSimulation } from "../../../../src/commands/plan/plan.ts";
+import { planDocumentSchema } from "../../../../src/model/document/plan-document.ts";
+import { textContent } from "../../../../src/model/text-content.ts";
+import type { Lineage } from "../../../../src/ports/repository.ts";
+import { COMMIT } from "../../../support/engine/predict/proved-record.ts";
+import { doorsOf, readScenario } from "../../../support/plan/document/plan-scenario.ts";
+
+/** Reconciled at generation 41, and changed since: with a number of its own, and without one. */
+const raised = readScenario(readFileSync("test/fixtures/scenarios/plan/content-and-restart.txt", "utf8"));
+const text = readFileSync("test/fixtures/scenarios/plan/stale-generation.txt", "utf8");
+const unversioned = readScenario(text);
+const forgotten = readScenario(text.replace(/(--- head.*version: )7/s, "$18"));
+
+const BEFORE = textContent("version: 2\ngeneration: 41\n");
+const NEWER: Lineage = { shallow: false, descends: true, same: false, newest: null, recordedFleetFile: BEFORE };
+const WISH = { base: null, scheduleMs: null };
+const VIEW = { diff: false };
+
+function ports(
+  scenario: typeof raised,
+  lineage: Partial<Lineage>,
+  over: { merged?: boolean; dirty?: string[]; behind?: string } = {},
+) {
+  const plain = doorsOf(scenario);
+  const asked: string[] = [];
+  const repository = {
+    ...plain.repository,
+    status: async () => ({ ...(await plain.repository.status()), merged: true, ...over }),
+    lineage: async (_head: string, recorded: string | null) => {
+      asked.push(String(recorded));
+      return { ...NEWER, ...lineage };
+    },
+  };
+  return { doors: { ...plain, repository }, asked };
+}
+
+async function planned(...given: Parameters<typeof ports>) {
+  const { exitCode, document } = await runPlan(ports(...given).doors, WISH, VIEW);
+  const { blocks, warnings } = planDocumentSchema.parse(document);
+  return { exitCode, blocks, warnings: warnings.map(({ code }) => code) };
+}
+
+describe("a plan of what is merged", () => {
+  it("is blocked as the next merge run would refuse it, with the line that mends it", async () => {
+    expect(await planned(forgotten, {})).toEqual({
+      exitCode: 2,
+      warnings: [],
+      blocks: [
+        {
+          code: "stale-generation",
+          message: "generation 41 is not above 41, the last reconciled generation",
+          hint: "Run: rollcall generation bump --generation 41",
+          file: "roster/fleet.yaml",
+          line: null,
+        },
+      ],
+    });
+    const { doors: same, asked } = ports(forgotten, {});
+    expect((await runSimulation(same, WISH, "")).exitCode).toBe(2);
+    expect(asked).toEqual([COMMIT]);
+  });
+
+  it.each([
+    ["has a number of its own", raised, {}, {}],
+    ["is what was reconciled", forgotten, { same: true }, {}],
+    ["is older than what was reconciled", forgotten, { descends: false }, { behind: "c" }],
+    ["is not merged yet", forgotten, {}, { merged: false }],
+    ["is not committed yet", forgotten, {}, { dirty: ["roster/fleet.yaml"] }],
+  ] as const)("is not where it %s", async (_what, scenario, lineage, over) => {
+    const { dirty, ...rest } = { dirty: [], ...over };
+    expect(await planned(scenario, lineage, { ...rest, dirty: [...dirty] })).toMatchObject({ exitCode: 0, blocks: [] });
+  });
+
+  it("is blocked by a role that changed under the version that it had, whatever the number says", async () => {
+    const blocks = [{ code: "role-version", hint: `Run: rollcall generation bump --base ${COMMIT.slice(0, 12)}` }];
+    for (const over of [{}, { merged: false }, { merged: false, dirty: ["host-roles/edge.yaml"] }])
+      expect(await planned(unversioned, { recordedFleetFile: undefined }, over)).toMatchObject({ exitCode: 2, blocks });
+  });
+
+  it("is blocked where main's own tip was taken back", async () => {
+    const { exitCode, blocks } = await planned(raised, { descends: false });
+    expect({ exitCode, codes: blocks.map(({ code }) => code) }).toEqual({ exitCode: 2, codes: ["not-descending"] });
+  });
+
+  it("warns where this clone lacks the history to tell", async () => {
+    const expected = { exitCode: 0, blocks: [], warnings: ["shallow-clone"] };
+    expect(await planned(forgotten, { shallow: true, descends: false })).toEqual(expected);
+  });
+
+  it("is fenced against the base alone where one was named", async () => {
+    const { doors: all, asked } = ports(raised, {});
+    expect((await runPlan(all, { base: "base", scheduleMs: null }, VIEW)).exitCode).toBe(0);
+    expect(asked).toEqual([]);
+  });
+});

@@ -1,0 +1,128 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { gitHistory } from "../../../../src/adapters/git/git-history.ts";
+import { runWorkflows } from "../../../../src/commands/repository/workflows.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+import { stamped } from "../../../../src/render/workflows/stamp.ts";
+import { textFiles } from "../../../support/desired/text-files.ts";
+
+const FLEET = "version: 2\ngeneration: 1\nsecrets: { env: [SECRETS] }\n";
+const at = (digit: string) => `acme/rollcall@${digit.repeat(40)}`;
+
+/** The files of .github/workflows, as `workflows --write` leaves them. */
+class Directory {
+  readonly files = new Map<string, string>();
+  /** More of fleet.yaml. */
+  more = "";
+
+  async write(version: string, action: string, ...secrets: string[]) {
+    const repository = {
+      workingTree: async () => textFiles({ "roster/fleet.yaml": FLEET.replace("SECRETS", secrets.join()) + this.more }),
+    };
+    const present = [...this.files].map(([file, text]) => ({ file, text }));
+    const write = async (file: string, text: string) => void this.files.set(file, text);
+    const { exitCode, text } = await runWorkflows(
+      { repository: repository as never, history: gitHistory(".") },
+      { version, named: null, released: action, present, write },
+    );
+    return { exitCode, text: text(PLAIN) };
+  }
+
+  change(file: string, from: string, to: string): void {
+    const text = this.files.get(file) ?? "";
+    expect(text).toContain(from);
+    this.files.set(file, text.replace(from, to));
+  }
+}
+
+it("writes four files, and an upgrade keeps what people changed in them", async () => {
+  const directory = new Directory();
+  expect(await directory.write("1.0.0", at("1"), "A_TOKEN")).toMatchObject({ exitCode: 0 });
+  expect([...directory.files.keys()]).toEqual(["pull-request.yml", "reconcile.yml", "audit.yml", "comment.yml"]);
+  expect((await directory.write("1.0.0", at("1"), "A_TOKEN")).text).not.toContain("wrote");
+
+  for (const round of [2, 3]) {
+    if (round === 2) {
+      directory.change("reconcile.yml", "runs-on: ubuntu-24.04", "runs-on: [self-hosted, fleet]");
+      directory.change("reconcile.yml", "    steps:\n", "    steps:\n      - run: wg-quick up fleet\n");
+    }
+    const secrets = ["A_TOKEN", `TOKEN_${round}`];
+    const upgraded = await directory.write(`${round}.0.0`, at(String(round)), ...secrets);
+    expect(upgraded).toMatchObject({ exitCode: 0, text: expect.stringContaining("reconcile.yml, with your changes") });
+    expect(upgraded.text).not.toContain("take over");
+    const text = directory.files.get("reconcile.yml");
+    expect(text).toContain("runs-on: [self-hosted, fleet]\n");
+    expect(text).toContain("- run: wg-quick up fleet\n");
+    expect(text).toContain(`uses: ${at(String(round))} # v${round}.0.0\n`);
+    expect(text?.match(/(?<=secrets\.)\w*TOKEN\w*/g)).toEqual(secrets);
+  }
+});
+
+it("a signer takes the place of the key, also in files that people changed", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  directory.more = "ssh_signer: https://ca.example.org/1.0/ssh/sign\n";
+  for (const version of ["1.0.0", "2.0.0"]) {
+    expect(await directory.write(version, at("1"))).toMatchObject({ exitCode: 0 });
+    for (const file of ["reconcile.yml", "audit.yml", "comment.yml"]) {
+      const text = directory.files.get(file);
+      expect(text).toContain("ssh-signer: https://ca.example.org/1.0/ssh/sign\n");
+      expect(text).toContain("id-token: write\n");
+      expect(text).not.toContain("ROLLCALL_SSH_KEY");
+    }
+  }
+  expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  directory.more = "";
+  await directory.write("2.0.0", at("1"));
+  for (const text of directory.files.values()) expect(text).not.toMatch(/signer/);
+});
+
+it("jobs for large waves come and go with shard_size, also in a file that people changed", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  directory.more = "shard_size: 10000\n";
+  expect(await directory.write("1.0.0", at("1"))).toMatchObject({ exitCode: 0 });
+  expect(directory.files.get("reconcile.yml")).toMatch(
+    /--shard-size\n +10000\n[\s\S]* {2}shard:\n[\s\S]* {2}collect:\n/,
+  );
+  directory.more = "";
+  await directory.write("2.0.0", at("1"));
+  expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  expect(directory.files.get("reconcile.yml")).not.toContain("shard");
+});
+
+it("shows what is new where people changed an older text, and writes nothing where both changed a line", async () => {
+  const directory = new Directory();
+  await directory.write("1.0.0", at("1"));
+  // As if that version had written another digest, that is another text.
+  const [, digest = ""] = /\((\w{16})\)/.exec(directory.files.get("audit.yml") ?? "") ?? [];
+  directory.change("audit.yml", digest, "0".repeat(16));
+  directory.change("audit.yml", "timeout-minutes: 60", "timeout-minutes: 90");
+  const { text } = await directory.write("2.0.0", at("2"));
+  expect(text).toContain("take over what you need");
+  expect(text).toContain("-    timeout-minutes: 90");
+  expect(directory.files.get("audit.yml")).toContain("timeout-minutes: 90");
+
+  directory.change("comment.yml", "# v2.0.0", "# v2.0.0, which we like");
+  const before = new Map(directory.files);
+  const refused = await directory.write("3.0.0", at("3"));
+  expect(refused).toMatchObject({ exitCode: 1, text: expect.stringContaining("nothing was written") });
+  expect(refused.text).toContain("next: git rm .github/workflows/comment.yml && rollcall workflows --write");
+  expect(directory.files).toEqual(before);
+});
+
+it("upgrades an edited reconcile.yml with shards that 0.2.0 wrote", async () => {
+  const directory = new Directory();
+  directory.more = "shard_size: 1\n";
+  directory.files.set(
+    "reconcile.yml",
+    stamped(readFileSync("test/support/workflows/reconcile-0.2.0.yml", "utf8"), "0.2.0"),
+  );
+  directory.change("reconcile.yml", "timeout-minutes: 75", "timeout-minutes: 90");
+  const { exitCode, text } = await directory.write("0.3.0", at("2"), "API_TOKEN");
+  expect([exitCode, text]).toEqual([0, expect.stringContaining("take over what you need")]);
+  expect(directory.files.get("reconcile.yml")).toContain("timeout-minutes: 90");
+  expect(directory.files.get("reconcile.yml")).not.toContain(at("1"));
+});

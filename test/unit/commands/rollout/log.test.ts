@@ -1,0 +1,103 @@
+import { expect, it } from "vitest";
+import { putFile } from "../../../../src/simulation/files/file-operations.ts";
+import type { MemoryNode } from "../../../../src/simulation/memory-node.ts";
+import { FleetDesk, fleetFiles } from "../../../support/commands/rollout/fleet-desk.ts";
+
+const NAMES = ["n1", "n2"];
+
+/** Applied everywhere, then changed so that n2 cannot follow. */
+async function history(): Promise<FleetDesk> {
+  const fleet = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "one\n"));
+  await fleet.reconcile();
+  fleet.merge(fleetFiles(NAMES, 2, "two\n"));
+  fleet.faults = [{ node: "n2", fault: "unreachable" }];
+  await fleet.reconcile();
+  return fleet;
+}
+
+it("tells what happened, newest first, of all, of a unit and of a node", async () => {
+  const fleet = await history();
+  const all = (await fleet.log(null)).document.entries as { at: string; node: string | null; what: string }[];
+  expect(all.map(({ at }) => at)).toEqual(
+    all
+      .map(({ at }) => at)
+      .toSorted()
+      .reverse(),
+  );
+  expect(all.at(-1)?.what).toMatch(/^started by octocat: n1, n2, generation 1/);
+  const ofNode = (await fleet.log("n2")).document.entries as typeof all;
+  expect(new Set(ofNode.map(({ node }) => node))).toEqual(new Set(["n2"]));
+  expect((await fleet.log("role:web", 2)).document).toMatchObject({ entries: [{}, {}], more: all.length - 2 });
+  expect(await fleet.log("n9")).toMatchObject({ exit: 2, document: { error: { code: "unknown-node" } } });
+  // Under another name it has the same past.
+  const renamed = { name: "web", aliases: ["n2"], class: "server", address: "n2.example.org", roles: ["web"] };
+  fleet.merge({ "roster/nodes/n2.yaml": JSON.stringify(renamed) });
+  fleet.files = Object.fromEntries(
+    Object.entries(fleet.files).map(([path, text]) => [path.replace("nodes/n2.yaml", "nodes/web.yaml"), text]),
+  );
+  for (const name of ["web", "n2"]) expect((await fleet.log(name)).document.entries).toEqual(ofNode);
+});
+
+it("a node says what it has, since when, from which commit and by whom", async () => {
+  const fleet = await history();
+  const one = await fleet.node("n1");
+  expect(one.document).toMatchObject({
+    contact: "ok",
+    units: [
+      { unit: "role:web", state: "applied", last_applied: { by: "octocat", commit: expect.stringMatching(/^c/) } },
+    ],
+  });
+  expect((await fleet.node("n2")).document).toMatchObject({
+    contact: "unreachable",
+    units: [{ state: "pending", last_applied: { commit: expect.any(String) } }],
+  });
+  expect((await fleet.nodeList()).text).toMatch(/^n1 +server +n1\.example\.org +1 of 1 applied +answers/m);
+  expect(await fleet.node("n")).toMatchObject({ exit: 2, document: { error: { code: "unknown-node" } } });
+});
+
+it("tells what was found changed by hand, once, and what was known of it then", async () => {
+  const fleet = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "one\n"));
+  await fleet.reconcile();
+  const [applied, visited] = [fleet.refs.observed, new Date(fleet.nowMs - 60_000).toISOString()];
+  const write = (text: string) => putFile(fleet.nodes.get("n1") as MemoryNode, "/etc/site", text);
+  write("by hand\n");
+  await fleet.audit();
+  const changed = fleet.refs.observed;
+  write("by hand again\n");
+  await fleet.audit();
+  expect(fleet.refs.observed).toBe(changed);
+  write("one\n");
+  await fleet.audit();
+  const { entries } = (await fleet.log("n1")).document as { entries: { what: string; actor: string }[] };
+  expect(entries.map(({ actor, what }) => `${actor}: ${what}`)).toEqual([
+    "audit: as applied again",
+    "audit: found changed on the node: file:/etc/site",
+    "octocat: applied",
+  ]);
+  const then = async (observed: typeof applied) => [
+    (await fleet.past(observed, null)).document.units,
+    (await fleet.past(observed, "n1")).document,
+  ];
+  // Audits that found nothing new are not kept, so that the visit is the last that is known.
+  expect(await then(applied)).toMatchObject([[{ applied: NAMES, oldest_read: visited }], { contact: "not-kept" }]);
+  expect(await then(changed)).toMatchObject([
+    [{ applied: ["n2"], pending: [{ node: "n1", reason: "proof-lost" }] }],
+    {},
+  ]);
+  expect(await then(fleet.refs.observed)).toMatchObject([[{ applied: NAMES, oldest_read: visited }], { items: [] }]);
+});
+
+it("does not say of a unit that left a node that it was applied there", async () => {
+  const fleet = new FleetDesk(NAMES, fleetFiles(NAMES, 1, "one\n"));
+  await fleet.reconcile();
+  const file = JSON.parse(fleet.files["roster/nodes/n2.yaml"] ?? "");
+  fleet.merge({ "roster/nodes/n2.yaml": JSON.stringify({ ...file, roles: [] }) });
+  await fleet.reconcile();
+  const { entries } = (await fleet.log("role:web")).document as { entries: { node: string | null; what: string }[] };
+  const [end, begin] = entries.filter(({ node }) => node === null);
+  expect(entries.filter(({ node }) => node === "n2").map(({ what }) => what)).toEqual(["released", "applied"]);
+  expect([end?.what, begin?.what]).toEqual([
+    "released on all of them",
+    expect.stringMatching(/^to be released, started by/),
+  ]);
+});

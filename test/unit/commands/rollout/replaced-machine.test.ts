@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { FleetDesk } from "../../../support/commands/rollout/fleet-desk.ts";
+
+const KEYS = ["IB9Mlm5YezB3GTahABTRNR199Dsh5qgFgkgNQJft4YXP", "IAiPm+7f9/+Bk6A+8jfV5XvdTFCcDpiikdsv4DvY8IIm"];
+const keyOf = (node: string, key = KEYS[0]) => `${node}.example.org ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA${key}\n`;
+const fleet = (generation: number) => ({ "roster/fleet.yaml": `version: 2\ngeneration: ${generation}\n` });
+
+it("a merged host key that replaces another one is that of another machine: the plan says so, and the run looks", async () => {
+  const desk = new FleetDesk(["n1", "n2"], {
+    ...fleet(1),
+    ...Object.fromEntries(
+      ["n1", "n2"].map((name) => [
+        `roster/nodes/${name}.yaml`,
+        `name: ${name}\nclass: web\naddress: ${name}.example.org\n`,
+      ]),
+    ),
+    "roster/known_hosts": keyOf("n1") + keyOf("n2"),
+    "host-roles/host.yaml":
+      'role: host\nversion: 1\ndescription: x\nresources:\n  - { type: file, path: /etc/x, content: "one" }\n',
+  });
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+  desk.nodes.set("n2", debianNode({ name: "another" }));
+  desk.earlier = desk.files;
+  desk.merge({ ...fleet(2), "roster/known_hosts": keyOf("n1") + keyOf("n2", KEYS[1]) });
+  expect((await desk.plan()).text).toMatch(/unknown +write +file:\/etc\/x/);
+  // A run that ends before it has looked leaves that to the next one.
+  desk.isInterrupted = true;
+  await desk.reconcile();
+  desk.isInterrupted = false;
+  expect(await desk.reconcile()).toMatchObject({ exit: 0, text: expect.stringContaining("1 of 1 node converged") });
+  expect(desk.nodes.get("n2")?.files.get("/etc/x")).toBeDefined();
+});

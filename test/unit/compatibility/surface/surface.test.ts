@@ -1,0 +1,47 @@
+import { readFileSync } from "node:fs";
+import type { Command } from "commander";
+import { expect, it } from "vitest";
+import { commandLine } from "../../../../src/cli/program.ts";
+import { JSON_COMMANDS } from "../../../compatibility/format-2/json-commands.ts";
+import { surfaceOf } from "../../../compatibility/surface/surface.ts";
+
+function commandsOf(command: Command, name: string): readonly string[] {
+  return [
+    name,
+    ...command.options.map(({ long, short }) => `${name} ${long ?? short}`),
+    ...command.commands.flatMap((inner) =>
+      [inner.name(), ...inner.aliases()].flatMap((word) => commandsOf(inner, `${name} ${word}`)),
+    ),
+  ];
+}
+
+it("every command, flag, key, JSON field, action input and variable of a release still exists", () => {
+  const released = readFileSync(new URL("../../../compatibility/surface/released.txt", import.meta.url), "utf8")
+    .trim()
+    .split("\n");
+  const current = new Set([
+    ...commandsOf(
+      commandLine("0", () => async () => {}),
+      "rollcall",
+    ),
+    ...surfaceOf("."),
+  ]);
+  expect(released.length).toBeGreaterThan(900);
+  expect(released.filter((line) => !current.has(line))).toEqual([]);
+});
+
+it("every command of the last release has its JSON fields pinned", () => {
+  const released = readFileSync(new URL("../../../compatibility/surface/released.txt", import.meta.url), "utf8").split(
+    "\n",
+  );
+  const commands = released.filter((line) => /^rollcall [a-z -]+$/.test(line) && !line.includes(" -"));
+  const leaves = commands.filter((command) => !commands.some((other) => other.startsWith(`${command} `)));
+  const pinned = JSON_COMMANDS.flat().map((call) => `rollcall ${call} `);
+  expect(leaves.length).toBeGreaterThan(70);
+  expect(leaves.filter((command) => !pinned.some((call) => call.startsWith(`${command} `)))).toEqual([]);
+});
+
+it("the changelog has a section for the current version", () => {
+  const { version } = JSON.parse(readFileSync("package.json", "utf8"));
+  expect(readFileSync("CHANGELOG.md", "utf8")).toContain(`\n## ${version}`);
+});

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { parse } from "yaml";
+import { userData } from "../../../../src/desired/edit/user-data.ts";
+
+const given = {
+  name: "n1",
+  opens: ["ssh-ed25519 AAAA"],
+  hostKey: { private: "secret\n", public: "ssh-ed25519 BBBB n1" },
+};
+const logins = (user: string, become: "sudo" | "none") => parse(userData({ ...given, user, become }));
+
+it("the login is made as the roster wants it: with sudo, without, or root itself", () => {
+  expect(logins("deploy", "sudo").users).toEqual([
+    "default",
+    expect.objectContaining({ name: "deploy", sudo: expect.any(String) }),
+  ]);
+  expect(logins("deploy", "none").users[1]).not.toHaveProperty("sudo");
+  // An account that exists keeps its password and shell; cloud-init closes root's login unless told otherwise.
+  expect(logins("root", "none")).toMatchObject({
+    users: ["default", { name: "root", ssh_authorized_keys: given.opens }],
+    disable_root: false,
+  });
+});

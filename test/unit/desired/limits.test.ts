@@ -1,0 +1,59 @@
+import { expect, it } from "vitest";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
+import type { FileContent } from "../../../src/model/file-content.ts";
+import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
+
+const MIB = 1024 * 1024;
+const PATH = "host-roles/web/files/www/big";
+
+/** Validates a role that ships one file, which cannot be loaded as a whole. */
+function shipping(size: number, keys = "source: www/big"): readonly object[] {
+  const files = textFiles({
+    "roster/fleet.yaml": FLEET,
+    "roster/nodes/n1.yaml": node("n1", "roles: [web]\n"),
+    "host-roles/web.yaml": role("web", "", `\n  - { type: file, path: /srv/big, ${keys} }`),
+    [PATH]: "",
+  });
+  const content: FileContent = {
+    sha256: "0".repeat(64),
+    size,
+    range: (_offset, length) => new Uint8Array(length),
+    bytes: () => expect.unreachable("the file was loaded into memory"),
+  };
+  const { diagnostics } = loadDesired({ ...files, read: (path) => (path === PATH ? content : files.read(path)) });
+  return diagnostics.filter(({ severity }) => severity === "error");
+}
+
+it("accepts a file at the limit, and names file and limit above it", () => {
+  expect(shipping(1024 * MIB)).toEqual([]);
+  expect(shipping(1024 * MIB + 1)).toMatchObject([
+    { file: PATH, message: "the file has 1025 MiB, and the limit is 1024 MiB" },
+  ]);
+});
+
+it("refuses a template that would not fit into memory, without rendering it", () => {
+  expect(shipping(257 * MIB, "source: www/big, template: true")).toMatchObject([
+    { file: "host-roles/web.yaml", code: "limit-exceeded" },
+  ]);
+});
+
+it("says that a source is a directory", () => {
+  expect(shipping(1, "source: www")).toMatchObject([{ message: expect.stringContaining("www is a directory") }]);
+});
+
+it("counts the resources of all roles of a node", () => {
+  const directories = (name: string, length: number): string =>
+    role(
+      name,
+      "",
+      Array.from({ length }, (_, index) => `\n  - { type: directory, path: /srv/${name}${index} }`).join(""),
+    );
+  const files = textFiles({
+    "roster/fleet.yaml": FLEET,
+    "roster/nodes/both.yaml": node("both", "roles: [a, b]\n"),
+    "roster/nodes/one.yaml": node("one", "roles: [a]\n"),
+    "host-roles/a.yaml": directories("a", 10_000),
+    "host-roles/b.yaml": directories("b", 1),
+  });
+  expect(loadDesired(files).diagnostics).toMatchObject([{ file: "roster/nodes/both.yaml", code: "limit-exceeded" }]);
+});

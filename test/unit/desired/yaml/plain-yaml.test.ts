@@ -1,0 +1,121 @@
+import { readdirSync, readFileSync } from "node:fs";
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { Composer } from "yaml";
+import { COMPOSE_OPTIONS } from "../../../../src/desired/yaml/compose.ts";
+import { readPlain } from "../../../../src/desired/yaml/plain-yaml.ts";
+import { tokenize } from "../../../../src/desired/yaml/tokens.ts";
+import { toValue } from "../../../../src/desired/yaml/values.ts";
+
+const FLEET = ["test/fixtures/sample-fleet"].flatMap((directory) =>
+  readdirSync(directory, { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".yaml"))
+    .map((path) => readFileSync(`${directory}/${path}`, "utf8")),
+);
+
+/** What the yaml package makes of a text; undefined when there is anything to report. */
+function readByPackage(text: string) {
+  const { tokens, findings, whole } = tokenize(text);
+  const [document, second] = new Composer(COMPOSE_OPTIONS).compose(tokens, true, text.length);
+  const { value, findings: more } = toValue(document?.contents);
+  const reported = [...findings, ...more, ...(document?.errors ?? []), ...(document?.warnings ?? [])];
+  return whole && second === undefined && reported.length === 0 ? value : undefined;
+}
+
+it("reads the files of the example fleet without the package", () => {
+  expect(FLEET.filter((text) => readPlain(text) === undefined)).toEqual([]);
+});
+
+/** Pieces that mean something to YAML, somewhere. */
+const PIECES = [
+  ...[
+    "\n",
+    " ",
+    "  ",
+    "\n  ",
+    "\n    ",
+    "- ",
+    "-",
+    ": ",
+    ":",
+    "?",
+    "? ",
+    "|",
+    "|-",
+    ">",
+    "|\n",
+    "[",
+    "]",
+    "{",
+    "}",
+    ", ",
+    ",",
+    "#",
+  ],
+  ...[
+    " # x",
+    "'",
+    '"',
+    "''",
+    "\\",
+    "&a",
+    "*a",
+    "!t",
+    "<<: ",
+    "%",
+    "@",
+    "`",
+    "~",
+    "---\n",
+    "...\n",
+    "=",
+    "a",
+    "a: b\n",
+    "mode: 0644\n",
+  ],
+  ...[
+    "run: x # y\n",
+    "\t",
+    "\r",
+    "\u00a0",
+    "é",
+    "–",
+    "\u2028",
+    "\ufeff",
+    "__proto__: x\n",
+    "[a, b]",
+    "{ a: b }",
+    "0",
+    "-1",
+  ],
+];
+
+const damaged = fc
+  .tuple(
+    fc.constantFrom(...FLEET),
+    fc.array(fc.tuple(fc.nat(), fc.nat(12), fc.constantFrom("", ...PIECES)), { minLength: 1, maxLength: 3 }),
+    fc.tuple(fc.nat(), fc.nat(300)),
+  )
+  .map(([text, changes, [from, length]]) => {
+    // A part is enough, and quicker to read: whole lines, and a change in them.
+    const begin = text.lastIndexOf("\n", from % text.length) + 1;
+    const part = text.slice(begin, text.indexOf("\n", begin + length) + 1 || undefined);
+    return changes.reduce((now, [at, cut, piece]) => {
+      const place = at % (now.length + 1);
+      return now.slice(0, place) + piece + now.slice(place + cut);
+    }, part);
+  });
+
+it("gives what the package gives, or leaves the text to it", () => {
+  const runs = Number(process.env.ROLLCALL_PROPERTY_RUNS ?? 0) * 1000 || 5000;
+  let plain = 0;
+  const same = (text: string) => {
+    const value = readPlain(text);
+    if (value === undefined) return;
+    plain++;
+    expect(value).toEqual(readByPackage(text));
+  };
+  for (const text of FLEET) same(text);
+  fc.assert(fc.property(damaged, same), { numRuns: runs });
+  expect(plain).toBeGreaterThan(runs / 20);
+});

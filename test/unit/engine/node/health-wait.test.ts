@@ -1,0 +1,55 @@
+import { describe, expect, it } from "vitest";
+import { debianNode } from "../../../../src/adapters/memory/debian-node.ts";
+import { run } from "../run-in-memory.ts";
+import { NODE, smallFleet } from "../small-fleet.ts";
+
+const SECOND = 1000;
+const FILE = "/etc/systemd/system/app.service";
+const service = (restart: string) => [
+  { type: "file", path: FILE, content: `[Service]\nExecStart=/bin/app\nRestart=${restart}\n` },
+  { type: "systemd_unit", name: "app.service", state: "started", unit_file: FILE },
+];
+
+/** Applies a role whose service lasts so long, as the fleet's health wait of 10 seconds or the role's own finds it. */
+async function applied(afterMs: number, restart: string, health_wait?: string, says = "") {
+  const web = debianNode({ name: NODE });
+  web.crashing.set("app.service", { afterMs, says });
+  const rollout = health_wait === undefined ? {} : { rollout: { health_wait } };
+  const state = smallFleet({ app: { ...rollout, resources: service(restart) } });
+  const { result } = await run("apply", state, new Map([[NODE, web]]));
+  return { outcome: result.outcomes[0]?.outcome, message: result.outcomes[0]?.message };
+}
+
+describe("a service that was started", () => {
+  it.each([
+    ["dies within the wait", 2 * SECOND, "no", undefined, "not-converged"],
+    ["outlives the wait", 11 * SECOND, "no", undefined, "converged"],
+    ["is started again within it", 9 * SECOND, "always", undefined, "not-converged"],
+    ["is started again long before its end", 40 * SECOND, "always", "1m", "not-converged"],
+    ["dies within the wait of its role", 11 * SECOND, "no", "1m", "not-converged"],
+    ["dies after the wait of its role", 2 * SECOND, "no", "1s", "converged"],
+  ])("and %s", async (_what, afterMs, restart, wait, outcome) => {
+    expect(await applied(afterMs, restart, wait)).toMatchObject({ outcome });
+  });
+
+  it("and again within the wait has failed, also when emptied folders make further rounds", async () => {
+    const web = debianNode({ name: NODE });
+    const fleet = new Map([[NODE, web]]);
+    const resources = ["/srv/a", "/srv/a/b"].map((path) => ({ type: "directory", path }));
+    const left = { resources, on_release: "remove" as const };
+    await run("apply", smallFleet({ left }), fleet);
+    web.crashing.set("app.service", { afterMs: 40 * SECOND, says: "" });
+    const app = { resources: service("always"), rollout: { health_wait: "1m" } };
+    const { outcomes, calls } = await run("apply", smallFleet({ app, left }, ["app"]), fleet);
+    expect(calls(NODE).change).toBeGreaterThan(1);
+    expect(outcomes).toEqual(["not-converged"]);
+  });
+
+  it("and failed is reported with what it said last", async () => {
+    expect(await applied(SECOND, "no", undefined, "cannot bind port 80")).toEqual({
+      outcome: "not-converged",
+      message:
+        "systemd_unit:app.service still differs after apply: failed, exit-code; its log ends with: cannot bind port 80",
+    });
+  });
+});

@@ -1,0 +1,36 @@
+import { expect, it } from "vitest";
+import { showableOutput, showableUndo, withShowableOutput } from "../../../../src/engine/node/program-output.ts";
+import { historyHash } from "../../../../src/plan/drift/secret-history.ts";
+import { caseFacts } from "../../../support/resources/resource-case.ts";
+
+const OLD = "0ld/pass word!";
+
+function work(whyHeld = null) {
+  const hashes = new Map([["salt", new Set([historyHash("salt", OLD)])]]);
+  return {
+    node: { name: "n1" },
+    everyRole: [{ resources: [{ spec: { type: "health", id: "health:a" } }] }],
+    earlierSecrets: { known: ["current-value"], unknown: new Map([["n1", { whyHeld, hashes }]]) },
+  };
+}
+
+it.each([OLD, `url=db://app:${OLD}@db`, `first\n  "${OLD}",\nlast`])("withholds a replaced value in %j", (output) => {
+  expect(showableOutput(work(), output)).toMatch(/^output withheld/);
+});
+
+it("shows other output of a node whose earlier values were replaced", () => {
+  expect(showableOutput(work(), "line 3: unknown key")).toBe("line 3: unknown key");
+});
+
+it("withholds why a rollback failed while the node may hold an unknown value", () => {
+  const undo = { result: "undo-failed", why: "anything" };
+  expect(showableUndo(work("it waits"), undo).why).toBe("output withheld, because it waits");
+  const facts = withShowableOutput(work("it waits"), { ...caseFacts(), undone: new Map([["role:a", undo]]) });
+  expect(facts.undone.get("role:a").why).toBe("output withheld, because it waits");
+});
+
+it("drops the last word of a check's output if the node may have cut it", () => {
+  const output = `${"x".repeat(385)}\n pw=current-va`;
+  const checks = new Map([["health:a", { kind: "ran", exit: 1, output }]]);
+  expect(withShowableOutput(work(), { ...caseFacts(), checks }).checks.get("health:a").output).toMatch(/x\n …$/);
+});

@@ -1,0 +1,110 @@
+import { expect, it } from "vitest";
+import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
+import { desiredFleet, file, killed, World } from "./reconcile-world.ts";
+
+const NAMES = ["lb1", "lb2", "w1", "w2", "w3"];
+const DOWN = { exitCode: 1, output: "refused" };
+
+function fleet(text, more = {}, nodeKeys = {}) {
+  const nodes = NAMES.map((name, index) => [
+    name,
+    { address: `192.0.2.${index + 1}`, roles: [name.startsWith("w") ? "web" : "lb"], ...nodeKeys[name] },
+  ]);
+  const web = {
+    risk: "safe",
+    rollout: { max_unavailable: "1" },
+    health: ["pg_isready"],
+    drain: { on: ["role:lb"], out: "out", in: "in" },
+    resources: [file("/etc/app", text, more)],
+  };
+  return desiredFleet({ nodes: Object.fromEntries(nodes), roles: { web, lb: { resources: [] } } });
+}
+
+async function settled() {
+  const world = new World(NAMES);
+  /** What lb1 and the web nodes were told, in order. */
+  const run = async (state, settings = {}) => {
+    const steps = [];
+    const onChange = (node, { steps: [step] }) =>
+      step && node !== "lb2" && steps.push(node === "lb1" ? step.resource.replace("drain ", "") : node);
+    world.nowMs += 120_000;
+    await world.reconcile(state, { ...settings, onChange });
+    return steps.join(", ");
+  };
+  expect(await run(fleet("one"))).toBe("w1, w2, w3");
+  const cells = (state) =>
+    currentPlan(state, world.observedState, world.clock.now()).units.find(({ unit }) => unit.id === "role:web").cells;
+  return { world, run, cells };
+}
+
+const around = (...nodes) => nodes.map((node) => `out ${node}, ${node}, in ${node}`).join(", ");
+
+it("drains one node at a time, and puts it back after a rollback too", async () => {
+  const { run } = await settled();
+  expect(await run(fleet("two"))).toBe(around("w1", "w2", "w3"));
+  expect(await run(fleet("bad", { owner: "nosuch" }))).toBe(around("w1"));
+});
+
+it("undoes a drain that fails on one balancer, and changes nothing", async () => {
+  const { run, cells } = await settled();
+  expect(await run(fleet("two"), { faults: [{ node: "lb2", fault: "unreachable" }] })).toBe("out w1, in w1");
+  expect(cells(fleet("two"))[0].detail).toMatch(/drain.out of role:web failed on lb2.*nothing was changed/);
+});
+
+it("changes an unhealthy node first, and no other until it has recovered", async () => {
+  const { world, run } = await settled();
+  world.node("w3").commands.set("pg_isready", DOWN);
+  expect([await run(fleet("two")), await run(fleet("two"))]).toEqual(["out w3, w3", ""]);
+  const { units } = currentPlan(fleet("two"), world.observedState, world.clock.now());
+  expect(unitStatus(units.at(-1)).detail).toBe("waits for w3 to recover (max_unavailable of role:web)");
+  world.node("w3").commands.clear();
+  expect(await run(fleet("two"))).toBe(`in w3, ${around("w1", "w2")}`);
+});
+
+it.each([
+  ["begin", around("w1", "w2", "w3")],
+  ["end", `in w1, ${around("w2", "w3")}`],
+])("shows and restores a node that a run killed at the %s left out", async (at, rest) => {
+  const { run, cells } = await settled();
+  await killed(
+    run(fleet("two"), {
+      faults: [{ node: "w1", fault: "controller-killed", at, orphan: "finishes", on: { kind: "change" } }],
+    }),
+  );
+  expect(cells(fleet("two"))[0].detail).toContain("drained");
+  expect(await run(fleet("two"))).toBe(rest);
+  expect(cells(fleet("two")).map(({ state }) => state)).toEqual(["applied", "applied", "applied"]);
+});
+
+it("names the apply that repairs the drift which a run on selected nodes leaves", async () => {
+  const { world } = await settled();
+  world.losesProof("w1", "role:web", "/etc/app");
+  const options = { heal: true, isExplicit: true, nodes: new Set(["lb1"]) };
+  const { result } = await world.reconcile(fleet("one"), { options });
+  expect(result.units.at(-1)).toMatchObject({ standing: "drift", hint: "rollcall apply w1" });
+});
+
+const W3_OFF = { faults: [{ node: "w3", fault: "unreachable" }] };
+
+it("counts a node that is switched off as unavailable, until it answers", async () => {
+  const { run } = await settled();
+  expect([await run(fleet("two"), W3_OFF), await run(fleet("two"), W3_OFF)]).toEqual(["", ""]);
+  expect(await run(fleet("two"))).toBe(around("w1", "w2", "w3"));
+});
+
+it("continues without a node that is marked down", async () => {
+  const { run } = await settled();
+  const down = { reason: "disk", by: "octocat", since: "2026-12-01T10:05:00Z" };
+  expect(await run(fleet("two"), W3_OFF)).toBe("");
+  expect(await run(fleet("two", {}, { w3: { down } }), W3_OFF)).toBe(around("w1", "w2"));
+});
+
+it("asks an unavailable node again even if it has nothing to change", async () => {
+  const { run } = await settled();
+  const state = fleet(
+    "two",
+    {},
+    { w3: { declines: [{ unit: "role:web", reason: "frozen", by: "octocat", at: "2026-12-01T10:00:00Z" }] } },
+  );
+  expect([await run(state, W3_OFF), await run(state)]).toEqual(["", around("w1", "w2")]);
+});

@@ -1,0 +1,205 @@
+import { expect, it } from "vitest";
+import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
+import { promote } from "../../../../src/commands/rollout/promote.ts";
+import { escalations } from "../../../../src/plan/document/escalation.ts";
+import { boardOf } from "../../../../src/plan/fleet/board.ts";
+import { currentPlan, unitStatus } from "../../../../src/plan/fleet/unit-status.ts";
+import { renderSimulation } from "../../../../src/render/board/simulation.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+import { NEXT, reviewed, SETTLED } from "../../../invariants/promises/planned.ts";
+import { desiredFleet, file, World } from "./reconcile-world.ts";
+
+const MINUTE = 60_000;
+const WEB = {
+  syntax: "jinja",
+  health: ["pg_isready"],
+  resources: [
+    file("/etc/app", "{{ text }}", { template: "true", owner: "{{ 'nosuch' if text == 'bad' else 'root' }}" }),
+  ],
+};
+
+function fleet(text, { soak, approval, staging = {}, roles = {} } = {}) {
+  return desiredFleet({
+    fleet: {
+      vars: { text },
+      stages: [
+        { name: "staging", match: ["s"], soak },
+        { name: "production", approval },
+      ],
+    },
+    nodes: {
+      p1: { roles: ["web"] },
+      p2: { roles: ["web"], address: "192.0.2.2" },
+      s: { roles: ["web"], address: "192.0.2.3", ...staging },
+    },
+    roles: { web: WEB, ...roles },
+  });
+}
+
+async function settled() {
+  const world = new World(["p1", "p2", "s"]);
+  const run = async (state, minutes = 1, settings = {}) => {
+    world.nowMs += minutes * MINUTE;
+    return (await world.reconcile(state, settings)).result.outcomes.map(({ node }) => node).join(" ");
+  };
+  const plans = (state) => currentPlan(state, world.observedState, world.clock.now()).units;
+  const approve = async (state, reason = null) => {
+    const view = { plans: plans(state), store: new MemoryStore(world.refs, world.clock) };
+    return (
+      await promote(
+        view,
+        { unit: "role:web", reason, by: "octocat", runId: `promote-${world.nowMs}` },
+        world.clock.now(),
+      )
+    ).exitCode;
+  };
+  expect(await run(fleet("one"))).toBe("s p1 p2");
+  return { world, run, approve, status: (state) => unitStatus(plans(state)[0]) };
+}
+
+it.each([
+  ["broken", fleet("bad"), {}],
+  ["switched off", fleet("two"), { faults: [{ node: "s", fault: "unreachable" }] }],
+  [
+    "marked down",
+    fleet("two", { staging: { down: { reason: "disk", by: "octocat", since: "2026-12-01T11:00:00Z" } } }),
+    {},
+  ],
+])("leaves production alone while staging is %s", async (_what, state, settings) => {
+  const { run } = await settled();
+  for (let count = 0; count < 4; count++) expect(await run(state, 600, settings)).not.toContain("p");
+});
+
+it("opens production after the soak, if staging is still healthy", async () => {
+  const { world, run, status } = await settled();
+  const state = fleet("two", { soak: "30m" });
+  expect([await run(state), await run(state, 29)]).toEqual(["s", ""]);
+  expect(status(state)).toMatchObject({
+    standing: "staged",
+    detail: "production waits for the soak to end at 2026-12-01 10:32:00 UTC",
+  });
+  world.node("s").commands.set("pg_isready", { exitCode: 2, output: "" });
+  expect([await run(state, 2), status(state).detail]).toEqual(["", "production waits for staging: s (unhealthy)"]);
+  world.node("s").commands.clear();
+  expect(await run(state)).toBe("p1 p2");
+});
+
+it("keeps production closed while another role is unhealthy in staging", async () => {
+  const { world, run, status } = await settled();
+  const state = fleet("one", { soak: "30m", roles: { host: { resources: [file("/etc/limits", "low")] } } });
+  expect(await run(state)).toBe("s");
+  world.node("s").commands.set("pg_isready", { exitCode: 2, output: "" });
+  expect([await run(state, 31), status(state).detail]).toEqual([
+    "",
+    "production waits for staging: s (role:web is unhealthy)",
+  ]);
+  world.node("s").commands.clear();
+  expect(await run(state)).toBe("p1 p2");
+});
+
+it("reads a staging node again that had drifted", async () => {
+  const { world, run, status } = await settled();
+  const state = fleet("two", { soak: "30m" });
+  await run(state);
+  // Only observed state has the difference: the node itself has recovered.
+  world.losesProof("s", "role:web", "/etc/app");
+  const { detail } = status(state);
+  expect([await run(state, 31), detail]).toEqual(["p1 p2", "production waits for staging: s (changed on the node)"]);
+});
+
+it("says that new nodes, and simulated faults, wait behind a closed stage", async () => {
+  const world = new World(["p1", "p2", "s"]);
+  const state = fleet("one", { approval: "manual" });
+  await world.reconcile(state);
+  const board = boardOf(state, world.observedState, world.clock.now(), {
+    source: "main",
+    branch: "main",
+    commit: null,
+    unmerged: false,
+  });
+  expect
+    .soft(board.units[0].pending[0])
+    .toMatchObject({ reason: "due", detail: "production waits for approval", hint: "" });
+  expect(renderSimulation({ simulated: "p1 fails", runs: [], board, boardExit: 1 }, PLAIN)).toContain(
+    "faults in later stages were not tried",
+  );
+});
+
+it("suggests the unit when a promotion names it without its kind", async () => {
+  const world = new World([]);
+  const plans = currentPlan(fleet("one"), world.observedState, world.clock.now()).units;
+  const { document } = await promote({ plans }, { unit: "web", reason: null }, world.clock.now());
+  expect(JSON.stringify(document)).toContain("did you mean role:web?");
+});
+
+it("binds an approval to the values that it was given for", async () => {
+  const { run, approve, status } = await settled();
+  const [two, three] = ["two", "three"].map((text) => fleet(text, { approval: "manual" }));
+  expect([await approve(two), await run(two), status(two).hint]).toEqual([2, "s", "rollcall rollout promote role:web"]);
+  expect([await approve(two), await run(three), await run(three)]).toEqual([0, "s", ""]);
+  expect([await approve(three), await run(three)]).toEqual([0, "p1 p2"]);
+});
+
+it("records a promotion during the soak as an override", async () => {
+  const { world, run, approve } = await settled();
+  const state = fleet("two", { soak: "30m" });
+  expect([await run(state), await approve(state), await approve(state, "urgent"), await run(state)]).toEqual([
+    "s",
+    2,
+    0,
+    "p1 p2",
+  ]);
+  expect(world.rollout("role:web").escapes).toMatchObject([{ gate: "stage production", reason: "urgent" }]);
+});
+
+it("repairs drift without soak or approval", async () => {
+  const { world, run } = await settled();
+  world.losesProof("p1", "role:web", "/etc/app");
+  expect(await run(fleet("one", { soak: "30m", approval: "manual" }), 1, { options: { heal: true } })).toBe("p1");
+});
+
+it("shows the reviewer what a waiting stage will get", async () => {
+  const { document, comment, terminal } = await reviewed({
+    "roster/fleet.yaml": `${NEXT}stages: [{ name: staging, match: [web-02], soak: 30m }, { name: production, approval: manual }]\n`,
+    "host-roles/web.yaml": SETTLED["host-roles/web.yaml"]
+      .replace("version: 1", "version: 2\ndrain: { out: take out, in: put back }")
+      .replace("welcome", "hello"),
+  });
+  expect(document.units[0]).toMatchObject({
+    waves: [{ nodes: ["web-02"] }],
+    groups: [{ nodes: ["web-01", "web-02"] }],
+  });
+  for (const text of [comment, terminal])
+    for (const part of ["waits for a soak of 30 min in staging", "take out"]) expect(text).toContain(part);
+});
+
+const PRODUCTION_ONLY = {
+  "roster/fleet.yaml": `${NEXT}stages: [{ name: staging, match: [web-02] }, { name: production, approval: manual }]\n`,
+  "roster/groups/cached.yaml": "nodes: [web-01]\nroles: [cache]\n",
+  "host-roles/cache.yaml":
+    "role: cache\nversion: 1\ndescription: Test.\nresources: [{ type: directory, path: /srv/a }]\n",
+};
+
+it("counts a change that only a closed stage gets", async () => {
+  const { document, comment, terminal } = await reviewed(PRODUCTION_ONLY);
+  expect(document).toMatchObject({ counts: { units: 1, nodes: 1 }, worst_risk: "risky" });
+  for (const text of [comment, terminal]) expect(text).not.toMatch(/nothing to do|no unit changes|No node is changed/);
+  for (const text of [comment, terminal])
+    for (const part of ["stage staging is skipped", "the node is rolled back"]) expect(text).toContain(part);
+});
+
+it("stops a merge that adds an unreviewed node to a closed stage", async () => {
+  const staging = await reviewed({
+    ...PRODUCTION_ONLY,
+    "roster/groups/cached.yaml": "nodes: [web-02]\nroles: [cache]\n",
+  });
+  const all = await reviewed({ ...PRODUCTION_ONLY, "roster/groups/cached.yaml": "match: [all]\nroles: [cache]\n" });
+  expect(escalations(staging.document, all.document)).toMatchObject([{ code: "node", nodes: ["web-01"] }]);
+});
+
+it("refuses a stage without nodes", () => {
+  const stages = [{ name: "staging", match: ["label:env=stagign"] }, { name: "production" }];
+  expect(() => desiredFleet({ fleet: { stages }, nodes: { a: {} }, roles: {} })).toThrow(
+    "the stage staging has no node",
+  );
+});

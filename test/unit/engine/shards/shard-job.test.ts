@@ -1,0 +1,67 @@
+import { expect, it } from "vitest";
+import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
+import { handOver } from "../../../../src/commands/ci/shards/handed-files.ts";
+import { runShard } from "../../../../src/commands/ci/shards/shard.ts";
+import type { HandedWave } from "../../../../src/engine/shards/hand-out.ts";
+import { packed, unpacked } from "../../../../src/model/packed.ts";
+import { desiredFleet, file, World } from "../run/reconcile-world.ts";
+
+const NAMES = ["n1", "n2", "n3", "n4"];
+const fleet = (content: string) =>
+  desiredFleet({
+    nodes: Object.fromEntries(NAMES.map((name, at) => [name, { address: `192.0.2.${at + 1}`, roles: ["site"] }])),
+    roles: { site: { risk: "safe", resources: [file("/etc/site", content)] } },
+  });
+
+it("a job of a wave that is started again after its run has ended changes nothing", async () => {
+  const world = new World(NAMES);
+  const waves: HandedWave[] = [];
+  const shards = { size: 2, take: (wave: HandedWave) => void waves.push(wave) };
+  await world.reconcile(fleet("good\n"));
+  await world.reconcile(fleet("bad\n"), { runId: "bad-run", shards, leaves: true });
+  const [wave] = waves;
+  const { lock } = world.refs;
+  if (wave === undefined || lock === null) throw new Error("nothing was handed out");
+  const texts: string[] = [];
+  const keep = {
+    document: async (_: string, text: unknown) => void texts.push(text as string),
+    output: async () => {},
+  };
+  const until = new Date(world.nowMs + 3_600_000);
+  await handOver(keep, wave, { runId: "bad-run", epoch: lock.epoch }, until);
+  const contents = () =>
+    NAMES.map((name) => {
+      const entry = world.node(name).files.get("/etc/site");
+      return entry?.type === "file" ? new TextDecoder().decode(entry.content.bytes()) : null;
+    });
+  const job = (text = "") =>
+    runShard(
+      {
+        run: { document: async () => {} },
+        interrupted: () => false,
+        lockStands: async (_branch, own) => {
+          const now = world.refs.lock;
+          const isOwn = now?.holder != null && now.run_id === own.runId && now.epoch === own.epoch;
+          return isOwn ? { kind: "held" } : { kind: "lost", by: now?.holder ?? "nobody" };
+        },
+        open: (parallel) => ({
+          ...{ runId: "job", secrets: world.secrets, clock: world.clock, parallel },
+          transport: new MemoryTransport(world.nodes, []),
+          progress: { event: () => {}, end: () => {} },
+        }),
+      },
+      text,
+    );
+  expect(await job(texts[0])).toMatchObject({ exitCode: 0 });
+  expect(new Set(contents())).toEqual(new Set(["bad\n", "good\n"]));
+  // The other job was lost, and somebody takes the change back from his own machine.
+  await world.reconcile(fleet("good\n"), { takeOver: "the change was bad" });
+  expect(new Set(contents())).toEqual(new Set(["good\n"]));
+  expect(await job(texts[1])).toMatchObject({ exitCode: 2, document: { error: { code: "not-handed-over" } } });
+  expect(new Set(contents())).toEqual(new Set(["good\n"]));
+});
+
+it("what is handed over is the same afterwards, also where somebody named a key as the format does", () => {
+  const value = { removal: { $map: "x" }, other: { $bytes: "y", more: new Map([["a", { $object: [1] }]]) } };
+  expect(unpacked(packed(value))).toEqual(value);
+});

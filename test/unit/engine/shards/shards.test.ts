@@ -1,0 +1,294 @@
+import { describe, expect, it } from "vitest";
+import { gitRepository } from "../../../../src/adapters/git/git-repository.ts";
+import { MemoryTransport } from "../../../../src/adapters/memory/memory-transport.ts";
+import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-store.ts";
+import type { DesiredState } from "../../../../src/desired/desired-state.ts";
+import { loadDesired } from "../../../../src/desired/load-desired.ts";
+import { reconcile } from "../../../../src/engine/run/reconcile.ts";
+import { RunRecorder } from "../../../../src/engine/run/run-recorder.ts";
+import { applyShard } from "../../../../src/engine/shards/apply-shard.ts";
+import { type Collected, collectShards, type HandedNodes } from "../../../../src/engine/shards/collect.ts";
+import type { HandedWave, Shard } from "../../../../src/engine/shards/hand-out.ts";
+import { placed } from "../../../../src/engine/shards/placement.ts";
+import { Visits } from "../../../../src/engine/visit/visits.ts";
+import { sha256Hex } from "../../../../src/kit/digest.ts";
+import { type ShardClaim, shardClaimSchema } from "../../../../src/model/observed/shard-claim.ts";
+import { packed, unpacked } from "../../../../src/model/packed.ts";
+import { EMPTY_OBSERVED_STATE } from "../../../../src/observed/observed-state.ts";
+import type { UnitTarget } from "../../../../src/units/contract.ts";
+import { assignmentsOf, unitsOf } from "../../../../src/units/index.ts";
+import { portrait } from "../../../support/adapters/memory/fixture.ts";
+import { desiredFleet, file, type RunSettings, World } from "../run/reconcile-world.ts";
+
+const NAMES = Array.from({ length: 12 }, (_, index) => `n${String(index + 1).padStart(2, "0")}`);
+const SECRETS = { "env:TOKEN": "a secret" };
+
+const fleetOf = (more: object = {}, resources: readonly object[] = [file("/etc/site", "one\n")]): DesiredState =>
+  desiredFleet({
+    nodes: Object.fromEntries(
+      NAMES.map((name, index) => [name, { address: `192.0.2.${index + 1}`, roles: ["site"], ...more }]),
+    ),
+    roles: { site: { resources } },
+  });
+
+/** The run's other processes, one after the other; `change` is what happens to a claim on its way. */
+async function inShards(
+  world: World,
+  state: DesiredState,
+  { size = 3, change = (claim) => claim, interrupts, ...settings }: RunSettings & InShards = {},
+) {
+  const waves: HandedWave[] = [];
+  const runId = `run-of-${world.refs.observed.commits.length}`;
+  const shards = { size, take: (wave: HandedWave) => void waves.push(wave) };
+  const first = await world.reconcile(state, { ...settings, runId, shards, leaves: true });
+  const [wave] = waves;
+  if (wave === undefined) throw new Error("nothing was handed out");
+  const { epoch } = world.refs.lock ?? { epoch: 0 };
+  const claims: (ShardClaim | null)[] = [];
+  for (const [index, shard] of wave.shards.entries()) {
+    const lock = {
+      ...{ runId, epoch, keep: async () => ({ lost: null }), confirm: async () => false },
+      ...{ leave: async () => false, release: async () => {} },
+    };
+    const run = {
+      ...{ runId, lock, secrets: world.secrets, clock: world.clock, parallel: shard.parallel },
+      ...{ transport: new MemoryTransport(world.nodes, settings.faults ?? []) },
+      progress: { event: () => {}, end: () => {} },
+    };
+    const deadline = new Date(world.nowMs + 3_000_000);
+    const handed = unpacked(packed(shard)) as Shard;
+    const given = { run, secrets: world.secrets, deadline, interrupted: () => index === interrupts };
+    const { claim } = await applyShard(handed, given);
+    const told = await change(JSON.parse(JSON.stringify(claim)), index);
+    claims.push(told === null ? null : shardClaimSchema.parse(told));
+  }
+  const begun = world.observedState;
+  const handed: HandedNodes = {
+    ...{ run_id: runId, epoch, unit: wave.unit, digest: wave.digest },
+    shards: wave.shards.map(({ nodes }) => nodes),
+  };
+  return { wave, first, begun, ...(await end(world, state, handed, claims)) };
+}
+
+interface InShards {
+  readonly size?: number;
+  /** Which of them is asked to end before it begins. */
+  readonly interrupts?: number;
+  readonly change?: (claim: ShardClaim, index: number) => unknown;
+}
+
+async function end(world: World, state: DesiredState, handed: HandedNodes, claims: readonly (ShardClaim | null)[]) {
+  const store = new MemoryStore(world.refs, world.clock);
+  const answer = await store.lock({ holder: "the last", runId: handed.run_id, leaseMs: 600_000, takeOver: null });
+  if (answer.kind === "refused") throw new Error(answer.message);
+  const shared = { runId: handed.run_id, clock: world.clock, secrets: world.secrets, lock: answer.lock };
+  const recorder = await RunRecorder.open(store, { ...shared, actor: "octocat", nodes: state.nodes, isMain: true });
+  const collected: Collected = collectShards(handed, claims, { recorder, epoch: answer.lock.epoch });
+  const visits = new Visits({
+    state,
+    secrets: world.secrets,
+    observedState: recorder.observedState,
+    now: world.clock.now(),
+  });
+  const request = { ...{ state, commit: "c".repeat(40), actor: "octocat", recorder, visits, budgetMs: null } };
+  const transport = new MemoryTransport(world.nodes, []);
+  const run = { ...shared, transport, parallel: 3, progress: { event: () => {}, end: () => {} } };
+  const all = { ...request, marksReconciled: true, missingSecrets: new Set<string>(), done: collected.visits };
+  const result = await reconcile(all, run);
+  await answer.lock.release();
+  return { collected, result };
+}
+
+describe("a wave in shards", () => {
+  it("goes out also where operators spoke during the canary's wave", async () => {
+    const world = new World(NAMES, SECRETS);
+    let isSaid = false;
+    const beforeChange = async () => {
+      if (isSaid) return;
+      isSaid = true;
+      for (const signal of ["pause", "resume"] as const)
+        await world.signal("role:site", {
+          event: "signal",
+          signal,
+          nodes: [],
+          reason: null,
+          accept_already_true: false,
+        });
+    };
+    const { wave } = await inShards(world, fleetOf(), { beforeChange });
+    expect(wave.shards.flatMap(({ nodes }) => nodes)).toHaveLength(11);
+  });
+
+  it("ends as it does in one process", async () => {
+    const state = fleetOf();
+    const [one, many] = [new World(NAMES, SECRETS), new World(NAMES, SECRETS)];
+    await one.reconcile(state);
+    const { wave, begun, result, collected } = await inShards(many, state);
+    expect(wave.shards.length).toBeGreaterThan(2);
+    expect(wave.shards.flatMap(({ nodes }) => nodes)).toHaveLength(11);
+    const open = [...begun.states.values()].filter(({ markers }) => markers[0]?.result === "begun");
+    expect(open).toHaveLength(11);
+    expect(collected).toMatchObject({ unknown: [], refused: [] });
+    expect(result.units).toMatchObject([{ standing: "applied", applied: 12 }]);
+    const told = ({ observedState }: World) =>
+      [...observedState.states.values()].map(({ node, markers }) => [node, markers.map(short)]);
+    const short = ({ result: end, digest, proved, failures }: (typeof open)[0]["markers"][0]) => [
+      ...[end, digest, failures],
+      ...[proved?.grade, proved?.spec, proved?.resources],
+    ];
+    expect(told(many)).toEqual(told(one));
+    expect(many.rollout("role:site")).toMatchObject({ state: "completed", wave: one.rollout("role:site").wave });
+    for (const name of NAMES) expect(portrait(many.node(name))).toEqual(portrait(one.node(name)));
+  });
+
+  it("that ends without a word leaves its nodes begun, and the next run reads them and goes on", async () => {
+    const state = fleetOf();
+    const world = new World(NAMES, SECRETS);
+    const { wave, collected, result } = await inShards(world, state, {
+      change: (claim, index) => (index === 0 ? null : claim),
+    });
+    const lost = [...(wave.shards[0]?.nodes ?? [])].sort();
+    expect(lost.length).toBeGreaterThan(0);
+    expect(collected).toMatchObject({ unknown: lost, refused: ["shard 1: it left no result that can be read"] });
+    const begun = [...world.observedState.states.values()].filter(({ markers }) => markers[0]?.result === "begun");
+    expect(begun.map(({ node }) => node).sort()).toEqual(lost);
+    expect(result.units).toMatchObject([{ standing: "due", applied: 12 - lost.length }]);
+    const next = await world.reconcile(state);
+    expect(next.result.units).toMatchObject([{ standing: "applied", applied: 12 }]);
+    expect(next.result.outcomes.map(({ node }) => node).sort()).toEqual(lost);
+  });
+
+  it("that is interrupted gives back what it did not begin", async () => {
+    const state = fleetOf();
+    const world = new World(NAMES, SECRETS);
+    const { wave, collected } = await inShards(world, state, { interrupts: 1 });
+    const left = [...(wave.shards[1]?.nodes ?? [])].sort();
+    expect(collected.unknown).toEqual([]);
+    const { nodes } = world.rollout("role:site");
+    expect([...nodes.values()].flatMap(({ node, state: is }) => (is === "pending" ? node : [])).sort()).toEqual(left);
+    expect([...world.observedState.states.values()].some(({ markers }) => markers[0]?.result === "begun")).toBe(false);
+    const next = await world.reconcile(state);
+    expect(next.result.units).toMatchObject([{ standing: "applied", applied: 12 }]);
+  });
+
+  it("is believed for its own nodes and its own run alone", async () => {
+    const state = fleetOf();
+    const world = new World(NAMES, SECRETS);
+    let other: ShardClaim["nodes"] = [];
+    const { collected, wave } = await inShards(world, state, {
+      change: (claim, index) => {
+        if (index === 0) {
+          other = claim.nodes;
+          return { ...claim, epoch: claim.epoch + 1 };
+        }
+        if (index === 1) return { ...claim, nodes: [...claim.nodes, ...other] };
+        return index === 2 ? { ...claim, nodes: claim.nodes.slice(1) } : claim;
+      },
+    });
+    expect(collected.refused).toEqual([
+      "shard 1: its result is of another run",
+      expect.stringMatching(/^shard 2: its result is about what it was not given: n/),
+      expect.stringMatching(/^shard 3: its result lacks n/),
+    ]);
+    const [first, second, third] = wave.shards.map(({ nodes }) => nodes);
+    expect(collected.unknown).toEqual([...(first ?? []), ...(second ?? []), third?.[0]].sort());
+  });
+
+  it("loses no other node's result to one that says what no record takes", async () => {
+    const state = fleetOf();
+    const world = new World(NAMES, SECRETS);
+    let hostile = "";
+    const { collected } = await inShards(world, state, {
+      change: (claim, index) => {
+        const [first, ...others] = claim.nodes;
+        if (index !== 0 || first?.look == null) return claim;
+        hostile = first.node;
+        const report = { ...first.look.report, versions: { edge: "9".repeat(1000) } };
+        return { ...claim, nodes: [{ ...first, look: { ...first.look, report } }, ...others] };
+      },
+    });
+    expect(collected.unknown).toEqual([hostile]);
+    expect(world.rollout("role:site").nodes.size).toBe(12);
+  });
+
+  it("is recorded where the value of a secret is a word such as the role's name", async () => {
+    const state = fleetOf();
+    const world = new World(NAMES, { "env:TOKEN": "site", "env:OTHER": "converged" });
+    const { collected, result } = await inShards(world, state);
+    expect(collected).toMatchObject({ unknown: [], refused: [] });
+    expect(result.units).toMatchObject([{ standing: "applied", applied: 12 }]);
+  });
+
+  it("counts for nothing once another run had the lock", async () => {
+    const state = fleetOf();
+    const world = new World(NAMES, SECRETS);
+    const { collected } = await inShards(world, state, {
+      change: async (claim) => {
+        world.nowMs += 7_200_000;
+        await world.reconcile(state);
+        return claim;
+      },
+    });
+    expect(collected.refused[0]).toBe("shard 1: another run had the fleet's lock meanwhile");
+    expect(world.rollout("role:site").state).toBe("completed");
+  });
+
+  it("stops at a change that harms every machine, as the others do", async () => {
+    const state = fleetOf();
+    const failing = {
+      fault: "effect-fails",
+      step: 0,
+      operation: 0,
+      code: "disk-full",
+      detail: "no",
+      done: false,
+    } as const;
+    const faults = NAMES.slice(1).map((node) => ({ node, ...failing }));
+    const world = new World(NAMES, SECRETS);
+    const { wave, result } = await inShards(world, state, { faults });
+    const harmed = result.outcomes.filter(({ outcome }) => outcome === "rolled-back");
+    expect(harmed).toHaveLength(wave.shards.length);
+    expect(result.units).toMatchObject([{ standing: "failed", applied: 1 }]);
+  });
+});
+
+it("what is handed over says the same there, whatever kind of unit it is about", async () => {
+  const { state } = loadDesired(await gitRepository("test/fixtures/sample-fleet").workingTree());
+  if (state === null) throw new Error("this repository's own fleet is not valid");
+  const there = unpacked(packed(state)) as DesiredState;
+  const told = (one: DesiredState) => [
+    unitsOf(one, EMPTY_OBSERVED_STATE),
+    one.nodes.map((node) => assignmentsOf(node, one)),
+  ];
+  expect(new Set(unitsOf(state, EMPTY_OBSERVED_STATE).map(({ kind }) => kind))).toEqual(
+    new Set(["role", "parcel", "agent"]),
+  );
+  expect(sha256Hex(packed(told(there)))).toBe(sha256Hex(packed(told(state))));
+});
+
+describe("where the nodes of a wave go", () => {
+  const targets = (count: number, ofClass = "server"): UnitTarget[] =>
+    Array.from({ length: count }, (_, index) => ({
+      ...{ node: `${ofClass}-${index}`, class: ofClass, os: "linux", action: "converge", digest: "d" },
+    }));
+  const settings = { size: 100, parallel: 50, interrupts: false };
+
+  it("stays the same when others come and go", () => {
+    const all = targets(1000);
+    const placeOf = (parts: ReturnType<typeof placed>) =>
+      new Map(parts.flatMap((part, index) => part.map(({ node }) => [node, index] as const)));
+    const [before, after] = [placeOf(placed(all, settings)), placeOf(placed(all.slice(30), settings))];
+    expect(new Set(before.values()).size).toBe(10);
+    for (const [node, place] of after) expect(before.get(node)).toBe(place);
+  });
+
+  it("keeps a class together that is too small for a quarter of it to change in each part", () => {
+    const few = placed([...targets(1000), ...targets(5, "db")], { ...settings, interrupts: true });
+    expect(few.filter((part) => part.some((target) => target.class === "db"))).toHaveLength(1);
+    expect(few.filter((part) => part.some((target) => target.class === "server")).length).toBeGreaterThan(5);
+  });
+
+  it("are no more parts than nodes may change at one time", () => {
+    expect(placed(targets(1000), { ...settings, parallel: 3 }).length).toBe(3);
+  });
+});

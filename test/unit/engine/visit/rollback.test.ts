@@ -1,0 +1,61 @@
+import { expect, it } from "vitest";
+import { boundariesOf, type Orphan } from "../../../../src/adapters/memory/faults.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+import { settled } from "../../../invariants/laws/search.ts";
+import { fleetOf } from "../../../invariants/laws/world/declared.ts";
+import { editRole } from "../../../invariants/laws/world/merges.ts";
+import type { World } from "../../../invariants/laws/world/world.ts";
+import { portrait } from "../../../support/adapters/memory/fixture.ts";
+
+/** How many ways back lie on a node while the next one is changed, and when the run has ended. */
+async function leftOf(fleet: string): Promise<readonly (number | undefined)[]> {
+  const world = await settled(fleetOf(fleet));
+  const count = () => world.nodes.get("n1")?.undo.size;
+  let meanwhile: number | undefined;
+  editRole(world, "a", "good");
+  world.meanwhile.set("n2", () => {
+    meanwhile = count();
+  });
+  await world.reconcile();
+  return [meanwhile, count()];
+}
+
+// DESIGN §1
+it("ways back leave their nodes at the end of the run, and at once where there are secrets", async () => {
+  expect(await leftOf("n1 n2 | a")).toEqual([1, 0]);
+  expect(await leftOf("n1 n2 | a | secret")).toEqual([0, 0]);
+});
+
+it("a node without systemd is told what it lacks for a change that may cut it off", async () => {
+  const world = await settled(fleetOf("n1 | a | guarded"));
+  world.onMachines(["n1"], (machine) => Object.assign(machine, { has: new Set(["dpkg"]) }));
+  editRole(world, "a", "good");
+  expect((await world.reconcile())?.text(PLAIN)).toContain("it has no systemd");
+});
+
+/** Steps that go on by themselves would have the service judged before it dies. */
+const IN_THE_UNDO: readonly Orphan[] = ["dies", "finishes", { boundaries: 1 }, { boundaries: 3 }];
+
+it("a version that fails leaves its node as it was, wherever its run is killed, also while it takes it back", async () => {
+  const begin = await settled(fleetOf("n1 | a"));
+  editRole(begin, "a", "dies");
+  const standing = ({ nodes }: World) => [...nodes.values()].map(portrait);
+  const straight = begin.clone();
+  await straight.reconcile();
+  expect(standing(straight)).toEqual(standing(begin));
+  const deaths = (straight.told?.changes ?? []).flatMap(({ nth, steps }) => [
+    ...boundariesOf(steps).map((at) => ({ node: "n1", nth, at, orphan: "dies" as const })),
+    ...IN_THE_UNDO.map((orphan) => ({ node: "n1", nth, at: "undo" as const, orphan })),
+  ]);
+  expect(deaths.length).toBeGreaterThan(15);
+  for (const death of deaths) {
+    const world = begin.clone();
+    // What the killed run left at work goes on beside the next.
+    world.onMachines([...world.nodes.keys()], () => {});
+    world.ownsMachines = true;
+    await world.reconcile(death);
+    await world.reconcile();
+    expect(standing(world), JSON.stringify(death)).toEqual(standing(begin));
+    expect(world.board.units[0]?.next.detail, JSON.stringify(death)).toContain("rolled-back");
+  }
+});

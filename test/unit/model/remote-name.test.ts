@@ -1,0 +1,29 @@
+import { describe, expect, it } from "vitest";
+import { isHome, remoteName } from "../../../src/model/remote-name.ts";
+
+describe("the name of a remote", () => {
+  it.each([
+    "git@github.com:Acme/fleet.git",
+    "github.com:acme/fleet",
+    "ssh://git@github.com/acme/fleet.git",
+    "ssh://git@ssh.github.com:443/acme/fleet.git",
+    "https://github.com/acme/fleet",
+    "https://x-access-token:secret@github.com/acme/Fleet.git/",
+    "git://github.com/acme/fleet.git",
+  ])("%s is acme/fleet, whoever writes it how", (url) => {
+    expect(remoteName(url)).toBe("acme/fleet");
+    expect([isHome("acme/fleet", remoteName(url)), isHome("ACME/fleet", remoteName(url))]).toEqual([true, true]);
+    expect(isHome("octocat/fleet", remoteName(url))).toBe(false);
+  });
+
+  it.each([
+    ["git@GitLab.example.com:group/sub/Fleet.git", "gitlab.example.com/group/sub/Fleet"],
+    ["https://me@gitlab.example.com:8443/group/sub/Fleet.git", "gitlab.example.com/group/sub/Fleet"],
+    ["/srv/git/fleet.git", "/srv/git/fleet"],
+    ["file:///srv/git/fleet.git/", "/srv/git/fleet"],
+    ["./odd:name/fleet.git", "./odd:name/fleet"],
+  ])("%s is %s", (url, name) => {
+    expect(remoteName(url)).toBe(name);
+    expect(isHome(name, remoteName(url))).toBe(true);
+  });
+});

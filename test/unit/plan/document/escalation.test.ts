@@ -1,0 +1,109 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { planDocumentOf } from "../../../../src/commands/plan/plan-document-of.ts";
+import type { PlanDocument, PlannedItem } from "../../../../src/model/document/plan-document.ts";
+import { escalations } from "../../../../src/plan/document/escalation.ts";
+import { moved } from "../../../../src/plan/document/plan-diff.ts";
+import { doorsOf, readScenario } from "../../../support/plan/document/plan-scenario.ts";
+
+async function planOf(name: string, edit = (text: string) => text): Promise<PlanDocument> {
+  const scenario = readScenario(edit(readFileSync(`test/fixtures/scenarios/plan/${name}.txt`, "utf8")));
+  const answer = await planDocumentOf(doorsOf(scenario), { base: "base", scheduleMs: null });
+  if ("refusal" in answer) throw new Error(answer.refusal.message);
+  return answer.document;
+}
+
+/** The same plan, one thing of it otherwise. */
+function changed(plan: PlanDocument, change: (item: PlannedItem) => PlannedItem[]): PlanDocument {
+  const units = plan.units.map((unit) => ({
+    ...unit,
+    groups: unit.groups.map((group) => ({ ...group, items: group.items.flatMap(change) })),
+  }));
+  return { ...plan, units };
+}
+
+describe("a fresh plan escalates", () => {
+  it("not when it is the reviewed one, nor when less is done", async () => {
+    const plan = await planOf("content-and-restart");
+    expect(escalations(plan, plan)).toEqual([]);
+    expect(moved(plan, plan)).toEqual([]);
+    const less = changed(plan, (item) => (item.kind === "restart" ? [] : [item]));
+    expect(escalations(plan, less)).toEqual([]);
+    expect(moved(plan, less).map(({ code, subject }) => `${code} ${subject}`)).toEqual(
+      Array.from({ length: 4 }, () => "gone systemd_unit:caddy.service"),
+    );
+  });
+
+  it("by a unit that was not reviewed, however harmless", async () => {
+    const reviewed = await planOf("nothing-changes");
+    const fresh = await planOf("content-and-restart");
+    expect(escalations(reviewed, fresh)).toMatchObject([
+      { code: "unit", unit: "role:edge", nodes: ["desk-01", "web-01", "web-02", "web-03"] },
+    ]);
+  });
+
+  it("by a node that was no target", async () => {
+    const fresh = await planOf("content-and-restart");
+    const units = fresh.units.map((unit) => ({
+      ...unit,
+      targets: unit.targets.filter(({ node }) => node !== "web-03"),
+    }));
+    expect(escalations({ ...fresh, units }, fresh)).toContainEqual(
+      expect.objectContaining({ code: "node", nodes: ["web-03"] }),
+    );
+  });
+
+  it("by whom it trusts, and not by what was reviewed from another state", async () => {
+    const plan = await planOf("content-and-restart");
+    const login = (nodes: string[], from: string | null, to: string) => ({
+      ...plan,
+      trust: [{ code: "login" as const, nodes, subject: "", from, to }],
+    });
+    expect(escalations(plan, login(["web-01"], "deploy", "root"))).toMatchObject([
+      { code: "trust", nodes: ["web-01"] },
+    ]);
+    const reviewed = login(["web-01"], "ops", "root");
+    expect(escalations(reviewed, login(["web-01"], "deploy", "root"))).toEqual([]);
+    expect(escalations(reviewed, login(["web-01", "web-02"], "deploy", "root"))).toMatchObject([{ nodes: ["web-02"] }]);
+  });
+
+  it("by something that is taken away", async () => {
+    const fresh = await planOf("released-removed");
+    const reviewed = changed(fresh, (item) => [{ ...item, kind: "keep", verb: "noop" }]);
+    expect(escalations(reviewed, fresh)).toMatchObject([
+      { code: "destructive", subject: "package:telnetd", nodes: ["desk-01", "web-01", "web-02", "web-03"] },
+    ]);
+  });
+
+  it("by a directory that is purged", async () => {
+    const fresh = await planOf("content-and-restart", (text) => text.replace('mode: "0750"', "purge: true"));
+    expect(escalations(await planOf("content-and-restart"), fresh)).toMatchObject([
+      { code: "destructive", text: "directory:/var/log/caddy would be purged" },
+    ]);
+    expect(escalations(fresh, fresh)).toEqual([]);
+  });
+
+  it("by a package that becomes older, and not by one that becomes newer", async () => {
+    const reviewed = await planOf("content-and-restart");
+    const toVersion = (version: string) =>
+      planOf("content-and-restart", (text) => {
+        const [base, head] = text.split("--- head");
+        return `${base}--- head${head?.replace('version: "2.6"', `version: "${version}"`)}`;
+      });
+    expect(escalations(reviewed, await toVersion("2.5"))).toMatchObject([
+      { code: "destructive", subject: "package:caddy", nodes: ["desk-01", "web-01", "web-02", "web-03"] },
+    ]);
+    expect(escalations(reviewed, await toVersion("2.7"))).toEqual([]);
+  });
+
+  it("by a restart, and not by other content", async () => {
+    const fresh = await planOf("content-and-restart");
+    const reviewed = changed(fresh, (item) => (item.kind === "restart" ? [] : [item]));
+    expect(escalations(reviewed, fresh)).toMatchObject([{ code: "restart", subject: "systemd_unit:caddy.service" }]);
+    const otherBytes = changed(fresh, (item) => [
+      item.type === "file" ? { ...item, params: { ...item.params, sha256: "f".repeat(64) } } : item,
+    ]);
+    expect(escalations(fresh, otherBytes)).toEqual([]);
+    expect(moved(fresh, otherBytes).map(({ code }) => code)).toEqual(Array.from({ length: 4 }, () => "changed"));
+  });
+});

@@ -1,0 +1,48 @@
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { runPlan } from "../../../../src/commands/plan/plan.ts";
+import { planDocumentOf } from "../../../../src/commands/plan/plan-document-of.ts";
+import { type PlanDocument, planDocumentSchema } from "../../../../src/model/document/plan-document.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+import { doorsOf, readScenario, type Scenario } from "../../../support/plan/document/plan-scenario.ts";
+
+const DIRECTORY = "test/fixtures/scenarios/plan";
+const names = readdirSync(DIRECTORY).filter((name) => name.endsWith(".txt"));
+
+function registrationOptions({ arguments: asked }: Scenario) {
+  return { base: asked.includes("--base") ? "base" : null, scheduleMs: 900_000 };
+}
+
+describe("a plan tells the story as it was accepted", () => {
+  it("of more than nothing", () => expect(names.length).toBeGreaterThan(4));
+
+  it.each(names)("%s", async (name) => {
+    const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
+    const result = await runPlan(doorsOf(scenario), registrationOptions(scenario), {
+      diff: scenario.arguments.includes("--diff"),
+    });
+    const told = `${result.text(PLAIN)}exit ${result.exitCode}\n`;
+    const golden = `test/golden/plan/${name}`;
+    if (process.env.ROLLCALL_ACCEPT === "1") writeFileSync(golden, told);
+    expect(told).toBe(readFileSync(golden, "utf8"));
+    expect(planDocumentSchema.parse(result.document)).toEqual(result.document);
+  });
+
+  it.each(names)("%s, and the document does not depend on the order of anything", async (name) => {
+    const scenario = readScenario(readFileSync(`${DIRECTORY}/${name}`, "utf8"));
+    const turned = <Value>(map: ReadonlyMap<string, Value>) => new Map([...map].reverse());
+    const { states, reports, heartbeats } = scenario.observedState;
+    const observedState = {
+      ...scenario.observedState,
+      states: turned(states),
+      reports: turned(reports),
+      heartbeats: turned(heartbeats),
+    };
+    const bytes = async (told: Scenario): Promise<string> => {
+      const answer = await planDocumentOf(doorsOf(told), registrationOptions(told));
+      if ("refusal" in answer) throw new Error(answer.refusal.message);
+      return JSON.stringify(answer.document satisfies PlanDocument);
+    };
+    expect(await bytes({ ...scenario, observedState })).toBe(await bytes(scenario));
+  });
+});

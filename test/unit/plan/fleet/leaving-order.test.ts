@@ -1,0 +1,26 @@
+import { expect, it } from "vitest";
+import { startingPlans } from "../../../../src/plan/fleet/attempts.ts";
+import { planFleet } from "../../../../src/plan/fleet/planner.ts";
+import { heartbeat, MACHINE, marker, NO_RECORD, stateOf } from "../../../support/plan/recorded.ts";
+
+/** In which order they leave a node that nothing is asked of any more; each role with what it required. */
+function leaving(roles: Readonly<Record<string, readonly string[]>>) {
+  const markers = Object.entries(roles).map(([role, requires]) =>
+    marker({ unit: `role:${role}`, requires: requires.map((one) => `role:${one}` as const) }),
+  );
+  const observedState = {
+    ...NO_RECORD,
+    states: new Map([["web-01", { v: 1 as const, node: "web-01", machine_id: MACHINE, markers }]]),
+    heartbeats: new Map([["web-01", heartbeat()]]),
+  };
+  const { units } = planFleet(stateOf({ "web-01": {} }, {}), observedState, new Date("2026-11-30T12:00:00Z"));
+  return startingPlans(units).map(({ unit }) => unit.id);
+}
+
+it.each([
+  ["whatever their names are", { app: ["lib"], lib: [] }, ["role:app", "role:lib"]],
+  ["one after the other", { app: ["mid"], base: [], mid: ["base"] }, ["role:app", "role:mid", "role:base"]],
+  ["also where each has required the other", { app: ["lib"], lib: ["app"] }, ["role:lib", "role:app"]],
+])("what others required leaves after them, %s", (_what, roles, order) => {
+  expect(leaving(roles)).toEqual(order);
+});

@@ -1,0 +1,123 @@
+import { expect, it } from "vitest";
+import { planFleet } from "../../../../src/plan/fleet/planner.ts";
+import { NOW } from "../../../support/plan/fleet/simulated-run.ts";
+import { heartbeat, item, NO_RECORD, report, stateOf } from "../../../support/plan/recorded.ts";
+import { edge, fleet, node, three } from "./edge-fleet.ts";
+
+it("a unit waits for those that it requires, and they for theirs", () => {
+  const roles = { a: { resources: [] }, b: { requires: ["a"], resources: [] }, c: { requires: ["b"], resources: [] } };
+  const nodes = { "web-01": node({ roles: ["a", "b"] }), "web-02": node({ roles: ["a", "b", "c"] }) };
+  const one = fleet(nodes, roles);
+  one.run({ fails: (unit) => unit === "role:a" });
+  expect(one.next("role:b")).toEqual({ kind: "waiting", on: ["role:a"], nodes: ["web-01", "web-02"] });
+  expect(one.next("role:c")).toEqual({ kind: "waiting", on: ["role:b"], nodes: ["web-02"] });
+  const { units } = one.plan({ heal: true, units: new Set(["role:b"]) });
+  expect(units.map(({ unit, next }) => [unit.id, next.kind])).toEqual([["role:b", "waiting"]]);
+});
+
+it("a unit that is only observed is never acted on", () => {
+  const one = fleet(three, { edge: { ...edge.edge, mode: "observe" } });
+  one.run();
+  expect([one.next("role:edge"), one.attempts]).toEqual([{ kind: "observe" }, []]);
+});
+
+it("nodes of an OS that cannot be acted on are left out, with the reason", () => {
+  const { next } = fleet({ "a-01": node(), "e-01": node({ os: "windows" }) }).planOf("role:edge");
+  const leftOut = [{ node: "e-01", reason: "unsupported-os", detail: expect.any(String) }];
+  expect(next).toMatchObject({ kind: "start", waves: [["a-01"]], leftOut });
+});
+
+it("where the rest may have been cut off, no node that joins gets the change before these were asked", () => {
+  const some = { ...three, "web-03": node(), "web-04": node() };
+  const one = fleet(some);
+  const cutOff = (_unit: string, name: string) => !["web-01", "desk-01"].includes(name);
+  one.run({ cutOff });
+  one.state = stateOf({ ...some, "web-05": node() }, edge);
+  one.run({ silent: cutOff });
+  expect(one.next("role:edge")).toMatchObject({ kind: "start", waves: [["web-02", "web-03", "web-04"], ["web-05"]] });
+  one.run({ cutOff });
+  expect(one.attempts).not.toContain("role:edge web-05");
+});
+
+it("a variable that a role writes out needs a canary when it changes", () => {
+  const roles = {
+    edge: { resources: [{ type: "file", path: "/e", content: "{{ node.vars.n }}\n", template: "true" }] },
+  };
+  const nodes = (n: string) => Object.fromEntries(["a", "b", "c"].map((name) => [name, node({ vars: { n } })]));
+  const one = fleet(nodes("1"), roles);
+  one.run();
+  one.state = stateOf(nodes("2"), roles);
+  expect(one.next("role:edge")).toMatchObject({ because: "changed", waves: [["a"], ["b", "c"]] });
+});
+
+it("a risky unit whose nodes all go at once is not called safe: each knows why", () => {
+  const changed = { edge: { ...edge.edge, description: "Other.", resources: [{ type: "directory", path: "/other" }] } };
+  const one = fleet(three);
+  one.run();
+  const before = one.state;
+  one.state = stateOf(three, changed);
+  const apply = { options: { heal: true, atOnce: true } };
+  expect(one.next("role:edge", apply.options)).toMatchObject({
+    reasons: { canary: "none, an operator applies it everywhere at once" },
+  });
+  one.run({ ...apply, fails: () => true });
+  one.state = before;
+  const back = { canary: "none needed, these nodes had this version before" };
+  expect(one.next("role:edge")).toMatchObject({
+    kind: "start",
+    waves: [["desk-01", "web-01", "web-02"]],
+    reasons: back,
+  });
+});
+
+it("what an apply does nothing about is told with its reason, and no apply is advised", () => {
+  const one = fleet(three);
+  one.run();
+  const digest = one.planOf("role:edge").unit.targets[0]?.digest ?? "";
+  const action_to_apply = { verb: "noop" as const, params: { reasons: ["crash-loop"] } };
+  const items = [item({ host: "web-01", severity: "error", action_to_apply })];
+  const seen = report({ node: "web-01", digests: { "role:edge": digest }, items });
+  const heartbeats = new Map([["web-01", heartbeat()]]);
+  one.observedState = { ...one.observedState, reports: new Map([["web-01", seen]]), heartbeats };
+  expect(one.planOf("role:edge").cells.find(({ node: name }) => name === "web-01")).toMatchObject({
+    detail: expect.stringContaining("(crash-loop)"),
+    hint: "rollcall check web-01",
+  });
+});
+
+it("a log that lies in the place of another one says nothing", () => {
+  const one = fleet(three);
+  one.run({ budget: 1 });
+  const [log] = [...one.observedState.rollouts.values()];
+  const observedState = { ...one.observedState, rollouts: new Map([[`role:edge@${"0".repeat(12)}`, log ?? []]]) };
+  expect(planFleet(one.state, observedState, NOW).units[0]).toMatchObject({ rollout: null, supersedes: [] });
+});
+
+/** How often the record is asked while a fleet of so many nodes with five roles is planned. */
+function queries(count: number): number {
+  const names = Array.from({ length: count }, (_, index) => `web-${String(index).padStart(5, "0")}`);
+  const path = (role: string) => ({ resources: [{ type: "file", path: `/${role}`, content: "x" }] });
+  const roles = Object.fromEntries(["a", "b", "c", "d", "e"].map((role) => [role, path(role)]));
+  const state = stateOf(Object.fromEntries(names.map((name) => [name, { roles: Object.keys(roles) }])), roles);
+  let asked = 0;
+  class Counted<Value> extends Map<string, Value> {
+    override get(name: string): Value | undefined {
+      asked += 1;
+      return super.get(name);
+    }
+  }
+  const observedState = {
+    ...NO_RECORD,
+    states: new Counted<never>(),
+    reports: new Counted<never>(),
+    heartbeats: new Counted<never>(),
+  };
+  const plan = planFleet(state, observedState, NOW);
+  expect(plan.units.map(({ next }) => next.kind)).toEqual(["start", "start", "start", "start", "start"]);
+  return asked;
+}
+
+it("10,000 nodes with five roles cost ten times what 1,000 do", { timeout: 60_000 }, () => {
+  const thousand = queries(1000);
+  expect(queries(10_000)).toBe(10 * thousand);
+});

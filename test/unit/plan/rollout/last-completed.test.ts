@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import type { RolloutEvent } from "../../../../src/model/observed/rollout-event.ts";
+import { lastCompletedBefore } from "../../../../src/plan/rollout/last-completed.ts";
+import { digestOf } from "../../../support/plan/recorded.ts";
+import { created, logOf, UNIT } from "../../../support/plan/rollout/rollout-log.ts";
+
+/** A version that asks `text` of its node, or to release it, and whether that came to an end. */
+function log(version: number, text: string, { ends = true, action = "converge" as "converge" | "release" } = {}) {
+  const digest = digestOf(String(version));
+  const targets = [{ node: "a", action, digest: digestOf(text) }];
+  const events = logOf([
+    created([["a"]], { digest, generation: version, targets }),
+    ...(ends ? [{ event: "completed" } as const] : []),
+  ]);
+  return [`${UNIT}@${digest.slice(0, 12)}`, events] as const;
+}
+
+const before = (version: number, ...logs: readonly (readonly [string, RolloutEvent[]])[]) =>
+  lastCompletedBefore(new Map(logs), UNIT, digestOf(String(version)));
+
+it("goes back to what asked for something else, and past a revert that failed itself", () => {
+  const [one, two, bad] = [log(1, "1"), log(2, "2"), log(3, "3", { ends: false })];
+  expect(before(3, one, two, bad)).toMatchObject({ generation: 2, isSame: false });
+  const back = log(4, "2", { ends: false });
+  expect(before(4, one, two, bad, back)).toMatchObject({ generation: 1, isSame: false });
+  expect(before(4, two, bad, back)).toMatchObject({ generation: 2, isSame: true });
+});
+
+it("never goes back to a release", () => {
+  expect(before(2, log(1, "1", { action: "release" }), log(2, "2", { ends: false }))).toBeNull();
+});

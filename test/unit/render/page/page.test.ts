@@ -1,0 +1,102 @@
+import { describe, expect, it } from "vitest";
+import { renderBoard } from "../../../../src/render/board/board.ts";
+import { causesOf } from "../../../../src/render/page/causes.ts";
+import { page } from "../../../../src/render/page/page.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+import { SimulatedFleet } from "../../../support/plan/fleet/simulated-run.ts";
+import { stateOf } from "../../../support/plan/recorded.ts";
+import { largeView, troubledFleet, viewOf } from "../../../support/render/page/page-fleet.ts";
+
+/** What a reader has without style and script. */
+function textOf(markup: string): string {
+  const body = markup.replace(/<(style|script|title)>.*?<\/\1>/gs, "").replace(/<(li|tr|p|h\d|article)\b/g, "\n$&");
+  return body
+    .replace(/<[^>]*>/g, "")
+    .replace(/&quot;/g, '"')
+    .replace(/[ \n]*\n/g, "\n");
+}
+
+describe("the page", () => {
+  it("begins with what to do: one entry a cause, with the command that the board prints", () => {
+    const view = viewOf(troubledFleet());
+    const causes = causesOf(view);
+    expect(causes.map(({ subject, what, units, hint }) => [subject, what, units, hint])).toEqual([
+      ["web-02", "changed on the node", ["role:host"], "rollcall apply web-02"],
+      ["role:edge", "failed on web-01", [], "rollcall revert role:edge, or rollcall rollout retry role:edge"],
+      ["db-02", "does not answer", [], `rollcall node down db-02 --reason "…"`],
+    ]);
+    const board = renderBoard(view.board, 1, PLAIN);
+    for (const { hint } of causes) expect(board).toContain(`next: ${hint}`);
+    const text = textOf(page(view));
+    expect(text.indexOf("3 things need you")).toBeLessThan(text.indexOf("rollcall apply web-02"));
+    expect(text.indexOf(`rollcall node down db-02 --reason "…"`)).toBeLessThan(text.indexOf("What is where"));
+  });
+
+  it("has the four states as four numbers, and a word beside each mark", () => {
+    const rows = page(viewOf(troubledFleet()))
+      .split("\n")
+      .filter((line) => line.startsWith("<tr class=f><th scope=row><a"));
+    const cells = rows.map((row) =>
+      row
+        .split(/<t[dh][^>]*>/)
+        .slice(1)
+        .map((cell) => textOf(cell).trim()),
+    );
+    expect(cells[2]).toEqual([
+      ...["edge v8", "0", "0", "3", "1"],
+      ...["", "", "– not for me", "▲ failed", "○ waiting", "○ waiting"],
+    ]);
+  });
+
+  it("names the unit, and who stopped it, where its nodes only wait", () => {
+    const fleet = troubledFleet();
+    fleet.signal("role:edge", { signal: "retry" });
+    fleet.signal("role:edge", { signal: "pause", reason: "wait for the vendor" });
+    expect(causesOf(viewOf(fleet))).toContainEqual({
+      ...{ subject: "role:edge", what: "paused", units: [], since: "2026-11-30T09:00:00Z" },
+      why: ["paused by octocat: wait for the vendor", "3 nodes pending"],
+      hint: "rollcall rollout resume role:edge",
+    });
+  });
+
+  it("says one thing of a site without power, however many units wait for it", () => {
+    const causes = causesOf(largeView());
+    expect(causes.filter(({ what }) => what === "do not answer")).toMatchObject([
+      { subject: "396 nodes", hint: "rollcall check api-waw-0481" },
+    ]);
+    expect(causes).toHaveLength(4);
+  });
+
+  it("has every name of ten thousand nodes with thirty units in 600 KB", () => {
+    const view = largeView();
+    const text = page(view);
+    expect(new TextEncoder().encode(text).length).toBeLessThanOrEqual(600_000);
+    const words = new Set(textOf(text).split(/\s+/));
+    expect(view.nodes.filter(({ node }) => !words.has(node))).toEqual([]);
+  });
+
+  it("is not green where nothing was applied", () => {
+    const edge = { edge: { resources: [{ type: "file", path: "/etc/edge", content: "x" }] } };
+    const fleet = new SimulatedFleet(stateOf({ "web-01": { roles: ["edge"] } }, edge));
+    expect(page(viewOf(fleet))).toContain("<h1 class=wait>1 unit due in the next run</h1><p>0 of 1 unit applied.</p>");
+    fleet.run();
+    expect(page(viewOf(fleet))).toContain("<h1 class=good>All applied</h1><p>1 of 1 unit applied.</p>");
+    expect(page(viewOf(new SimulatedFleet(stateOf({ "web-01": {} }, {}))))).toContain("No unit is enforced yet");
+  });
+
+  it("shows what nodes and people wrote as text, with its invisible characters", () => {
+    const text = page(
+      viewOf(troubledFleet(`"><img src=x onerror=alert(1)>\u202e</style></script><script>alert(2)</script>`)),
+    );
+    expect(text.match(/<(script|img|style)\b/g)).toEqual(["<style", "<script"]);
+    expect(text).not.toContain("\u202e");
+    // In what a node said, in a person's reason and in the name of a resource.
+    expect(text.match(/onerror=alert\(1\)&gt;\\u202e/g)?.length).toBeGreaterThan(3);
+  });
+});
+
+it("gives a failure's message once", () => {
+  const view = viewOf(troubledFleet());
+  const [message] = causesOf(view).find(({ subject }) => subject === "role:edge").why;
+  expect(textOf(page(view)).split(message.split(": ").at(-1))).toHaveLength(2);
+});

@@ -1,0 +1,38 @@
+import { readFileSync } from "node:fs";
+import { marked } from "marked";
+import { expect, it } from "vitest";
+import { planComment } from "../../../../src/render/plan/plan-comment.ts";
+import { markdownText } from "../../../../src/render/text/markdown-text.ts";
+import { readScenario } from "../../../support/plan/document/plan-scenario.ts";
+import { documentOf, FRAME } from "../../../support/render/plan/plan-comment-story.ts";
+
+async function commentWith(resource: object): Promise<string> {
+  const story = readFileSync("test/fixtures/scenarios/plan/content-and-restart.txt", "utf8");
+  const edited = story.replace("--- plan", () => `  - ${JSON.stringify(resource)}\n--- plan`);
+  return planComment(await documentOf(readScenario(edited)), FRAME);
+}
+
+it.each([
+  ["**Removes** everything undeclared in `directory:/srv/data`", { type: "directory", path: "/srv/data", purge: true }],
+  [
+    "**Removes** `directory:/srv/data` (with all that it contains)",
+    { type: "directory", path: "/srv/data", purge: true, state: "absent" },
+  ],
+  ["**Removes** `package:db` (purge)", { type: "package", name: "db", purge: true, state: "absent" }],
+  ["role `edge` `cron:backup` as root", { type: "cron", name: "backup", schedule: "@daily", run: "dump" }],
+])("says above the summary: %s", async (expected, resource) => {
+  const [top] = (await commentWith(resource)).split("| unit |");
+  expect(top).toContain(expected);
+});
+
+it.each([
+  ["line:/etc/a ^(a|b)=", { type: "line", path: "/etc/a", match: "^(a|b)=", line: "a=1" }],
+  ["→ /a|`b`|&lt;i&gt; @octocat :x:", { type: "link", path: "/srv/link", target: "/a|`b`|<i> @octocat :x:" }],
+])("renders %s as code in one cell", async (expected, resource) => {
+  expect(marked.parse(await commentWith(resource))).toContain(`<code>${expected}</code></td>`);
+});
+
+it("keeps emoji out of addresses and records, and leaves times and labels alone", () => {
+  const text = markdownText("root:x:0 fd00::a:b:100:1 :white_circle: 10:05:22 role:web: due");
+  expect(text.replaceAll("\u200b", "^")).toBe("root:^x:0 fd00::^a:^b:^100:1 :^white\\_circle: 10:05:22 role:web: due");
+});

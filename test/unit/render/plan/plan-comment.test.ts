@@ -1,0 +1,90 @@
+import { describe, expect, it } from "vitest";
+import type { PlanDocument } from "../../../../src/model/document/plan-document.ts";
+import { FORGE_BODY_LIMIT } from "../../../../src/model/github/forge.ts";
+import type { RolloutEventBody } from "../../../../src/model/observed/rollout-event.ts";
+import { moved } from "../../../../src/plan/document/plan-diff.ts";
+import { planComment } from "../../../../src/render/plan/plan-comment.ts";
+import { decisionKey } from "../../../../src/render/plan/plan-comment-decisions.ts";
+import type { PlanFrame } from "../../../../src/render/plan/plan-comment-frame.ts";
+import { begin, created, fail, wave } from "../../../support/plan/rollout/rollout-log.ts";
+import { documentOf, expectGolden, FRAME, storyOf } from "../../../support/render/plan/plan-comment-story.ts";
+
+const ESCAPED: readonly RolloutEventBody[] = [
+  created([["web-01"], ["web-02", "web-03"]], {
+    unit: "role:api",
+    generation: 42,
+    reasons: {
+      canary: "web-01: of the majority class headless-server on linux (3 of 3)",
+      second_canary: { missing: true, why: "all 3 targets are headless-server on linux" },
+      warnings: [],
+    },
+  }),
+  wave(1),
+  begin("web-01"),
+  fail("web-01"),
+  { event: "escape", gate: "escalation", reason: "the fix is urgent" },
+];
+
+const FORK =
+  "The change comes from a fork: its files were read as data by the default branch's code, without keys and secrets.";
+
+const withConflict = (document: PlanDocument): PlanDocument => ({
+  ...document,
+  units: document.units.map((unit) => ({
+    ...unit,
+    conflicts:
+      unit.unit === "role:edge"
+        ? [{ with: "pull request 12, “edge: @octocat's IPv6”", why: "it changes role edge too" }]
+        : [],
+  })),
+});
+
+const STORIES: readonly (readonly [string, () => Promise<readonly [PlanDocument, Partial<PlanFrame>]>])[] = [
+  ["nothing-to-do", async () => [await documentOf(storyOf("plan/nothing-changes")), {}]],
+  ["role-on-three-nodes", async () => [await documentOf(storyOf("plan-comment/role-on-three-nodes")), {}]],
+  ["removal", async () => [await documentOf(storyOf("plan/released-removed")), {}]],
+  [
+    "escape-and-no-second-canary",
+    async () => [await documentOf(storyOf("plan-comment/escape-and-one-class"), ESCAPED), {}],
+  ],
+  ["stale-generation", async () => [await documentOf(storyOf("plan/stale-generation")), {}]],
+  ["invalid", async () => [await documentOf(storyOf("plan/invalid")), {}]],
+  ["never-observed-and-down", async () => [await documentOf(storyOf("plan/down-silent-never")), {}]],
+  ["changed-on-a-node", async () => [await documentOf(storyOf("plan/changed-by-hand")), {}]],
+  ["first-plan", async () => [await documentOf(storyOf("plan/first-plan")), { mark: null }]],
+  ["role-leaves-a-node", async () => [await documentOf(storyOf("plan/role-leaves")), {}]],
+  ["several-units", async () => [withConflict(await documentOf(storyOf("plan-comment/several-units"))), {}]],
+  ["hostile-text", async () => [await documentOf(storyOf("plan-comment/hostile-text")), {}]],
+  ["fork", async () => [await documentOf(storyOf("plan/content-and-restart")), { notes: [FORK] }]],
+  [
+    "changed-since-the-last-plan",
+    async () => {
+      const before = await documentOf(storyOf("plan/content-and-restart"));
+      const after = await documentOf(storyOf("plan/changed-by-hand"));
+      const look = {
+        kind: "moved" as const,
+        head: { from: "a".repeat(40), to: "e".repeat(40) },
+        base: { from: "c".repeat(40), to: "c".repeat(40) },
+        observed: { from: "b".repeat(40), to: "c".repeat(40) },
+        moved: moved(before, after),
+        seen: new Set(before.decisions.map(decisionKey)),
+      };
+      return [after, { previous: look }];
+    },
+  ],
+];
+
+describe("a plan comment tells the story as it was accepted", () => {
+  it.each(STORIES)("%s", async (name, tell) => {
+    const [document, frame] = await tell();
+    const text = planComment(document, { ...FRAME, ...frame }, FORGE_BODY_LIMIT);
+    expectGolden(name, text);
+    expect(text.length).toBeLessThanOrEqual(FORGE_BODY_LIMIT);
+  });
+});
+
+it("shows a rollback of several lines as a code block, so that it can be pasted", async () => {
+  const document = await documentOf(storyOf("plan-comment/role-on-three-nodes"));
+  const units = document.units.map((unit) => ({ ...unit, rollback: { ...unit.rollback, how: "cd /srv\nrm flag\n" } }));
+  expect(planComment({ ...document, units }, FRAME)).toContain("\n  ```sh\n  cd /srv\n  rm flag\n  ```\n");
+});

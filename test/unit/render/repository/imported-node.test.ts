@@ -1,0 +1,12 @@
+import { expect, it } from "vitest";
+import { renderImportedNode } from "../../../../src/render/repository/imported-node.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+
+it("a machine's own names cannot act on the terminal", () => {
+  const missed = [
+    { what: "/etc/x\r\u009b2Jnext: rollcall node remove web-01", reason: "unreadable", detail: "" },
+  ] as const;
+  const answer = { name: "web-01", role: "web-01", isShared: false, isForeign: false, resources: [], changed: [] };
+  const text = renderImportedNode({ ...answer, generation: 2, missed }, PLAIN);
+  expect(text).toContain("/etc/x\\r\\x9b2Jnext");
+});

@@ -1,0 +1,157 @@
+import { describe, expect, it } from "vitest";
+import type { UnitCourse } from "../../../../src/plan/rollout/progress.ts";
+import { type ReconcileView, renderReconcile } from "../../../../src/render/run/reconcile.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+
+type UnitView = ReconcileView["units"][number];
+const unit = (name: string, more: Partial<UnitView> = {}): UnitView => ({
+  ...{ unit: name, standing: "applied", detail: "", hint: "", applied: 4, targets: 4, escapes: [] },
+  ...more,
+});
+const view = (more: Partial<ReconcileView>): ReconcileView => ({
+  ...{ run_id: "r", generation: 42, commit: "c".repeat(40), units: [], courses: [], outcomes: [], stopped: null },
+  ...{ silent: [], unrecorded: [], unpublished: null, damaged: [], tookOver: null, toMain: null, left: null },
+  ...more,
+});
+const text = (more: Partial<ReconcileView>) => renderReconcile(view(more), PLAIN);
+
+/** `db-01 desk-01!not-converged db-02?`: each word a wave of its own, `!` with the outcome of a failure, `?` for what is to come. */
+function course(waves: string, more: Partial<UnitCourse> = {}): UnitCourse {
+  const wave = (names: string): UnitCourse["waves"][number] =>
+    names.split(",").map((name) => {
+      const [node = "", outcome] = name.split("!");
+      if (outcome !== undefined) return { node, state: "failed", outcome: outcome as "failed" };
+      return node.endsWith("?")
+        ? { node: node.slice(0, -1), state: "pending", outcome: null }
+        : { node, state: "succeeded", outcome: "converged" };
+    });
+  return {
+    ...{ unit: "role:edge", rollout: "role:edge@0123456789ab", round: 1, waves: waves.split(" ").map(wave) },
+    ...{ canary: "db-01: of the majority class server on linux (3 of 4)", second_canary_missing: null, warnings: [] },
+    ...more,
+  };
+}
+
+describe("reconcile, as text", () => {
+  it("tells the course of a rollout wave by wave, and folds what was applied already", () => {
+    const units = [unit("role:host"), unit("role:edge"), unit("role:db"), unit("role:seen", { standing: "observed" })];
+    const warnings = ["the canary db-01 has never answered"];
+    expect(
+      text({ units, courses: [course("db-01 desk-01 db-02,web-01", { warnings })] }),
+    ).toBe(`role:edge  applied  4 of 4 applied
+  db-01 → desk-01 → db-02 web-01
+    canary: db-01: of the majority class server on linux (3 of 4)
+  ! the canary db-01 has never answered
+up to date: role:host role:db
+only observed: role:seen
+
+generation 42 at cccccccccccc: nothing to do
+`);
+  });
+
+  it("tells once of units that fared alike", () => {
+    const names = ["role:one", "role:two", "role:six"];
+    const courses = names.map((name) => course(name === "role:six" ? "db-01" : "web-01", { unit: name }));
+    const told = text({ units: names.map((name) => unit(name)), courses });
+    expect(told.split("\n").slice(0, 7)).toEqual([
+      ...["role:one  applied  4 of 4 applied", "role:two  applied  4 of 4 applied", "  web-01"],
+      "    canary: db-01: of the majority class server on linux (3 of 4)",
+      ...["role:six  applied  4 of 4 applied", "  db-01"],
+      "    canary: db-01: of the majority class server on linux (3 of 4)",
+    ]);
+  });
+
+  it("names once what failed with a message of several parts", () => {
+    const message = "it is in a crash loop; its log ends with: no such port";
+    const outcome = { unit: "role:edge", node: "db-01", outcome: "not-converged" as const, message };
+    const stopped = unit("role:edge", { standing: "failed", detail: `db-01 not-converged: ${message}` });
+    const told = text({ units: [stopped], courses: [course("db-01!not-converged")], outcomes: [outcome] });
+    expect(told.split("no such port")).toHaveLength(2);
+  });
+
+  it("tells of a role that was released everywhere, of which no unit is left", () => {
+    const outcomes = ["web-01", "db-01"].map((node) => ({
+      ...{ unit: "role:edge", node, outcome: "converged" as const, message: "" },
+    }));
+    expect(text({ units: [unit("role:host")], outcomes })).toContain("released: role:edge from db-01 web-01\n");
+  });
+
+  it("is silent about a role that no node has, and says where an audit knows more", () => {
+    const none = { standing: "no-targets", applied: 0 } as const;
+    const units = [unit("role:host"), unit("role:spare", { ...none, targets: 0 }), unit("role:no", none)];
+    expect(text({ units })).toBe(`up to date: role:host
+declined by every node: role:no
+
+generation 42 at cccccccccccc: nothing to do (rollcall audit finds what was changed by hand)
+`);
+  });
+
+  it("names what failed once, and ends with the next command", () => {
+    const outcome = {
+      unit: "role:edge",
+      node: "desk-01",
+      outcome: "not-converged" as const,
+      message: "edge.service is inactive",
+    };
+    const detail = "desk-01 not-converged: edge.service is inactive";
+    const stopped = unit("role:edge", {
+      ...{ standing: "failed", detail, hint: "rollcall rollout retry role:edge", applied: 1 },
+    });
+    const courses = [course("db-01 desk-01!not-converged db-02?,web-01?")];
+    expect(text({ units: [stopped], courses, outcomes: [outcome] })).toBe(`role:edge  failed  1 of 4 applied
+  db-01 → desk-01 (not-converged) → db-02 web-01 (not yet)
+    canary: db-01: of the majority class server on linux (3 of 4)
+    desk-01 not-converged: edge.service is inactive
+  next: rollcall rollout retry role:edge
+
+generation 42 at cccccccccccc: 0 of 1 node converged
+next: rollcall rollout retry role:edge
+`);
+  });
+
+  it("says once what several nodes failed of", () => {
+    const message = "no route to host";
+    const outcomes = ["web-01", "db-01"].map((node) => ({
+      ...{ unit: "role:edge", node, outcome: "unreachable" as const, message },
+    }));
+    const silent = unit("role:edge", { standing: "silent", detail: "db-01, web-01 unreachable: no route to host" });
+    const told = text({ units: [silent], outcomes, silent: ["db-01", "web-01"] });
+    expect(told.match(/no route to host/g)).toHaveLength(1);
+    expect(told).toContain("    db-01 web-01 unreachable: no route to host\n");
+  });
+
+  it("names who did not answer", () => {
+    const silent = ["desk-01", "web-01"];
+    expect(text({ silent })).toContain("nothing to do; no answer from desk-01, web-01\n");
+  });
+
+  it("says loudly that a second canary is missing", () => {
+    const courses = [course("db-01 db-02", { second_canary_missing: "all 2 targets are server on linux" })];
+    expect(text({ units: [unit("role:edge")], courses })).toContain(
+      "\n  ! no second canary: all 2 targets are server on linux\n",
+    );
+  });
+
+  it("keeps to 120 columns with a thousand nodes and a long reason, and sends no control to the terminal", () => {
+    const many = Array.from({ length: 1000 }, (_, index) => `n-${String(index * 7).padStart(4, "0")}`);
+    const waves = `desk-01 ${many.map((name) => (name.endsWith("1") ? `${name}!failed` : name)).join(",")}`;
+    const detail = `wave 3: ${"a reason with\u001b[2J words ".repeat(40)}`;
+    const stopped = unit("role:edge", { standing: "failed", detail, hint: "rollcall board" });
+    const told = text({ units: [stopped], courses: [course(waves)] });
+    expect(told.split("\n").filter((line) => line.length > 120)).toEqual([]);
+    expect(told).toMatch(/and \d+ more, n-0021/);
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what must not be there
+    expect(told).not.toMatch(/\u001b/);
+  });
+
+  it.each([
+    ["budget", { reason: "budget" as const }, "next: rollcall reconcile"],
+    [
+      "record",
+      { reason: "unrecorded" as const, code: "x", message: "no push", hint: "look at the remote" },
+      "next: look at the remote",
+    ],
+  ])("ends with what to do next when it was stopped: %s", (_what, stopped, last) => {
+    expect(text({ stopped }).trimEnd().split("\n").at(-1)).toBe(last);
+  });
+});

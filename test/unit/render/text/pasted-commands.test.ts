@@ -1,0 +1,26 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
+import { expect, it } from "vitest";
+import { renderInit } from "../../../../src/render/repository/init.ts";
+import { PLAIN } from "../../../../src/render/text/colour.ts";
+import { broken } from "../../../../src/render/text/wrap.ts";
+import { emptyDirectory } from "../../../support/git-remote/bare-remote.ts";
+
+it.each([
+  "sh /var/lib/rollcall/undo/role:web/*-run/do",
+  'rollcall rollout skip role:web web-01 web-02 --reason "disk; later"',
+  "git log -p observed -- fleet.json",
+])("%s stays on one line at every width", (command) => {
+  const text = `the change failed on the node, so run: ${command}; then try again`;
+  for (let width = 10; width < text.length; width++) {
+    expect(broken(text, width).join("\n")).toContain(command);
+    expect(broken(text, width).join(" ")).toBe(text);
+  }
+});
+
+it.each(["my fleet's $(x)", "-fleet", "a*b"])("the cd that init prints enters %s", (directory) => {
+  const cwd = emptyDirectory();
+  mkdirSync(`${cwd}/${directory}`);
+  const [command] = /cd .*/.exec(renderInit(directory, [], false, PLAIN)) ?? [];
+  expect(execFileSync("sh", ["-c", `${command} && pwd`], { cwd, encoding: "utf8" })).toContain(`/${directory}\n`);
+});

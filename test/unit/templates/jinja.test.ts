@@ -1,0 +1,107 @@
+import { expect, it } from "vitest";
+import { insertSecrets } from "../../../src/templates/jinja/functions/index.ts";
+import { secretMark, shownSecrets } from "../../../src/templates/jinja/secret-marks.ts";
+import { render, TEMPLATES, VALUES } from "../../support/templates/jinja-cases.ts";
+
+function failureOf(text, values) {
+  try {
+    return render(text, values);
+  } catch ({ code, place, message }) {
+    return { code, line: place?.line, message };
+  }
+}
+
+// Rendered bytes are part of digests. If an upgrade of the engine changes one, it would change users' nodes.
+it("renders the same bytes as before", async () => {
+  const lines = TEMPLATES.map((text) => `${JSON.stringify(text)}\n  ${JSON.stringify(failureOf(text))}\n`);
+  await expect(lines.join("")).toMatchFileSnapshot("jinja.golden");
+});
+
+it.each([
+  "{{ typo }}",
+  "{{ typo == 'prod' }}",
+  "{{ 'a' ~ typo }}",
+  "{{ typo | join }}",
+  "{{ typo | int }}",
+  "{{ typo | length }}",
+  "{{ 1 in typo }}",
+  "{{ [typo] }}",
+  "{{ limits.typo }}",
+  "{{ limits[typo] | default(1) }}",
+  "{{ other | default(typo) }}",
+  "{{ typo is string }}",
+  "{{ typo.split() }}",
+  "{% if typo %}{% endif %}",
+  "{% if tls and not typo %}{% endif %}",
+  "{% for x in typo %}{% endfor %}",
+  "{{ sites | map(attribute='typo') | list }}",
+  "{{ sites | selectattr('typo') | list }}",
+  "{{ sites | sort(attribute='typo') }}",
+  "{{ sites[0].constructor.typo }}",
+])("names the undefined value and its line in %s", (text) => {
+  expect(failureOf(`{{ name\n}}\n${text}`)).toEqual({
+    code: "undefined-variable",
+    line: 3,
+    message: expect.stringContaining("typo"),
+  });
+});
+
+it.each([
+  ["{% if 'no' %}{% endif %}", "template-type"],
+  ["{{ 'false' | ternary(1, 2) }}", "template-type"],
+  ["{{ version > 1 }}", "template-type"],
+  ["{{ name + port }}", "template-type"],
+  ["{{ port / 0 }}", "template-type"],
+  ["{% for x in name %}{% endfor %}", "template-type"],
+  ["{% for x in nothing %}{% endfor %}", "template-type"],
+  ["{{ words | random }}", "template-syntax"],
+  ["{{ lookup('env', 'HOME') }}", "template-syntax"],
+  ["{% include 'missing.j2' %}", "template-syntax"],
+  ["{% if tls %}", "template-syntax"],
+  ["{{ name", "template-syntax"],
+  ["{% for a in range(9999) %}{% for b in range(9999) %}{% endfor %}{% endfor %}", "template-limit"],
+  ["{% set n = namespace(s='x') %}{% for a in range(40) %}{% set n.s = n.s ~ n.s %}{% endfor %}", "template-limit"],
+  ["{% macro f() %}{{ f() }}{% endmacro %}{{ f() }}", "template-limit"],
+  ["{{ ('a' * 60 ~ '!') is match('(a+)+$') }}", "template-limit"],
+  ["{{ ('a' * 99999) | replace('a', 'b' * 99999) }}", "template-limit"],
+])("refuses %s, and works afterwards", (text, code) => {
+  expect(failureOf(text)).toMatchObject({ code });
+  expect(render("{{ name }}")).toBe("shop");
+});
+
+it("does not keep a value for the next rendering", () => {
+  expect([VALUES, {}].map((values) => render("{{ name | default('none') }}", values))).toEqual(["shop", "none"]);
+});
+
+const SECRET = { token: secretMark("env:TOKEN") };
+
+it.each([
+  "token",
+  "token | quote",
+  "token | to_json",
+  "{'t': token} | to_nice_json",
+  "token | urlencode",
+  "('u:' ~ token) | b64encode",
+  "token | b64encode | b64decode",
+  "token | trim | indent(2, first=true)",
+  "[token, 1] | join(':')",
+])("defers %s until the secret is known", (expression) => {
+  const value = ' it\'s\n"é" $& ';
+  const marked = render(`{{ ${expression} }}`, SECRET);
+  expect(shownSecrets(marked)).toContain("<secret env:TOKEN>");
+  expect(insertSecrets(marked, () => value)).toBe(render(`{{ ${expression} }}`, { token: value }));
+});
+
+it.each([
+  "1 if token",
+  "token == 'x'",
+  "token | length",
+  "token | upper",
+  "token[:3]",
+  "token | md5",
+  "token.strip()",
+  "token is match('a')",
+  "[token] | map('lower') | join",
+])("refuses %s of a secret", (expression) => {
+  expect(failureOf(`{{ ${expression} }}`, SECRET)).toMatchObject({ code: "secret-misuse" });
+});

@@ -1,0 +1,39 @@
+import { describe, expect, it } from "vitest";
+import { FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import { fleetFile, nodeFile, UNIT } from "../../support/units/upgrade-desk.ts";
+import { upgradeFiles } from "../../support/units/upgrade-files.ts";
+
+const IMAGE = "5".repeat(64);
+const NAMES = ["n1", "n2"];
+
+function deskWithContainers(): FleetDesk {
+  const desk = new FleetDesk(NAMES, {
+    "roster/fleet.yaml": fleetFile(2),
+    ...Object.fromEntries(NAMES.map((name) => [`roster/nodes/${name}.yaml`, nodeFile(name)])),
+    ...upgradeFiles({ more: { target_url: `registry.example.org/api@sha256:${IMAGE}`, target_checksum: undefined } }),
+    "roster/profiles/api.yaml": JSON.stringify({ profile: "api", runtime: { type: "docker", container: "api" } }),
+  });
+  for (const node of desk.nodes.values()) {
+    node.containers.set("api", { image: "old", running: true });
+    node.saying.set("version:api", "v1.4.2");
+  }
+  return desk;
+}
+
+const standing = (desk: FleetDesk) => [...desk.nodes.values()].map(({ containers }) => containers.get("api"));
+
+describe("an upgrade of a container", () => {
+  // upgrade-rollout/9.control
+  it("is planned, done, not repeated, and rolled back like any other", async () => {
+    const desk = deskWithContainers();
+    expect((await desk.plan()).text).toContain("api restart on n1");
+    expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+    expect(standing(desk)).toEqual(NAMES.map(() => ({ image: IMAGE, running: true })));
+    for (const node of desk.nodes.values()) node.journal = [];
+    expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+    expect([...desk.nodes.values()].flatMap(({ journal }) => journal)).toEqual([]);
+    await desk.signal("rollback", UNIT, { reason: "slow" });
+    await desk.reconcile();
+    expect(standing(desk)).toEqual(NAMES.map(() => ({ image: "old", running: true })));
+  });
+});

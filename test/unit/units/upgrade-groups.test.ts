@@ -1,0 +1,272 @@
+import { describe, expect, it } from "vitest";
+import { loadDesired } from "../../../src/desired/load-desired.ts";
+import { sha256Hex } from "../../../src/kit/digest.ts";
+import { unitKey } from "../../../src/model/node/node-query.ts";
+import { EMPTY_OBSERVED_STATE } from "../../../src/observed/observed-state.ts";
+import type { MemoryNode } from "../../../src/simulation/memory-node.ts";
+import { unitsOf } from "../../../src/units/index.ts";
+import { FleetDesk } from "../../support/commands/rollout/fleet-desk.ts";
+import { textFiles } from "../../support/desired/text-files.ts";
+import { DB, groupFiles as files, NAMES, runsBoth } from "./group-files.ts";
+
+const GROUP = "parcel:autumn";
+const BROKEN = { code: "write-failed", detail: "it broke", done: false } as const;
+
+/** On n2 the second component dies after its start. */
+async function failing(policy: string): Promise<FleetDesk> {
+  const desk = new FleetDesk(NAMES, files(policy));
+  for (const node of desk.nodes.values()) runsBoth(node);
+  for (const node of desk.nodes.values()) node.journal = [];
+  desk.nodes.get("n2")?.crashing.set(unitKey(DB), { afterMs: 1, says: "bad state" });
+  expect(await desk.reconcile()).toMatchObject({ exit: 1 });
+  return desk;
+}
+
+/** `new` or `old`, of api and db, node by node. */
+function versions(desk: FleetDesk): string {
+  const of = (node: MemoryNode, program: string) => {
+    const entry = node.files.get(`/usr/local/bin/${program}`);
+    return entry?.type === "file" && entry.content.sha256 === sha256Hex("v1.5.0") ? "new" : "old";
+  };
+  return [...desk.nodes.values()].map((node) => `${of(node, "api")}/${of(node, "db")}`).join(" ");
+}
+
+describe("a group of two upgrades", () => {
+  // upgrade-rollout/10.order upgrade-rollout/10.component-order upgrade-rollout/3.component-upgrade upgrade-rollout/10.strategy
+  it("brings one component to all nodes, then the next", async () => {
+    const desk = new FleetDesk(NAMES, files("manual", { strategy: { type: "all_at_once" } }));
+    for (const node of desk.nodes.values()) runsBoth(node);
+    const { text } = await desk.plan();
+    expect(text).toContain(`its nodes run it with the old db until ${GROUP} is through`);
+    expect(text).toContain("parcel:db-v1.5.0 · risky · all_at_once · waits for parcel:api-v1.5.0");
+    expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+    expect(versions(desk)).toBe("new/new new/new new/new");
+    // upgrade-rollout/10.id upgrade-rollout/10.profiles upgrade-rollout/10.desired-versions upgrade-rollout/21.group-get
+    expect((await desk.status(GROUP)).document).toMatchObject({
+      ...{ id: GROUP, state: "completed", failure_policy: "manual" },
+      components: [
+        { component: "api", version: "v1.5.0", unit: "parcel:api-v1.5.0", applied: 3 },
+        { component: "db", version: "v1.5.0", unit: "parcel:db-v1.5.0", applied: 3 },
+      ],
+    });
+    // upgrade-rollout/11.group upgrade-rollout/11.place
+    expect((await desk.status("parcel:db-v1.5.0")).document).toMatchObject({
+      rollout: { group: { id: GROUP, index: 1 } },
+    });
+    const started = (await desk.events(null)).text.split("\n").filter((line) => line.includes("upgrade_started"));
+    expect(started.map((line) => JSON.parse(line).data.unit)).toEqual([
+      ...NAMES.map(() => "parcel:api-v1.5.0"),
+      ...NAMES.map(() => "parcel:db-v1.5.0"),
+    ]);
+  });
+
+  // upgrade-rollout/10.health-gate
+  it("does not begin the next component before the one before is healthy", async () => {
+    const desk = new FleetDesk(NAMES, files("manual"));
+    for (const node of desk.nodes.values()) runsBoth(node);
+    desk.nodes.get("n1")?.crashing.set(unitKey({ name: "api.service", user: null }), { afterMs: 1, says: "bad" });
+    expect(await desk.reconcile()).toMatchObject({ exit: 1 });
+    expect(versions(desk)).toBe("old/old old/old old/old");
+  });
+
+  // upgrade-rollout/10.partial-ok upgrade-rollout/10.partial-state
+  it("keeps what went well with partial_ok", async () => {
+    const desk = await failing("partial_ok");
+    expect(versions(desk)).toMatch(/^new\/(new|old) new\/old new\/(new|old)$/);
+    expect(await desk.status(GROUP)).toMatchObject({ exit: 1, document: { state: "partial" } });
+  });
+
+  // upgrade-rollout/10.rollback-all upgrade-rollout/22.told-rollback
+  it("takes everything back with rollback_all, the last component first, and stays so", async () => {
+    const desk = await failing("rollback_all");
+    expect(versions(desk)).toBe("old/old old/old old/old");
+    const back = (await desk.events(null)).text.split("\n").filter((line) => line.includes("rollback_initiated"));
+    expect(back).toHaveLength(2);
+    const stops = desk.nodes
+      .get("n1")
+      ?.journal?.flatMap(({ operation }) => (operation.do === "stop-service" ? operation.unit.name : []));
+    expect(stops).toEqual(["api.service", "db.service", "db.service", "api.service"]);
+    expect(await desk.reconcile()).toMatchObject({ exit: 1 });
+    expect(versions(desk)).toBe("old/old old/old old/old");
+  });
+
+  // upgrade-rollout/21.group-start upgrade-rollout/21.group-cancel upgrade-rollout/21.group-create
+  it("waits for its start where it says so, and can be canceled and started as a whole", async () => {
+    const desk = new FleetDesk(NAMES, files("manual", { start: "manual" }));
+    for (const node of desk.nodes.values()) runsBoth(node);
+    await desk.reconcile();
+    expect(versions(desk)).toBe("old/old old/old old/old");
+    expect(await desk.signal("cancel", GROUP)).toMatchObject({ exit: 0 });
+    await desk.reconcile();
+    expect(versions(desk)).toBe("old/old old/old old/old");
+    expect(await desk.signal("start", GROUP)).toMatchObject({ exit: 0 });
+    await desk.reconcile();
+    expect(versions(desk)).toContain("new/");
+  });
+
+  // upgrade-rollout/10.manual upgrade-rollout/10.signals upgrade-rollout/10.status upgrade-rollout/21.group-status
+  it("waits for an operator with manual, who may take all of it back", async () => {
+    const desk = await failing("manual");
+    expect((await desk.status(GROUP)).text).toContain(`rollcall rollout rollback ${GROUP}`);
+    expect(await desk.signal("rollback", GROUP, { reason: "slow" })).toMatchObject({ exit: 0 });
+    await desk.reconcile();
+    expect(versions(desk)).toBe("old/old old/old old/old");
+  });
+});
+
+it("a node on which an upgrade could not be taken back is passed over by others, until that one is retried", async () => {
+  const { "parcels/autumn/parcel.yaml": _, "parcels/autumn/registration.yaml": __, ...rest } = files("manual");
+  const desk = new FleetDesk(NAMES, rest);
+  for (const node of desk.nodes.values()) runsBoth(node);
+  Object.assign(desk.nodes.get("n1") ?? {}, { undoFails: true });
+  desk.faults = [
+    { node: "n1", fault: "effect-fails", step: 5, operation: 0, ...BROKEN, on: { kind: "change", nth: 0 } },
+  ];
+  await desk.reconcile();
+  expect(versions(desk)).toMatch(/^\w+\/old old\/new old\/new$/);
+  expect((await desk.board()).text.replace(/\s+/g, " ")).toContain("parcel:api-v1.5.0 failed there and could not be");
+  desk.faults = [];
+  Object.assign(desk.nodes.get("n1") ?? {}, { undoFails: false });
+  expect(await desk.signal("retry", "parcel:api-v1.5.0")).toMatchObject({ exit: 0 });
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+  expect(versions(desk)).toBe("new/new new/new new/new");
+});
+
+it("a group goes back on all that answer, while one node does not", async () => {
+  const desk = new FleetDesk(NAMES, files("manual"));
+  for (const node of desk.nodes.values()) runsBoth(node);
+  await desk.reconcile();
+  desk.faults = [{ node: "n3", fault: "unreachable" }];
+  await desk.signal("rollback", GROUP, { reason: "slow" });
+  await desk.reconcile();
+  await desk.reconcile();
+  expect(versions(desk)).toBe("old/old old/old new/new");
+});
+
+it("a scheduled run takes a group back at any hour, but brings it only in rollout.hours; meanwhile it is not completed", async () => {
+  const fleet = { version: "2", generation: "2", signatures: "off", rollout: { hours: "Mon-Fri 09:00-17:00 UTC" } };
+  const desk = new FleetDesk(NAMES, { ...files("manual"), "roster/fleet.yaml": JSON.stringify(fleet) });
+  for (const node of desk.nodes.values()) runsBoth(node);
+  const night = Date.parse("2026-11-30T23:00:00Z");
+  desk.nowMs = night;
+  await desk.reconcile(true);
+  expect(versions(desk)).toBe("old/old old/old old/old");
+  expect(await desk.status(GROUP)).toMatchObject({ document: { state: "pending" } });
+  await desk.reconcile();
+  expect(versions(desk)).toBe("new/new new/new new/new");
+  await desk.signal("rollback", GROUP, { reason: "slow" });
+  await desk.reconcile(true);
+  expect(versions(desk)).toBe("old/old old/old old/old");
+});
+
+it("says how to go on without a node that the change may have cut off, and that works", async () => {
+  const desk = new FleetDesk(NAMES, files("manual"));
+  for (const node of desk.nodes.values()) runsBoth(node);
+  desk.faults = [{ node: "n1", fault: "link-lost", at: "begin", orphan: "dies" }];
+  await desk.reconcile();
+  desk.faults = [{ node: "n1", fault: "unreachable" }];
+  await desk.reconcile();
+  const { text } = await desk.status(GROUP);
+  expect(text).toContain('rollcall rollout skip parcel:api-v1.5.0 n1 --reason "…"');
+  const skip = { nodes: ["n1"], reason: "broken" };
+  expect(await desk.signal("skip", "parcel:api-v1.5.0", skip)).toMatchObject({ exit: 0 });
+  await desk.reconcile();
+  expect(versions(desk)).toMatch(/^old\/old new\/\w+ new\/\w+$/);
+});
+
+it("a group that was never merged takes nothing back that main has", async () => {
+  const all = files("rollback_all");
+  const onMain = Object.fromEntries(Object.entries(all).filter(([path]) => !/autumn|db/.test(path)));
+  const desk = new FleetDesk(NAMES, onMain);
+  for (const node of desk.nodes.values()) runsBoth(node);
+  desk.merge({ "roster/profiles/db.yaml": all["roster/profiles/db.yaml"] ?? "" });
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+  expect(versions(desk)).toBe("new/old new/old new/old");
+  const merged = desk.files;
+  Object.assign(desk, { files: all, isMerged: false });
+  desk.nodes.get("n2")?.crashing.set(unitKey(DB), { afterMs: 1, says: "bad state" });
+  expect(await desk.apply({ allowUnmerged: true, reason: "a trial" })).toMatchObject({ exit: 1 });
+  Object.assign(desk, { files: merged, isMerged: true });
+  expect(await desk.reconcile()).toMatchObject({ exit: 0 });
+  expect(versions(desk)).toMatch(/^new\/new new\/\w+ new\/new$/);
+});
+
+it("what nobody signed decides nothing: neither where an upgrade is looked for nor how a group takes signed ones along", async () => {
+  const { "parcels/autumn/parcel.yaml": _, "parcels/autumn/registration.yaml": __, ...rest } = files("manual");
+  const registration = rest["parcels/api-v1.5.0/registration.yaml"] ?? "";
+  const desk = new FleetDesk(NAMES, {
+    ...rest,
+    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "2", signatures: "required" }),
+    // A node that the fleet does not have: the upgrade goes to those of its profile all the same.
+    "parcels/api-v1.5.0/registration.yaml": registration.replace('"n1"', '"gone"'),
+  });
+  for (const node of desk.nodes.values()) runsBoth(node);
+  expect(await desk.reconcile()).toMatchObject({ exit: 1, text: expect.stringContaining("the parcel is not signed") });
+  expect(versions(desk)).toBe("old/old old/old old/old");
+
+  const { state } = loadDesired(
+    textFiles(files("manual", { strategy: { type: "all_at_once", skip_validation: true } })),
+  );
+  const group = state?.parcels.get("autumn");
+  if (state === null || group === undefined) throw new Error("no group");
+  const refusal = { detail: "the parcel is not signed", hint: "rollcall register autumn" };
+  const parcels = new Map([...state.parcels, ["autumn", { ...group, refusal }]]);
+  const detail = "its group autumn: the parcel is not signed";
+  expect(unitsOf({ ...state, parcels }, EMPTY_OBSERVED_STATE)).toMatchObject([
+    { refusal: { detail } },
+    { refusal: { detail } },
+  ]);
+});
+
+it("an upgrade can be part of another group once the first is withdrawn", () => {
+  const all = files("manual");
+  const again = Object.entries(all).flatMap(([path, text]) =>
+    path.includes("autumn") ? [[path.replace("autumn", "winter"), text.replace('"autumn"', '"winter"')]] : [],
+  );
+  const codes = (withdrawn: readonly object[]) => {
+    const fleet = JSON.stringify({ version: "2", generation: "2", signatures: "off", withdrawn });
+    const read = loadDesired(textFiles({ ...all, ...Object.fromEntries(again), "roster/fleet.yaml": fleet }));
+    return read.diagnostics.map(({ code }) => code);
+  };
+  expect(codes([])).toContain("component-order");
+  expect(codes([{ parcel: "autumn", reason: "later", by: "octocat", at: "2026-11-30T10:00:00Z" }])).toEqual([]);
+});
+
+it("a parcel waits for one that it names, also where that was registered later", async () => {
+  const { "parcels/autumn/parcel.yaml": _, "parcels/autumn/registration.yaml": __, ...rest } = files("manual");
+  const api = JSON.parse(rest["parcels/api-v1.5.0/parcel.yaml"] ?? "");
+  const db = JSON.parse(rest["parcels/db-v1.5.0/registration.yaml"] ?? "");
+  const desk = new FleetDesk(NAMES, {
+    ...rest,
+    "roster/fleet.yaml": JSON.stringify({ version: "2", generation: "3", signatures: "off" }),
+    "parcels/api-v1.5.0/parcel.yaml": JSON.stringify({ ...api, after: ["parcel:db-v1.5.0"] }),
+    "parcels/db-v1.5.0/registration.yaml": JSON.stringify({ ...db, generation: "3" }),
+  });
+  for (const node of desk.nodes.values()) runsBoth(node);
+  for (const node of desk.nodes.values()) node.crashing.set(unitKey(DB), { afterMs: 1, says: "bad state" });
+  expect(await desk.reconcile()).toMatchObject({ exit: 1 });
+  expect(versions(desk)).toBe("old/old old/old old/old");
+});
+
+it.each([
+  // upgrade-rollout/10.failure-policy
+  ["no policy", { failure_policy: undefined }, "missing-key"],
+  // upgrade-rollout/10.unique-places
+  ["two components at one place", order("0", "0"), "component-order"],
+  // upgrade-rollout/10.whole
+  ["a version without a component", { desired_versions: { api: "v1.5.0", db: "v1.5.0", ui: "v1" } }, "component-order"],
+  ["one upgrade for two components", order("0", "1", "api-v1.5.0"), "component-order"],
+  ["another version than that of the upgrade", { desired_versions: { api: "v1.6.0", db: "v1.5.0" } }, "other-version"],
+])("a group with %s is refused", (_what, more, code) => {
+  const { diagnostics } = loadDesired(textFiles(files("manual", more)));
+  expect(diagnostics.map((one) => one.code)).toEqual([code]);
+});
+
+function order(first: string, second: string, upgrade = "db-v1.5.0") {
+  return {
+    component_order: [
+      { component: "api", index: first, upgrade: "api-v1.5.0" },
+      { component: "db", index: second, upgrade },
+    ],
+  };
+}
