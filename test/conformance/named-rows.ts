@@ -18,7 +18,7 @@ const COMMENT = /^\s*(?:\/\/|#|\*|\/\*)/;
 /** Every row that a test names, in its title or in a comment at it: `// host-state/4.verb-install`. */
 export function namedRows(): readonly NamedRow[] {
   return readdirSync("test", { recursive: true, encoding: "utf8" })
-    .filter((name) => /\.test\.ts$|^(cases|embedded\/cases|laws|stories)\/.*\.yaml$/.test(name))
+    .filter((name) => /\.test\.ts$|^(fixtures\/cases|support\/embedded\/cases|invariants)\/.*\.yaml$/.test(name))
     .sort()
     .flatMap((name) => rowsNamedIn(`test/${name}`, readFileSync(`test/${name}`, "utf8")));
 }

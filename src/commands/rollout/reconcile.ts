@@ -224,7 +224,7 @@ async function runMerge(
     budgetMs,
     options: { heal: state.fleet.drift.heal, keepsHours: isScheduled },
     marksReconciled: true,
-    lookFirst: lineage.same ? [] : await replacedNodes(repository, recorded, merged),
+    checkFirst: lineage.same ? [] : await replacedNodes(repository, recorded, merged),
     remark: overrideRemark({ reason, stateLost }, isMeant, recorded === null),
     interrupted,
     ...judged,

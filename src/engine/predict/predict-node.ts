@@ -62,7 +62,7 @@ interface SimulatedNode {
 /** undefined: the roster has no such node. */
 export async function simulateNode(
   simulated: NodeSimulationInput,
-  input: Omit<PredictionInput, "record">,
+  input: Omit<PredictionInput, "observedState">,
   machineId: string | null,
 ): Promise<SimulatedNode | undefined> {
   const node = input.head.nodes.get(simulated.node);

@@ -88,12 +88,12 @@ export async function applyRecorded(
     return refusal;
   }
   const down = request.nodes.filter((name) => isDown(name, state, recorder, run));
-  const lookFirst = request.nodes.filter((name) => !down.includes(name));
-  const before = await visits.check(lookFirst, run);
-  const turns = { visits, lookFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
+  const checkFirst = request.nodes.filter((name) => !down.includes(name));
+  const before = await visits.check(checkFirst, run);
+  const turns = { visits, checkFirst, missingSecrets: missing, budgetMs: null, marksReconciled: false };
   const result = await reconcile({ state, commit, actor, recorder, options, ...turns }, run);
   const held = heldUnits(asked, planWith(options));
-  const after = lookFirst.map((name) => visits.lastLook(name, run));
+  const after = checkFirst.map((name) => visits.lastLook(name, run));
   return {
     kind: "applied",
     reports: request.nodes.flatMap((name) => reportsOf(name, { before, after }, units)),

@@ -30,7 +30,7 @@ const CASE_RUNNERS = {
   "test/fixtures/cases/desired/": "test/unit/desired/rule-cases.test.ts",
   "test/invariants/stories/": "test/invariants/stories/stories.test.ts",
 };
-const NEEDS_NODES = /^test\/(fleet|slow|embedded|cases\/command)\//;
+const NEEDS_NODES = /^test\/(fleet|slow|(integration|support)\/embedded|fixtures\/cases\/command)\//;
 /** Such a failure shows that the mutation is faulty, not that the test checks the rule. */
 const CRASH = /\b(Reference|Type|Syntax)Error\b|timed out/;
 

@@ -62,7 +62,10 @@ const PROFILE = {
 const CAPABILITY = "0x0100000200040000000000000000000000000000";
 
 /** Version 1.0.0 runs on each node, and each node serves the releases under port 8080. */
-export async function bringService(fleet: Pick<ParcelFleet, "nodes" | "repository">, releases: Readonly<Record<string, string>>): Promise<void> {
+export async function bringService(
+  fleet: Pick<ParcelFleet, "nodes" | "repository">,
+  releases: Readonly<Record<string, string>>,
+): Promise<void> {
   const write = (path: string, text: string) => `cat >${path} <<'END_OF_FILE'\n${text}END_OF_FILE\n`;
   const script = [
     "mkdir -p /srv/releases",

@@ -17,7 +17,7 @@ const FILES = ["GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "GITHUB_EVENT_PATH"];
 async function step(environment: Readonly<Record<string, string>>, { quiet = false } = {}) {
   for (const name of FILES) vi.stubEnv(name, undefined);
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
-  const file = `../../src/adapters/github/workflow-run.ts?again=${randomUUID()}`;
+  const file = `../../../src/adapters/github/workflow-run.ts?again=${randomUUID()}`;
   const { workflowEvent, workflowRun }: typeof import("../../../src/adapters/github/workflow-run.ts") = await import(
     file
   );

@@ -18,7 +18,7 @@ function generatedScripts() {
   const guard = { until: "confirm", waitMs: 1000 };
   const rollback = { unit: "role:a", operations, keep: ["/srv/a", "/srv/b"], afresh: true, onFailure: true, guard };
   return {
-    change: changeBody({ runId: "run", epoch: 1, seen: null, steps: [commandStep("true")], waysBack: [rollback] }),
+    change: changeBody({ runId: "run", epoch: 1, seen: null, steps: [commandStep("true")], rollbacks: [rollback] }),
     rollback: undoScript(rollback, { runId: "run", stepTimeoutMs: 1000, fence: {} }),
     confirmation: renderConfirm({ units: ["role:a", "role:b"], runId: "run", forget: true }),
     container: DEFINITION_FUNCTIONS,

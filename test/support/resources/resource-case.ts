@@ -26,7 +26,7 @@ export interface ResourceCase {
   /** Part of the message with which the schema refuses it, or codes of its problems. */
   readonly invalid?: string;
   readonly problems?: readonly string[];
-  readonly record?: Record<string, unknown>;
+  readonly spec?: Record<string, unknown>;
   readonly observed?: unknown;
   readonly finding?: unknown;
   readonly operations?: unknown;

@@ -6,7 +6,7 @@ import { referenceViolations, type Targets, type TextFile } from "./references.t
 const PLACES = ["src", "test", "docs", ".github", ".ci", "host-roles", "roster", "schemas"];
 /** Requirements and a schema as their sources word them, and answers that tests compare. */
 const OTHERS =
-  /^test\/(conformance\/.*\.yaml$|golden\/|scenarios\/)|^test\/architecture\/references|^schemas\/drift-item\.v1/;
+  /^test\/(conformance\/.*\.yaml$|golden\/|fixtures\/scenarios\/)|^test\/unit\/architecture\/references|^schemas\/drift-item\.v1/;
 
 const files: TextFile[] = [
   ...PLACES.flatMap((directory) =>

@@ -181,7 +181,7 @@ const cases: readonly [keyof typeof scalar, readonly (readonly [string, unknown]
     ],
   ],
   [
-    "unitId",
+    "unitIdSchema",
     [
       ["role:edge", "role:edge"],
       ["parcel:2026-11-timeout-30", "parcel:2026-11-timeout-30"],

@@ -35,7 +35,7 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
   const context = caseContext(one, resource);
   const facts = caseFacts(one.facts);
   expect(type.problems(resource, context.siblings).map(({ code }) => code)).toEqual(one.problems ?? []);
-  if (one.record !== undefined) expect(resource.spec).toEqual(one.record);
+  if (one.spec !== undefined) expect(resource.spec).toEqual(one.spec);
   if (one.observed !== undefined) expect(type.observe(resource, facts)).toEqual(one.observed);
   if (one.problems !== undefined) return;
   const finding = type.compare(resource, facts, context);
@@ -47,7 +47,7 @@ function check(name: (typeof RESOURCE_CATALOGUE)[number]["type"], one: ResourceC
   if (finding.verb === "noop") expect(finding.severity).not.toBe("drift");
   else
     expect(type.actions(resource, finding, facts).flatMap(({ operations }) => operations.map(line))).toEqual(
-      one.operations ?? "the effects of a verb are written in each case",
+      one.operations ?? "the operations of a verb are written in each case",
     );
 }
 

@@ -41,7 +41,7 @@ describe("the canary", () => {
     });
   });
 
-  const silent = { silent: true };
+  const silent = { missedLastContact: true };
   it.each<[string, readonly Candidate[], string | null, string, RegExp]>([
     ["that an earlier visit left halfway", [node("a"), db("z", { halfway: true })], "a", "z", /did not succeed there/],
     // rollout-model/4.canary-override
@@ -186,11 +186,11 @@ const candidate = (name: string): fc.Arbitrary<Candidate> =>
     .record({
       class: fc.constantFrom("web", "db", "desktop"),
       os: fc.constantFrom("linux", "macos"),
-      away: fc.boolean(),
+      unavailable: fc.boolean(),
       halfway: fc.boolean(),
       unfit: fc.boolean(),
       observedAt: fc.constantFrom(null, "2026-11-29T06:00:00Z"),
-      silent: fc.boolean(),
+      missedLastContact: fc.boolean(),
     })
     .map((facts) => node(name, facts));
 
@@ -210,7 +210,7 @@ const proved = fc.constantFrom<readonly Kin[]>([], [node("1")], [node("1"), db("
 it("whatever the author sets, the rest follows only after a node of another class or OS", () => {
   fc.assert(
     fc.property(fleet, policy, (all, wanted) => {
-      const candidates = all.map((one) => ({ ...one, away: false, silent: false, unfit: false }));
+      const candidates = all.map((one) => ({ ...one, unavailable: false, missedLastContact: false, unfit: false }));
       const kinds = (names: readonly string[]) =>
         new Set(candidates.flatMap((one) => (names.includes(one.node) ? [`${one.class} ${one.os}`] : []))).size;
       const list = wavesOf(candidates, wanted).waves;

@@ -111,7 +111,7 @@ async function refuseCommitted(file: string): Promise<void> {
     const hint = "name a readable file, or unset ROLLCALL_SSH_CONFIG";
     throw new Trouble(`${file}: ${error.code}`, { code: "ssh-config", hint, cause: error });
   });
-  if ((await gitFileStatus(path, process.env)).kind === "kept-out") return;
+  if (gitFileStatus(path, process.env).kind === "kept-out") return;
   throw new Trouble(`${file} is in a git repository, and an ssh_config can run programs`, {
     code: "ssh-config",
     hint: "keep it on this machine only, outside of any clone",

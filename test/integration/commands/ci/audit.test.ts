@@ -156,7 +156,7 @@ describe("the audit's issue", () => {
         intentional: [],
         aside: [],
         expiredIgnores: [],
-        silence: [],
+        unreachable: [],
         verdicts: [],
         units: [],
         damaged: [],

@@ -63,7 +63,7 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       const policy = { keep: [], operations, afresh: true, onFailure: false, guard: null };
       const rollbacks = ["a", "b"].map((role) => ({ ...policy, unit: `role:${role}` }));
       const small = ["sh", "-c", 'ulimit -f 8; exec "$@"', "sh", ...shell];
-      const results = stepsOf(await tryChange(small, `${directory}/state`, { ...FIRST, steps, waysBack: rollbacks }));
+      const results = stepsOf(await tryChange(small, `${directory}/state`, { ...FIRST, steps, rollbacks: rollbacks }));
       expect(results.map(({ index, code, detail }) => [index, code, detail])).toEqual(
         [0, 2].map((index) => [index, "write-failed", "the rollback could not be written to the node"]),
       );

@@ -16,7 +16,7 @@ export interface Trial {
   readonly steps: readonly Step[];
   readonly stepTimeoutMs?: number;
   readonly owned?: OwnedChange;
-  readonly waysBack?: readonly UnitRollback[];
+  readonly rollbacks?: readonly UnitRollback[];
 }
 
 export interface TrialResult {
@@ -41,7 +41,7 @@ export function changeBody(trial: Trial): string {
     },
     steps: trial.steps,
     ...(trial.owned === undefined ? {} : { owned: trial.owned }),
-    ...(trial.waysBack === undefined ? {} : { rollbacks: trial.waysBack }),
+    ...(trial.rollbacks === undefined ? {} : { rollbacks: trial.rollbacks }),
     queries: NO_QUERIES,
     stepTimeoutMs: trial.stepTimeoutMs ?? 20_000,
   };
