@@ -79,7 +79,10 @@ export function addCiCommands(program: Command, run: Run): void {
         const reasons = { takeOverLock: takeOver !== undefined, mainRewritten: rewritten !== undefined };
         const lock = { ...reasons, reason: takeOver ?? rewritten ?? null, ...(await fleet.caller()) };
         const wish = {
-          ...{ budgetMs: budget, acceptEscalation, isScheduled: ports.event.name === "schedule", ...lock },
+          budgetMs: budget,
+          acceptEscalation,
+          isScheduled: ports.event.name === "schedule",
+          ...lock,
           ...(shardSize !== undefined && { shardSize }),
           ...(options.wave !== undefined && {
             wave: await endedWave(handed, options.outputsMissing ? null : options.wave),

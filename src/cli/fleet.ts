@@ -68,8 +68,14 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
     try {
       return answerWithoutSecrets(
         await work((parallel) => ({
-          ...{ runId, transport, secrets, clock: systemClock, progress, parallel },
-          ...{ download: fetcher, webhook: postEvent },
+          runId,
+          transport,
+          secrets,
+          clock: systemClock,
+          progress,
+          parallel,
+          download: fetcher,
+          webhook: postEvent,
         })),
         secrets,
       );

@@ -55,7 +55,11 @@ export function opensAt({ days, from, to, zone }: Hours, now: Date): string | nu
 
 function localTime(now: Date, timeZone: string): { readonly day: number; readonly minute: number } {
   const shown = new Intl.DateTimeFormat("en-GB", {
-    ...{ timeZone, weekday: "short", hour: "2-digit", minute: "2-digit", hourCycle: "h23" },
+    timeZone,
+    weekday: "short",
+    hour: "2-digit",
+    minute: "2-digit",
+    hourCycle: "h23",
   });
   const parts = new Map(shown.formatToParts(now).map(({ type, value }) => [type, value]));
   return {

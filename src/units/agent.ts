@@ -94,8 +94,16 @@ function digestOf(agent: Agent | null, fleet: Fleet): string {
 function unitOf({ agents, targets, digest }: Group, { rollout, defaults }: Fleet): Unit {
   const [agent = null] = agents;
   return {
-    ...{ id: unitId("agent", nameOf(agent)), kind: "agent", title: titleOf(agents), version: null },
-    ...{ digest, spec: digest, secrets: secretsOf(agents), enforced: true, risk: "risky", strategy: "waves" },
+    id: unitId("agent", nameOf(agent)),
+    kind: "agent",
+    title: titleOf(agents),
+    version: null,
+    digest,
+    spec: digest,
+    secrets: secretsOf(agents),
+    enforced: true,
+    risk: "risky",
+    strategy: "waves",
     policy: { canary: null, concurrent: false, failureThreshold: rollout.failureThreshold },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
     ...CONTINUOUS_CONDUCT,
@@ -138,8 +146,12 @@ function assignment(agent: Agent | null, group: Group, fleet: Fleet): Assignment
 function newAssignment(agent: Agent | null, group: Group, fleet: Fleet): Assignment {
   return {
     ...conduct(agent, fleet),
-    ...{ unit: unitId("agent", nameOf(agent)), unitDigest: group.digest, digest: digestOf(agent, fleet) },
-    ...{ registeredAt: null, isRefused: false, healthWaitMs: fleet.rollout.healthWaitMs },
+    unit: unitId("agent", nameOf(agent)),
+    unitDigest: group.digest,
+    digest: digestOf(agent, fleet),
+    registeredAt: null,
+    isRefused: false,
+    healthWaitMs: fleet.rollout.healthWaitMs,
   };
 }
 

@@ -30,12 +30,15 @@ export function commandUnit(parcel: Parcel, steps: ParcelSteps, { rollout }: Fle
   const { risk, canary, concurrent } = parcel;
   const { provable, byHand } = proofOf(steps);
   return {
-    ...{ provable, byHand, mustFailFirst: provable },
+    provable,
+    byHand,
+    mustFailFirst: provable,
     strategy: risk === "safe" ? "safe" : "waves",
     policy: { canary, concurrent, failureThreshold: rollout.failureThreshold },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
     rollback: steps.rollback,
-    ...{ notes: [], recovery: null },
+    notes: [],
+    recovery: null,
     reversible: false,
     portable: true,
     onFailure: steps.onFailure,
@@ -61,7 +64,11 @@ export function isByHand({ change }: Parcel): boolean {
 
 function procedureOf({ id, files }: Parcel, steps: ParcelSteps, node: string): ProcedureSpec {
   return {
-    ...{ type: "procedure", id: `procedure:${id}`, parcel: id, node, confirm: steps.confirm },
+    type: "procedure",
+    id: `procedure:${id}`,
+    parcel: id,
+    node,
+    confirm: steps.confirm,
     shell: steps.shell === "bash" ? "bash" : "sh",
     run_as: steps.runAs,
     apply: steps.apply,

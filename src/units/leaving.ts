@@ -103,9 +103,20 @@ function goneUnit(id: string, targets: readonly UnitTarget[], { rollout, default
   const digest = sha256Hex(`${id} released`);
   return [
     {
-      ...{ id, kind, digest, spec: digest, targets, title: "manifest deleted", version: null },
-      ...{ ...CONTINUOUS_CONDUCT, secrets: [], requires: [], enforced: true },
-      ...{ risk: "risky", strategy: "waves", confirmWaitMs: defaults.confirmWaitMs },
+      id,
+      kind,
+      digest,
+      spec: digest,
+      targets,
+      title: "manifest deleted",
+      version: null,
+      ...CONTINUOUS_CONDUCT,
+      secrets: [],
+      requires: [],
+      enforced: true,
+      risk: "risky",
+      strategy: "waves",
+      confirmWaitMs: defaults.confirmWaitMs,
       policy: { canary: null, concurrent: false, failureThreshold: rollout.failureThreshold },
       pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: true },
     },

@@ -72,7 +72,9 @@ function withGroup(
   if (group.kind !== "group") return all;
   const place = (parcel: Parcel) => group.components.findIndex(({ upgrade }) => upgrade === parcel.id);
   const components = group.components.map(({ name, version, upgrade }) => ({
-    ...{ name, version, unit: unitId("parcel", upgrade) },
+    name,
+    version,
+    unit: unitId("parcel", upgrade),
   }));
   return all.map((parcel) => {
     if (place(parcel) < 0) return parcel;
@@ -114,8 +116,18 @@ function parcelUnit(parcel: Registered, state: DesiredState): Unit[] {
   const { start, after, digest, risk, reboot, refusal, registration, group } = parcel;
   return [
     {
-      ...{ id: idOf(parcel), kind: "parcel", title: parcel.title, version: null, digest, spec: digest, secrets: [] },
-      ...{ enforced: true, repeats: false, risk, reboot, refusal },
+      id: idOf(parcel),
+      kind: "parcel",
+      title: parcel.title,
+      version: null,
+      digest,
+      spec: digest,
+      secrets: [],
+      enforced: true,
+      repeats: false,
+      risk,
+      reboot,
+      refusal,
       startsByHand: start === "manual",
       confirmWaitMs: state.fleet.defaults.confirmWaitMs,
       escapes: [...registration.escapes, ...bypassed(parcel)].map((one) => ({ ...one, at: registration.at })),
@@ -148,7 +160,9 @@ function bypassed({ change, registration }: Registered): Registered["registratio
 function assignment(parcel: Registered, node: Node, state: DesiredState): Assignment {
   return {
     ...conduct(parcel, node, state),
-    ...{ unit: idOf(parcel), unitDigest: parcel.digest, digest: parcel.digest },
+    unit: idOf(parcel),
+    unitDigest: parcel.digest,
+    digest: parcel.digest,
     registeredAt: parcel.registration.at,
     isRefused: parcel.refusal !== null,
     healthWaitMs: state.fleet.rollout.healthWaitMs,

@@ -40,11 +40,17 @@ export function upgradeUnit(
   const { strategy, migration } = upgrade;
   const { type, failure_threshold: failureThreshold = rollout.failureThreshold } = strategy;
   const batch = {
-    ...{ size: strategy.batch_size ?? 1, canaries: strategy.canary_size ?? 1, seed: parcel.digest },
-    ...{ force: strategy.force_continue === true, approval: migration === "breaking" },
+    size: strategy.batch_size ?? 1,
+    canaries: strategy.canary_size ?? 1,
+    seed: parcel.digest,
+    force: strategy.force_continue === true,
+    approval: migration === "breaking",
   };
   return {
-    ...{ provable: true, byHand: null, mustFailFirst: false, strategy: type },
+    provable: true,
+    byHand: null,
+    mustFailFirst: false,
+    strategy: type,
     policy: { canary: null, concurrent: false, failureThreshold, ...(type === "waves" ? {} : { batch }) },
     pace: { parallel: rollout.parallel, hours: rollout.hours, interrupts: type === "waves" },
     rollback: TIERS[migration],
@@ -92,17 +98,27 @@ export function upgradeConduct(
   const configs = node === null ? [] : renderedConfigs(parcel, upgrade, profile, node, state);
   const baseArtifacts = baseArtifactsOf(parcel, upgrade, state);
   const spec: UpgradeSpec = {
-    ...{ type: "upgrade", id: `upgrade:${upgrade.program}`, parcel: parcel.id, ...serviceOf(profile) },
+    type: "upgrade",
+    id: `upgrade:${upgrade.program}`,
+    parcel: parcel.id,
+    ...serviceOf(profile),
     direction: "forward",
-    ...{ version: upgrade.version, sources: upgrade.sources, artifacts: upgrade.artifacts, configs },
-    ...{ kept: profile.configs, keepBackups: profile.keep_backups, timeouts: profile.timeouts },
+    version: upgrade.version,
+    sources: upgrade.sources,
+    artifacts: upgrade.artifacts,
+    configs,
+    kept: profile.configs,
+    keepBackups: profile.keep_backups,
+    timeouts: profile.timeouts,
     health: healthOf(upgrade, profile),
     ...(upgrade.confirm && { confirm: true }),
     ...(baseArtifacts && { baseArtifacts }),
   };
   const files = configs.map(({ path, content }) => {
     const own: UpgradeConfigSpec = {
-      ...{ type: "upgrade_config", id: `upgrade_config:${path}`, path },
+      type: "upgrade_config",
+      id: `upgrade_config:${path}`,
+      path,
       direction: "forward",
     };
     return { spec: own, content };
@@ -114,8 +130,10 @@ function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeSpec["heal
   const { restarts, application, sync } = health;
   if (strategy.skip_validation === true) return { waitMs: GLANCE_MS, restarts, application: null, sync: null };
   return {
-    ...{ waitMs: strategy.health_wait ?? HEALTH_WAIT_MS, restarts },
-    ...{ application: application?.command ?? null, sync: sync?.command ?? null },
+    waitMs: strategy.health_wait ?? HEALTH_WAIT_MS,
+    restarts,
+    application: application?.command ?? null,
+    sync: sync?.command ?? null,
   };
 }
 

@@ -96,7 +96,12 @@ async function readStatus(
   const dirty = head === null ? () => tree.paths : await differing(head);
   const mainBranch = main === null ? null : main.ref.replace(/^refs\/(remotes|heads)\//, "");
   return {
-    ...{ git: true, head, mainBranch, merged, behind, unpushed },
+    git: true,
+    head,
+    mainBranch,
+    merged,
+    behind,
+    unpushed,
     get dirty() {
       return dirty();
     },

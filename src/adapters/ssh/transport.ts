@@ -305,7 +305,9 @@ const IN_WORKFLOWS =
 function withoutKeys(message: string): Transport {
   const end = () => Promise.reject(new Trouble(message, { code: "ssh-key-unusable", hint: IN_WORKFLOWS }));
   return {
-    ...{ observe: end, change: end, confirm: end },
+    observe: end,
+    change: end,
+    confirm: end,
     isSameHost: () => false,
     close: async () => {},
   };

@@ -91,7 +91,8 @@ async function orUnrecorded(work: () => Promise<CommandResult>): Promise<Command
 const UNREACHABLE = "remote-unreachable";
 
 const withWay = ({ code, message, hint }: Refusal): Refusal => ({
-  ...{ code, message },
+  code,
+  message,
   hint: `${hint}; or go on without it: --allow-unrecorded --reason "…"`,
 });
 

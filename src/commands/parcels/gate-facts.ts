@@ -20,13 +20,23 @@ export function gateFacts(parcel: Parcel, draft: Draft): GateFacts {
 
 function stepFacts({ shell, apply, verify, rollback, backup }: ParcelSteps): readonly StepFacts[] {
   const judged = (field: "apply" | "verify" | "rollback", text: string): StepFacts => ({
-    ...{ at: [field], field, text, shell },
+    at: [field],
+    field,
+    text,
+    shell,
     ...judgeStep({ text, field, shell }),
     ...referencesOf({ text, field: "apply", shell }),
   });
   /** What rollcall reads or copies itself proves what it says; only where it lies is of interest. */
   const given = (field: "verify" | "backup", at: ManifestPath, text: string): StepFacts => ({
-    ...{ at, field, text, shell, verdict: "provable", provable: true, reason: "", hint: "" },
+    at,
+    field,
+    text,
+    shell,
+    verdict: "provable",
+    provable: true,
+    reason: "",
+    hint: "",
     ...referencesOf({ text, field: "apply", shell }),
   });
   const reader = (): StepFacts => {

@@ -72,7 +72,8 @@ function notKept(then: Date, begins: string): CommandResult {
 /** When nodes answered is not kept, and no command of today was the next one then. */
 function ofThen(board: Board, then: Date): Board {
   const units = board.units.map((unit) => ({
-    ...{ ...unit, next: { ...unit.next, hint: "" } },
+    ...unit,
+    next: { ...unit.next, hint: "" },
     pending: unit.pending.map((one) => ({ ...one, hint: "" })),
   }));
   return { ...board, units, observed: { ...board.observed, read_at: null }, at: then.toISOString() };

@@ -40,7 +40,9 @@ export async function idleRun<Answer>(
     release: async () => {},
   };
   const transport: Transport = {
-    ...{ observe: due, change: due, confirm: due },
+    observe: due,
+    change: due,
+    confirm: due,
     isSameHost: (one, other) => run.transport.isSameHost(one, other),
     close: async () => {},
   };

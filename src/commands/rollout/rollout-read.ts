@@ -53,9 +53,18 @@ function lineOf(rollout: Rollout, { wanted, statuses }: RolloutView): RolloutLin
   const nodes = [...rollout.nodes.values()];
   const current = isCurrent(rollout, wanted);
   return {
-    ...{ id, unit, digest, current, ended: TERMINAL.has(state) },
+    id,
+    unit,
+    digest,
+    current,
+    ended: TERMINAL.has(state),
     standing: current === true ? (statuses.get(unit)?.standing ?? null) : null,
-    ...{ round, state, reason, generation, wave, waves: waves.length },
+    round,
+    state,
+    reason,
+    generation,
+    wave,
+    waves: waves.length,
     targets: nodes.length,
     applied: nodes.filter((node) => node.state === "succeeded").length,
     failed: nodes.filter((node) => node.state === "failed").length,

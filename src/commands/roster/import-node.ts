@@ -98,10 +98,7 @@ export async function runImportNode(
           left_out: missed.map((entry) => fields(entry, "what", "reason", "detail")),
         },
         text: (paint) =>
-          renderImportedNode(
-            { ...{ name, role, isShared, isForeign }, ...{ generation, changed, resources, missed } },
-            paint,
-          ),
+          renderImportedNode({ name, role, isShared, isForeign, generation, changed, resources, missed }, paint),
       };
     },
   );
@@ -115,7 +112,12 @@ function nodeWrite(wanted: ImportedMachine, name: string, machine: MachineReadin
   const { address, port, user, jump } = wanted;
   const { id = "", version = "" } = machine?.survey.release ?? {};
   const text = nodeText({
-    ...{ name, address, port, user, jump, os: null },
+    name,
+    address,
+    port,
+    user,
+    jump,
+    os: null,
     class: wanted.class ?? NO_GROUP,
     become: wanted.become ?? (user === "root" ? "none" : null),
     roles: machine === null ? [] : [wanted.role ?? name],

@@ -43,8 +43,10 @@ export function missingVersions(bases: readonly DesiredFiles[], files: DesiredFi
 export function numbersOf(base: DesiredFiles, files: DesiredFiles): readonly FileWrite[] {
   const [old, now] = [generationOf(base), generationOf(files)];
   const roles = rolesIn(changedPaths(base, files)).map((name) => ({
-    ...{ path: roleManifest(name), key: "version" },
-    ...{ number: readRoleEntry(base, name).value?.value.version, text: readRoleEntry(files, name).value?.source.text },
+    path: roleManifest(name),
+    key: "version",
+    number: readRoleEntry(base, name).value?.value.version,
+    text: readRoleEntry(files, name).value?.source.text,
   }));
   const fleet = { path: FLEET_FILE, key: "generation", number: old?.generation, text: now?.source.text };
   return [fleet, ...roles].flatMap(({ path, key, number, text: before }) => {

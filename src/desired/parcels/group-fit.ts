@@ -40,12 +40,14 @@ function fitProblem(
 ): ProblemText | null {
   if (parcel?.change.kind !== "upgrade")
     return {
-      ...{ code: "unknown-upgrade", message: `there is no upgrade ${upgrade}` },
+      code: "unknown-upgrade",
+      message: `there is no upgrade ${upgrade}`,
       hint: `Make it first: rollcall parcel new ${upgrade} --kind upgrade.`,
     };
   if (parcel.registration === null)
     return {
-      ...{ code: "unregistered-upgrade", message: `the upgrade ${upgrade} is not registered` },
+      code: "unregistered-upgrade",
+      message: `the upgrade ${upgrade} is not registered`,
       hint: `Register it first: rollcall register ${upgrade}.`,
     };
   if (parcel.change.version === version) return null;

@@ -7,9 +7,13 @@ import { type Found, strategyProblems } from "./upgrade-rules.ts";
 
 export function groupOf({ failure_policy, strategy, desired_versions, component_order }: GroupKeys): Group {
   return {
-    ...{ kind: "group", policy: failure_policy, strategy: strategy ?? null },
+    kind: "group",
+    policy: failure_policy,
+    strategy: strategy ?? null,
     components: component_order.map(({ component, upgrade }) => ({
-      ...{ name: component, version: desired_versions[component] ?? "", upgrade },
+      name: component,
+      version: desired_versions[component] ?? "",
+      upgrade,
     })),
   };
 }
@@ -38,17 +42,22 @@ export function groupProblems(source: YamlSource, keys: GroupKeys): readonly Dia
 }
 
 const misplaced = (index: number, place: number): ProblemText => ({
-  ...{ code: "component-order", message: `the component at place ${place} has the index ${index}` },
+  code: "component-order",
+  message: `the component at place ${place} has the index ${index}`,
   hint: `Write index: ${place}, or put the components in their order.`,
 });
 const repeated = (component: string): ProblemText => ({
-  ...{ code: "component-order", message: `${component} is listed twice`, hint: "Remove one of them." },
+  code: "component-order",
+  message: `${component} is listed twice`,
+  hint: "Remove one of them.",
 });
 const missingVersion = (component: string): ProblemText => ({
-  ...{ code: "missing-key", message: `desired_versions does not have ${component}` },
+  code: "missing-key",
+  message: `desired_versions does not have ${component}`,
   hint: `Add it: desired_versions: { ${component}: v1.0.0 }.`,
 });
 const withoutPlace = (component: string): ProblemText => ({
-  ...{ code: "component-order", message: `component_order does not have ${component}` },
+  code: "component-order",
+  message: `component_order does not have ${component}`,
   hint: "Add it there with the parcel that upgrades it, or remove its version.",
 });

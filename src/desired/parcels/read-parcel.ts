@@ -96,7 +96,10 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
       title: keys.title ?? `${keys.binary_name} ${keys.target_version}`,
       selectors: [`profile:${keys.profile}`],
       change: upgradeOf(keys),
-      ...{ risk: "risky", canary: null, concurrent: false, reboot: "never" },
+      risk: "risky",
+      canary: null,
+      concurrent: false,
+      reboot: "never",
     };
   }
   if (keys.kind === "group") {
@@ -107,8 +110,12 @@ function parcelOf(keys: ParcelKeys, read: Read): Parcel {
         Object.entries(keys.desired_versions)
           .map((one) => one.join(" "))
           .join(", "),
-      ...{ selectors: [], change: groupOf(keys) },
-      ...{ risk: "risky", canary: null, concurrent: false, reboot: "never" },
+      selectors: [],
+      change: groupOf(keys),
+      risk: "risky",
+      canary: null,
+      concurrent: false,
+      reboot: "never",
     };
   }
   const { title = "Package updates", targets, risk, reboot, waves } = keys;

@@ -6,8 +6,13 @@ import type { Upgrade } from "./parcel.ts";
 export function upgradeOf(keys: UpgradeKeys): Upgrade {
   const { profile, binary_name, target_version, state_compatibility, config_changes, strategy } = keys;
   return {
-    ...{ kind: "upgrade", profile, program: binary_name, version: target_version, configs: config_changes },
-    ...{ strategy: strategy ?? { type: "waves" as const }, hasStrategy: strategy !== undefined },
+    kind: "upgrade",
+    profile,
+    program: binary_name,
+    version: target_version,
+    configs: config_changes,
+    strategy: strategy ?? { type: "waves" as const },
+    hasStrategy: strategy !== undefined,
     sources: keys.source_version ?? null,
     artifacts: artifactsOf(keys).map((artifact) =>
       keys.archive_member !== undefined || isArchive(artifact.url)

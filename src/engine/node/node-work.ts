@@ -93,7 +93,10 @@ export function nodeWork(
     node,
     target: nodeTarget(state, node),
     fleet: state.fleet.identity,
-    ...{ roles, beside: [], everyRole, only: null },
+    roles,
+    beside: [],
+    everyRole,
+    only: null,
     manifests: declarationsOf(state),
     lacksSecret: roles.some(({ resources }) =>
       resources.flatMap(secretRefsOf).some((reference) => secrets.valueOf(reference) === null),

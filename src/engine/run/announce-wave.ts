@@ -56,8 +56,13 @@ function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
   const { round, strategy, targets, waves, reasons, leftOut } = next;
   recorder.append(unit.id, unit.digest, {
     event: "created",
-    ...{ unit: unit.id, digest: unit.digest, round, generation: state.fleet.generation },
-    ...{ commit, created_by: actor, strategy },
+    unit: unit.id,
+    digest: unit.digest,
+    round,
+    generation: state.fleet.generation,
+    commit,
+    created_by: actor,
+    strategy,
     targets: [...targets],
     waves: waves.map((wave) => [...wave]),
     reasons,

@@ -196,7 +196,9 @@ export class RunningWave {
     const { unit, proved } = this.#plan;
     const marker = recorder.markerOn(node, unit.id);
     return {
-      ...{ commit, marker, earlier: this.#before.has(node) ? this.#before.get(node) : marker },
+      commit,
+      marker,
+      earlier: this.#before.has(node) ? this.#before.get(node) : marker,
       othersFollow: recorder.mayAnswer(this.#plan.next.waves.slice(1).flat()),
       isCanary: this.#plan.next.strategy === "canary" && proved.length < (unit.policy.batch?.canaries ?? 0),
     };

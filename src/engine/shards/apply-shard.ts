@@ -52,13 +52,17 @@ export async function applyShard(
   };
   const onNode = (visit: Visit): void => void done.push(visit);
   const alone = { visited: new Set<string>(), signalCount: 0, canaries: new Map() };
-  const context = { ...{ state, commit, visits, stopCheck, run, recorder, onNode }, ...alone };
+  const context = { state, commit, visits, stopCheck, run, recorder, onNode, ...alone };
   run.progress.event({ kind: "begin", task: "reconcile", nodes });
   await new RunningWave(plan, { number: 1, nodes }, context).run();
   await visits.forgetRollbacks(run);
   const { id: unit, digest } = plan.unit;
   const claim: ShardClaim = {
-    ...{ v: 1, run_id: run.runId, epoch: run.lock.epoch, unit: unit as UnitId, digest },
+    v: 1,
+    run_id: run.runId,
+    epoch: run.lock.epoch,
+    unit: unit as UnitId,
+    digest,
     nodes: nodes.map((node) => claims.of(node)),
   };
   return { claim, visits: done };

@@ -83,7 +83,10 @@ export async function handOut(plan: StartingPlan, size: number, context: Rollout
         next: { strategy: next.strategy, waves: [nodes], targets: targetsOf(part, plan) },
         processes: parts.length,
       },
-      ...{ nodes, commit, othersFollow, parallel: each },
+      nodes,
+      commit,
+      othersFollow,
+      parallel: each,
     };
   });
   return { unit: unit.id, digest: unit.digest, shards };

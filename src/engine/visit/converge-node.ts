@@ -245,7 +245,9 @@ function change(
   const request = {
     runId: run.runId,
     fence: { epoch, seen: facts.fence, lastRun: facts.lastRun, ...(authority === undefined ? {} : { authority }) },
-    ...{ steps, owned, ...more },
+    steps,
+    owned,
+    ...more,
     confidential: work.confidential,
     queries: queriesOf(work, facts),
     stepTimeoutMs: work.target.stepTimeoutMs,

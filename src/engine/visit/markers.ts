@@ -180,7 +180,10 @@ interface Ended {
 export function markerOf({ unit, target, attempt, grade, after, outcome, run }: Ended): Marker {
   const { marker: before, commit } = attempt;
   const visited: Visited = {
-    ...{ unit, target, node: after.work.node, run },
+    unit,
+    target,
+    node: after.work.node,
+    run,
     machineId: after.facts.identity.machineId,
     at: after.finishedAt,
   };

@@ -18,8 +18,11 @@ export async function plainChange(
   const epoch = await new FencingToken(run).above(fence);
   if (epoch === null) return busy(target, "another run took over the fleet lock and this node");
   const request = {
-    ...{ runId: run.runId, fence: { epoch, seen: fence, lastRun }, ...change },
-    ...{ queries: NO_QUERIES, stepTimeoutMs: target.stepTimeoutMs },
+    runId: run.runId,
+    fence: { epoch, seen: fence, lastRun },
+    ...change,
+    queries: NO_QUERIES,
+    stepTimeoutMs: target.stepTimeoutMs,
   };
   const result = await run.transport.change(target, request, () => {});
   if (result.kind === "failure") return result;

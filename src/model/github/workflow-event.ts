@@ -24,7 +24,8 @@ const PAYLOADS = {
   merge_group: z.object({ merge_group: z.object({ head_sha: commitId, base_sha: commitId }) }),
   workflow_run: z.object({
     workflow_run: z.object({
-      ...{ head_sha: commitId, head_branch: line.nullable() },
+      head_sha: commitId,
+      head_branch: line.nullable(),
       head_repository: z.object({ full_name: line }).nullable(),
     }),
   }),
@@ -34,7 +35,9 @@ const PAYLOADS = {
     action: line,
     issue: z.object({ number, pull_request: z.unknown().optional() }),
     comment: z.object({
-      ...{ id: number, body: z.string().nullable().default(""), user: login.nullable() },
+      id: number,
+      body: z.string().nullable().default(""),
+      user: login.nullable(),
       created_at: z.iso.datetime({ offset: true }).optional(),
     }),
     sender: login.optional(),

@@ -96,7 +96,9 @@ function stepsOf(
   const name = release?.isFinal ? leaving : role.name;
   const needs = release?.isFinal ? [leaving] : requirementsOf(role, roles);
   return actions.map((action, index) => ({
-    ...{ role: name, resource: resource.spec.id, needs },
+    role: name,
+    resource: resource.spec.id,
+    needs,
     operations: [
       ...(index === 0 ? before : []),
       ...action.operations,

@@ -52,16 +52,23 @@ export function planFleet(
   const current = currentRollouts(units, rollouts, nodes);
   const staging = stageContext(state, observedState, options.startedAt ?? now);
   const context: Context = {
-    ...{ state, observedState, now, options, nodes },
+    state,
+    observedState,
+    now,
+    options,
+    nodes,
     facts: nodeReachability(state, observedState, now, options.readFirst),
     seen: seenNodes({ nodes, observedState }),
-    ...{ rollouts, current, contested: new Set([...current.values()].flatMap(contestedBy)) },
+    rollouts,
+    current,
+    contested: new Set([...current.values()].flatMap(contestedBy)),
     brokenBy: nodesBrokenBy(units, current),
     drainedNodes: drainedNodes(observedState),
     units: new Map(units.map((unit) => [unit.id, unit])),
     ignores: ignoredDrift(state.fleet.drift.ignore, now),
     damaged: damagedLogs(observedState, state.fleet.observedBranch),
-    ...{ blocked: new BlockedUnits(), required: new Set(units.flatMap(({ requires }) => requires)) },
+    blocked: new BlockedUnits(),
+    required: new Set(units.flatMap(({ requires }) => requires)),
     unfinished: new Map(),
     order: new RoleOrder(staging.stageOf),
     staging,
@@ -139,7 +146,12 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     witnesses,
   } = stagedNext(
     {
-      ...{ unit, cells, rollout, held, due, proved },
+      unit,
+      cells,
+      rollout,
+      held,
+      due,
+      proved,
       released: releasedOn(due, unit, context),
       leftOut: cells.flatMap((cell) => leftOut(cell) ?? []),
       visited: new Set(due.flatMap(({ candidate: { node } }) => (isVisited(unit, node, context) ? [node] : []))),
@@ -172,18 +184,16 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     );
   }
   return {
-    ...{
-      unit,
-      cells,
-      rollout,
-      open,
-      held,
-      next,
-      proved,
-      asked,
-      unread: [...unread],
-      after: requiringOf(unit, all, context),
-    },
+    unit,
+    cells,
+    rollout,
+    open,
+    held,
+    next,
+    proved,
+    asked,
+    unread: [...unread],
+    after: requiringOf(unit, all, context),
     stages,
     uncompared: unit.targets
       .filter((_, index) => unit.repeats && proofs[index]?.kind === "unread")

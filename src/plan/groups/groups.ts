@@ -58,7 +58,8 @@ export function groupsRolledBack(plans: readonly UnitPlan[]): readonly RolledBac
       .filter(({ unit, rollout }) => unit.group?.id === group.id && rollout !== null && rollout.rolledBack === null)
       .reverse()
       .map(({ unit }) => ({
-        ...{ unit: unit.id, digest: unit.digest },
+        unit: unit.id,
+        digest: unit.digest,
         event: { event: "signal", signal: "rollback", nodes: [], reason, accept_already_true: false } as const,
       }));
   });

@@ -49,7 +49,16 @@ function withWaves(event: Created, before: RolloutDraft | null): RolloutDraft | 
   const digests = before?.digests ?? new Map<string, string>();
   for (const target of targets) digests.set(target.node, target.digest);
   return {
-    ...{ id: rolloutId(unit, digest), unit, digest, round, generation, commit, strategy, waves, reasons, targets },
+    id: rolloutId(unit, digest),
+    unit,
+    digest,
+    round,
+    generation,
+    commit,
+    strategy,
+    waves,
+    reasons,
+    targets,
     ...carriedOver(before),
     due: new Set(),
     state: "pending",
@@ -199,7 +208,9 @@ function moved({ node, wave, attempts }: RolloutNode, event: NodeEvent): Rollout
       return { ...shared, state: "succeeded", grade: event.grade, outcome: "converged" };
     case "node-failed":
       return {
-        ...{ ...shared, outcome: event.outcome, message: event.message },
+        ...shared,
+        outcome: event.outcome,
+        message: event.message,
         state: event.outcome === "in-work" ? "in_progress" : "failed",
       };
   }

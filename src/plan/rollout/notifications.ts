@@ -60,7 +60,10 @@ function toldBy(
   change: { readonly isFirst: boolean; readonly before: RolloutState | null; readonly state: RolloutState },
 ): readonly Notification[] {
   const news = (type: CloudEvent["type"], subject: string, data: CloudEvent["data"]): Notification => ({
-    ...{ id: `${draft.id}/${event.seq}/${type}`, type, subject, time: event.at },
+    id: `${draft.id}/${event.seq}/${type}`,
+    type,
+    subject,
+    time: event.at,
     data: { rollout: draft.id, unit: draft.unit, run_id: event.run_id, actor: event.actor, ...data },
   });
   const { isFirst, before, state } = change;

@@ -147,7 +147,10 @@ function unproved(behind: Behind): PendingCause | null {
   if (!unit.enforced || proof.kind === "none") return null;
   const next = rolloutCause(behind);
   const of = (reason: PendingReason, since: string | null, what: string): PendingCause => ({
-    ...{ reason, since, detail: joined(what, next.detail), hint: next.hint },
+    reason,
+    since,
+    detail: joined(what, next.detail),
+    hint: next.hint,
   });
   switch (proof.kind) {
     case "lost":

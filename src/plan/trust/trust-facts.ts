@@ -38,21 +38,24 @@ export function statementFacts({ name: node, declines, claims, down, adopt, inac
       ? []
       : [{ code: "down" as const, node, subject: "", value: `${inactive} in its node file` }]),
     ...declines.map(({ unit, reason, by }) => ({
-      ...{ code: "decline" as const, node, subject: unit, value: `"${reason}" (${by})` },
+      code: "decline" as const,
+      node,
+      subject: unit,
+      value: `"${reason}" (${by})`,
     })),
     ...claims.map(({ unit, digest, note, by }) => ({
-      ...{
-        code: "claim" as const,
-        node,
-        subject: `${unit} at ${digest.slice(0, 12) || "every version"}`,
-        value: `"${note}" (${by})`,
-      },
+      code: "claim" as const,
+      node,
+      subject: `${unit} at ${digest.slice(0, 12) || "every version"}`,
+      value: `"${note}" (${by})`,
     })),
     ...(down === null
       ? []
       : [
           {
-            ...{ code: "down" as const, node, subject: "" },
+            code: "down" as const,
+            node,
+            subject: "",
             value: `"${down.reason}" (${down.by}), until ${down.recheck} answers`,
           },
         ]),
@@ -81,7 +84,10 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
     ...fact("signatures", signatures),
     ...fact("setting", fleet.removeOnRelease?.join(", ") || null, "migrated.remove_on_release"),
     ...drift.ignore.map(({ host, resource, reason, until }) => ({
-      ...{ code: "ignore" as const, node: host, subject: resource, value: `"${reason}", until ${until}` },
+      code: "ignore" as const,
+      node: host,
+      subject: resource,
+      value: `"${reason}", until ${until}`,
     })),
     ...withdrawn.flatMap(({ parcel, reason, by }) => fact("withdrawn", `"${reason}" (${by})`, parcel)),
     ...fleet.stages.flatMap(({ name, match, soakMs, needsApproval }, index) =>
@@ -116,7 +122,10 @@ export function grantFacts(state: DesiredState): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
     resources.flatMap(({ spec }) =>
       (resourceType(spec.type).grants?.(spec) ?? []).map((value) => ({
-        ...{ code: "account" as const, node: null, subject: `${resourceName(spec, spec)} (${name})`, value },
+        code: "account" as const,
+        node: null,
+        subject: `${resourceName(spec, spec)} (${name})`,
+        value,
       })),
     ),
   );

@@ -61,7 +61,10 @@ export function movingOn({ units }: Board): readonly BoardUnit[] {
 function causesOfUnit(unit: BoardUnit): readonly Cause[] {
   const stuck = unit.pending.filter((one) => signOf(one) === "you");
   const words = stuck.map(({ node, reason, since, detail, hint }) => ({
-    ...{ node, kind: reason, since, hint: nameless(hint, node) },
+    node,
+    kind: reason,
+    since,
+    hint: nameless(hint, node),
     what: withoutCode(reason, detail),
   }));
   const groups = sameWords(words);
@@ -93,7 +96,9 @@ function wholeUnit(unit: BoardUnit, held: readonly GroupWords[]): Cause {
   const reasons = isFailed ? held.slice(0, MAX_REASONS).map(({ what }) => what) : [next.detail];
   const others = pending.length - held.reduce((sum, { nodes }) => sum + nodes.length, 0);
   return {
-    ...{ subject: unit.unit, what: isFailed ? boardBlock(unit, true).standing : STATUS_LABELS[standing], units: [] },
+    subject: unit.unit,
+    what: isFailed ? boardBlock(unit, true).standing : STATUS_LABELS[standing],
+    units: [],
     since: moments.sort()[0] ?? null,
     why: [...new Set(reasons), others === 0 ? "" : `${plural(others, isFailed ? "more node" : "node")} pending`].filter(
       (one) => one !== "",
@@ -123,8 +128,9 @@ function silence(unreachable: PageView["silent"]): readonly Cause[] {
   });
   return sameWords(words).map(({ nodes, since, what, hint }) => ({
     ...about(nodes, what),
-    ...{ what: what === "" ? "not checked lately" : nodes.length === 1 ? "does not answer" : "do not answer" },
-    ...{ units: [], since },
+    what: what === "" ? "not checked lately" : nodes.length === 1 ? "does not answer" : "do not answer",
+    units: [],
+    since,
     // One of many tells what is wrong with all.
     hint: forAll(hint, nodes.length <= MAX_NAMED ? nodes : nodes.slice(0, 1), ""),
   }));

@@ -106,7 +106,15 @@ function rolloutView(events: readonly RolloutEvent[]): readonly PageRollout[] {
   const { missing, why } = reasons.second_canary;
   return [
     {
-      ...{ id, unit, state, generation, commit, by, begun, last, waves },
+      id,
+      unit,
+      state,
+      generation,
+      commit,
+      by,
+      begun,
+      last,
+      waves,
       over: TERMINAL.has(state),
       detail: reason?.detail ?? "",
       why: [

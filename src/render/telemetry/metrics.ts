@@ -41,7 +41,9 @@ export function metricsText(
   const active = rollouts.filter(({ rollout }) => !hasEnded(rollout));
   const visits = rollouts.flatMap(({ events, profile }) => visitsIn(events).map((visit) => ({ ...visit, profile })));
   const labelsOf = ({ rollout: { strategy, state }, profile }: (typeof rollouts)[number]) => ({
-    ...{ profile, strategy, status: state },
+    profile,
+    strategy,
+    status: state,
   });
   const profiles = [
     ...new Set([...units.map(({ unit }) => profileOf(unit)), ...rollouts.map(({ profile }) => profile)]),
@@ -70,7 +72,8 @@ export function metricsText(
       "rollcall_rollout_active",
       "Rollouts that have not ended.",
       profiles.sort().map((profile) => ({
-        ...{ labels: { profile }, value: active.filter((one) => one.profile === profile).length },
+        labels: { profile },
+        value: active.filter((one) => one.profile === profile).length,
       })),
     ),
     gauge(
@@ -96,7 +99,8 @@ export function metricsText(
       "Nodes that should have a unit, by what is known of them.",
       units.flatMap(({ unit, applied, claimed, pending, not_for_me }) =>
         Object.entries({ applied, claimed, pending, not_for_me }).map(([state, nodes]) => ({
-          ...{ labels: { unit, state }, value: nodes.length },
+          labels: { unit, state },
+          value: nodes.length,
         })),
       ),
     ),

@@ -34,7 +34,9 @@ export const procedure: ResourceType<ProcedureSpec> = {
   compare: ({ spec }, facts) => compare(spec, facts),
   actions: ({ spec }) => [
     {
-      ...{ name: "apply", operations: [runStep(spec, spec.apply, true)], timeoutMs: null },
+      name: "apply",
+      operations: [runStep(spec, spec.apply, true)],
+      timeoutMs: null,
       undo: spec.rollback === null ? null : [runStep(spec, spec.rollback, false)],
     },
   ],
@@ -77,7 +79,9 @@ function observe(spec: ProcedureSpec, facts: NodeFacts): Observed | null {
 
 function compare(spec: ProcedureSpec, facts: NodeFacts): Finding | null {
   const run = (reason: string, params: Finding["params"]): Finding => ({
-    ...{ verb: "run", severity: spec.verify === null ? "warn" : "drift", reasons: [reason] },
+    verb: "run",
+    severity: spec.verify === null ? "warn" : "drift",
+    reasons: [reason],
     params: { run: spec.apply, ...params },
   });
   if (spec.verify === null) return run("not-verifiable", {});

@@ -86,8 +86,12 @@ function observe({ name }: SessionSpec, { terminals, units }: NodeFacts): Observ
   if (terminals === null || unit === undefined) return { active: null };
   const own = terminals.sessions.find((one) => one.name === name);
   return {
-    ...{ active: unit.activeState === "active", active_state: unit.activeState, server: terminals.server },
-    ...{ session: own !== undefined, attached: own?.attached ?? 0, restarts: unit.restarts },
+    active: unit.activeState === "active",
+    active_state: unit.activeState,
+    server: terminals.server,
+    session: own !== undefined,
+    attached: own?.attached ?? 0,
+    restarts: unit.restarts,
     ...(unit.result === "success" || unit.result === "" ? {} : { result: unit.result }),
   };
 }

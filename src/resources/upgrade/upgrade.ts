@@ -67,7 +67,10 @@ function compare(spec: UpgradeSpec, facts: NodeFacts): Finding | null {
   const to = spec.direction === "back" ? "the version before" : spec.version;
   const [service = ""] = runtimeOf(spec.runtime).claims(spec);
   const params = {
-    ...{ from: version, to, program: spec.program, service: service.slice(service.indexOf(":") + 1) },
+    from: version,
+    to,
+    program: spec.program,
+    service: service.slice(service.indexOf(":") + 1),
     ...reason,
   };
   return { verb: "upgrade", severity: "drift", reasons: differs, params };
@@ -80,7 +83,8 @@ export function actionsOf(runtime: Runtime, own: UpgradeSpec, facts: NodeFacts):
   const actions = ACTION_NAMES.map((name): Action => {
     const { phase, timeoutMs, operations, undo } = UPGRADE_ACTIONS[name];
     return {
-      ...{ name, phase },
+      name,
+      phase,
       operations: operations(runtime, own),
       // A profile only ever gives more time: a service that is still flushing must not be cut short.
       timeoutMs: Math.max(own.timeouts[name] ?? 0, timeoutMs(runtime, own, facts)),
@@ -88,7 +92,8 @@ export function actionsOf(runtime: Runtime, own: UpgradeSpec, facts: NodeFacts):
     };
   });
   const watch: Action = {
-    ...{ name: WATCH, phase: "VERIFYING" satisfies Phase },
+    name: WATCH,
+    phase: "VERIFYING" satisfies Phase,
     operations: runtime.watch(own),
     timeoutMs: own.health.waitMs + 2 * MINUTE,
     undo: [],

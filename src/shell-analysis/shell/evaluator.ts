@@ -28,7 +28,15 @@ function subshell(world: World, scope: ShellScope, body: (world: World) => World
   const { variables, functions, positional, errexit, pipefail, exitTrap, depth, sourced, inFunction } = world;
   return ends.map((end) => ({
     ...end,
-    ...{ variables, functions, positional, errexit, pipefail, exitTrap, depth, sourced, inFunction },
+    variables,
+    functions,
+    positional,
+    errexit,
+    pipefail,
+    exitTrap,
+    depth,
+    sourced,
+    inFunction,
     ending: end.ending === "hangs" ? "hangs" : undefined,
   }));
 }

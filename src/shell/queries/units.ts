@@ -179,8 +179,15 @@ function factOf(name: string, answer: Answer | undefined, number: number): UnitF
 }
 
 const UNITS: Readonly<Record<string, number>> = {
-  ...{ us: 0.001, ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 },
-  ...{ day: 86_400_000, w: 604_800_000, week: 604_800_000 },
+  us: 0.001,
+  ms: 1,
+  s: 1000,
+  min: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+  day: 86_400_000,
+  w: 604_800_000,
+  week: 604_800_000,
 };
 
 /** `1min 30s` → milliseconds; null for `infinity`. */

@@ -50,7 +50,8 @@ export function agentResources(agent: Agent, fleet: Fleet): readonly Written[] {
     { type: "systemd_unit", name: agentService(name), enabled: String(runs) },
     {
       ...sessionOf(name, state, projection, fleet),
-      ...{ command: agent.launch.command, user: agent.user ?? fleet.agents.user },
+      command: agent.launch.command,
+      user: agent.user ?? fleet.agents.user,
     },
   ];
 }

@@ -39,7 +39,9 @@ export function agentStatuses(node: Node, facts: NodeFacts, items: readonly Drif
 
 const NOTHING: Omit<AgentStatus, "node" | "findings"> = {
   ...({ agent: null, desired: "running", active_state: "", session: false } as const),
-  ...{ attached: 0, restarts: 0, active_for_ms: null },
+  attached: 0,
+  restarts: 0,
+  active_for_ms: null,
 };
 
 function statusOf(node: Node, agent: Agent, facts: NodeFacts, findings: readonly AgentFinding[]): AgentStatus {

@@ -149,9 +149,14 @@ echo X=zz-value >>/etc/rollcall/agents/edited.env.generated; rm /etc/rollcall/ag
 while systemctl -q is-active rollcall-agent@ended; do sleep 0.1; done`);
     const found = {
       node: "unmanaged",
-      ...{ closed: "missing-session", renamed: "missing-session", ended: "missing-session" },
-      ...{ idle: "unexpected-session", off: "disabled-running", taken: "boot-drift" },
-      ...{ edited: "projection-drift", hungry: "projection-drift" },
+      closed: "missing-session",
+      renamed: "missing-session",
+      ended: "missing-session",
+      idle: "unexpected-session",
+      off: "disabled-running",
+      taken: "boot-drift",
+      edited: "projection-drift",
+      hungry: "projection-drift",
     };
     expect(await codes()).toEqual(found);
     const doctor = await repository.rollcall("doctor");

@@ -35,7 +35,8 @@ test("sixty agents are made by as many calls as two, and a look at them costs fi
   const changes: number[] = [];
   for (const count of [0, 2, 60]) {
     const agents = Array.from({ length: count }, (_, index) => ({
-      ...{ name: `a${index}`, launch: { command: "exec sleep infinity" } },
+      name: `a${index}`,
+      launch: { command: "exec sleep infinity" },
     }));
     const works = fleetWorks([node], { host: base }, undefined, [], `agents: ${JSON.stringify(agents)}\n`);
     await run(": >/run/changes");

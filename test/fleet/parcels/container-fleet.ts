@@ -117,12 +117,19 @@ export function mergeImage(fleet: ParcelFleet, version: Release, address: string
         };
   fleet.change({
     [`parcels/${version}/parcel.yaml`]: JSON.stringify({
-      ...{ id: version, kind: "upgrade", profile: "api", binary_name: "api", target_version: version },
-      ...{ target_url: address, strategy: { ...strategy, health_wait: "1500ms" } },
+      id: version,
+      kind: "upgrade",
+      profile: "api",
+      binary_name: "api",
+      target_version: version,
+      target_url: address,
+      strategy: { ...strategy, health_wait: "1500ms" },
       ...config,
     }),
     [`parcels/${version}/registration.yaml`]: JSON.stringify({
-      ...{ generation: String(fleet.generation + 1), by: "octocat", at: new Date().toISOString() },
+      generation: String(fleet.generation + 1),
+      by: "octocat",
+      at: new Date().toISOString(),
       targets: fleet.nodes.map(({ name }) => name),
     }),
     ...(greeting === undefined ? {} : { [`parcels/${version}/templates/config`]: template }),

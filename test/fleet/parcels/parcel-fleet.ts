@@ -61,10 +61,17 @@ export class ParcelFleet {
     const targets = nodes ?? this.nodes.map(({ name }) => name);
     this.change({
       [`parcels/${id}/parcel.yaml`]: JSON.stringify({
-        ...{ id, title: "A change", targets: ["all"], payload: Object.fromEntries(hashes), ...manifest },
+        id,
+        title: "A change",
+        targets: ["all"],
+        payload: Object.fromEntries(hashes),
+        ...manifest,
       }),
       [`parcels/${id}/registration.yaml`]: JSON.stringify({
-        ...{ generation: String(this.generation + 1), by: "octocat", at: new Date().toISOString(), targets },
+        generation: String(this.generation + 1),
+        by: "octocat",
+        at: new Date().toISOString(),
+        targets,
       }),
       ...Object.fromEntries(Object.entries(payload).map(([name, text]) => [`parcels/${id}/payload/${name}`, text])),
     });

@@ -98,7 +98,8 @@ done`);
 
   it("a payload that was changed in git after it was registered stops the run before it asks a node", async () => {
     fleet.merge("note", {
-      ...{ apply: 'cp "$PAYLOAD/note" /etc/note', verify: "test -f /etc/note" },
+      apply: 'cp "$PAYLOAD/note" /etc/note',
+      verify: "test -f /etc/note",
       payload: { note: "a\n" },
     });
     fleet.change({ "parcels/note/payload/note": "b\n" });
@@ -135,7 +136,9 @@ describe("parcels that prove nothing", () => {
 describe("two parcels that fight over one file", () => {
   it("stop at the canary of the second, and the printed way out ends it", async () => {
     const writes = (text: string) => ({
-      ...{ apply: `echo ${text} >/etc/fought`, verify: `grep -qx ${text} /etc/fought`, rollback: "rm /etc/fought" },
+      apply: `echo ${text} >/etc/fought`,
+      verify: `grep -qx ${text} /etc/fought`,
+      rollback: "rm /etc/fought",
     });
     fleet.merge("one", writes("one"));
     const first = await fleet.repository.rollcall("reconcile");
@@ -157,8 +160,10 @@ describe("two parcels that fight over one file", () => {
 describe("a parcel on real nodes", () => {
   it("that does not do what it says is taken back on its canary, and goes no further", async () => {
     fleet.merge("broken", {
-      ...{ apply: "echo broken >/etc/app.conf", verify: "grep -q working /etc/app.conf" },
-      ...{ backup: ["/etc/app.conf"], rollback: 'cp -p "$STATE/before/etc/app.conf" /etc/app.conf' },
+      apply: "echo broken >/etc/app.conf",
+      verify: "grep -q working /etc/app.conf",
+      backup: ["/etc/app.conf"],
+      rollback: 'cp -p "$STATE/before/etc/app.conf" /etc/app.conf',
       on_failure: "rollback",
     });
     const run = await fleet.repository.rollcall("reconcile");
@@ -169,7 +174,9 @@ describe("a parcel on real nodes", () => {
   // rollout-model/2.read-user-service
   it("runs as the account that it names, which can read its payload", async () => {
     fleet.merge("user", {
-      ...{ payload: { note: "hello\n" }, run_as: "ops", risk: "safe" },
+      payload: { note: "hello\n" },
+      run_as: "ops",
+      risk: "safe",
       apply: 'cp "$PAYLOAD/note" "$HOME/note" && id -un >"$HOME/who" && echo "$XDG_RUNTIME_DIR" >>"$HOME/who"',
       verify: 'test -f "$HOME/note"',
     });
@@ -185,8 +192,11 @@ describe("a parcel on real nodes", () => {
     const node = fleet.canary;
     const before = node.bootId;
     fleet.merge("patch-day", {
-      ...{ nodes: [node.name], reboot: "if-needed", rollback: "rm /etc/patched" },
-      ...{ apply: "touch /etc/patched /run/reboot-required", verify: "test -f /etc/patched" },
+      nodes: [node.name],
+      reboot: "if-needed",
+      rollback: "rm /etc/patched",
+      apply: "touch /etc/patched /run/reboot-required",
+      verify: "test -f /etc/patched",
     });
     const run = await fleet.repository.rollcall("apply", "--unit", "parcel:patch-day");
     expect([run.code, run.stdout]).toEqual([0, expect.stringContaining("procedure:patch-day")]);
@@ -205,8 +215,12 @@ describe("a parcel on real nodes", () => {
       fleet.change({
         "roster/allowed_signers": signers,
         "parcels/signed/parcel.yaml": stringify({
-          ...{ id: "signed", title: "A change", targets: ["n1"], risk: "safe" },
-          ...{ apply: "install -m 0644 note /etc/signed", verify: "test -f /etc/signed" },
+          id: "signed",
+          title: "A change",
+          targets: ["n1"],
+          risk: "safe",
+          apply: "install -m 0644 note /etc/signed",
+          verify: "test -f /etc/signed",
         }),
         "parcels/signed/payload/note": "signed\n",
       });

@@ -110,13 +110,20 @@ export function mergeUpgrade(fleet: ParcelFleet, id: string, text: string, more:
         };
   fleet.change({
     [`parcels/${id}/parcel.yaml`]: JSON.stringify({
-      ...{ id, kind: "upgrade", profile: "api", binary_name: "api", target_version: id },
-      ...{ target_url: url, target_checksum: hash(text) },
+      id,
+      kind: "upgrade",
+      profile: "api",
+      binary_name: "api",
+      target_version: id,
+      target_url: url,
+      target_checksum: hash(text),
       strategy: { health_wait: "900ms", ...strategy },
       ...config,
     }),
     [`parcels/${id}/registration.yaml`]: JSON.stringify({
-      ...{ generation: String(fleet.generation + 1), by: "octocat", at: new Date().toISOString() },
+      generation: String(fleet.generation + 1),
+      by: "octocat",
+      at: new Date().toISOString(),
       targets: fleet.nodes.map(({ name }) => name),
     }),
     ...(greeting === undefined ? {} : { [`parcels/${id}/templates/api.conf`]: TEMPLATE }),

@@ -19,7 +19,8 @@ const SICK = program("2.1.0", 'die "sick";');
 const NEWER_STATE = program("3.0.0").replace("my $server", "exit 3; my $server");
 const RELEASES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(["2.0.0", "2.2.0", "2.4.0", "2.5.0", "3.0.1"].map((one) => [one, program(one)])),
-  ...{ "2.1.0": SICK, "3.0.0": NEWER_STATE },
+  "2.1.0": SICK,
+  "3.0.0": NEWER_STATE,
 };
 const ALL = { type: "all_at_once", force_continue: "true" };
 

@@ -188,9 +188,13 @@ function comparable(facts: NodeFacts) {
       [...facts.units].map(([key, one]) => [
         key,
         {
-          ...{ ...one, activeForMs: one.activeForMs !== null, restarts: 0, invocation: one.invocation !== "" },
+          ...one,
+          activeForMs: one.activeForMs !== null,
+          restarts: 0,
+          invocation: one.invocation !== "",
           // A machine in memory starts and stops at once, and says no limit.
-          ...{ startTimeoutMs: null, stopTimeoutMs: null },
+          startTimeoutMs: null,
+          stopTimeoutMs: null,
         },
       ]),
     ),

@@ -92,12 +92,21 @@ test("from a pull request to an issue that is closed again", async () => {
     git("push", "--quiet", remote.path, `${trial}:refs/pull/${number}/merge`, `topic:refs/pull/${number}/head`);
     const side = (sha: string, ref: string, full_name: string) => ({ sha, ref, repo: { full_name } });
     const pull_request = {
-      ...{ number, state: "open", draft: false, user: { login: author, type: "User" } },
-      ...{ head: side(head, "topic", repo), base: side(base, "main", "acme/fleet") },
+      number,
+      state: "open",
+      draft: false,
+      user: { login: author, type: "User" },
+      head: side(head, "topic", repo),
+      base: side(base, "main", "acme/fleet"),
     };
     const ref = `refs/pull/${number}/merge`;
     const event: WorkflowEvent = {
-      ...{ name: "pull_request", ref, sha: trial, actor: author, headRef: "topic", baseRef: "main" },
+      name: "pull_request",
+      ref,
+      sha: trial,
+      actor: author,
+      headRef: "topic",
+      baseRef: "main",
       payload: { action: "opened", number, pull_request },
       untrusted: repo !== "acme/fleet",
     };
@@ -110,7 +119,11 @@ test("from a pull request to an issue that is closed again", async () => {
   expect(theirs.run.conclusion).toBe("success");
   expect(comments(theirs.number)).toEqual([]);
   const ended = {
-    ...{ id: 77, event: "pull_request", head_sha: head, head_branch: "topic", actor: { login: "mallory" } },
+    id: 77,
+    event: "pull_request",
+    head_sha: head,
+    head_branch: "topic",
+    actor: { login: "mallory" },
     head_repository: { full_name: "mallory/fleet" },
   };
   const told = await happens("comment", {

@@ -210,8 +210,12 @@ describe("a change that cuts the way in", () => {
 
   it("by a link that goes down is taken back by the node alone", async () => {
     fleet.merge("down", {
-      ...{ confirm: "true", nodes: ["n1"], risk: "safe", on_failure: "rollback" },
-      ...{ apply: "ip link set eth0 down", rollback: "ip link set eth0 up" },
+      confirm: "true",
+      nodes: ["n1"],
+      risk: "safe",
+      on_failure: "rollback",
+      apply: "ip link set eth0 down",
+      rollback: "ip link set eth0 up",
       verify: "! grep -q up /sys/class/net/eth0/operstate",
     });
     const run = await fleet.repository.rollcall("apply", "--unit", "parcel:down");

@@ -38,7 +38,12 @@ export class RolloutEnd {
     const markers = [...states].map(([node, { markers: own }]) => [
       node,
       own.map(({ unit, result, digest, proved, machine_id }) => ({
-        ...{ unit, result, digest, grade: proved?.grade, resources: proved?.resources, machine_id },
+        unit,
+        result,
+        digest,
+        grade: proved?.grade,
+        resources: proved?.resources,
+        machine_id,
       })),
     ]);
     const lock = JSON.parse(this.#world.remote.message("refs/heads/observed-lock"));
@@ -46,12 +51,16 @@ export class RolloutEnd {
       markers: markers.sort(),
       items: [...reports].map(([node, { items }]) => [node, items]).sort(),
       rollout: {
-        ...{ state: newest?.state, round: newest?.round, waves: newest?.waves, ignored: newest?.ignored },
+        state: newest?.state,
+        round: newest?.round,
+        waves: newest?.waves,
+        ignored: newest?.ignored,
         nodes: [...(newest?.nodes.values() ?? [])].map(({ node, state, grade }) => ({ node, state, grade })),
       },
       superseded: folded.filter(({ state }) => state !== "completed").map(({ state }) => state),
       isReconciled: reconciled?.generation === newest?.generation,
-      ...{ damaged, lockedBy: lock.holder },
+      damaged,
+      lockedBy: lock.holder,
     };
   }
 }

@@ -49,7 +49,10 @@ async function pushedFleet(roles: Record<string, string>) {
     const payload = { repository: { full_name: "acme/fleet", default_branch: "main" } };
     const event = { name, ref: "refs/heads/main", sha: git("rev-parse", "main"), actor: "octocat", payload };
     const run = await runWorkflow(workflowOf("reconcile.yml", text), {
-      ...{ event, remote: remote.url, actions: { "acme/rollcall": action }, environmentSecrets: secrets },
+      event,
+      remote: remote.url,
+      actions: { "acme/rollcall": action },
+      environmentSecrets: secrets,
       environment: { GITHUB_API_URL: github.url },
       token: (permissions, job) => world.token(`token-of-${job}`, { permissions: scopes(permissions) }),
     });

@@ -98,8 +98,12 @@ test("a way back costs no more than ten processes, and leaves nothing", async ()
   const target = targetOf(node);
   const path = "/etc/hostname";
   const rollback: UnitRollback = {
-    ...{ unit: "role:a", afresh: true, onFailure: true, guard: null },
-    ...{ keep: [path], operations: [{ steps: [0], operation: { do: "restore-file", path } }] },
+    unit: "role:a",
+    afresh: true,
+    onFailure: true,
+    guard: null,
+    keep: [path],
+    operations: [{ steps: [0], operation: { do: "restore-file", path } }],
   };
   const costOf = async (runId: string, more: Pick<ChangeRequest, "rollbacks">): Promise<number> => {
     const request = requestFor(runId, await factsOf(transport, target), [commandStep("true")]);

@@ -22,8 +22,17 @@ describe("a connection", () => {
   });
 
   const target = (name: string, other: Partial<NodeTarget> = {}): NodeTarget => ({
-    ...{ name, os: "linux", address: "127.0.0.1", port: fleet.node(name).port, user: fleet.user, become: "sudo" },
-    ...{ transport: "ssh2", jump: null, connectTimeoutMs: 20_000, stepTimeoutMs: 20_000, visitTimeoutMs: 600_000 },
+    name,
+    os: "linux",
+    address: "127.0.0.1",
+    port: fleet.node(name).port,
+    user: fleet.user,
+    become: "sudo",
+    transport: "ssh2",
+    jump: null,
+    connectTimeoutMs: 20_000,
+    stepTimeoutMs: 20_000,
+    visitTimeoutMs: 600_000,
     ...other,
   });
   /** Each over both ways: the two tell the same of a node. */

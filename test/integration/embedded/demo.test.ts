@@ -105,7 +105,12 @@ describe("a story that does not come out as told", () => {
   const told = (scene: Scene, exit: number): Promise<string | null> => {
     const rollcall = [process.execPath, "-e", `process.exit(${exit})`, "--"];
     const stage: Stage = {
-      ...{ fleet, rollcall, drafts: "/", repository: "/", keyFile: "/key", environment: process.env },
+      fleet,
+      rollcall,
+      drafts: "/",
+      repository: "/",
+      keyFile: "/key",
+      environment: process.env,
       strike: () => fleet.close(),
     };
     const audience = { stream: { write: (text: string) => page.push(text) }, stdio: "ignore" as const };

@@ -75,8 +75,11 @@ describe("the run of a workflow", () => {
     const [summary, output] = [join(emptyDirectory(), "summary"), join(emptyDirectory(), "output")];
     for (const file of [summary, output]) writeFileSync(file, "");
     const { run, directory, heard } = await step({
-      ...{ GITHUB_STEP_SUMMARY: summary, GITHUB_OUTPUT: output, GITHUB_RUN_ID: "7" },
-      ...{ GITHUB_SERVER_URL: "https://github.com", GITHUB_REPOSITORY: "a/b" },
+      GITHUB_STEP_SUMMARY: summary,
+      GITHUB_OUTPUT: output,
+      GITHUB_RUN_ID: "7",
+      GITHUB_SERVER_URL: "https://github.com",
+      GITHUB_REPOSITORY: "a/b",
     });
     await run.summary("first");
     await run.summary("second");

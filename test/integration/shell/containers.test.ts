@@ -9,7 +9,8 @@ import { perform } from "./perform.ts";
 const SHELL = ["sh", "-s"];
 const SHA = "2".repeat(64);
 const FETCH: NodeOperation = {
-  ...{ do: "fetch-image", from: null },
+  do: "fetch-image",
+  from: null,
   artifacts: [{ architecture: "any", url: `registry.example.org:5000/api@sha256:${SHA}`, sha256: SHA }],
 };
 const API = { container: "api", backup: "v2/forward" };

@@ -92,16 +92,15 @@ const keep = (): NodeOperation => ({
   keep: 3,
 });
 const fetch = (path: string, text?: string): NodeOperation => ({
-  ...{ do: "fetch-program", path: api },
+  do: "fetch-program",
+  path: api,
   artifacts: artifacts(`${base}${path}`, text),
 });
 const check = (text?: string): NodeOperation => ({
-  ...{
-    do: "check-program",
-    path: api,
-    artifacts: artifacts(base, text),
-    query: { run: `${api} --version`, program: api },
-  },
+  do: "check-program",
+  path: api,
+  artifacts: artifacts(base, text),
+  query: { run: `${api} --version`, program: api },
   version: "2.0.0",
 });
 const place = (...paths: string[]): NodeOperation => ({ do: "place-staged", paths });
@@ -256,8 +255,15 @@ describe.runIf(isRoot)("an upgrade on a node", () => {
 describe("a service that was just started", () => {
   const unit = { name: "api.service", user: null };
   const watch = (application: string | null, sync: string | null = null): NodeOperation => ({
-    ...{ do: "watch-service", unit, backup: BACKUP, waitMs: 30, restarts: 3, application, sync },
-    ...{ check: "version:api", version: "2.0.0" },
+    do: "watch-service",
+    unit,
+    backup: BACKUP,
+    waitMs: 30,
+    restarts: 3,
+    application,
+    sync,
+    check: "version:api",
+    version: "2.0.0",
   });
   const systemctl = (state: string, pid = "7", restarts = "0") =>
     `printf 'ActiveState=%s\\nMainPID=%s\\nNRestarts=%s\\nExecMainStatus=1\\n' ${state} ${pid} ${restarts}`;

@@ -120,7 +120,12 @@ describe("pull-request.yml", () => {
     expect(callOf(run, "plan")).toEqual({
       command: "pull-request",
       words: ["--schedule", "1h"],
-      ...{ key: false, token: true, secret: false, change: true, whose: "pinned", accept: "" },
+      key: false,
+      token: true,
+      secret: false,
+      change: true,
+      whose: "pinned",
+      accept: "",
     });
   });
 
@@ -162,7 +167,9 @@ describe("reconcile.yml", () => {
     expect(callOf(run, "reconcile")).toMatchObject({
       command: "reconcile",
       words: ["--budget", "50m"],
-      ...{ key: true, secret: true, whose: "pinned" },
+      key: true,
+      secret: true,
+      whose: "pinned",
     });
     expect(run.concurrency).toEqual({ group: "rollcall-reconcile", queue: "max" });
   });

@@ -8,7 +8,9 @@ import { NEXT, SETTLED } from "./planned.ts";
 const WEB_01 = SETTLED["roster/nodes/web-01.yaml"] ?? "";
 const env = (reference: string) =>
   JSON.stringify({
-    ...{ role: "web", version: "2", description: "The web." },
+    role: "web",
+    version: "2",
+    description: "The web.",
     resources: [{ type: "env", path: "/etc/x", vars: { A: { secret_ref: reference } } }],
   });
 const down = (recheck: string) =>

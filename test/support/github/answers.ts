@@ -52,7 +52,10 @@ export function checkOf({ commit, name, app, summary, completedAt }: Check): unk
   const example = exampleOf("check-run-example-of-completed-conclusion");
   return {
     ...example,
-    ...{ name, head_sha: commit, conclusion: "neutral", completed_at: iso(completedAt) },
+    name,
+    head_sha: commit,
+    conclusion: "neutral",
+    completed_at: iso(completedAt),
     output: { ...(example.output as object), summary },
     app: { ...(example.app as object), slug: app },
   };

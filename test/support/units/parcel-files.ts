@@ -7,8 +7,12 @@ export interface ParcelCase {
 /** The parcel `tz`, registered, in a fleet that asks for no signature. */
 export function parcelFiles({ steps = {}, registration = {}, targets = ["n1", "n2", "n3"] }: ParcelCase = {}) {
   const manifest = {
-    ...{ id: "tz", title: "Time zone UTC", targets: ["all"] },
-    ...{ apply: "timedatectl set-timezone UTC", verify: 'test "$(cat /etc/timezone)" = UTC', rollback: "restore" },
+    id: "tz",
+    title: "Time zone UTC",
+    targets: ["all"],
+    apply: "timedatectl set-timezone UTC",
+    verify: 'test "$(cat /etc/timezone)" = UTC',
+    rollback: "restore",
     ...steps,
   };
   const registered = { generation: "2", by: "octocat", at: "2026-11-30", targets, ...registration };

@@ -53,7 +53,13 @@ export function spoil(desk: FleetDesk, names: readonly string[], but: string | n
 /** The action with this number fails on these nodes, from 0. */
 export function failing(step: number, ...nodes: string[]): Fault[] {
   return nodes.map((node) => ({
-    ...{ node, fault: "effect-fails", step, operation: 0, code: "write-failed", detail: "it broke", done: false },
+    node,
+    fault: "effect-fails",
+    step,
+    operation: 0,
+    code: "write-failed",
+    detail: "it broke",
+    done: false,
   }));
 }
 

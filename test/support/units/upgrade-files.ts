@@ -41,7 +41,11 @@ export function upgradeFiles(given: UpgradeCase = {}): Readonly<Record<string, s
     Object.entries(templates).map(([name, text]) => [name, `sha256:${sha256Hex(text)}`]),
   );
   const manifest = {
-    ...{ id, kind: "upgrade", profile: "api", binary_name: "api", target_version: version },
+    id,
+    kind: "upgrade",
+    profile: "api",
+    binary_name: "api",
+    target_version: version,
     target_url: `https://releases.example.org/${version}/api`,
     target_checksum: `sha256:${sha256Hex(version)}`,
     ...more,

@@ -63,7 +63,8 @@ function codeIn(page: string): readonly string[] {
 function commandsIn(text: string, where: string): readonly PrintedCommand[] {
   const plain = text.replace(/<\/?[a-z]+>/g, "`").replaceAll("&quot;", '"');
   return [...plain.matchAll(/(?<![\w./-])rollcall ([a-z][^\n`]*)/g)].map(({ 1: command = "", index }) => ({
-    ...{ where, text: command },
+    where,
+    text: command,
     isQuoted: plain[index - 1] === "`",
   }));
 }

@@ -5,7 +5,9 @@ import { upgradeFiles } from "../../support/units/upgrade-files.ts";
 
 const NODE = { name: "n1", class: "server", address: "n1.example.org", profiles: ["api"], roles: ["api"] };
 const ROLE = {
-  ...{ role: "api", version: "1", description: "Brings the service." },
+  role: "api",
+  version: "1",
+  description: "Brings the service.",
   resources: [{ type: "file", path: "/usr/local/bin/api", content: "v1", mode: "0755", create_only: "true" }],
 };
 const BREAKING = { state_compatibility: { migration_type: "breaking" } };
@@ -103,7 +105,9 @@ it.each([
 describe("an upgrade of a container", () => {
   const profile = (more: object = {}) => ({
     "roster/profiles/api.yaml": JSON.stringify({
-      ...{ profile: "api", runtime: { type: "docker", container: "api" }, ...more },
+      profile: "api",
+      runtime: { type: "docker", container: "api" },
+      ...more,
     }),
   });
   const image = (digit: string) => `registry.example.org:5000/shop/api@sha256:${digit.repeat(64)}`;

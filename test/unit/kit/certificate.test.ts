@@ -35,7 +35,8 @@ describe("readCertificate", () => {
     generate(type, type);
     const line = certificate(type, "-n", "deploy,ops", "-V", "20260101000000Z:20260101010000Z");
     expect(readCertificate(line)).toMatchObject({
-      ...{ keyId: "run 7", principals: ["deploy", "ops"] },
+      keyId: "run 7",
+      principals: ["deploy", "ops"],
       validBefore: Date.UTC(2026, 0, 1, 1) / 1000,
       key: { base64: readFileSync(join(directory, `${type}.pub`), "utf8").split(" ")[1] },
       authority: { type: "ssh-ed25519", base64: readFileSync(join(directory, "ca.pub"), "utf8").split(" ")[1] },

@@ -8,11 +8,21 @@ import { ACTION_NAMES, type UpgradeSpec } from "../../../src/resources/upgrade/u
 const IMAGE = "2".repeat(64);
 const CONFIG = { path: "/srv/api/config", content: textContent("new\n") };
 const RECORD: UpgradeSpec = {
-  ...{ type: "upgrade", id: "upgrade:api", parcel: "v2", profile: "api", direction: "forward", program: "api" },
+  type: "upgrade",
+  id: "upgrade:api",
+  parcel: "v2",
+  profile: "api",
+  direction: "forward",
+  program: "api",
   runtime: { type: "docker", container: "api" } as UpgradeSpec["runtime"],
-  ...{ version: "v2.0.0", sources: ["v1.4.2"], configs: [CONFIG], kept: [], keepBackups: 3 },
+  version: "v2.0.0",
+  sources: ["v1.4.2"],
+  configs: [CONFIG],
+  kept: [],
+  keepBackups: 3,
   artifacts: [{ architecture: "any", url: `registry.example.org/api@sha256:${IMAGE}`, sha256: IMAGE }],
-  ...{ versionCommand: null, timeouts: {} },
+  versionCommand: null,
+  timeouts: {},
   health: { waitMs: 60_000, restarts: 3, application: null, sync: null },
 };
 

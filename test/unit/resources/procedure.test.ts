@@ -16,8 +16,18 @@ const context = {
 
 function judged(verify: VerifyReader, facts: Parameters<typeof caseFacts>[0]) {
   const spec: ProcedureSpec = {
-    ...{ type: "procedure", id: "procedure:x", confirm: false, parcel: "x", node: "web-01", shell: "sh", run_as: null },
-    ...{ apply: "touch /etc/x", verify, rollback: null, backup: [], payload: null },
+    type: "procedure",
+    id: "procedure:x",
+    confirm: false,
+    parcel: "x",
+    node: "web-01",
+    shell: "sh",
+    run_as: null,
+    apply: "touch /etc/x",
+    verify,
+    rollback: null,
+    backup: [],
+    payload: null,
   };
   const resource = { role: "parcel:x", spec, content: null };
   const answered = caseFacts(facts);

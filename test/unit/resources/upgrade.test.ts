@@ -10,11 +10,21 @@ import type { UpgradeSpec } from "../../../src/resources/upgrade/upgrade-spec.ts
 import { namesVersion, versionIn } from "../../../src/resources/upgrade/version-text.ts";
 
 const RECORD: UpgradeSpec = {
-  ...{ type: "upgrade", id: "upgrade:api", parcel: "v2", profile: "api", direction: "forward" },
+  type: "upgrade",
+  id: "upgrade:api",
+  parcel: "v2",
+  profile: "api",
+  direction: "forward",
   runtime: { type: "systemd", service: "api.service" } as UpgradeSpec["runtime"],
-  ...{ program: "/usr/local/bin/api", version: "v2.0.0", sources: ["v1.4.2"], configs: [], kept: [], keepBackups: 3 },
+  program: "/usr/local/bin/api",
+  version: "v2.0.0",
+  sources: ["v1.4.2"],
+  configs: [],
+  kept: [],
+  keepBackups: 3,
   artifacts: [{ architecture: "any", url: "https://releases.example.org/v2", sha256: "2".repeat(64) }],
-  ...{ versionCommand: "/usr/local/bin/api --version", timeouts: { acquire_artifact: 1_800_000, stop_node: 1000 } },
+  versionCommand: "/usr/local/bin/api --version",
+  timeouts: { acquire_artifact: 1_800_000, stop_node: 1000 },
   health: { waitMs: 60_000, restarts: 3, application: null, sync: null },
 };
 
@@ -98,11 +108,22 @@ describe("an upgrade's actions", () => {
       status: () => ({ obstacle: null, differs: [], version: null }),
       presupposes: () => ({ units: [], files: [] }),
       claims: () => [],
-      ...{ startMs: () => 0, stopMs: () => 0 },
-      ...{ backUp: one("/backup"), acquire: one("/acquire"), discard: one("/discard"), verify: one("/verify") },
-      ...{ stop: one("/stop"), install: one("/install"), writeConfigs: one("/configs"), reload: one("/reload") },
-      ...{ start: one("/start"), watch: one("/watch"), undoInstall: one("/undo-install") },
-      ...{ undoConfigs: one("/undo-configs"), undoStart: one("/undo-start"), undoStop: one("/undo-stop") },
+      startMs: () => 0,
+      stopMs: () => 0,
+      backUp: one("/backup"),
+      acquire: one("/acquire"),
+      discard: one("/discard"),
+      verify: one("/verify"),
+      stop: one("/stop"),
+      install: one("/install"),
+      writeConfigs: one("/configs"),
+      reload: one("/reload"),
+      start: one("/start"),
+      watch: one("/watch"),
+      undoInstall: one("/undo-install"),
+      undoConfigs: one("/undo-configs"),
+      undoStart: one("/undo-start"),
+      undoStop: one("/undo-stop"),
     };
     const done = actionsOf(jail, RECORD, facts("")).flatMap(({ operations }) => operations);
     expect(done.map((operation) => ("path" in operation ? operation.path : ""))).toEqual([

@@ -11,7 +11,10 @@ function ofDb(files: Readonly<Record<string, string>>) {
 
 export function groupFiles(policy: string, more: object = {}): Record<string, string> {
   const group = {
-    ...{ id: "autumn", kind: "group", failure_policy: policy, desired_versions: { api: "v1.5.0", db: "v1.5.0" } },
+    id: "autumn",
+    kind: "group",
+    failure_policy: policy,
+    desired_versions: { api: "v1.5.0", db: "v1.5.0" },
     component_order: [
       { component: "api", index: "0", upgrade: "api-v1.5.0" },
       { component: "db", index: "1", upgrade: "db-v1.5.0" },

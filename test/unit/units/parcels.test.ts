@@ -98,7 +98,10 @@ describe("a parcel", () => {
   it("whose run was cut off after apply counts as seen failing before", async () => {
     const desk = deskWith();
     desk.faults = NAMES.map((node) => ({
-      ...{ node, fault: "link-lost", at: { step: 0, operation: 1 }, orphan: "dies" },
+      node,
+      fault: "link-lost",
+      at: { step: 0, operation: 1 },
+      orphan: "dies",
     }));
     expect(await desk.reconcile()).toMatchObject({ exit: 1 });
     desk.faults = [];

@@ -43,7 +43,9 @@ describe("a group of two upgrades", () => {
     expect(versions(desk)).toBe("new/new new/new new/new");
     // upgrade-rollout/10.id upgrade-rollout/10.profiles upgrade-rollout/10.desired-versions upgrade-rollout/21.group-get
     expect((await desk.status(GROUP)).document).toMatchObject({
-      ...{ id: GROUP, state: "completed", failure_policy: "manual" },
+      id: GROUP,
+      state: "completed",
+      failure_policy: "manual",
       components: [
         { component: "api", version: "v1.5.0", unit: "parcel:api-v1.5.0", applied: 3 },
         { component: "db", version: "v1.5.0", unit: "parcel:db-v1.5.0", applied: 3 },

@@ -87,7 +87,8 @@ describe("a node", () => {
   it("gets new configs alone, and gets them again when somebody changed them and asks for it", async () => {
     const config = "/etc/api/config.toml";
     const only = {
-      ...{ target_url: undefined, target_checksum: undefined },
+      target_url: undefined,
+      target_checksum: undefined,
       config_changes: [{ path: config, template: "config.toml", overrides: { peers: "99" } }],
     };
     const desk = deskWith({

@@ -25,7 +25,9 @@ describe("what is told of an upgrade", () => {
   it("of a breaking kind says before the merge that the old version may not start again", async () => {
     const breaking = {
       state_compatibility: { migration_type: "breaking" },
-      ...{ recovery_plan: "Restore the snapshot.", acknowledge_state_risk: "true", strategy: { type: "canary" } },
+      recovery_plan: "Restore the snapshot.",
+      acknowledge_state_risk: "true",
+      strategy: { type: "canary" },
     };
     const { text } = await deskWith({ more: breaking }).plan();
     expect(flat(text)).toContain("the old version may not start on the new state (tier 3)");

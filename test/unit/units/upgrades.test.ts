@@ -125,7 +125,8 @@ describe("an upgrade", () => {
   it("of a breaking kind waits after its canary until it is approved", async () => {
     const breaking = {
       state_compatibility: { migration_type: "breaking" },
-      ...{ recovery_plan: "Restore the snapshot.", acknowledge_state_risk: "true" },
+      recovery_plan: "Restore the snapshot.",
+      acknowledge_state_risk: "true",
       strategy: { type: "canary", batch_size: "3" },
     };
     const desk = deskWith({ more: breaking });

@@ -198,7 +198,12 @@ export class MergeReport implements MergeObserver {
     return {
       generation: merge?.state.fleet.generation ?? null,
       commit: merge?.commit ?? null,
-      ...{ standing, todo, escalations, moved, notes, pullRequests },
+      standing,
+      todo,
+      escalations,
+      moved,
+      notes,
+      pullRequests,
       rows: this.#plans().map(mergeRow),
       accepted: escalations.length > 0 ? this.#accept : null,
       problems: reporter.problems(),

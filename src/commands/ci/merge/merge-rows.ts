@@ -30,7 +30,11 @@ export function rolloutView(plan: UnitPlan, run: string | null): RolloutIssueVie
   const row = mergeRow(plan);
   return {
     ...row,
-    ...{ id, round, generation, commit, run },
+    id,
+    round,
+    generation,
+    commit,
+    run,
     startedBy: createdBy,
     startedAt: createdAt,
     signals: allowedSignals(rollout, row),

@@ -82,13 +82,12 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
   start: (upgrade) => [{ do: "start-container", ...named(upgrade) }],
   watch: (upgrade) => [
     {
-      ...{
-        do: "watch-container",
-        ...named(upgrade),
-        ...upgrade.health,
-        says: containerVersion(nameOf(upgrade.runtime), upgrade),
-      },
-      ...{ check: `version:${upgrade.profile}`, version: upgrade.direction === "back" ? null : upgrade.version },
+      do: "watch-container",
+      ...named(upgrade),
+      ...upgrade.health,
+      says: containerVersion(nameOf(upgrade.runtime), upgrade),
+      check: `version:${upgrade.profile}`,
+      version: upgrade.direction === "back" ? null : upgrade.version,
     },
   ],
 

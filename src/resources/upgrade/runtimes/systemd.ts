@@ -44,7 +44,9 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
     ...NO_QUERIES,
     paths: [
       ...[upgrade.program, ...upgrade.configs.map(({ path }) => path), ...unpackedSums(upgrade)].map((path) => ({
-        ...{ path, hash: true, entries: false },
+        path,
+        hash: true,
+        entries: false,
       })),
       { path: unwatchedPath(upgrade), hash: false, entries: false },
     ],
@@ -88,8 +90,12 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
     const version = upgrade.direction === "back" ? null : upgrade.version;
     return [
       {
-        ...{ do: "watch-service", unit: unitOf(upgrade), backup: backupOf(upgrade) },
-        ...{ ...health, check: `version:${profile}`, version },
+        do: "watch-service",
+        unit: unitOf(upgrade),
+        backup: backupOf(upgrade),
+        ...health,
+        check: `version:${profile}`,
+        version,
       },
     ];
   },
@@ -99,7 +105,9 @@ target_checksum: "sha256:${"0".repeat(64)}"`,
   undoStart: (upgrade) => [{ do: "undo-start", unit: unitOf(upgrade), backup: backupOf(upgrade) }],
   undoStop: (upgrade) => [
     {
-      ...{ do: "undo-stop", unit: unitOf(upgrade), backup: backupOf(upgrade) },
+      do: "undo-stop",
+      unit: unitOf(upgrade),
+      backup: backupOf(upgrade),
       waitMs: Math.min(GLANCE_MS, upgrade.health.waitMs),
     },
   ],
@@ -132,7 +140,8 @@ function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
   const said = versionSaid(upgrade, facts);
   const file = facts.paths.get(upgrade.program)?.found ?? null;
   const of = (obstacle: string): ServiceStatus => ({
-    ...{ obstacle, differs: [] },
+    obstacle,
+    differs: [],
     version: said === null ? null : versionIn(said.output),
   });
   if (unit === undefined || !unit.reachable) return of("not-observed");

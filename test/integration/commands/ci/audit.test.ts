@@ -44,7 +44,12 @@ class AuditTrial {
         unpushed: this.unpushed,
       });
       return runCiAudit({
-        ...{ run, clock, open, signatures, forge, forgeProblem: forge === null ? "no GitHub token is set" : "" },
+        run,
+        clock,
+        open,
+        signatures,
+        forge,
+        forgeProblem: forge === null ? "no GitHub token is set" : "",
         repository: { ...repository, status: standing },
         store: () => new MemoryStore(this.world.refs, clock, faults),
         recheck: { run: async () => ({ passed: false, message: "" }) },
@@ -151,28 +156,24 @@ describe("the audit's issue", () => {
     const [one] = (document as { corrective: readonly object[] }).corrective;
     const corrective = Array.from({ length: 20_000 }, () => one);
     const view = {
-      ...{
-        corrective,
-        intentional: [],
-        aside: [],
-        expiredIgnores: [],
-        unreachable: [],
-        verdicts: [],
-        units: [],
-        damaged: [],
-        outcomes: [],
-        reports: [],
-      },
-      ...{
-        hadObservedState: true,
-        recorded: { ok: true },
-        unread: [],
-        nothing: null,
-        generation: 1,
-        seen: new Map(),
-        compared: 1,
-        toMain: null,
-      },
+      corrective,
+      intentional: [],
+      aside: [],
+      expiredIgnores: [],
+      unreachable: [],
+      verdicts: [],
+      units: [],
+      damaged: [],
+      outcomes: [],
+      reports: [],
+      hadObservedState: true,
+      recorded: { ok: true },
+      unread: [],
+      nothing: null,
+      generation: 1,
+      seen: new Map(),
+      compared: 1,
+      toMain: null,
     } as unknown as Parameters<typeof auditIssue>[0];
     const body = auditIssue(view, { run: null, at: new Date(0), exitCode: 1 }, 65_536);
     expect(body.length).toBeLessThanOrEqual(65_536);

@@ -15,7 +15,10 @@ const FLEET = textFiles({
 });
 const OWN = [...FLEET_WORKFLOWS].map(([file, text]): WorkflowFile => ({ file, text }));
 const rule = (type: string, parameters?: object) => ({
-  ...{ type, ruleset_id: 1, ruleset_source: "acme/fleet", ruleset_source_type: "Repository" },
+  type,
+  ruleset_id: 1,
+  ruleset_source: "acme/fleet",
+  ruleset_source_type: "Repository",
   ...(parameters && { parameters }),
 });
 const checks = (context: string, strict: boolean, source: object = { integration_id: 15_368 }) =>
@@ -213,13 +216,13 @@ describe("doctor --repo", () => {
   it("wants the queue answered where there is one", async () => {
     const made = await sound();
     const queue = rule("merge_queue", {
-      ...{
-        check_response_timeout_minutes: 60,
-        grouping_strategy: "ALLGREEN",
-        max_entries_to_build: 5,
-        max_entries_to_merge: 5,
-      },
-      ...{ merge_method: "MERGE", min_entries_to_merge: 1, min_entries_to_merge_wait_minutes: 5 },
+      check_response_timeout_minutes: 60,
+      grouping_strategy: "ALLGREEN",
+      max_entries_to_build: 5,
+      max_entries_to_merge: 5,
+      merge_method: "MERGE",
+      min_entries_to_merge: 1,
+      min_entries_to_merge_wait_minutes: 5,
     });
     made.world.rules.set("main", [
       checks("rollcall", false),

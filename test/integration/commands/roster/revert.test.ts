@@ -217,8 +217,10 @@ describe("revert UNIT", () => {
       [`roster/nodes/${name}.yaml`]: node(name, `roles: [${roles.join(", ")}]\n`),
     });
     fleet.commit({
-      ...{ "roster/fleet.yaml": fleetText(2), "host-roles/tool.yaml": named("tool") },
-      ...{ ...having("a", "web", "tool"), ...having("b", "web") },
+      "roster/fleet.yaml": fleetText(2),
+      "host-roles/tool.yaml": named("tool"),
+      ...having("a", "web", "tool"),
+      ...having("b", "web"),
     });
     const swap = { ...having("a", "new", "tool"), "host-roles/new.yaml": named("new") };
     fleet.commit({ ...swap, "roster/fleet.yaml": fleetText(3) });

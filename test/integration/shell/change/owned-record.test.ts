@@ -14,8 +14,11 @@ const file = (path: string, role = "web"): OwnedResource => ({
 });
 const [a, b, c] = [file("/etc/a 'b' \"c\" \\ $d"), file("/etc/ä/☃/\u{1f600}"), file("/etc/c")];
 const command: OwnedResource = {
-  ...{ role: "web", type: "command", id: "command:build the index" },
-  ...{ removal: null, on_release: "keep" },
+  role: "web",
+  type: "command",
+  id: "command:build the index",
+  removal: null,
+  on_release: "keep",
 };
 const first = { runId: "run-1", epoch: 1, seen: null };
 

@@ -71,7 +71,10 @@ export function fleetOf(text: string, kind = kindNamed("role")): Declared {
     class: name.startsWith("d") ? "desktop" : "server",
     address: `192.0.2.${index + 1}`,
     joined: true,
-    ...{ roles, down: null, declines: [], claims: {} },
+    roles,
+    down: null,
+    declines: [],
+    claims: {},
   });
   return {
     kind,
@@ -169,7 +172,9 @@ function nodeFileOf(declared: Declared, name: string, node: NodeRequest): Conten
   const said = { by: "o", at: "2026-12-01T00:00:00Z" };
   const { down, declines, claims, address, aliases } = node;
   return {
-    ...{ name, class: node.class, address },
+    name,
+    class: node.class,
+    address,
     ...(aliases !== undefined && { aliases }),
     ...(down !== null && { down: { reason: "psu", recheck: "reachable", by: "o", since: down } }),
     declines: declines.map((role) => ({ unit: unitOf(declared, role), reason: "no", ...said })),

@@ -32,6 +32,11 @@ function fleetFileOf(declared: Declared | undefined) {
 }
 
 export const MERGED: RepositoryStatus = {
-  ...{ git: true, head: null, dirty: [], mainBranch: "main" },
-  ...{ merged: true, behind: null, unpushed: false },
+  git: true,
+  head: null,
+  dirty: [],
+  mainBranch: "main",
+  merged: true,
+  behind: null,
+  unpushed: false,
 };

@@ -31,7 +31,7 @@ import { checkoutOf, MERGED } from "./repository.ts";
 const HOUR_MS = 3_600_000;
 
 export type Doors = Pick<Ports, "clock" | "repository" | "open" | "store" | "signatures">;
-const PLAIN_RUN = { ...{ takeOverLock: false, mainRewritten: false, reason: null }, budgetMs: null };
+const PLAIN_RUN = { takeOverLock: false, mainRewritten: false, reason: null, budgetMs: null };
 
 /** A fleet, its repository and its record, which outlive every run; the verbs are the product's own. */
 export class World {

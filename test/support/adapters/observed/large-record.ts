@@ -30,8 +30,15 @@ export function stateText(node: string, at: string): string {
     at,
     failures: 0,
     proved: {
-      ...{ digest: roleDigest(node), unit_digest: sha256Hex("host"), spec: sha256Hex("spec"), version: 3 },
-      ...{ at, run_id: RUN, commit: null, grade: "transition", evidence: "3 resources read back" },
+      digest: roleDigest(node),
+      unit_digest: sha256Hex("host"),
+      spec: sha256Hex("spec"),
+      version: 3,
+      at,
+      run_id: RUN,
+      commit: null,
+      grade: "transition",
+      evidence: "3 resources read back",
       resources: [
         { type: "package", id: "nginx", ...made },
         { type: "file", id: "app.conf", ...made },

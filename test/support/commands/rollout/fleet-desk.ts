@@ -247,7 +247,13 @@ export class FleetDesk {
       repository: this.#repository(),
       store: () => new MemoryStore(this.refs, clock, this.storeFaults),
       open: (parallel: number) => ({
-        ...{ runId, transport, secrets, clock, parallel, progress, webhook },
+        runId,
+        transport,
+        secrets,
+        clock,
+        parallel,
+        progress,
+        webhook,
         download: this.download,
       }),
     };
@@ -263,14 +269,22 @@ export class FleetDesk {
       workingTree: async () => files,
       at: async (ref) => (this.earlier === null || ref === commit ? files : textFiles(this.earlier)),
       status: async () => ({
-        ...{ git: this.hasHistory, head: this.hasHistory ? commit : null, dirty: [] },
-        ...{ mainBranch: main.branch, merged: this.isMerged, behind: null, unpushed: false },
+        git: this.hasHistory,
+        head: this.hasHistory ? commit : null,
+        dirty: [],
+        mainBranch: main.branch,
+        merged: this.isMerged,
+        behind: null,
+        unpushed: false,
       }),
       main: async () => (this.hasHistory ? main : null),
       remote: async () => null,
       lineage: async (head, recorded) => ({
-        ...{ shallow: false, descends: true, same: this.earlier === null || head === recorded },
-        ...{ newest: null, recordedFleetFile: undefined },
+        shallow: false,
+        descends: true,
+        same: this.earlier === null || head === recorded,
+        newest: null,
+        recordedFleetFile: undefined,
       }),
     };
   }

@@ -50,9 +50,15 @@ export function provedRecord(
           at,
           failures: 0,
           proved: {
-            ...{ digest: roleNodeDigest(role, node), unit_digest: role.digest, version: role.version },
-            ...{ spec: specs.get(`role:${role.name}`) ?? "", at, run_id: RUN, commit },
-            ...{ grade: "transition", evidence: "" },
+            digest: roleNodeDigest(role, node),
+            unit_digest: role.digest,
+            version: role.version,
+            spec: specs.get(`role:${role.name}`) ?? "",
+            at,
+            run_id: RUN,
+            commit,
+            grade: "transition",
+            evidence: "",
             resources: role.resources.flatMap((resource) => {
               const owned = ownedResource(resource, role);
               if (owned === null) return [];

@@ -93,8 +93,16 @@ export class SimulatedFleet {
     for (const one of supersedes) this.#tell(one.id, { event: "superseded", by: id });
     const { round, strategy: name, waves, reasons, targets, leftOut } = next;
     this.#tell(id, {
-      ...{ event: "created", unit: unit.id, digest: unit.digest, round, generation: 42, commit: COMMIT },
-      ...{ created_by: "octocat", strategy: name, reasons, left_out: [...leftOut] },
+      event: "created",
+      unit: unit.id,
+      digest: unit.digest,
+      round,
+      generation: 42,
+      commit: COMMIT,
+      created_by: "octocat",
+      strategy: name,
+      reasons,
+      left_out: [...leftOut],
       targets: [...targets],
       waves: waves.map((wave) => [...wave]),
     });
@@ -116,7 +124,10 @@ export class SimulatedFleet {
     this.#tell(id, { event: "node-started", node, address: `${node}:22`, machine: null });
     const before = this.observedState.states.get(node)?.markers.find((one) => one.unit === unit.id);
     const visit: Partial<Marker> = {
-      ...{ unit: unit.id, digest: target.digest, address: this.#addressOf(node), run_id: `run-${this.#runs}` },
+      unit: unit.id,
+      digest: target.digest,
+      address: this.#addressOf(node),
+      run_id: `run-${this.#runs}`,
       at: this.#at,
     };
     if (cutOff?.(unit.id, node) === true) {

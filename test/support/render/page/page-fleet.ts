@@ -161,8 +161,12 @@ export function largeView(): PageView {
     };
   });
   const away = [...silent].map((node) => ({
-    ...{ node, reason: "unreachable" as const, since: "2026-11-30T04:10:00Z" },
-    ...{ detail: "unreachable: no route to host", hint: `rollcall check ${node}`, behind: [] },
+    node,
+    reason: "unreachable" as const,
+    since: "2026-11-30T04:10:00Z",
+    detail: "unreachable: no route to host",
+    hint: `rollcall check ${node}`,
+    behind: [],
   }));
   return { ...base, nodes, silent: away, board: { ...base.board, units, silent: away } };
 }

@@ -6,8 +6,13 @@ import { postEvent } from "../../../../src/adapters/system/webhook.ts";
 import type { CloudEvent } from "../../../../src/model/document/cloud-event.ts";
 
 const EVENT: CloudEvent = {
-  ...{ specversion: "1.0", id: "1", source: "rollcall:acme/fleet", type: "rollcall.audit.completed" },
-  ...{ time: "2026-11-30T10:00:00Z", datacontenttype: "application/json", data: { nodes: 3 } },
+  specversion: "1.0",
+  id: "1",
+  source: "rollcall:acme/fleet",
+  type: "rollcall.audit.completed",
+  time: "2026-11-30T10:00:00Z",
+  datacontenttype: "application/json",
+  data: { nodes: 3 },
 };
 const heard: unknown[] = [];
 let server: Server;

@@ -46,7 +46,11 @@ function register({ nodes, parcel, payload }: Case, flags: readonly string[]) {
     ...Object.fromEntries(payload.map((name) => [`parcels/change/payload/${name}`, "x\n"])),
   });
   return prepareRegistration(files, {
-    ...{ id: "change", by: "octocat", at: "2026-12-01T10:00:00Z", canary: null, concurrent: null },
+    id: "change",
+    by: "octocat",
+    at: "2026-12-01T10:00:00Z",
+    canary: null,
+    concurrent: null,
     risk: flags.includes("--risk safe") ? "safe" : null,
     allowed: flags.filter((flag) => flag.startsWith("--allow-")),
     reason: "it is right",

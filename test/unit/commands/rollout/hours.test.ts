@@ -24,7 +24,10 @@ function deskAt(nowMs: number, more: object = {}) {
 const nodeText = (name: string) => `name: ${name}\nclass: web\naddress: ${name}.example.org\n`;
 const role = (content: string, more: object = {}) =>
   JSON.stringify({
-    ...{ role: "host", version: "1", description: "x", ...more },
+    role: "host",
+    version: "1",
+    description: "x",
+    ...more,
     resources: [{ type: "file", path: "/etc/x", content }],
   });
 

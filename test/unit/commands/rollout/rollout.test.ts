@@ -26,8 +26,15 @@ describe("rollout signals", () => {
     const result = await runRolloutSignal(doorsTo(refs), word("retry", { reason: "looked at it" }));
     expect(result.exitCode).toBe(0);
     expect(events(refs).at(-1)).toEqual({
-      ...{ seq: 5, at: "2026-11-30T12:00:00.000Z", run_id: "run-2", actor: "octocat" },
-      ...{ event: "signal", signal: "retry", nodes: [], reason: "looked at it", accept_already_true: false },
+      seq: 5,
+      at: "2026-11-30T12:00:00.000Z",
+      run_id: "run-2",
+      actor: "octocat",
+      event: "signal",
+      signal: "retry",
+      nodes: [],
+      reason: "looked at it",
+      accept_already_true: false,
     });
     expect(refs.observed.commits.map(({ subject, paths }) => [subject, paths])).toEqual([
       ["chore(rollout): retry role:edge", [`rollouts/role/edge/${CURRENT.slice(0, 12)}/run-2.jsonl`]],

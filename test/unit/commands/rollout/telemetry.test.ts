@@ -19,7 +19,7 @@ async function history(): Promise<FleetDesk> {
   fleet.secrets = { "env:HOOK_URL": "https://hook.example.org/x" };
   await fleet.reconcile();
   fleet.merge(files(2, "two\n"));
-  fleet.faults = NAMES.map((node) => ({ ...{ node, fault: "effect-fails", step: 0, operation: 0 }, ...FULL }) as const);
+  fleet.faults = NAMES.map((node) => ({ node, fault: "effect-fails", step: 0, operation: 0, ...FULL }) as const);
   await fleet.reconcile();
   return fleet;
 }
@@ -32,7 +32,9 @@ it("tells a webhook once a rollout, whatever the number of nodes, and after each
   expect(fleet.told.map(short)).toEqual(["rollout.started", "rollout.completed", "rollout.started", "rollout.failed"]);
   expect(fleet.told[0]).toMatchObject({ data: { unit: "role:web", nodes: 10, actor: "octocat" } });
   expect(fleet.told[3]?.data).toMatchObject({
-    ...{ state: "failed", reason: expect.stringContaining("No space left"), next: "rollcall rollout retry role:web" },
+    state: "failed",
+    reason: expect.stringContaining("No space left"),
+    next: "rollcall rollout retry role:web",
   });
   await fleet.reconcile();
   expect(fleet.told).toHaveLength(4);

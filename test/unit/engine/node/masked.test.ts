@@ -24,7 +24,10 @@ it("why a node did not answer is masked where it is heard", async () => {
 
 it("and so is what was found there", () => {
   const item = {
-    ...{ host: "postgres", role: "postgres", severity: "drift", declared: null },
+    host: "postgres",
+    role: "postgres",
+    severity: "drift",
+    declared: null,
     resource: { type: "user", id: "user:postgres" },
     observed: { login: "postgres" },
     action_to_apply: { verb: "write", params: { from: "postgres" } },

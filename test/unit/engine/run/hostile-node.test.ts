@@ -35,8 +35,13 @@ const WAYS: Readonly<Record<string, Way>> = {
   "cuts the link": { fault: { node: HOSTILE, fault: "link-lost", at: "begin", orphan: "dies" } },
   "fails each step": {
     fault: {
-      ...{ node: HOSTILE, fault: "effect-fails", step: 0, operation: 0, done: false },
-      ...{ code: "write-failed", detail: "::add-mask::a" },
+      node: HOSTILE,
+      fault: "effect-fails",
+      step: 0,
+      operation: 0,
+      done: false,
+      code: "write-failed",
+      detail: "::add-mask::a",
     },
   },
 };

@@ -135,13 +135,13 @@ export class World {
     const report = this.observedState.reports.get(node);
     if (report === undefined) throw new Error(`${node} was never read`);
     const item = {
-      ...{ host: node, role: unit.slice("role:".length), resource: { type: "file" as const, id: `file:${path}` } },
-      ...{
-        declared: { path },
-        observed: null,
-        action_to_apply: { verb: "write" as const },
-        severity: "drift" as const,
-      },
+      host: node,
+      role: unit.slice("role:".length),
+      resource: { type: "file" as const, id: `file:${path}` },
+      declared: { path },
+      observed: null,
+      action_to_apply: { verb: "write" as const },
+      severity: "drift" as const,
     };
     const written = new Map([[liveReportPath(node), nodeReportText({ ...report, items: [item] })]]);
     this.refs.live = committed(this.refs.live, written, "an audit");
@@ -151,8 +151,12 @@ export class World {
   async signal(unit: string, body: RolloutEventBody, digest = this.rollout(unit).digest): Promise<void> {
     const store = new MemoryStore(this.refs, this.clock);
     const context = {
-      ...{ runId: `signal-${++runs}`, actor: "octocat", clock: this.clock, secrets: this.secrets },
-      ...{ lock: null, isMain: true },
+      runId: `signal-${++runs}`,
+      actor: "octocat",
+      clock: this.clock,
+      secrets: this.secrets,
+      lock: null,
+      isMain: true,
       nodes: desiredFleet({ nodes: Object.fromEntries([...this.nodes.keys()].map((name) => [name, {}])), roles: {} })
         .nodes,
     };
@@ -182,8 +186,13 @@ export class World {
       const run = this.#context(runId, transport, answer.lock, progress);
       const actor = settings.actor ?? "octocat";
       const recorder = await RunRecorder.open(store, {
-        ...{ runId, actor, clock: this.clock, secrets: this.secrets, lock: answer.lock },
-        ...{ nodes: state.nodes, isMain: true },
+        runId,
+        actor,
+        clock: this.clock,
+        secrets: this.secrets,
+        lock: answer.lock,
+        nodes: state.nodes,
+        isMain: true,
       });
       const visits = new Visits({
         state,
@@ -206,7 +215,12 @@ export class World {
 
   #context(runId: string, transport: Transport, lock: HeldLock, progress: ProgressEvent[]): RunContext {
     return {
-      ...{ runId, transport, lock, secrets: this.secrets, clock: this.clock, parallel: 3 },
+      runId,
+      transport,
+      lock,
+      secrets: this.secrets,
+      clock: this.clock,
+      parallel: 3,
       progress: { event: (event) => void progress.push(event), end: () => {} },
     };
   }

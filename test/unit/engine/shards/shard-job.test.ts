@@ -45,7 +45,10 @@ it("a job of a wave that is started again after its run has ended changes nothin
           return isOwn ? { kind: "held" } : { kind: "lost", by: now?.holder ?? "nobody" };
         },
         open: (parallel) => ({
-          ...{ runId: "job", secrets: world.secrets, clock: world.clock, parallel },
+          runId: "job",
+          secrets: world.secrets,
+          clock: world.clock,
+          parallel,
           transport: new MemoryTransport(world.nodes, []),
           progress: { event: () => {}, end: () => {} },
         }),

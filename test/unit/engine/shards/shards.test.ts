@@ -47,12 +47,20 @@ async function inShards(
   const claims: (ShardClaim | null)[] = [];
   for (const [index, shard] of wave.shards.entries()) {
     const lock = {
-      ...{ runId, epoch, keep: async () => ({ lost: null }), confirm: async () => false },
-      ...{ leave: async () => false, release: async () => {} },
+      runId,
+      epoch,
+      keep: async () => ({ lost: null }),
+      confirm: async () => false,
+      leave: async () => false,
+      release: async () => {},
     };
     const run = {
-      ...{ runId, lock, secrets: world.secrets, clock: world.clock, parallel: shard.parallel },
-      ...{ transport: new MemoryTransport(world.nodes, settings.faults ?? []) },
+      runId,
+      lock,
+      secrets: world.secrets,
+      clock: world.clock,
+      parallel: shard.parallel,
+      transport: new MemoryTransport(world.nodes, settings.faults ?? []),
       progress: { event: () => {}, end: () => {} },
     };
     const deadline = new Date(world.nowMs + 3_000_000);
@@ -64,7 +72,10 @@ async function inShards(
   }
   const begun = world.observedState;
   const handed: HandedNodes = {
-    ...{ run_id: runId, epoch, unit: wave.unit, digest: wave.digest },
+    run_id: runId,
+    epoch,
+    unit: wave.unit,
+    digest: wave.digest,
     shards: wave.shards.map(({ nodes }) => nodes),
   };
   return { wave, first, begun, ...(await end(world, state, handed, claims)) };
@@ -90,7 +101,7 @@ async function end(world: World, state: DesiredState, handed: HandedNodes, claim
     observedState: recorder.observedState,
     now: world.clock.now(),
   });
-  const request = { ...{ state, commit: "c".repeat(40), actor: "octocat", recorder, visits, budgetMs: null } };
+  const request = { state, commit: "c".repeat(40), actor: "octocat", recorder, visits, budgetMs: null };
   const transport = new MemoryTransport(world.nodes, []);
   const run = { ...shared, transport, parallel: 3, progress: { event: () => {}, end: () => {} } };
   const all = { ...request, marksReconciled: true, missingSecrets: new Set<string>(), done: collected.visits };
@@ -269,7 +280,11 @@ it("what is handed over says the same there, whatever kind of unit it is about",
 describe("where the nodes of a wave go", () => {
   const targets = (count: number, ofClass = "server"): UnitTarget[] =>
     Array.from({ length: count }, (_, index) => ({
-      ...{ node: `${ofClass}-${index}`, class: ofClass, os: "linux", action: "converge", digest: "d" },
+      node: `${ofClass}-${index}`,
+      class: ofClass,
+      os: "linux",
+      action: "converge",
+      digest: "d",
     }));
   const settings = { size: 100, parallel: 50, interrupts: false };
 

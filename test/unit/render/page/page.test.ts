@@ -53,7 +53,10 @@ describe("the page", () => {
     fleet.signal("role:edge", { signal: "retry" });
     fleet.signal("role:edge", { signal: "pause", reason: "wait for the vendor" });
     expect(causesOf(viewOf(fleet))).toContainEqual({
-      ...{ subject: "role:edge", what: "paused", units: [], since: "2026-11-30T09:00:00Z" },
+      subject: "role:edge",
+      what: "paused",
+      units: [],
+      since: "2026-11-30T09:00:00Z",
       why: ["paused by octocat: wait for the vendor", "3 nodes pending"],
       hint: "rollcall rollout resume role:edge",
     });

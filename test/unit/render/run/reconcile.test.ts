@@ -5,12 +5,30 @@ import { PLAIN } from "../../../../src/render/text/colour.ts";
 
 type UnitView = ReconcileView["units"][number];
 const unit = (name: string, more: Partial<UnitView> = {}): UnitView => ({
-  ...{ unit: name, standing: "applied", detail: "", hint: "", applied: 4, targets: 4, escapes: [] },
+  unit: name,
+  standing: "applied",
+  detail: "",
+  hint: "",
+  applied: 4,
+  targets: 4,
+  escapes: [],
   ...more,
 });
 const view = (more: Partial<ReconcileView>): ReconcileView => ({
-  ...{ run_id: "r", generation: 42, commit: "c".repeat(40), units: [], courses: [], outcomes: [], stopped: null },
-  ...{ silent: [], unrecorded: [], unpublished: null, damaged: [], tookOver: null, toMain: null, left: null },
+  run_id: "r",
+  generation: 42,
+  commit: "c".repeat(40),
+  units: [],
+  courses: [],
+  outcomes: [],
+  stopped: null,
+  silent: [],
+  unrecorded: [],
+  unpublished: null,
+  damaged: [],
+  tookOver: null,
+  toMain: null,
+  left: null,
   ...more,
 });
 const text = (more: Partial<ReconcileView>) => renderReconcile(view(more), PLAIN);
@@ -26,8 +44,13 @@ function course(waves: string, more: Partial<UnitCourse> = {}): UnitCourse {
         : { node, state: "succeeded", outcome: "converged" };
     });
   return {
-    ...{ unit: "role:edge", rollout: "role:edge@0123456789ab", round: 1, waves: waves.split(" ").map(wave) },
-    ...{ canary: "db-01: of the majority class server on linux (3 of 4)", second_canary_missing: null, warnings: [] },
+    unit: "role:edge",
+    rollout: "role:edge@0123456789ab",
+    round: 1,
+    waves: waves.split(" ").map(wave),
+    canary: "db-01: of the majority class server on linux (3 of 4)",
+    second_canary_missing: null,
+    warnings: [],
     ...more,
   };
 }
@@ -71,7 +94,10 @@ generation 42 at cccccccccccc: nothing to do
 
   it("tells of a role that was released everywhere, of which no unit is left", () => {
     const outcomes = ["web-01", "db-01"].map((node) => ({
-      ...{ unit: "role:edge", node, outcome: "converged" as const, message: "" },
+      unit: "role:edge",
+      node,
+      outcome: "converged" as const,
+      message: "",
     }));
     expect(text({ units: [unit("role:host")], outcomes })).toContain("released: role:edge from db-01 web-01\n");
   });
@@ -95,7 +121,10 @@ generation 42 at cccccccccccc: nothing to do (rollcall audit finds what was chan
     };
     const detail = "desk-01 not-converged: edge.service is inactive";
     const stopped = unit("role:edge", {
-      ...{ standing: "failed", detail, hint: "rollcall rollout retry role:edge", applied: 1 },
+      standing: "failed",
+      detail,
+      hint: "rollcall rollout retry role:edge",
+      applied: 1,
     });
     const courses = [course("db-01 desk-01!not-converged db-02?,web-01?")];
     expect(text({ units: [stopped], courses, outcomes: [outcome] })).toBe(`role:edge  failed  1 of 4 applied
@@ -112,7 +141,10 @@ next: rollcall rollout retry role:edge
   it("says once what several nodes failed of", () => {
     const message = "no route to host";
     const outcomes = ["web-01", "db-01"].map((node) => ({
-      ...{ unit: "role:edge", node, outcome: "unreachable" as const, message },
+      unit: "role:edge",
+      node,
+      outcome: "unreachable" as const,
+      message,
     }));
     const silent = unit("role:edge", { standing: "silent", detail: "db-01, web-01 unreachable: no route to host" });
     const told = text({ units: [silent], outcomes, silent: ["db-01", "web-01"] });

@@ -25,7 +25,10 @@ async function bumpAfter(merged: Parameters<PullRequestTrial["commit"]>[0]) {
   const directory = clone(trial.remote);
   const repository = gitRepository(directory);
   const ports = {
-    ...{ repository, clock, run: new WrittenRun("hubot"), commits: remoteCommits(directory, UNSIGNED) },
+    repository,
+    clock,
+    run: new WrittenRun("hubot"),
+    commits: remoteCommits(directory, UNSIGNED),
     store: () => new MemoryStore(new MemoryRefs(), clock),
     branch: branchEditor(directory, repository, clock),
   };

@@ -3,7 +3,12 @@ import { describe, expect, it } from "vitest";
 import { COMMAND_ROWS, commentCommand } from "../../../../../src/commands/ci/comment/comment-command.ts";
 
 const word = (say: string, unit: string, more: object = {}) => ({
-  ...{ kind: "word", say, unit, nodes: [], reason: null, acceptAlreadyTrue: false },
+  kind: "word",
+  say,
+  unit,
+  nodes: [],
+  reason: null,
+  acceptAlreadyTrue: false,
   ...more,
 });
 

@@ -65,14 +65,16 @@ async function scene({
     comment: { id: comment.id, body, user: { login: "hubot", type: "User" }, created_at: writtenAt },
   });
   const machine = memorySimulator.assume({
-    ...{
-      name: "same",
-      machineId: null,
-      packages: [],
-      directories: ["/srv", "/etc", "/root"],
-      files: ["/etc/shadow", "/etc/db.conf"],
-    },
-    ...{ units: [], running: [], users: [], managers: [], groups: [] },
+    name: "same",
+    machineId: null,
+    packages: [],
+    directories: ["/srv", "/etc", "/root"],
+    files: ["/etc/shadow", "/etc/db.conf"],
+    units: [],
+    running: [],
+    users: [],
+    managers: [],
+    groups: [],
   });
   const inner = memorySimulator.transport(new Map([["same", machine]]), []);
   const asked: { target: NodeTarget; queries: NodeQueries }[] = [];
@@ -106,7 +108,12 @@ async function scene({
   const branches: string[] = [];
   const refs = new MemoryRefs();
   const result = await runCiLiveComment({
-    ...{ event, forge, forgeProblem: "", clock, signatures: parcelVerifier, simulator: memorySimulator },
+    event,
+    forge,
+    forgeProblem: "",
+    clock,
+    signatures: parcelVerifier,
+    simulator: memorySimulator,
     run: new WrittenRun("hubot"),
     open: (parallel) => ({ runId: "live", transport, secrets, clock, progress, parallel }),
     store: (branch) => {

@@ -66,7 +66,13 @@ async function scene(body: string, { role = "write", type = "User", action = "cr
   const pushed: string[][] = [];
   const { outputs } = run;
   const ports: CiCommentPorts = {
-    ...{ event, run, forge, forgeProblem: "", clock, signatures: parcelVerifier, simulator: memorySimulator },
+    event,
+    run,
+    forge,
+    forgeProblem: "",
+    clock,
+    signatures: parcelVerifier,
+    simulator: memorySimulator,
     store: () => new MemoryStore(refs, clock),
     branch: ({ name }) => ({
       exclusively: async (edit) => {
@@ -101,7 +107,14 @@ async function scene(body: string, { role = "write", type = "User", action = "cr
     },
   };
   return {
-    ...{ refs, world, github, outputs, doors: ports, comment, pull, pushed },
+    refs,
+    world,
+    github,
+    outputs,
+    doors: ports,
+    comment,
+    pull,
+    pushed,
     say: () => runCiComment(ports, { scheduleMs: null }),
     answers: () =>
       [...world.comments.values()].filter(({ author }) => author === "github-actions[bot]").map((one) => one.body),
