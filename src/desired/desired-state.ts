@@ -9,16 +9,16 @@ import type { ValueMap } from "../templates/jinja/value.ts";
 import type { Parcel } from "./parcels/parcel.ts";
 import type { Profile } from "./schema/profile.ts";
 
-/** Everything a fleet repository declares, validated: what `loadDesired` returns when there is no error (DESIGN §3). */
+/** The validated contents of a fleet repository, as `loadDesired` returns them when there are no errors. */
 export interface DesiredState {
   readonly fleet: Fleet;
-  /** By name, sorted. */
+  /** The nodes, sorted by name. */
   readonly nodes: readonly Node[];
-  /** By name, sorted. */
+  /** The service profiles, keyed and sorted by name. */
   readonly profiles: ReadonlyMap<string, Profile>;
-  /** By name, sorted. */
+  /** The roles, keyed and sorted by name. */
   readonly roles: ReadonlyMap<string, Role>;
-  /** By id, sorted; drafts and withdrawn ones too. */
+  /** The parcels, including drafts and withdrawn parcels, keyed and sorted by id. */
   readonly parcels: ReadonlyMap<string, Parcel>;
   /** The encrypted secrets and their recipients, by path. */
   readonly secretFiles: ReadonlyMap<string, FileContent | undefined>;
@@ -30,7 +30,7 @@ export interface Fleet {
   /** The roles that had `on_release: remove` when the fleet was migrated. */
   readonly removeOnRelease?: readonly string[];
   readonly generation: number;
-  /** Which fleet this is (DESIGN §3.7); null: it has no identity yet. */
+  /** The fleet's unique identity, or null if it has none yet. */
   readonly identity: FleetIdentity | null;
   readonly observedBranch: string;
   readonly stages: readonly Stage[];
@@ -42,15 +42,15 @@ export interface Fleet {
     readonly transport: NodeTransport;
     readonly connectTimeoutMs: number;
     readonly stepTimeoutMs: number;
-    /** How long a change that could cut the way in waits for a new connection, before the node takes it back. */
+    /** How long a node waits for a new connection after a change that could break SSH access, before it rolls back. */
     readonly confirmWaitMs: number;
     readonly visitTimeoutMs: number;
   };
-  /** What a `secret_ref` may name. */
+  /** The secrets that a `secret_ref` is allowed to refer to. */
   readonly secrets: SecretReach;
-  /** Who signs the SSH key of a run in GitHub; null: the key is a secret there. */
+  /** The signer that certifies the SSH key of a GitHub run, or null if the key is stored as a GitHub secret. */
   readonly sshSigner: string | null;
-  /** How many nodes a job in GitHub carries out where waves are larger; null: one job carries out all. */
+  /** The most nodes that one GitHub job handles when a wave is split, or null if one job handles all nodes. */
   readonly shardSize: number | null;
   readonly rollout: {
     readonly parallel: number;
@@ -58,9 +58,9 @@ export interface Fleet {
     readonly healthWaitMs: number;
     readonly healthTimeoutMs: number;
     readonly heartbeatStaleMs: number;
-    /** What a role does on a node where it fails. */
+    /** Whether a role that fails on a node is rolled back, or the rollback is only printed. */
     readonly onFailure: "print" | "rollback";
-    /** When a scheduled run may begin with what is risky; null: always. */
+    /** The hours in which a scheduled run may start risky changes, or null if there is no restriction. */
     readonly hours: Hours | null;
   };
   readonly github?: { readonly deployments?: boolean | undefined; readonly statuses?: boolean | undefined };
@@ -70,16 +70,16 @@ export interface Fleet {
     readonly ignore: readonly IgnoredDrift[];
   };
   readonly agents: {
-    /** The login of agents that name none. */
+    /** The default account for agents that do not specify `user`. */
     readonly user: string;
-    /** Where their logins have their homes. */
+    /** The directory that holds the home directories of agent accounts. */
     readonly home: string;
   };
   /** Which parcels must be signed: all, those of `risk: risky`, or none. */
   readonly signatures: "required" | "risky" | "off";
-  /** Who is told of rollouts and audits, by the reference of a secret; null: nobody. */
+  /** Where to send notifications about rollouts and audits (`url` is a secret reference), or null to send none. */
   readonly notify: { readonly url: string; readonly on: readonly Notice[] } | null;
-  /** Parcels that no run carries out any more. */
+  /** Withdrawn parcels, which runs no longer apply. */
   readonly withdrawn: readonly { parcel: string; reason: string; by: string; at: string }[];
 }
 
@@ -91,9 +91,9 @@ export interface Stage {
 }
 
 export interface FleetIdentity {
-  /** Lower-case hex. */
+  /** The fleet id in lower-case hexadecimal. */
   readonly id: string;
-  /** Stable name of the repository where it lives (model/remote-name.ts); null: it does not say. */
+  /** The normalized name of the fleet's git remote, or null if it is not declared. */
   readonly home: string | null;
 }
 
@@ -101,7 +101,7 @@ export interface IgnoredDrift {
   readonly host: string;
   readonly resource: string;
   readonly reason: string;
-  /** RFC 3339, or a date. */
+  /** When the exception expires, as an RFC 3339 timestamp or a date. */
   readonly until: string;
 }
 
@@ -111,32 +111,32 @@ export interface Node extends Omit<NodeTarget, "jump" | "connectTimeoutMs" | "st
   readonly class: string;
   readonly jump: string | null;
   readonly aliases: readonly string[];
-  /** As listed; `host` is not repeated here. */
+  /** The roles listed for the node, without the implicit `host` role. */
   readonly roles: readonly string[];
-  /** Kinds of service that run there, for upgrades. */
+  /** The names of the service profiles that run on the node. Upgrades use them. */
   readonly profiles: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
-  /** Its own layer of variables, as written. */
+  /** The variables set in the node's own file, before expansion. */
   readonly vars: ValueMap;
-  /** In rising priority. Their roles and facts are included in the node's. */
+  /** The node's groups, lowest priority first. Their roles and facts are already merged into the node's. */
   readonly groups: readonly string[];
   readonly facts: Facts;
-  /** Lower-case hex SHA-256 of /etc/machine-id; null: not pinned. */
+  /** The SHA-256 of /etc/machine-id in lower-case hexadecimal, or null if it is not pinned. */
   readonly machineId: string | null;
   readonly agents: readonly Agent[];
   /** Units this node refuses, each with its reason. */
   readonly declines: readonly { unit: string; reason: string; by: string; at: string }[];
-  /** Units a person says are in place here without proof. */
+  /** Units that an operator claims are applied on this node, without verification. */
   readonly claims: readonly { unit: string; digest: string; note: string; by: string; at: string }[];
-  /** It is to be taken over from the fleet that it obeyed at that moment (DESIGN §3.7). */
+  /** A request to take the node over from the fleet that managed it at time `at`, or null if there is none. */
   readonly adopt: { readonly reason: string; readonly by: string; readonly at: string } | null;
   readonly down: DownVerdict | null;
 }
 
-/** A long-running interactive program on a node (DESIGN §3.6). */
+/** A long-running interactive program on a node. */
 export interface Agent {
   readonly name: string;
-  /** The login that it runs as; null: the fleet's. */
+  /** The account that the agent runs as, or null for the fleet's default. */
   readonly user: string | null;
   readonly class: string | null;
   readonly runtime: string | null;
@@ -148,40 +148,45 @@ export interface Agent {
   readonly env: Readonly<Record<string, string | { readonly secret_ref: string }>>;
 }
 
-/** A node that is known to be down: in no wave, asked again by `recheck`. */
+/** Marks a node as known to be down. Rollouts skip the node, and `recheck` tests whether it is back. */
 export interface DownVerdict {
   readonly reason: string;
-  /** `reachable`, `tcp:443` at the node's address, or a URL. */
+  /** How to test whether the node is back: `reachable`, a port on its address such as `tcp:443`, or a URL. */
   readonly recheck: string;
   readonly by: string;
   readonly since: string;
 }
 
 export interface RoleRollout extends Partial<Fleet["rollout"]> {
-  /** The node that goes first; left out: the strategy chooses (DESIGN §3.4). */
+  /** The node to change first. If omitted, the strategy chooses the canary. */
   readonly canary?: string;
-  /** Two nodes in the first wave: one alone is blind to races (rollout-model §4). */
+  /** Puts two nodes in the first wave, because a single canary cannot reveal race conditions. */
   readonly concurrent?: boolean;
-  /** Ids of the roles that are rolled out first, on whichever nodes they are. */
+  /** The ids of roles that must be rolled out before this role, on any node. */
   readonly after?: readonly string[];
-  /** How many of its nodes in one stage may be changing, drained or unhealthy at once. */
+  /** How many of the role's nodes in one stage may be changing, drained or unhealthy at once. */
   readonly maxUnavailable?: number;
 }
 
-/** What a role with `syntax: jinja` was rendered from for a node. */
+/** The inputs from which a role with `syntax: jinja` was rendered for one node. */
 export interface RoleRendering {
-  /** Equal for nodes with the same values of the variables that the role reads. */
+  /** A key shared by nodes that have the same values for all variables that the role reads. */
   readonly cohort: string;
-  /** The facts that it read. */
+  /** The node facts that the role's templates read. */
   readonly facts: Facts;
-  /** Why the node cannot get the role yet: a fact is missing. */
+  /**
+   * A message about the missing fact that keeps the role from being applied to the node, or null if none is missing.
+   */
   readonly blockedBy: string | null;
 }
 
 export interface Role {
-  /** With `syntax: jinja`, the role as each node gets it. `resources` then has every distinct record of any node. */
+  /**
+   * The role as rendered for each node, if it has `syntax: jinja`. `resources` then lists the distinct resources of all
+   * nodes.
+   */
   readonly byNode?: ReadonlyMap<string, Role>;
-  /** Of an entry of `byNode`. */
+  /** The inputs of the rendering. Only entries of `byNode` have this field. */
   readonly rendering?: RoleRendering;
   readonly name: string;
   readonly version: number;
@@ -191,10 +196,10 @@ export interface Role {
   readonly risk: "risky" | "safe";
   readonly onRelease: "keep" | "remove";
   readonly reboot: "never" | "if-needed";
-  /** What its rollouts want otherwise than the fleet. */
+  /** The role's overrides of the fleet's rollout settings. */
   readonly rollout: RoleRollout;
   readonly drain?: { readonly on: readonly string[]; readonly out: string; readonly in: string } | undefined;
   readonly resources: readonly Declared[];
-  /** Names the rollout: SHA-256 over manifest and shipped files (DESIGN §3.2). */
+  /** The SHA-256 of the manifest and the role's files, which identifies the rollout. */
   readonly digest: string;
 }

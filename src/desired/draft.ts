@@ -18,22 +18,22 @@ import { type Profile, profileSchema } from "./schema/profile.ts";
 import { withTypedVariables } from "./schema/variables.ts";
 import { LaterSource, readUncached, readYaml, type YamlReading, type YamlSource } from "./yaml/read-yaml.ts";
 
-/** A file that its own schema accepts. */
+/** A parsed fleet file that passed schema validation. */
 export interface DraftEntry<Value> {
-  /** The file's stem: the name by which others refer to it, whatever the file says. */
+  /** The file name without its extension. Other files refer to this name, regardless of the name declared inside. */
   readonly stem: string;
   readonly value: Value;
   readonly source: YamlSource;
 }
 
 /**
- * All files read one by one, before the rules that look across them. A file with errors is missing from the entries and
- * present among the names, so that one broken file is not also a hundred references to nothing.
+ * All fleet files, parsed individually, before cross-file validation. An invalid file has no entry but is still listed
+ * in `names`, so that references to it do not cause further errors.
  */
 export interface Draft {
   readonly files: DesiredFiles;
   readonly fleet: DraftEntry<Fleet> | null;
-  /** By file name, sorted. */
+  /** The valid node files, sorted by file name. */
   readonly nodes: readonly DraftEntry<NodeFile>[];
   readonly groups: readonly DraftEntry<NodeGroup>[];
   readonly profiles: readonly DraftEntry<Profile>[];
@@ -104,7 +104,7 @@ export function readDraft(files: DesiredFiles): Draft {
   };
 }
 
-/** The fleet's own file alone, whatever else is in the repository. */
+/** Reads and validates only fleet.yaml. */
 export function readFleet(files: DesiredFiles): Read<Fleet> {
   if (!files.paths.includes(FLEET_FILE)) return { value: null, diagnostics: [missingFleet()] };
   return readFile(files, FLEET_FILE, "fleet", checkFleet);
@@ -119,7 +119,7 @@ function checkFleet(source: YamlSource): Checked<Fleet> {
   return { value: null, diagnostics: [problemAt(source, ["version"], "value", problem)] };
 }
 
-/** One role of a repository; its value is null when there is none, or none that can be read. */
+/** Reads one role with its files. The result's `value` is null if the role is missing or invalid. */
 export function readRoleEntry(files: DesiredFiles, role: string): Read<RoleFile> {
   const path = roleManifest(role);
   if (files.read(path) === undefined) return { value: null, diagnostics: [] };
@@ -140,7 +140,7 @@ interface Read<Value> {
 /** The values of files that had no diagnostic, so that a file which several commits share is parsed once. */
 const checkedFiles = new WeakMap<FileContent, { readonly path: string; readonly value: object }>();
 
-/** A file whose value follows from its text alone: where that had no finding before, it is not read again. */
+/** Reads and validates a file whose value depends only on its text. Results without diagnostics are cached. */
 function readOnce<Value extends object>(
   files: DesiredFiles,
   path: string,
@@ -193,7 +193,10 @@ const NEAR_MISSES = [
   [/^roster\/allowed[-_]?signers?(\.txt)?$/i, "roster/allowed_signers"],
 ] as const;
 
-/** These are warnings, because earlier releases accepted a repository with such files. */
+/**
+ * Reports files whose names look like misspelled fleet files. These are only warnings, because earlier releases
+ * accepted them.
+ */
 function nearMisses(files: DesiredFiles): readonly Diagnostic[] {
   return NEAR_MISSES.flatMap(([pattern, meant]) =>
     files.paths

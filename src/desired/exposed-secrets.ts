@@ -17,7 +17,7 @@ interface ExposedValue {
   readonly reason: string;
 }
 
-/** The variables that look like secrets and are written in the clear. */
+/** Finds variables that look like secrets and are stored in plaintext. */
 export function exposedValues({ fleet, roles, groups, nodes }: Draft): readonly ExposedValue[] {
   const search = (entry: DraftEntry<unknown>, value: Value, path: YamlPath): ExposedValue[] => {
     if (isList(value)) return value.flatMap((item, index) => search(entry, item, [...path, index]));

@@ -2,7 +2,7 @@ import type { FileContent } from "../model/file-content.ts";
 import { FLEET_FILE } from "./layout.ts";
 import { readYaml } from "./yaml/read-yaml.ts";
 
-/** `fleet.id` of a fleet.yaml on its own, whatever else is wrong with it; null: it has none. */
+/** Reads `fleet.id` from the content of fleet.yaml without validating the file. Returns null if there is no id. */
 export function fleetIdIn(content: FileContent | undefined): string | null {
   const fleet = content === undefined ? undefined : readYaml(FLEET_FILE, content).source?.value.fleet;
   const id = typeof fleet === "object" && fleet !== null && "id" in fleet ? fleet.id : null;

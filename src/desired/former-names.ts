@@ -2,7 +2,7 @@ import type { Node } from "./desired-state.ts";
 
 type Named = Pick<Node, "name" | "aliases">;
 
-/** By the name of now, what a node is called where only its former name is known: `node rename` keeps that as an alias. */
+/** Maps a renamed node's current name to its former name, which `node rename` keeps as an alias. */
 export type FormerNames = ReadonlyMap<string, string>;
 
 export function formerNames(nodes: readonly Named[], isKnown: (name: string) => boolean): FormerNames {
@@ -13,7 +13,7 @@ export function formerNames(nodes: readonly Named[], isKnown: (name: string) => 
   return new Map(renamed);
 }
 
-/** By a name that a node had before: its name of now. */
+/** Maps each former name (alias) of a node to the node's current name. */
 export function namesOfNow(nodes: Iterable<Named>): ReadonlyMap<string, string> {
   return new Map([...nodes].flatMap(({ name, aliases }) => aliases.map((alias) => [alias, name] as const)));
 }

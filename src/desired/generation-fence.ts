@@ -9,9 +9,8 @@ import { readYaml, type YamlSource } from "./yaml/read-yaml.ts";
 export const STALE_GENERATION = "stale-generation";
 
 /**
- * DESIGN §3.1: whatever differs from the base under roster/, host-roles/ or parcels/ needs a number greater than the
- * base's. Nothing is said when nothing differs, when the base has no number yet (the first pull request of a fleet), or
- * when the head's own number cannot be read (its own diagnostics say that).
+ * Reports an error if fleet files differ from the base but the generation was not incremented. Reports nothing if the
+ * base has no generation yet, or if the head's generation is unreadable, which is a separate error.
  */
 export function generationFence(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   const changed = changedPaths(base, head);
@@ -27,16 +26,16 @@ export function generationFence(base: DesiredFiles, head: DesiredFiles): readonl
   ];
 }
 
-/** The one line that mends a stale number (DESIGN §3.1). */
+/** Returns the command line that fixes a stale generation. */
 export function bumpCommand(current: number, above: number): string {
   const floor = above > current ? ` --above ${above}` : "";
   return `rollcall generation bump --generation ${current}${floor}`;
 }
 
-/** Several fences ask. */
+/** Caches the last comparison with each base, because several checks need the changed paths. */
 const compared = new WeakMap<DesiredFiles, { readonly head: DesiredFiles; readonly changed: readonly string[] }>();
 
-/** Paths below a folder with other bytes, new or gone, sorted. */
+/** Returns the sorted paths under `directory` that were added, changed or deleted. */
 export function changedPaths(base: DesiredFiles, head: DesiredFiles, directory = ""): readonly string[] {
   const known = compared.get(base);
   const changed = known?.head === head ? known.changed : allChanged(base, head);
@@ -44,7 +43,7 @@ export function changedPaths(base: DesiredFiles, head: DesiredFiles, directory =
   return changed.filter((path) => path.startsWith(directory));
 }
 
-/** What both share is one content, and most others differ in size: few files need a digest. */
+/** Lists all changed paths. Object identity and size are compared first, so few files need to be hashed. */
 function allChanged(base: DesiredFiles, head: DesiredFiles): readonly string[] {
   const isChanged = (path: string) => {
     const [a, b] = [base.read(path), head.read(path)];
@@ -57,12 +56,12 @@ function allChanged(base: DesiredFiles, head: DesiredFiles): readonly string[] {
   return [...new Set(paths)].filter(isChanged).sort();
 }
 
-/** The number alone, whatever else is wrong with fleet.yaml; null when there is none to be read. */
+/** Reads the generation without validating the rest of fleet.yaml. Returns null if it is missing or invalid. */
 export function generationOf(files: DesiredFiles): { generation: number; source: YamlSource } | null {
   return generationIn(files.read(FLEET_FILE));
 }
 
-/** The same of a fleet.yaml on its own. */
+/** Reads the generation from the content of a fleet.yaml. Returns null if it is missing or invalid. */
 export function generationIn(content: FileContent | undefined): { generation: number; source: YamlSource } | null {
   const source = content === undefined ? null : readYaml(FLEET_FILE, content).source;
   const parsed = positiveInteger.safeParse(source?.value.generation);

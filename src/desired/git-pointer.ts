@@ -2,13 +2,16 @@ import { type FileContent, headOf } from "../model/file-content.ts";
 import { FILE_LIMIT } from "./limits.ts";
 import type { ProblemText } from "./problem-at.ts";
 
-/** What tools put into git in place of a file; with them, a checkout has the file and the repository has this. */
+/** The first bytes of the placeholders that Git LFS and git-crypt store in git instead of a file's real content. */
 const STAND_INS: readonly (readonly [begins: string, what: string])[] = [
   ["version https://git-lfs.github.com/spec/v1\n", "a pointer of Git LFS"],
   ["\0GITCRYPT\0", "encrypted by git-crypt"],
 ];
 
-/** Nodes get what is in git (DESIGN §3.2); null when that is the file itself, as far as its first bytes tell. */
+/**
+ * Returns a problem if the content is a Git LFS or git-crypt placeholder, because nodes receive exactly what git
+ * stores.
+ */
 export function standInProblem(path: string, content: FileContent): ProblemText | null {
   const [, what] = STAND_INS.find(([begins]) => beginsWith(content, begins)) ?? [];
   if (what === undefined) return null;

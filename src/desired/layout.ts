@@ -1,28 +1,28 @@
 import { parseUnit, type UnitId, unitId } from "../model/unit.ts";
 
-/** What a path of the fleet repository is (DESIGN §3). */
+/** The classification of a path in the fleet repository. */
 export type FileKind =
   | { readonly kind: "fleet" }
   | { readonly kind: "node" | "group" | "profile" | "role" | "parcel"; readonly name: string }
   | { readonly kind: "role-file"; readonly role: string }
-  /** Looks like desired state and is read by nothing: a wrong ending, a wrong folder. */
+  /** A file that looks like desired state but is never read, because of its extension or directory. */
   | { readonly kind: "stray"; readonly hint: string }
-  /** Files of parcels beside their manifest, known_hosts, allowed_signers, and notes for people. */
+  /** Any other file, such as a parcel's payload, known_hosts, allowed_signers or a README. */
   | { readonly kind: "other" };
 
 export const FLEET_FILE = "roster/fleet.yaml";
 
-/** OpenSSH format: the only source of host identity. */
+/** The path of the fleet's OpenSSH known_hosts file, the only trusted source of host keys. */
 export const KNOWN_HOSTS = "roster/known_hosts";
 
-/** OpenSSH format: who may sign what. */
+/** The path of the OpenSSH allowed_signers file, which lists the keys that may sign. */
 export const ALLOWED_SIGNERS = "roster/allowed_signers";
 
 export function nodeFile(name: string): string {
   return `roster/nodes/${name}.yaml`;
 }
 
-/** Names of the nodes whose files are among these. */
+/** Returns the names of the nodes whose files appear in `paths`. */
 export function nodesIn(paths: readonly string[]): readonly string[] {
   return paths.map(fileKind).flatMap((file) => (file.kind === "node" ? file.name : []));
 }
@@ -39,7 +39,7 @@ export function roleFilesDirectory(role: string): string {
   return `host-roles/${role}/files/`;
 }
 
-/** Everything in it belongs to the parcel. */
+/** Returns the directory that holds all files of a parcel, with a trailing slash. */
 export function parcelDirectory(parcel: string): string {
   return `parcels/${parcel}/`;
 }
@@ -56,7 +56,7 @@ export function signatureFile(parcel: string): string {
   return `${parcelManifest(parcel)}.sig`;
 }
 
-/** Whose file it is; null: no unit's. */
+/** Returns the role or parcel that a file belongs to, or null if it belongs to neither. */
 export function unitOfFile(path: string): UnitId | null {
   const file = fileKind(path);
   if (file.kind === "role") return unitId("role", file.name);
@@ -65,7 +65,7 @@ export function unitOfFile(path: string): UnitId | null {
   return parcel === undefined ? null : unitId("parcel", parcel);
 }
 
-/** Where a unit is declared; null: nothing is written down for its kind. */
+/** Returns the path of a role's or parcel's manifest, or null for other kinds of unit. */
 export function manifestOf(unit: string): string | null {
   const { kind, name = "" } = parseUnit(unit) ?? {};
   if (kind === "role") return roleManifest(name);

@@ -13,15 +13,18 @@ import { limits } from "./rules/limits.ts";
 import { type NodeFile, withDefaults } from "./schema/node.ts";
 
 export interface LoadedDesired {
-  /** null when there is an error. */
+  /** The desired state, or null if any file has an error. */
   readonly state: DesiredState | null;
-  /** Known as soon as fleet.yaml is valid, whatever else is not. */
+  /** The generation, which is known whenever fleet.yaml is valid, even if other files are not. */
   readonly generation: number | null;
-  /** All findings of all files, sorted. */
+  /** The sorted errors and warnings of all files. */
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Files → one desired state, or everything that is wrong with them (DESIGN §3). Pure and linear in the files' size. */
+/**
+ * Loads and validates the fleet files, and returns the desired state with all diagnostics. It is pure and runs in
+ * linear time.
+ */
 export function loadDesired(files: DesiredFiles): LoadedDesired {
   return judgeDraft(readDraft(files));
 }
@@ -60,7 +63,7 @@ export function assemble(draft: Draft, expansion?: Expansion): DesiredState | nu
   };
 }
 
-/** Of files that several states share, so that what is the same in two of them is one value. */
+/** Caches the `Node` built from each file, so that desired states with an unchanged file share one object. */
 const nodesMade = new WeakMap<NodeFile, { readonly defaults: string; readonly node: Node }>();
 
 function toNode(file: NodeFile, { defaults }: Fleet): Node {

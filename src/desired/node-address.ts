@@ -2,10 +2,13 @@ import type { Node } from "./desired-state.ts";
 
 type Reached = Pick<Node, "address" | "port" | "jump">;
 
-/** It is compared for each unit of a node. */
+/** Caches the address of each node, because it is compared once for every unit. */
 const known = new WeakMap<Reached, string>();
 
-/** Where the node is reached: what was proved there was proved on the machine that answers there. */
+/**
+ * Returns a node's address, port and jump host as one string. Verified state is valid only for the machine at that
+ * address.
+ */
 export function addressOf(node: Reached): string {
   const before = known.get(node);
   if (before !== undefined) return before;
@@ -15,7 +18,7 @@ export function addressOf(node: Reached): string {
   return whole;
 }
 
-/** By name. */
+/** Maps each node's name to its connection address. */
 export function addressesOf(nodes: readonly Node[]): ReadonlyMap<string, string> {
   return new Map(nodes.map((node) => [node.name, addressOf(node)]));
 }

@@ -7,7 +7,7 @@ interface Named<File> {
   readonly value: File;
 }
 
-/** A node with what its groups give it. Variables stay in their layers. */
+/** Returns a node with the roles and facts of its groups merged in. Variables are resolved later, layer by layer. */
 export function withGroups<Member extends Named<NodeFile>>(
   node: Member,
   groups: readonly Named<NodeGroup>[],

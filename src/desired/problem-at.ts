@@ -4,13 +4,13 @@ import type { YamlSource } from "./yaml/read-yaml.ts";
 
 export interface ProblemText {
   readonly code: string;
-  /** `error` when left out. */
+  /** The severity, which defaults to `error`. */
   readonly severity?: Diagnostic["severity"];
   readonly message: string;
   readonly hint: string;
 }
 
-/** A diagnostic at a key or a value of a YAML file. */
+/** Creates a diagnostic located at a key or value of a YAML file. */
 export function problemAt(
   source: YamlSource,
   path: YamlPath,
@@ -20,7 +20,7 @@ export function problemAt(
   return { ...text, severity, file: source.file, ...source.locate(path, part), key: path.join(".") };
 }
 
-/** A diagnostic about a whole file. */
+/** Creates a diagnostic about a whole file. */
 export function problemOf(file: string, { severity = "error", ...text }: ProblemText): Diagnostic {
   return { ...text, severity, file, line: 1, column: 1, key: "" };
 }

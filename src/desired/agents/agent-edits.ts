@@ -15,14 +15,17 @@ import { flowText, type NestedChange, nestedValue, setNested } from "./yaml-nest
 
 type AgentValue = { readonly [key: string]: YamlValue };
 
-/** `add` makes it, `set` changes it, `remove` takes it away. */
+/** Whether an edit creates, changes or deletes an agent. */
 export type AgentEditKind = "add" | "set" | "remove";
 
 const LIST = { key: "agents", id: "name" } as const;
 const SCALARS = ["user", "class", "runtime", "provider", "model", "enabled", "desired_state"];
 const FIELDS = [...SCALARS, "launch.command", "launch.restart", "env.<name>", "secret.<name>"];
 
-/** `model=m-2`, `launch.command=…`, `env.LOG=info`, `secret.TOKEN=env:SCRIBE_TOKEN` (of `env`, by reference), `user=` (removes it). */
+/**
+ * Parses command-line changes to an agent, such as `model=m-2`, `env.LOG=info` or `secret.TOKEN=env:SCRIBE_TOKEN` (a
+ * secret reference in `env`). An empty value removes the key.
+ */
 export function parseAgentChanges(words: readonly string[]): readonly NestedChange[] | ProblemText {
   const changes: NestedChange[] = [];
   for (const word of words) {
@@ -41,7 +44,7 @@ export function parseAgentChanges(words: readonly string[]): readonly NestedChan
   return changes;
 }
 
-/** An edit of one agent of a node; every byte that need not change stays (DESIGN §3.1). */
+/** Returns an edit that adds, changes or removes one agent in a node's file and preserves the rest of the file. */
 export function editAgent(node: string, agent: string, verb: AgentEditKind, changes: readonly NestedChange[]) {
   return (files: DesiredFiles): EditRequest => {
     const path = nodeFile(node);

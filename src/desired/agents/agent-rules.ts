@@ -7,7 +7,7 @@ import type { DraftEntry } from "../draft.ts";
 import { at, type Rule } from "../rules/rule.ts";
 import type { NodeFile } from "../schema/node.ts";
 
-/** What the schema of an agent cannot say: secrets in clear, names used twice, logins that agents must not have (DESIGN §3.6). */
+/** Validates what the agent schema cannot express: plaintext secrets, duplicate names and forbidden accounts. */
 export const agents: Rule = ({ nodes, fleet }) => {
   const shared = fleet?.value.agents.user ?? "agents";
   return nodes.flatMap((node) =>
@@ -43,7 +43,7 @@ function environment(node: DraftEntry<NodeFile>, { env }: Agent, index: number):
   ];
 }
 
-/** Every user of a node sees the arguments of every process. */
+/** Rejects secrets in the launch command, because every user of a node can see the arguments of every process. */
 function launchLine(node: DraftEntry<NodeFile>, { launch }: Agent, index: number): Diagnostic[] {
   const found = secretInText(launch.command);
   if (found === null) return [];
@@ -59,7 +59,9 @@ function login(node: DraftEntry<NodeFile>, { user }: Agent, index: number): Diag
   return [at(node, ["agents", index, "user"], { code: "agent-user", message, hint: "Name a login of its own." })];
 }
 
-/** Processes of one login can read each other's environment. */
+/**
+ * Warns if an agent with secrets shares its account, because processes of one user can read each other's environment.
+ */
 function readableSecrets(node: DraftEntry<NodeFile>, agent: Agent, index: number, shared: string): Diagnostic[] {
   if (Object.values(agent.env).every((value) => typeof value === "string")) return [];
   const user = agent.user ?? shared;

@@ -8,14 +8,14 @@ import { readYaml } from "../yaml/read-yaml.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { flowText } from "./yaml-nested.ts";
 
-/** Node files that declare an agent of this name. */
+/** Returns the paths of the node files that declare an agent with this name. */
 export function filesOfAgent(name: string, files: DesiredFiles): readonly string[] {
   return files.paths.filter((path) => fileKind(path).kind === "node" && agentIn(path, name, files) !== undefined);
 }
 
 /**
- * The agents of a name as `then` has them, on the nodes that are there now (DESIGN §3.1); all else in their files is left alone. null: a file
- * is written in a form that cannot be edited.
+ * Returns the writes that restore the named agent on the current nodes to its declaration in `then`, or null if a node
+ * file cannot be edited automatically.
  */
 export function restoredAgents(name: string, then: DesiredFiles, now: DesiredFiles): readonly FileWrite[] | null {
   const writes: FileWrite[] = [];

@@ -14,13 +14,13 @@ import {
 } from "../edit/yaml-text.ts";
 import type { YamlValue } from "../yaml/values.ts";
 
-/** A value in a record of a list: `["launch", "command"]` of an agent. `value`: null takes it away. */
+/** A change to a nested YAML value, such as an agent's `["launch", "command"]`. A null `value` removes the key. */
 export interface NestedChange {
   readonly path: readonly [string, ...string[]];
   readonly value: YamlValue | null;
 }
 
-/** In the text; a map goes with its last entry. */
+/** Applies a nested change to one list entry in YAML text. Removing the last key of a map also removes the map. */
 export function setNested(text: string, { key, id }: RecordList, which: string, change: NestedChange): NewText {
   const list = pairOf(rootOf(text), key)?.value;
   const record = isSeq(list) ? list.items.find((item) => recordId(item, id) === which) : undefined;
@@ -43,7 +43,7 @@ export function setIn(text: string, map: YAMLMap, { path, value }: NestedChange)
   return map.flow ? appendToFlow(text, map, entry) : appendLine(text, map, entry);
 }
 
-/** In one line. */
+/** Serializes a value as single-line (flow-style) YAML. */
 export function flowText(value: YamlValue, key?: string): string {
   if (typeof value === "string") return key === "enabled" ? scalar(value) : plain(value);
   if (Array.isArray(value)) return `[${value.map((one: YamlValue) => flowText(one)).join(", ")}]`;
@@ -53,7 +53,7 @@ export function flowText(value: YamlValue, key?: string): string {
 
 type YamlMapValue = { readonly [key: string]: YamlValue };
 
-/** The same of the value, which the text's own new value is held against. */
+/** Applies a nested change to a parsed value. Callers compare the result with the edited text to verify the edit. */
 export function nestedValue(value: YamlMapValue, { path, value: wanted }: NestedChange): YamlMapValue {
   const [key, next, ...rest] = path;
   const { [key]: old, ...others } = value;

@@ -7,19 +7,21 @@ import { addItem, type NewText, plain, removeFrom, removeKey, replaceList, setEn
 
 type NodeValue = { readonly [key: string]: YamlValue };
 
-/** A new node's file; maps and lists in one line each. */
+/** Returns the YAML text of a new node file, with each map and list on one line. */
 export function newNodeText(name: string, changes: readonly NodeChange[]): string {
   const text = changedNodeText(`name: ${plain(name)}\n`, changes);
   if (text === null) throw new Error("the node's file could not be extended");
   return text;
 }
 
-/** The text after the changes, one after the other; null when it cannot be kept as it is otherwise. */
+/** Applies changes in order to a node file's text. Returns null if the formatting cannot be preserved. */
 export function changedNodeText(text: string, changes: readonly NodeChange[]): NewText {
   return changes.reduce<NewText>((sofar, change) => (sofar === null ? null : applyOne(sofar, change)), text);
 }
 
-/** What the file's value must be after a change: the text's own new value is held against it. */
+/**
+ * Applies a change to a node file's parsed value. Callers compare the result with the edited text to verify the edit.
+ */
 export function changedValue(value: NodeValue, change: NodeChange): NodeValue {
   const { [change.key]: old, ...others } = value;
   const with_ = (next: YamlValue | undefined): NodeValue =>
@@ -87,7 +89,7 @@ function applyOne(text: string, change: NodeChange): NewText {
   }
 }
 
-/** A list under the root: what stays in order stays where it is, so that the comments beside it do too. */
+/** Sets a top-level list. Items that keep their order are left in place, which preserves their comments. */
 function setList(text: string, key: string, wanted: readonly string[], order: readonly string[]): NewText {
   const old = listAt(text, key);
   const left = old?.filter((item) => wanted.includes(item)) ?? [];

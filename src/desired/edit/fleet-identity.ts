@@ -2,10 +2,13 @@ import type { YamlValue } from "../yaml/values.ts";
 import { hasKey, type NewText, removeFrom, setEntry } from "./yaml-text.ts";
 
 const KEY = "fleet";
-/** It stands behind the version. */
+/** The `fleet` key is inserted after `version`. */
 const KEY_ORDER = ["version", KEY];
 
-/** fleet.yaml with the identity that it had, or else with a fresh one (DESIGN §3.7). `before`: what stood there before the edit. */
+/**
+ * Ensures that the text of fleet.yaml has an identity: `before` (the value before the edit) if there was one, otherwise
+ * `freshId`.
+ */
 export function keptIdentity(text: string, before: YamlValue | undefined, freshId: string): NewText {
   if (hasKey(text, KEY)) return text;
   const known = typeof before === "object" && !Array.isArray(before) ? Object.entries(before) : [];
@@ -16,7 +19,7 @@ export function keptIdentity(text: string, before: YamlValue | undefined, freshI
   );
 }
 
-/** `home`: where the fleet lives from now on; null: it does not say. */
+/** Sets the fleet's id and home repository in the text of fleet.yaml. A null `home` removes that key. */
 export function newIdentity(text: string, id: string, home: string | null): NewText {
   const named = setEntry(text, KEY, "id", id, KEY_ORDER);
   if (named === null) return null;

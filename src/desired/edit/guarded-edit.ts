@@ -11,22 +11,26 @@ import { keptIdentity } from "./fleet-identity.ts";
 import { overlay } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
-/** What an edit wants to write, the generation apart, which is raised in what it makes of fleet.yaml; or why it cannot. */
+/**
+ * The file writes that an edit requests, without the generation increment, or the diagnostics that prevent the edit.
+ */
 export type EditRequest = { readonly writes: readonly FileWrite[] } | { readonly diagnostics: readonly Diagnostic[] };
 
 export interface EditOutcome {
   readonly ok: boolean;
-  /** After the edit; null when it could not be read. */
+  /** The generation after the edit, or null if it could not be read. */
   readonly generation: number | null;
-  /** The generation first (DESIGN §3.1). Empty when nothing changed or the edit was refused. */
+  /**
+   * The files to write, starting with fleet.yaml for the generation. Empty if nothing changed or the edit was refused.
+   */
   readonly writes: readonly FileWrite[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
 export interface EditGuard {
-  /** What the caller believes is current; null for whoever may not care (`generation bump`). */
+  /** The generation that the caller expects to be current, or null to skip the check. */
   readonly generation: number | null;
-  /** The new number is greater than this too: what a base branch has reached meanwhile. */
+  /** A number that the new generation must also exceed, such as the generation of the base branch. */
   readonly above?: number | null;
   /** The generation at which this branch left the default branch. */
   readonly branchPoint?: number | undefined;
@@ -42,9 +46,9 @@ export function nextGeneration(current: number, { generation, above, branchPoint
 }
 
 /**
- * One editing verb (DESIGN §3.1): refused when the caller's generation is not current or the result would be invalid in
- * a way it was not before; otherwise the wish and the bump together, and neither when the wish changes nothing. A fleet without an
- * identity gets `freshId` with it (DESIGN §3.7), and one that has it does not lose it.
+ * Runs an edit of the fleet files and increments the generation, unless the edit changes nothing. Refuses the edit if
+ * the expected generation is stale or the edit introduces validation errors. A fleet without an identity gets
+ * `freshId`.
  */
 export function guardedEdit(
   files: DesiredFiles,
@@ -66,7 +70,7 @@ export function guardedEdit(
   }
   const next = nextGeneration(current.generation, guard);
   const fleet = textOf(changes.find(({ path }) => path === FLEET_FILE)?.text ?? current.source.text);
-  // A bump alone moves no other byte.
+  // An edit that only increments the generation must not add an identity.
   const named = changes.length === 0 ? fleet : keptIdentity(fleet, current.source.value.fleet, freshId);
   const bumped = named === null ? null : setScalar(named, "generation", String(next), []);
   if (bumped === null) return refusal(current.generation, [unwritable(current.source)]);
@@ -110,7 +114,7 @@ function isAlready(files: DesiredFiles, { path, text }: FileWrite): boolean {
   return sameBytes(bytes, wanted);
 }
 
-/** A repository that is already broken may still be mended step by step: only what the edit breaks stops it. */
+/** Returns only the errors that an edit introduced, so that an invalid repository can be fixed one step at a time. */
 function newErrors(before: readonly Diagnostic[], after: readonly Diagnostic[]): readonly Diagnostic[] {
   const name = ({ code, file, key, message }: Diagnostic) => [code, file, key, message].join("\n");
   const known = new Set(before.map(name));

@@ -8,8 +8,8 @@ import { overlay } from "./overlay.ts";
 import { setScalar } from "./yaml-text.ts";
 
 /**
- * The writes, with the `version` of every role that they change above the one that stands now and the one they bring: a
- * role's number only rises, also when its content goes back (DESIGN §3.2, `role-version`).
+ * Adds a `version` increment to the writes for every role that they change. Versions never decrease, even when a role
+ * is reverted to older content.
  */
 export function incrementVersions(files: DesiredFiles, writes: readonly FileWrite[]): readonly FileWrite[] {
   const after = overlay(files, writes);
@@ -21,12 +21,15 @@ export function incrementVersions(files: DesiredFiles, writes: readonly FileWrit
     const version = Math.max(old.value.version, now.value.version) + (isSame ? 0 : 1);
     const text = setScalar(now.source.text, "version", String(version), []);
     const path = roleManifest(name);
-    // What cannot be raised is left for the role-version rule to say.
+    // If the version cannot be edited, the `role-version` rule reports it later.
     return text === null ? sofar : [...sofar.filter((write) => write.path !== path), { path, text }];
   }, writes);
 }
 
-/** Manifests with the `version` that they lack: above that of each base from which the role differs, and never below one. */
+/**
+ * Returns the writes that set each role's `version` above that of every base in which the role differs, and never below
+ * any base.
+ */
 export function missingVersions(bases: readonly DesiredFiles[], files: DesiredFiles): readonly FileWrite[] {
   return rolesIn(bases.flatMap((base) => changedPaths(base, files))).flatMap((name) => {
     const now = readRoleEntry(files, name).value;
@@ -39,7 +42,7 @@ export function missingVersions(bases: readonly DesiredFiles[], files: DesiredFi
   });
 }
 
-/** What gives `files` the generation and the versions that `base` has. */
+/** Returns the writes that set the generation and role versions in `files` to those of `base`. */
 export function numbersOf(base: DesiredFiles, files: DesiredFiles): readonly FileWrite[] {
   const [old, now] = [generationOf(base), generationOf(files)];
   const roles = rolesIn(changedPaths(base, files)).map((name) => ({

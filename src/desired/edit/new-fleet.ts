@@ -3,8 +3,8 @@ import { exampleFleet } from "./example-fleet.ts";
 import { plain } from "./yaml-text.ts";
 
 /**
- * The files of a new fleet repository: valid as they are, and harmless to the first machine that gets them. `authority`: public key of
- * who signs SSH certificates; null: the fleet is opened by a key.
+ * Returns the files of a new, valid fleet repository that is safe to apply. `authority` is the public key of the SSH
+ * certificate authority, or null if the fleet uses a plain SSH key.
  */
 export function newFleetFiles(
   id: string,
@@ -45,7 +45,9 @@ resources:
       Parts of this machine are declared in a git repository and applied by rollcall.
 `;
 
-/** docs/certificates.md has the same for fleets that are there already. */
+/**
+ * The resources that make sshd trust a certificate authority. docs/certificates.md shows the same for existing fleets.
+ */
 const trustedAuthority = (publicKey: string) => `  - type: file
     path: /etc/ssh/fleet_authority.pub
     content: |

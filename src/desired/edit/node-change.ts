@@ -1,7 +1,7 @@
 import type { ProblemText } from "../problem-at.ts";
 import { nearest } from "../schema/nearest.ts";
 
-/** The keys of a node file in the order in which people expect them; new keys are put where this says. */
+/** The conventional order of the keys in a node file, which decides where new keys are inserted. */
 export const NODE_KEY_ORDER = [
   "name",
   "class",
@@ -28,7 +28,7 @@ export const NODE_KEY_ORDER = [
 ] as const;
 
 const SCALARS = ["class", "os", "address", "port", "user", "become", "transport", "jump", "machine_id"] as const;
-/** Accepted, but not suggested. */
+/** These keys are still accepted, but hints do not suggest them. */
 const DEPRECATED = ["enabled", "state"] as const;
 const LISTS = ["aliases", "roles", "profiles"] as const;
 const MAPS = ["labels", "vars"] as const;
@@ -41,7 +41,7 @@ export type NodeChange =
   | { readonly do: "add-item" | "remove-item"; readonly key: string; readonly item: string }
   | { readonly do: "set-entry"; readonly key: string; readonly entry: string; readonly value: string }
   | { readonly do: "remove-entry"; readonly key: string; readonly entry: string }
-  /** Of a list of maps, each known by its `unit`: `declines`, `claims`. */
+  /** Adds or replaces an entry in a list of maps identified by `unit`, such as `declines` or `claims`. */
   | { readonly do: "put-record"; readonly key: string; readonly record: { readonly unit: string } & Words }
   | { readonly do: "remove-record"; readonly key: string; readonly unit: string };
 
@@ -50,8 +50,8 @@ type Words = Readonly<Record<string, string>>;
 const FIELDS = [...SCALARS, ...LISTS, ...MAPS.map((map) => `${map}.<key>`)];
 
 /**
- * `class=desktop`, `jump=` (removes it), `roles=edge,web`, `roles+=web`, `roles-=web`, `labels.region=eu`,
- * `vars.workers=` (removes it) → changes, or what is wrong with the words. The values themselves are for the schema.
+ * Parses command-line changes to a node, such as `class=desktop`, `roles=edge,web`, `roles+=web` or `labels.region=eu`.
+ * An empty value removes the key. The schema validates the values later.
  */
 export function parseNodeChanges(words: readonly string[]): readonly NodeChange[] | ProblemText {
   const changes: NodeChange[] = [];

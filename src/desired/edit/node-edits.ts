@@ -15,7 +15,7 @@ import type { EditRequest } from "./guarded-edit.ts";
 import type { NodeChange } from "./node-change.ts";
 import { overlay } from "./overlay.ts";
 
-/** `node add`: a file that was not there. */
+/** Returns the edit for `node add`, which creates a new node file. */
 export function addNode(name: string, changes: readonly NodeChange[]): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = nodeFile(name);
@@ -29,7 +29,7 @@ export function addNode(name: string, changes: readonly NodeChange[]): (files: D
   };
 }
 
-/** `node set`: comments, key order and every byte that need not change stay as they are. */
+/** Returns the edit for `node set`, which preserves the file's comments, key order and formatting. */
 export function setNode(name: string, changes: readonly NodeChange[]): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = nodeFile(name);
@@ -47,7 +47,7 @@ export function setNode(name: string, changes: readonly NodeChange[]): (files: D
   };
 }
 
-/** `node remove`: refused while another node is reached through it. */
+/** Returns the edit for `node remove`, which is refused while the node is another node's jump host. */
 export function removeNode(name: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = nodeFile(name);
@@ -67,7 +67,10 @@ export function removeNode(name: string): (files: DesiredFiles) => EditRequest {
   };
 }
 
-/** `node rename`: the file moves, the old name stays as an alias, and who is reached through it still is. */
+/**
+ * Returns the edit for `node rename`. It moves the file, keeps the old name as an alias and updates `jump` in other
+ * nodes.
+ */
 export function renameNode(from: string, to: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const added = addNode(to, [])(files);
@@ -90,7 +93,9 @@ export function renameNode(from: string, to: string): (files: DesiredFiles) => E
   };
 }
 
-/** The same edit, with known_hosts in step: a node that moves takes its key along, and one that is removed leaves none. */
+/**
+ * Wraps an edit so that known_hosts follows it: a changed address keeps its host key, and a removed node loses its key.
+ */
 export function withHostKeys(edit: (files: DesiredFiles) => EditRequest): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const wish = edit(files);
@@ -105,7 +110,7 @@ export function withHostKeys(edit: (files: DesiredFiles) => EditRequest): (files
   };
 }
 
-/** By node, as known_hosts calls it. */
+/** Maps each node's name to its host name in known_hosts. */
 function hostsOf(files: DesiredFiles): ReadonlyMap<string, string> {
   const nodes = loadDesired(files).state?.nodes ?? [];
   return new Map(nodes.map(({ name, address, port }) => [name, hostName(address, port)]));

@@ -12,15 +12,15 @@ import { refuse, setNode } from "./node-edits.ts";
 
 type Edit = (files: DesiredFiles) => EditRequest;
 
-/** Who says it and when (RFC 3339, UTC): both come from outside, so that the edit stays a function of its inputs. */
+/** The author and time (RFC 3339, UTC) of an operator's statement. The caller supplies both, so edits stay pure. */
 export interface Speaker {
   readonly by: string;
   readonly at: string;
 }
 
 /**
- * An operator's statement about one unit of a node (DESIGN §3): it is declined with a reason, or claimed to be in place. Saying it
- * again replaces what was said.
+ * An operator's statement that a node declines a unit, or that the unit is already applied there. A new statement
+ * replaces the previous statement of its kind.
  */
 export type UnitStatement =
   | ({ readonly kind: "decline"; readonly unit: string; readonly reason: string } & Speaker)
@@ -36,13 +36,16 @@ export function addUnitStatementEdit(name: string, { kind, ...record }: UnitStat
   };
 }
 
-/** Says that what is asked for now is in place there: of that digest alone, so that it says nothing of a later version. */
+/**
+ * Returns an edit that claims a unit is applied on a node. The claim names the current digest, so it does not cover
+ * later versions.
+ */
 export function claimUnit(
   name: string,
   claim: { readonly unit: string; readonly note: string } & Speaker,
-  /** Of a unit as it is declared; undefined: it is not, or a draft. */
+  /** Returns the digest of a declared unit, or undefined if the unit is unknown or a draft. */
   digestOf: (unit: string, state: DesiredState) => string | undefined,
-  /** What is merged; left out: the files that are edited. */
+  /** The files on the main branch. Defaults to the files being edited. */
   merged?: DesiredFiles,
 ): Edit {
   return (files) => {
@@ -60,7 +63,7 @@ export function claimUnit(
   };
 }
 
-/** Takes it back. What was said of a unit that is gone since can still be taken back. */
+/** Returns an edit that removes a claim or a decline, even if the unit is no longer declared. */
 export function withdrawStatement(name: string, kind: UnitStatement["kind"], unit: string): Edit {
   return (files) => {
     const node = readDraft(files).nodes.find(({ stem }) => stem === name);
@@ -71,7 +74,9 @@ export function withdrawStatement(name: string, kind: UnitStatement["kind"], uni
   };
 }
 
-/** `node down`: it is known not to answer; `recheck` is how it is asked again (DESIGN §3). */
+/**
+ * Returns the edit for `node down`, which marks a node as unreachable. `recheck` is the test for whether it is back.
+ */
 export function markDown(name: string, verdict: { readonly reason: string; readonly recheck: string } & Speaker): Edit {
   const { reason, recheck, by, at } = verdict;
   return setNode(name, mapOf("down", { reason, recheck, by, since: at }));
@@ -81,7 +86,9 @@ export function markUp(name: string): Edit {
   return setNode(name, [{ do: "remove", key: "down" }]);
 }
 
-/** `node adopt`: it is taken over from the fleet that it obeys now (DESIGN §3.7). Said again, it counts from then. */
+/**
+ * Returns the edit for `node adopt`, which takes a node over from another fleet. Repeating it updates the timestamp.
+ */
 export function adoptNode(name: string, { reason, by, at }: { readonly reason: string } & Speaker): Edit {
   return setNode(name, mapOf("adopt", { reason, by, at }));
 }

@@ -4,7 +4,7 @@ import { textContent } from "../../model/text-content.ts";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 
-/** The files as they would be after some writes. */
+/** Returns a view of the files as they would be after the writes. */
 export function overlay(files: DesiredFiles, writes: readonly FileWrite[]): DesiredFiles {
   const written = new Map(writes.map(({ path, text }) => [path, text === null ? undefined : contentOf(text)]));
   const paths = new Set([...files.paths, ...written.keys()]);

@@ -11,14 +11,14 @@ import { refuse } from "./node-edits.ts";
 import type { Speaker } from "./node-statements.ts";
 import { putRecord } from "./yaml-records.ts";
 
-/** What a draft is for: a change of its own for the first node of the roster, or a new version of a service. */
+/** The kind of draft that `parcel new` creates: a command, a patch round, converted files or a service upgrade. */
 export type DraftKind =
   | { readonly kind: "command" | "patch" }
   | { readonly kind: "converted"; readonly writes: readonly FileWrite[] }
-  /** `profile` null: the only one that there is. */
+  /** A null `profile` selects the fleet's only profile. */
   | { readonly kind: "upgrade"; readonly profile: string | null };
 
-/** `parcel new`. */
+/** Returns the edit for `parcel new`, which creates a draft parcel. */
 export function newParcel(id: string, draft: DraftKind = { kind: "command" }): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const path = parcelManifest(id);
@@ -55,7 +55,7 @@ function upgradeDraft(id: string, asked: string | null, files: DesiredFiles): Ed
   return refuse(path, { code: "unknown-profile", message, hint });
 }
 
-/** `parcel withdraw`: what nodes have stays; no run brings it to others. */
+/** Returns the edit for `parcel withdraw`. Nodes that have the parcel keep it, but no run applies it to others. */
 export function withdrawParcel(
   id: string,
   word: { readonly reason: string } & Speaker,

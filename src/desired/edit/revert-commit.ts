@@ -8,14 +8,17 @@ import { FLEET_FILE, fileKind } from "../layout.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
 import { setScalar } from "./yaml-text.ts";
 
-/** What it takes to undo one commit on top of what stands now. */
+/** The changes needed to revert one commit on top of the current files. */
 export interface Undoing {
-  /** As they were before the commit; the numbers that only ever rise (`generation`, a role's `version`) are as they stand now. */
+  /**
+   * Writes that restore files to their content before the commit. `generation` and role versions keep their current
+   * values.
+   */
   readonly writes: readonly FileWrite[];
-  /** Changed again since: to be merged line by line. */
+  /** Files that changed again after the commit and need a line-by-line merge. */
   readonly merges: readonly ({ readonly path: string } & MergeTexts)[];
   readonly conflicts: readonly RevertConflict[];
-  /** The commit changed no desired file. */
+  /** True if the commit changed no desired-state file. */
   readonly empty: boolean;
 }
 
@@ -24,7 +27,7 @@ export interface RevertConflict {
   readonly why: string;
 }
 
-/** `before` and `after`: the desired files of the commit's first parent and of the commit (DESIGN §3.1). Pure. */
+/** Computes how to revert a commit. `before` and `after` are the files of its first parent and of the commit itself. */
 export function undoing(before: DesiredFiles, after: DesiredFiles, now: DesiredFiles): Undoing {
   const changed = changedPaths(before, after);
   const writes: FileWrite[] = [];
@@ -53,7 +56,10 @@ function goneWhy(ours: Uint8Array | null): string {
 
 type Bytes = Uint8Array | null;
 
-/** The three contents of a file, with the numbers that every change raises made equal, so that they are no difference. */
+/**
+ * Returns the three versions of a file with the same `generation` or `version`, so that these counters cause no
+ * conflict.
+ */
 function levelled(path: string, contents: readonly (FileContent | undefined)[]): [Bytes, Bytes, Bytes] {
   const [old = null, base = null, ours = null] = contents.map((content) => content?.bytes() ?? null);
   const kind = fileKind(path).kind;

@@ -6,13 +6,13 @@ import { fileKind, roleManifest } from "../layout.ts";
 import { changedNodeText } from "./edit-node.ts";
 import { overlay } from "./overlay.ts";
 
-/** A role's manifest and files as `then` has them, on top of what stands now (DESIGN §3.1). Other files are left alone. */
+/** Returns the writes that restore a role's manifest and files to their content in `then`. */
 export function restoredRole(name: string, then: DesiredFiles, now: DesiredFiles): readonly FileWrite[] {
   const changed = changedPaths(then, now).filter((path) => isOf(path, name));
   return changed.map((path) => ({ path, text: then.read(path)?.bytes() ?? null }));
 }
 
-/** The state before it came: no manifest, and no node that lists it. */
+/** Returns the writes that delete a role and remove it from every node that lists it. */
 export function withoutRole(name: string, now: DesiredFiles) {
   const writes: FileWrite[] = now.paths.filter((path) => isOf(path, name)).map((path) => ({ path, text: null }));
   for (const { source, value } of readDraft(now).nodes.filter((node) => node.value.roles.includes(name))) {
@@ -25,13 +25,16 @@ export function withoutRole(name: string, now: DesiredFiles) {
   return { kind: "writes", writes, alsoDue: [] } as const;
 }
 
-/** Roles that are to be back on a node, and a state that still had them. */
+/** Roles to restore on a node, and the files of an earlier commit that still had them. */
 export interface ReplacedRoles {
   readonly roles: readonly string[];
   readonly had: DesiredFiles;
 }
 
-/** Writes with which nodes have these roles again, and the manifests of those that are gone. A file that cannot be edited stays as it is. */
+/**
+ * Adds writes that reassign the replaced roles to their nodes and restore deleted manifests. Node files that cannot be
+ * edited are skipped.
+ */
 export function withRoles(
   writes: readonly FileWrite[],
   replaced: ReadonlyMap<string, ReplacedRoles>,
@@ -50,7 +53,7 @@ export function withRoles(
   return [...all.values()];
 }
 
-/** Of a role and of those that it required: names that have no manifest any more, what is required first. */
+/** Lists the role and its transitive requirements whose manifests have been deleted, dependencies first. */
 export function retiredWith(name: string, then: DesiredFiles, now: DesiredFiles): readonly string[] {
   const seen = new Set<string>();
   const visit = (role: string): readonly string[] => {

@@ -3,14 +3,14 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Node } from "../desired-state.ts";
 
 export interface FirstBoot extends Pick<Node, "name" | "user" | "become"> {
-  /** Public keys of the login, as in authorized_keys. */
+  /** The public keys that may log in to the account, in authorized_keys format. */
   readonly opens: readonly string[];
   readonly hostKey: { readonly private: string; readonly public: string };
 }
 
 /**
- * cloud-init user-data: a login, the machine's host key, and a file for each stage that is finished. It holds nothing else of the fleet:
- * no credentials, no copy of the repository and no program of ours.
+ * Returns cloud-init user-data that sets up the login account and the host key, and writes a file for each finished
+ * boot stage. It contains no other credentials, no copy of the repository and no rollcall program.
  */
 export function userData({ name, user, become, opens, hostKey }: FirstBoot): string {
   const login = { name: user, ssh_authorized_keys: opens };
@@ -44,7 +44,10 @@ const HEAD = `#cloud-config
 
 const SUDO = "ALL=(ALL:ALL) NOPASSWD:ALL";
 
-/** Each looks whether what it stands for is so, and leaves a file: whoever is at the console sees how far the machine came. */
+/**
+ * Returns the boot commands that check each stage and write a file on success, so that progress is visible at the
+ * console.
+ */
 function stages(user: string, become: FirstBoot["become"], hostKey: string): readonly string[] {
   const key = hostKey.split(" ").slice(0, 2).join(" ");
   const login = user === "root" || become === "none" ? `id ${user}` : `su -s /bin/sh -c 'sudo -n true' ${user}`;

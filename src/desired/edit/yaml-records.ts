@@ -11,13 +11,13 @@ import {
   rootOf,
 } from "./yaml-text.ts";
 
-/** A list of small maps under the root, each known by one of its scalars: `declines`, by `unit`. */
+/** A top-level YAML list of maps, and the field that identifies each entry: for example `declines` and `unit`. */
 export interface RecordList {
   readonly key: string;
   readonly id: string;
 }
 
-/** Adds a record, or gives the one of that id these values; what stands beside them in the file stays. */
+/** Adds an entry to a YAML list, or updates the entry with the same id. The rest of the text is preserved. */
 export function putRecord(
   text: string,
   list: RecordList,
@@ -34,7 +34,7 @@ export function putRecord(
   return addRecord(text, list.key, flowMap(record), order);
 }
 
-/** One more at the end; `written` is the record in one line. */
+/** Appends an entry to a top-level YAML list. `written` is the entry as single-line YAML. */
 export function addRecord(text: string, key: string, written: string, order: readonly string[]): NewText {
   const outer = pairOf(rootOf(text), key);
   if (outer === undefined) return insertKey(text, key, `[${written}]`, order);
@@ -42,12 +42,12 @@ export function addRecord(text: string, key: string, written: string, order: rea
   return outer.value.flow ? appendToFlow(text, outer.value, written) : appendLine(text, outer.value, `- ${written}`);
 }
 
-/** Removes the record of that id, and the list with its last one. */
+/** Removes the list entry with the given id, and the whole list if that was its last entry. */
 export function removeRecord(text: string, { key, id }: RecordList, which: string): NewText {
   return removeWhere(text, key, (item) => recordId(item, id) === which);
 }
 
-/** Read anew for each field: the one before has moved what lies behind it. */
+/** Sets one field of a list entry. The text is parsed again on each call, because earlier edits shift the offsets. */
 function setField(text: string, { key, id }: RecordList, which: string, field: string, value: string): NewText {
   const list = pairOf(rootOf(text), key)?.value;
   const item = isSeq(list) ? list.items.find((one) => recordId(one, id) === which) : undefined;

@@ -15,25 +15,24 @@ import {
 import { COMPOSE_OPTIONS } from "../yaml/compose.ts";
 
 /**
- * Changes to YAML text by replacing, inserting and removing slices, so that no other byte moves: comments, quotes, key
- * order and blank lines stay. Each function gives the new text, or null where the text is written in a way it cannot
- * keep (a comment inside what would go, a root in braces); nothing is guessed.
+ * The result of a YAML edit that preserves comments, quotes, key order and blank lines: the new text, or null if the
+ * formatting cannot be preserved (for example, when the edit would delete a comment).
  */
 export type NewText = string | null;
 
-/** Keys whose values are numbers or truth values to every reader. */
+/** Keys whose values are written unquoted, as numbers or booleans. */
 const TYPED = new Set(["enabled", "generation", "port", "version", "waves.concurrent"]);
 
 type Ranged = { range?: [number, number, number] | null };
 
-/** The value of a key of the root map: the key is added behind those that come before it in `order`. */
+/** Sets a top-level key to a scalar. A new key is inserted after the keys that precede it in `order`. */
 export function setScalar(text: string, key: string, value: string, order: readonly string[]): NewText {
   const pair = pairOf(rootOf(text), key);
   const written = TYPED.has(key) ? scalar(value) : plain(value);
   return pair === undefined ? insertKey(text, key, written, order) : replaceValue(text, pair, value, written);
 }
 
-/** A scalar of a map under the root: `labels.region`. */
+/** Sets a scalar in a top-level map, such as `labels.region`. */
 export function setEntry(text: string, key: string, entry: string, value: string, order: readonly string[]): NewText {
   const outer = pairOf(rootOf(text), key);
   const typed = TYPED.has(`${key}.${entry}`) ? scalar(value) : plain(value);
@@ -46,7 +45,7 @@ export function setEntry(text: string, key: string, entry: string, value: string
   return outer.value.flow ? appendToFlow(text, outer.value, written) : appendLine(text, outer.value, written);
 }
 
-/** Adds an item to a list under the root. */
+/** Adds an item to a top-level list. */
 export function addItem(text: string, key: string, item: string, order: readonly string[]): NewText {
   const outer = pairOf(rootOf(text), key);
   if (outer === undefined) return insertKey(text, key, `[${plain(item)}]`, order);
@@ -58,7 +57,7 @@ export function addItem(text: string, key: string, item: string, order: readonly
     : appendLine(text, outer.value, `- ${plain(item)}`);
 }
 
-/** A whole list anew, in one line: for what is not the old list with items added or removed. */
+/** Replaces a top-level list with a single-line list. Used when adding and removing items is not enough. */
 export function replaceList(text: string, key: string, items: readonly string[], order: readonly string[]): NewText {
   const written = `[${items.map(plain).join(", ")}]`;
   const pair = pairOf(rootOf(text), key);
@@ -79,12 +78,12 @@ export function removeKey(text: string, key: string): NewText {
   return root === null || pair === undefined ? text : removeLines(text, pair);
 }
 
-/** Removes an entry of a map or an item of a list under the root, and the key itself with the last of them. */
+/** Removes an entry from a top-level map or list, and removes the key if that was its last entry. */
 export function removeFrom(text: string, key: string, what: string): NewText {
   return removeWhere(text, key, (item) => nameOf(item) === what);
 }
 
-/** Removes the first item that fits. */
+/** Removes the first item of a top-level collection that matches the predicate. */
 export function removeWhere(text: string, key: string, fits: (item: unknown) => boolean): NewText {
   const outer = pairOf(rootOf(text), key);
   if (isShared(outer?.value)) return null;
@@ -94,12 +93,12 @@ export function removeWhere(text: string, key: string, fits: (item: unknown) => 
   return outer.value.items.length === 1 ? removeKey(text, key) : removeItem(text, outer.value, index);
 }
 
-/** Of several; the last one would leave nothing to say what it was. */
+/** Removes an item from a collection that has several. Removing the only item would leave a null value. */
 export function removeItem(text: string, { items, flow }: YAMLMap | YAMLSeq, index: number): NewText {
   return flow ? removeFromFlow(text, items, index) : removeLines(text, items[index]);
 }
 
-/** An edit of an anchor, an alias or a merged map would change more, or less, than it names. */
+/** Detects anchors, aliases and merged maps. Editing these would change more, or less, than the named key. */
 function isShared(node: unknown): boolean {
   return isAlias(node) || (isNode(node) && node.anchor !== undefined) || (isMap(node) && node.has("<<"));
 }
@@ -118,19 +117,19 @@ export function pairOf(map: YAMLMap | null, key: string): Pair | undefined {
   return map?.items.find((pair) => isScalar(pair.key) && pair.key.value === key);
 }
 
-/** Text as a scalar that is text to every reader of YAML, in brackets too: quoted where one would see something else. */
+/** Formats a string as a YAML scalar, quoted if any YAML parser could read it as another type. */
 export function plain(value: string): string {
   const safe = /^[A-Za-z_/][\w./-]*$/.test(value) || /^\d+(\.\d+){3}$/.test(value);
   const word = /^(y|yes|n|no|on|off|null|true|false)$/i.test(value);
   return safe && !word ? value : JSON.stringify(value);
 }
 
-/** A number or a truth value stands as one; whatever else is in its place is for the schema to refuse. */
+/** Formats a YAML scalar, leaving positive integers and booleans unquoted. The schema rejects invalid values later. */
 export function scalar(value: string): string {
   return /^([1-9]\d{0,14}|true|false)$/.test(value) ? value : plain(value);
 }
 
-/** In the quotes that the old value had. */
+/** Replaces the value of a YAML pair and keeps the old value's quoting style. */
 export function replaceValue(text: string, pair: Pair, value: string, written: string): NewText {
   const { value: node } = pair;
   if (!isScalar(node)) return replaceNode(text, pair, written);
@@ -146,10 +145,10 @@ export function replaceNode(text: string, pair: Pair, written: string): NewText 
   if (range === undefined || isShared(pair.value)) return null;
   const [from, to] = range;
   const old = text.slice(from, to);
-  // A value of several lines may hold comments, and its end takes the line break with it.
+  // A multi-line value may contain comments, and its range includes the final line break.
   if (old.includes("\n")) return null;
   if (from < to) return text.slice(0, from) + written + text.slice(to);
-  // Nothing was there: the colon and a comment need their distance.
+  // The old value was empty, so add spaces after the colon and before any comment.
   const before = text[from - 1] === ":" ? " " : "";
   const after = text[to] === "#" ? " " : "";
   return text.slice(0, from) + before + written + after + text.slice(to);
@@ -195,7 +194,7 @@ function removeFromFlow(text: string, items: readonly unknown[], index: number):
   return text.slice(0, from) + text.slice(to);
 }
 
-/** The lines of a pair or an item, with the comment at its end; comments above it stay. */
+/** Removes the lines of a pair or item, including its trailing comment. Comments above it are kept. */
 function removeLines(text: string, item: unknown): NewText {
   const start = startOf(item);
   if (start === undefined) return null;
@@ -210,7 +209,7 @@ function insertLine(text: string, at: number, line: string): string {
   return unended ? `${text.slice(0, at)}${eol}${line}` : `${text.slice(0, at)}${line}${eol}${text.slice(at)}`;
 }
 
-/** Behind the line break of the line on which a pair or an item ends. */
+/** Returns the offset after the line break that ends a pair or item. */
 function lineEnd(text: string, item: unknown): number {
   const end = endOf(item) ?? text.length;
   if (end > 0 && text[end - 1] === "\n") return end;
@@ -230,7 +229,10 @@ function startOf(item: unknown): number | undefined {
   return rangeOf(isPair(item) ? item.key : item)?.[0];
 }
 
-/** Where the last scalar or bracket in a pair or an item ends: a block collection's own end lies lines below. */
+/**
+ * Returns the end offset of the last scalar or bracket in a pair or item. A block collection's own range can end lines
+ * later.
+ */
 function endOf(item: unknown): number | undefined {
   if (isPair(item)) return endOf(item.value ?? item.key);
   const inner: unknown = isCollection(item) && !item.flow ? item.items.at(-1) : undefined;

@@ -16,14 +16,14 @@ import type { Scope } from "./scope.ts";
 import { Scopes } from "./scopes.ts";
 import { writtenForm } from "./written-form.ts";
 
-/** A role with `syntax: jinja` as some nodes get it: with plain resources and health checks. */
+/** A Jinja role rendered for a set of nodes, with its resources and health checks fully expanded. */
 export interface Variant {
   readonly role: DraftEntry<RoleFile>;
   readonly rendering: RoleRendering;
 }
 
 export interface Expansion {
-  /** By role, then by node. A node for which the role has an error is missing. */
+  /** The rendered roles, by role name and then node name. A node is omitted if the role fails to render for it. */
   readonly variants: ReadonlyMap<string, ReadonlyMap<string, Variant>>;
   /** Paths of the files that were read as templates. */
   readonly usedFiles: readonly string[];
@@ -34,7 +34,7 @@ export interface Expansion {
 export function expandRoles(draft: Draft): Expansion {
   const scopes = new Scopes(draft);
   const problems = new NodeDiagnostics();
-  // A broken file may be the one that defines a variable, which would make every use of it a second error.
+  // An invalid file may define variables, so rendering without it would report every use of them as a further error.
   const isReadable =
     draft.fleet !== null &&
     draft.groups.length === draft.names.groups.size &&

@@ -7,7 +7,7 @@ import { problemAt } from "../problem-at.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import type { YamlSource } from "../yaml/read-yaml.ts";
 
-/** Where a value is written. */
+/** The YAML file and key path at which a value is defined. */
 export interface SourceOrigin {
   readonly source: YamlSource;
   readonly path: YamlPath;
@@ -17,7 +17,7 @@ export function below({ source, path }: SourceOrigin, step: string | number): So
   return { source, path: [...path, step] };
 }
 
-/** Ends the expansion of one resource for one node. */
+/** Aborts the expansion of one resource for one node. */
 export class ExpansionError extends Error {
   readonly diagnostics: readonly Diagnostic[];
 
@@ -26,13 +26,16 @@ export class ExpansionError extends Error {
     this.diagnostics = diagnostics;
   }
 
-  /** Something has no value, which matters only if a template comes to use it. */
+  /** True if the only problems are undefined variables or facts, which matter only if a template uses the value. */
   get isUndefined(): boolean {
     return this.diagnostics.every(({ code }) => code === "undefined-variable" || code === "missing-fact");
   }
 }
 
-/** `place` is a line of a template file, or of the text at `origin`. */
+/**
+ * Creates an `ExpansionError` at `origin`. `place` narrows the position to a line of a template file or of the inline
+ * text.
+ */
 export function errorAt(
   { source, path }: SourceOrigin,
   { code, message, hint, severity = "error" }: ProblemText,
@@ -54,7 +57,7 @@ export function attempt<Result>(task: () => Result): Result | ExpansionError {
   }
 }
 
-/** Reports each problem once, with the nodes that have it. */
+/** Collects diagnostics across nodes and reports each problem once, listing the affected nodes. */
 export class NodeDiagnostics {
   readonly #found = new Map<string, { readonly diagnostic: Diagnostic; readonly nodes: Set<string> }>();
 

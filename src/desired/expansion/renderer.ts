@@ -17,7 +17,7 @@ export class Renderer {
   readonly #nodesOf: (selectors: readonly string[]) => Value;
   readonly #templates = new Map<string, Template | TemplateError>();
   readonly #results = new Map<string, Value>();
-  /** A template that hit a limit is not tried again for each further node. */
+  /** Templates that exceeded a limit. They are not rendered again for other nodes. */
   readonly #runaways = new Map<Template, TemplateError>();
   readonly #identities = new Identities();
   readonly #shared = new Map<string, Value>();
@@ -28,17 +28,20 @@ export class Renderer {
     this.#nodesOf = nodesOf;
   }
 
-  /** Every file that was compiled, as a template or as a part of one. */
+  /** The paths of all files that were compiled as templates or included by a template. */
   get usedFiles(): readonly string[] {
     return [...this.#templates.values()].flatMap((template) => (template instanceof Template ? template.files : []));
   }
 
-  /** A YAML value. */
+  /** Compiles a YAML string as a template whose result keeps its type. */
   value(text: string): Template {
     return this.#compiled(`value ${text}`, () => new Template({ text, file: "" }, { keepsType: true }));
   }
 
-  /** The content of a file, which can include the other files of its role. `file` is empty for inline content. */
+  /**
+   * Compiles a file's content as a template, which may include other files of the role. `file` is empty for inline
+   * content.
+   */
   content(content: FileContent, file: string, role: string): Template {
     const load = (name: string, from: string): TemplateSource | undefined => {
       const paths = [from.replace(/[^/]*$/, ""), roleFilesDirectory(role)]
@@ -69,7 +72,10 @@ export class Renderer {
     return template;
   }
 
-  /** The one object for all lists or maps with these members, so that results can be cached by identity. */
+  /**
+   * Interns a list or map: collections with equal members become one object, so that renderings can be cached by
+   * identity.
+   */
   shared<Collection extends ValueMap | readonly Value[]>(collection: Collection): Collection {
     const key = this.#identities.keyOf([isList(collection), ...Object.entries(collection).flat()]);
     return cached(this.#shared, key, () => collection) as Collection;

@@ -24,7 +24,7 @@ const MAX_ITEMS = 5000;
 /** One entry of the `resources` of a role with `syntax: jinja`. Nodes with equal results share the same objects. */
 export class ResourceTemplate {
   readonly only: readonly string[] | undefined;
-  /** The id by which other resources name all of its instances, of which there may be none. */
+  /** The id by which other resources refer to all instances of this entry. There may be no instances. */
   readonly alias: string;
   readonly #role: DraftEntry<RoleFile>;
   readonly #index: number;
@@ -59,7 +59,7 @@ export class ResourceTemplate {
     this.#fields = sharesId ? { ...fields, id: null } : fields;
   }
 
-  /** What is wrong whatever the node is, so that it is found even if no node gets this resource. */
+  /** Reports the errors that do not depend on a node, so that they are found even if no node gets this resource. */
   check(): readonly Diagnostic[] {
     const problems = [
       ...Object.entries({ ...this.#fields, when: this.#conditions, for_each: this.#loop ?? null }).map(([key, value]) =>
@@ -104,7 +104,10 @@ export class ResourceTemplate {
     }
   }
 
-  /** Loop, filter, render, and check the schema. `aliases` has the ids that earlier entries expanded to. */
+  /**
+   * Expands the entry for one node: runs its loop and conditions, renders it and validates the result. `aliases` maps
+   * earlier entries to the ids of their instances.
+   */
   expand(scope: Scope, aliases: ReadonlyMap<string, readonly string[]>): readonly PlacedResource[] {
     const items = attempt(() => this.#items(scope));
     if (items instanceof ExpansionError) {
@@ -151,7 +154,8 @@ export class ResourceTemplate {
     aliases: ReadonlyMap<string, readonly string[]>,
   ): readonly PlacedResource[] {
     const rendered = scope.evaluate(this.#fields, this.#origin, item) as ValueMap;
-    // `restart_on`, `reload_on` and `run_on` list ids.
+    // `restart_on`, `reload_on` and `run_on` refer to other entries, so each id is replaced by the ids of that entry's
+    // instances.
     const fields = mapValues(rendered, (value, key) =>
       key.endsWith("_on") && isList(value)
         ? this.#renderer.shared(value.flatMap((id) => aliases.get(String(id)) ?? id))

@@ -8,9 +8,9 @@ import type { NodeFile } from "../schema/node.ts";
 import type { Expansion } from "./expand-roles.ts";
 
 /**
- * The fleet as the rules about resources see it: one draft for the nodes without a Jinja role, and one for each set of
- * nodes whose expanded roles are alike. Rendered content counts only where two roles declare the same thing, so ten
- * thousand nodes that differ by a template are checked once.
+ * Splits the fleet into drafts for resource validation: one for nodes without Jinja roles, and one for each set of
+ * nodes with equivalent expanded roles. Rendered content is compared only where two roles declare the same resource, so
+ * nodes that differ only in template output are validated once.
  */
 export function resourceViews(draft: Draft, { variants }: Expansion): readonly Draft[] {
   const plain = new Map(draft.roles.filter(({ value }) => value.syntax !== "jinja").map((role) => [role.stem, role]));

@@ -15,7 +15,7 @@ import type { NodeFile } from "../schema/node.ts";
 import { attempt, below, ExpansionError, errorAt, type SourceOrigin } from "./expansion-error.ts";
 import type { Renderer } from "./renderer.ts";
 
-/** A file with `vars`. */
+/** A file that defines `vars`: a role, fleet.yaml, a group or a node. */
 export type Layer = DraftEntry<{ readonly vars: ValueMap }>;
 
 type Reads = readonly (readonly string[])[];
@@ -23,9 +23,9 @@ type Reads = readonly (readonly string[])[];
 const NODE_KEYS = ["name", "address", "class", "os", "labels", "groups", "roles", "facts", "vars"] as const;
 const LONGEST_CHAIN = 100;
 
-/** The variables of one node, for one role. A value is rendered when something first reads it. */
+/** The variables of one node for one role. Each value is rendered lazily, on first use. */
 export class Scope {
-  /** The variables that were read, each as it is written. */
+  /** The variables that were read, with their unrendered values. */
   readonly usedVariables = new Map<string, Value>();
   readonly usedFacts: Record<string, string | number> = {};
   readonly #node: NodeFile;
@@ -35,7 +35,10 @@ export class Scope {
   readonly #values = new Map<string, Value | ExpansionError>();
   readonly #chain: string[] = [];
 
-  /** Later layers win. A peer is a node as `nodes()` lists it: without secrets, and without values that call `nodes()`. */
+  /**
+   * Later layers override earlier layers. `isPeer` is set for nodes returned by `nodes()`, which expose neither secrets
+   * nor values that call `nodes()`.
+   */
   constructor(node: NodeFile, layers: readonly Layer[], renderer: Renderer, isPeer = false) {
     this.#node = node;
     this.#layers = layers;
@@ -47,7 +50,7 @@ export class Scope {
     return [...new Set(this.#layers.flatMap(({ value }) => Object.keys(value.vars)))].sort();
   }
 
-  /** The layers that set a variable, the winning one last. */
+  /** Returns the layers that set a variable, in order of increasing precedence. */
   layersWith(name: string): readonly Layer[] {
     return this.#layers.filter(({ value }) => Object.hasOwn(value.vars, name));
   }
@@ -74,7 +77,7 @@ export class Scope {
     });
   }
 
-  /** Renders every text in a YAML value, and replaces each `secret_ref` by its mark. */
+  /** Renders every string in a YAML value, and replaces each `secret_ref` with a placeholder for the secret. */
   evaluate(value: Value, origin: SourceOrigin, item?: Value): Value {
     if (isConstant(value)) return value;
     if (typeof value === "string") return this.render(() => this.#renderer.value(value), origin, item);
@@ -104,7 +107,7 @@ export class Scope {
     }
   }
 
-  /** The whole of `node`. */
+  /** Returns the complete value of the `node` template variable. */
   describe(): ValueMap {
     return this.#nodeValue([["node"]]);
   }
@@ -125,7 +128,9 @@ export class Scope {
     throw value;
   }
 
-  /** Only the keys that are read, so that nodes which agree in them share one rendering. */
+  /**
+   * Builds a map of only the keys that a template reads, so that nodes which agree on those keys share one rendering.
+   */
   #pick(
     reads: Reads,
     depth: number,
@@ -207,7 +212,7 @@ export class Scope {
 
 const constants = new WeakMap<object, boolean>();
 
-/** It is the same on every node. */
+/** Returns whether a value contains no Jinja and no secret reference, and is therefore the same on every node. */
 export function isConstant(value: Value): boolean {
   if (typeof value === "string") return !hasJinja(value);
   if (typeof value !== "object" || value === null) return true;
@@ -216,7 +221,10 @@ export function isConstant(value: Value): boolean {
 
 const sizes = new WeakMap<object, number>();
 
-/** Lists that repeat each other are small in memory and huge once they are written out. */
+/**
+ * Estimates a value's serialized size. Nested lists that share members are small in memory but can be huge when written
+ * out.
+ */
 function sizeOf(value: Value): number {
   if (typeof value !== "object" || value === null) return String(value).length + 8;
   return cached(sizes, value, () => Object.values(value).reduce((sum: number, member) => sum + sizeOf(member), 8));

@@ -8,7 +8,7 @@ import type { NodeFile } from "../schema/node.ts";
 import { Renderer } from "./renderer.ts";
 import { type Layer, Scope } from "./scope.ts";
 
-/** Makes the scopes of one fleet. They share a renderer. */
+/** Creates the variable scopes of a fleet's nodes. All scopes share one renderer. */
 export class Scopes {
   readonly renderer: Renderer;
   readonly #draft: Draft;
@@ -21,7 +21,10 @@ export class Scopes {
     this.renderer = new Renderer(draft.files, (selectors) => this.#nodesOf(selectors));
   }
 
-  /** The four layers: the role's defaults, the fleet, the groups by priority, and the node. */
+  /**
+   * Returns a node's scope, layering the role's defaults, the fleet, the groups by priority, and the node's own
+   * variables.
+   */
   of(node: DraftEntry<NodeFile>, role: Layer | null, isPeer = false): Scope {
     const groups = node.value.groups.flatMap((name) => this.#groups.get(name) ?? []);
     const layers = [role, this.#draft.fleet, ...groups, node].filter((layer) => layer !== null);
@@ -32,7 +35,7 @@ export class Scopes {
     let { nodes } = this.#draft;
     for (const selector of selectors) {
       const { fits, problem } = resolve(selector, this.#draft);
-      // A misspelt selector would silently empty a load balancer.
+      // An unknown selector is an error, because a typo could otherwise empty a load balancer's backend list.
       if (problem !== null)
         throw new TemplateError({ code: "unknown-target", message: `nodes(): ${problem.message}`, hint: problem.hint });
       const fitting = new Set(fits);

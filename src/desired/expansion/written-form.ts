@@ -4,16 +4,19 @@ import { isList, isMap, mapValues } from "../../templates/jinja/value.ts";
 import type { YamlValue } from "../yaml/values.ts";
 import { below, errorAt, type SourceOrigin } from "./expansion-error.ts";
 
-/** The keys whose text ends up in a file or an environment, and nowhere else. */
+/** The resource keys that may contain secrets, because their values only reach a file or a process environment. */
 const TEXT_KEYS = new Set(["content", "line"]);
 const ENVIRONMENT_KEYS = new Set(["vars", "env"]);
 
-/** A rendered value as a person would have written it, for the schemas. `keys` lead from the resource to it. */
+/**
+ * Converts a rendered value to the all-strings form of parsed YAML, which the schemas expect. `keys` is its path within
+ * the resource.
+ */
 export function writtenForm(value: Value, origin: SourceOrigin, keys: readonly string[] = []): YamlValue {
   if (isList(value))
     return value.map((item, index) => writtenForm(item, below(origin, index), [...keys, String(index)]));
   if (isMap(value)) {
-    // None leaves a key out, like Ansible's `omit`.
+    // A value of `None` omits the key, like Ansible's `omit`.
     const entries = Object.entries(value).filter(([, member]) => member !== null);
     if (entries.some(([key]) => containsSecret(key))) throw errorAt(origin, secretMisuse("a key"));
     return mapValues(Object.fromEntries(entries), (member, key) =>

@@ -3,8 +3,8 @@ import type { TemplateScope } from "../../templates/render-template.ts";
 import type { Profile } from "../schema/profile.ts";
 
 /**
- * The variables of an upgrade's templates (DESIGN §3.5): all that a role's know, `profile.NAME`, and `vars.NAME`, where what the upgrade says
- * comes before what the node says, and that before the profile.
+ * Returns the variables for an upgrade's config templates: the node's values, `profile.NAME` and `vars.NAME`. For
+ * `vars`, the upgrade overrides the node, and the node overrides the profile.
  */
 export function configScope(
   node: TemplateNode,

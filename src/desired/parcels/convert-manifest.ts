@@ -60,7 +60,7 @@ export function convertManifest(
   return { id, writes: [...files].map(([path, text]) => ({ path, text })), diagnostics };
 }
 
-/** An action of a Go template. A dash beside a delimiter trims the white space on that side. */
+/** Matches an action in a Go template. A dash beside a delimiter trims the whitespace on that side. */
 const ACTION = /(?:\s*\{\{-\s|\{\{)(.*?)(?:\s-\}\}\s*|\}\})/gs;
 
 function convertAction(action: string): string | null {

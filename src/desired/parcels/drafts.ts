@@ -3,8 +3,8 @@ import { at, type Rule } from "../rules/rule.ts";
 import { parcelNames } from "./parcel-names.ts";
 
 /**
- * A draft is work in progress, so that nothing in it stops others: `register` makes errors of these warnings. What is registered
- * never changes, while nodes and roles do: a name that is gone since is no fault of it (DESIGN §3.3).
+ * Validates draft parcels. Problems are only warnings until `register`, so a draft blocks nobody. Registered parcels
+ * are skipped, because they are immutable while the nodes and roles that they name may be removed.
  */
 export const drafts: Rule = (draft) => {
   const withdrawn = new Set(draft.fleet?.value.withdrawn.map(({ parcel }) => parcel));

@@ -4,7 +4,7 @@ import type { ProblemText } from "../problem-at.ts";
 import { at } from "../rules/rule.ts";
 import type { Group, Parcel } from "./parcel.ts";
 
-/** How a group fits the parcels that it names. */
+/** Validates a group parcel against the upgrade parcels that it lists. */
 export function groupFit(
   entry: DraftEntry<Parcel>,
   { parcels, fleet }: Pick<Draft, "parcels" | "fleet">,
@@ -55,7 +55,7 @@ function fitProblem(
   return { code: "other-version", message, hint: "Correct one of them." };
 }
 
-/** Profiles of its components: their nodes are its targets. */
+/** Returns the profiles of a group's upgrades. The nodes with these profiles are the group's targets. */
 export function groupProfiles({ components }: Group, parcels: Draft["parcels"]): readonly string[] {
   const names = new Set(components.map(({ upgrade }) => upgrade));
   return parcels.flatMap(({ stem, value: { change } }) =>

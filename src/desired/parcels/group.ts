@@ -18,7 +18,7 @@ export function groupOf({ failure_policy, strategy, desired_versions, component_
   };
 }
 
-/** What must hold of a group by itself (DESIGN §3.5): places in order, and every version brought by one component. */
+/** Validates a group manifest on its own: the indexes are in order, and each version has exactly one component. */
 export function groupProblems(source: YamlSource, keys: GroupKeys): readonly Diagnostic[] {
   const { component_order: order, desired_versions: versions, strategy } = keys;
   const named = order.map(({ component }) => component);

@@ -2,7 +2,7 @@ import { type NewText, plain, removeKey, rootOf, setEntry, setScalar } from "../
 import { commandSchema } from "../schema/parcel.ts";
 import type { PayloadFile, Registration } from "./parcel.ts";
 
-/** What `register` may be told to write into parcel.yaml; null: it stays as it is. */
+/** The values that `register` can write into parcel.yaml. A null field is left unchanged. */
 export interface ManifestChanges {
   readonly canary: string | null;
   readonly concurrent: boolean | null;
@@ -11,7 +11,9 @@ export interface ManifestChanges {
 
 const ORDER = Object.keys(commandSchema.shape);
 
-/** parcel.yaml as it is signed: with these changes, and with the hash of every file that it ships. */
+/**
+ * Returns the text of parcel.yaml as it will be signed, with the changes applied and the hash of every payload file.
+ */
 export function registeredManifest(
   text: string,
   { canary, concurrent, risk }: ManifestChanges,
@@ -26,9 +28,9 @@ export function registeredManifest(
   return edits.reduce<NewText>((sofar, edit) => (sofar === null ? null : edit(sofar)), text);
 }
 
-/** The list is rollcall's own: it stands last, one line a file. */
+/** Regenerates the `payload` map at the end of the manifest, with one line per file. */
 function withPayload(text: string, payload: readonly PayloadFile[]): NewText {
-  // In braces there is no line to put it on.
+  // A flow-style manifest cannot have block lines appended.
   if (payload.length > 0 && rootOf(text)?.flow === true) return null;
   const rest = removeKey(text, "payload");
   if (rest === null || payload.length === 0) return rest;

@@ -7,8 +7,8 @@ import { problemOf } from "../problem-at.ts";
 import { restoreCommand } from "./read-parcel.ts";
 
 /**
- * A parcel that the base has registered never changes again (DESIGN §3.3): nodes have run it. Its signature alone may be replaced,
- * since signers come and go.
+ * Reports changes to parcels that are registered in the base. They are immutable because nodes may have run them. Only
+ * the signature may be replaced, since signers change over time.
  */
 export function parcelFence(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   const changed = changedPaths(base, head, "parcels/");

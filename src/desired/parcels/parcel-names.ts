@@ -10,7 +10,7 @@ import type { Parcel } from "./parcel.ts";
 import { targetFacts } from "./targets.ts";
 import { upgradeFit } from "./upgrade-fit.ts";
 
-/** Whatever a parcel names must exist when it is registered: targets, canary, and other units (DESIGN §3.3). */
+/** Checks that the targets, canary and other units that a parcel refers to exist. */
 export function parcelNames(entry: DraftEntry<Parcel>, draft: Draft): readonly Diagnostic[] {
   const facts = targetFacts(entry.value, draft);
   const targets = TARGET_GATES.flatMap(({ name, check }) =>
@@ -26,12 +26,12 @@ export function parcelNames(entry: DraftEntry<Parcel>, draft: Draft): readonly D
 }
 
 function at({ source, value }: DraftEntry<Parcel>, path: YamlPath, problem: ProblemText): Diagnostic {
-  // An upgrade's targets are those of its profile.
+  // An upgrade has no `targets` key, so the problem is reported at `profile`.
   const written = value.change.kind === "upgrade" && path[0] === "targets" ? ["profile"] : path;
   return problemAt(source, written, "value", problem);
 }
 
-/** Of `after:` and `supersedes:`. */
+/** Reports unknown units in a parcel's `after` and `supersedes` lists. */
 function unknownUnits(entry: DraftEntry<Parcel>, { names }: Draft) {
   const parcels = [...names.parcels].filter((id) => id !== entry.stem).map((id) => unitId("parcel", id));
   const units: readonly string[] = [...[...names.roles].map((role) => unitId("role", role)), ...parcels];
@@ -50,7 +50,7 @@ function unknownUnits(entry: DraftEntry<Parcel>, { names }: Draft) {
   ];
 }
 
-/** No run carries out a draft, so that what is registered cannot wait for it. */
+/** Reports drafts in a parcel's `after` list. Drafts are never applied, so the parcel would wait forever. */
 export function draftsBefore(entry: DraftEntry<Parcel>, { parcels }: Draft): readonly Diagnostic[] {
   return entry.value.after.flatMap((unit, index) => {
     const other = parcels.find(({ stem }) => unitId("parcel", stem) === unit);
@@ -60,7 +60,7 @@ export function draftsBefore(entry: DraftEntry<Parcel>, { parcels }: Draft): rea
   });
 }
 
-/** Parcels that wait for each other would wait for ever. */
+/** Reports cycles in `after`, which would make the parcels wait for each other forever. */
 function circle(entry: DraftEntry<Parcel>, { parcels }: Draft) {
   const afterOf = new Map<string, readonly string[]>(
     parcels.map(({ stem, value }) => [unitId("parcel", stem), value.after]),

@@ -3,33 +3,36 @@ import type { Artifact } from "../../model/upgrade-operation.ts";
 import type { VerifyReader } from "../../resources/procedure/verify.ts";
 import type { CommandKeys, GroupKeys, StrategyKeys, UpgradeKeys } from "../schema/parcel.ts";
 
-/** A change that happens once on each target (DESIGN §3.3), as `parcels/<id>/` declares it. */
+/** A one-time change to each target node, as declared in `parcels/<id>/`. */
 export interface Parcel {
   readonly id: string;
   readonly title: string;
-  /** Nodes and selectors as written; {@link Registration.targets} are what counts, but of an upgrade. */
+  /**
+   * The node names and selectors from the manifest. Except for upgrades, rollouts use {@link Registration.targets}
+   * instead.
+   */
   readonly selectors: readonly string[];
   readonly change: ParcelSteps | Patch | Upgrade | Group;
-  /** What it ships: files under `payload/`, or an upgrade's under `templates/`, by their path from there, sorted. */
+  /** The files under `payload/` (or `templates/` for an upgrade), sorted by relative path. */
   readonly files: readonly PayloadFile[];
   readonly risk: "risky" | "safe";
   readonly canary: string | null;
   readonly concurrent: boolean;
   readonly start: CommandKeys["start"];
   readonly reboot: CommandKeys["reboot"];
-  /** Ids of units. */
+  /** The ids of the units that must be applied before this parcel. */
   readonly after: readonly string[];
-  /** Ids of parcels. */
+  /** The ids of the parcels that this parcel replaces. */
   readonly supersedes: readonly string[];
-  /** Lower-case hex SHA-256 of parcel.yaml, which names every other file by its hash. */
+  /** The hexadecimal SHA-256 of parcel.yaml, which contains the hashes of the parcel's other files. */
   readonly digest: string;
-  /** null: it is a draft, which no run carries out. */
+  /** The parcel's registration, or null for a draft, which no run applies. */
   readonly registration: Registration | null;
-  /** Why a run must not carry it out; null: nothing is known against it. */
+  /** The reason why runs must not apply the parcel, or null if there is none. */
   readonly refusal: { readonly detail: string; readonly hint: string } | null;
 }
 
-/** `kind: command`: all that runs on a node. */
+/** The shell commands and options of a parcel with `kind: command`. */
 export interface ParcelSteps {
   readonly kind: "command";
   readonly shell: CommandKeys["shell"];
@@ -42,7 +45,7 @@ export interface ParcelSteps {
   readonly runAs: string | null;
 }
 
-/** `kind: patch`: the package updates that are available when it runs. */
+/** A parcel with `kind: patch`, which installs the package updates available when it runs. */
 export interface Patch {
   readonly kind: "patch";
   readonly updates: "all" | "security";
@@ -50,15 +53,15 @@ export interface Patch {
   readonly timeoutMs: number;
 }
 
-/** `kind: upgrade` (DESIGN §3.5): a new version of a running service, or new configs for the version that runs. */
+/** A parcel with `kind: upgrade`, which installs a new version or new config files for a running service. */
 export interface Upgrade {
   readonly kind: "upgrade";
   readonly profile: string;
-  /** Versions that it starts from; null: any. */
+  /** The versions that may be upgraded from, or null to allow any version. */
   readonly sources: readonly string[] | null;
   readonly program: string;
   readonly version: string;
-  /** One for each architecture, or one for all; empty: only configs change. */
+  /** The files to install: one per architecture, or one for all. Empty if only config files change. */
   readonly artifacts: readonly Artifact[];
   readonly confirm: boolean;
   readonly migration: UpgradeKeys["state_compatibility"]["migration_type"];
@@ -66,28 +69,28 @@ export interface Upgrade {
   readonly recoveryPlan: string | null;
   readonly configs: readonly ConfigChange[];
   readonly strategy: StrategyKeys;
-  /** False: that of its group is taken, where it is in one. */
+  /** Whether the manifest sets a strategy. If it does not, the strategy of the upgrade's group applies. */
   readonly hasStrategy: boolean;
 }
 
-/** `kind: group` (DESIGN §3.5): upgrades, one after the other. */
+/** A parcel with `kind: group`, which runs several upgrades in sequence. */
 export interface Group {
   readonly kind: "group";
   readonly policy: GroupKeys["failure_policy"];
   readonly strategy: StrategyKeys | null;
-  /** In their order. */
+  /** The components, in upgrade order. */
   readonly components: readonly {
     readonly name: string;
     readonly version: string;
-    /** Id of its parcel. */
+    /** The id of the parcel that upgrades this component. */
     readonly upgrade: string;
   }[];
 }
 
 export interface ConfigChange {
-  /** On the node. */
+  /** The path of the config file on the node. */
   readonly path: string;
-  /** Its name under `templates/`. */
+  /** The template's path relative to the parcel's `templates/` directory. */
   readonly template: string;
   readonly overrides: Readonly<Record<string, string>>;
 }
@@ -101,7 +104,7 @@ export interface Registration {
   readonly generation: number;
   readonly by: string;
   readonly at: string;
-  /** Names of nodes, as they were resolved. */
+  /** The names of the nodes that the selectors matched at registration. */
   readonly targets: readonly string[];
   readonly escapes: readonly { readonly gate: string; readonly reason: string; readonly by: string }[];
 }

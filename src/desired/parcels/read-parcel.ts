@@ -20,7 +20,7 @@ import type { Parcel, PayloadFile, Registration } from "./parcel.ts";
 import { upgradeOf } from "./upgrade.ts";
 import { upgradeProblems } from "./upgrade-rules.ts";
 
-/** `parcels/<id>/`: its manifest, the files that it ships, and what `register` has written (DESIGN §3.3). */
+/** Reads and validates a parcel directory: its manifest, its payload and its registration. */
 export function readParcel(source: YamlSource, id: string, files: DesiredFiles): Checked<Parcel> {
   const manifest = readManifest(source);
   const registration = readRegistration(id, files);
@@ -35,7 +35,7 @@ export function readParcel(source: YamlSource, id: string, files: DesiredFiles):
   return { value: parcelOf(manifest.value, read), diagnostics };
 }
 
-/** What git stores in another form than its author sees. */
+/** Reports payload files that git stores as Git LFS or git-crypt placeholders. */
 function standIns(directory: string, shipped: readonly PayloadFile[]): readonly Diagnostic[] {
   return shipped.flatMap(({ name, content }) => {
     const problem = standInProblem(`${directory}/${name}`, content);
@@ -159,7 +159,7 @@ function readRegistration(id: string, files: DesiredFiles): Checked<Registration
   return { value: checked.value, diagnostics: [...diagnostics, ...checked.diagnostics] };
 }
 
-/** Where a parcel keeps what it ships. */
+/** The subdirectory that holds the files of each kind of parcel. */
 const DIRECTORIES = {
   command: "payload",
   upgrade: "templates",
@@ -167,7 +167,7 @@ const DIRECTORIES = {
   patch: "payload",
 } as const satisfies Record<ParcelKeys["kind"], string>;
 
-/** `manifest`: parcel.yaml, of whatever kind. */
+/** Returns a parcel's payload or template files. The `kind` in `manifest` decides which directory is read. */
 export function shippedFiles(
   id: string,
   files: DesiredFiles,
@@ -180,13 +180,13 @@ export function shippedFiles(
   });
 }
 
-/** Also files that git does not know. */
+/** Returns the git command that restores a parcel's directory from a commit and removes untracked files. */
 export function restoreCommand(id: string, commit: string): string {
   const directory = parcelDirectory(id);
   return `git restore --staged --worktree --source ${commit} -- ${directory} && git clean -fdq ${directory}`;
 }
 
-/** What was registered names each file by its hash: nothing may come, go or change afterwards. */
+/** Reports payload files that were added, removed or changed since registration recorded their hashes. */
 function changedFiles(
   source: YamlSource,
   { id, payload, kind }: ParcelKeys,
@@ -199,7 +199,7 @@ function changedFiles(
     if (registered === now) return [];
     const what = now === undefined ? "is missing" : registered === undefined ? "was added" : "was changed";
     const message = `${DIRECTORIES[kind]}/${name} ${what} since the parcel was registered`;
-    // As it was then, whether the change is committed or not.
+    // Restoring from the registration commit works whether or not the change has been committed.
     const registration = `$(git log -1 --format=%h -- ${registrationFile(id)})`;
     const hint = `Before the merge: rollcall register ${id}; after it: ${restoreCommand(id, registration)}`;
     return [problemAt(source, ["payload"], "key", { code: "payload-changed", message, hint })];

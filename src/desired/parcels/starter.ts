@@ -2,7 +2,7 @@ import { runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { plain } from "../edit/yaml-text.ts";
 import { type Profile, programOf } from "../schema/profile.ts";
 
-/** The files of a new parcel: every line does what it says, and registered as it is it harms nobody. */
+/** Returns the files of a new command parcel: a working example that is harmless if registered unchanged. */
 export function starterFiles(id: string, target: string): { readonly manifest: string; readonly payload: string } {
   return { manifest: manifest(id, target), payload: "greeting = hello\n" };
 }
@@ -30,7 +30,10 @@ rollback: rm -f /etc/example.conf
 risk: risky
 `;
 
-/** A new version of the service that the profile describes. It is registered once address and checksum are true. */
+/**
+ * Returns the manifest of a new upgrade parcel for a profile. The user must fill in the URL and checksum before
+ * registering it.
+ */
 export function starterUpgrade(id: string, profile: string, runs: Pick<Profile, "runtime" | "install_target">): string {
   const program = programOf(runs).replace(/^.*\//, "");
   return `# A new version of a running service. Then run: rollcall register ${id}

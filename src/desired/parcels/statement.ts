@@ -3,8 +3,8 @@ import type { Fleet } from "../desired-state.ts";
 import type { Parcel } from "./parcel.ts";
 
 /**
- * What a parcel's signature is over (DESIGN §3.3): the bytes of parcel.yaml, all that it ships, and the one fleet for which it
- * counts. The fleet's home is left out: a repository may move.
+ * Returns the text that a parcel's signature covers: the digests of the manifest and payload, and the fleet id. The
+ * fleet's home is omitted so that the repository can move.
  */
 export function parcelStatement({ id, digest, files }: Pick<Parcel, "id" | "digest" | "files">, fleet: Fleet): string {
   const payload = files.map(({ name, content }) => `${content.sha256}  ${name}\n`).join("");
@@ -18,7 +18,10 @@ export function parcelStatement({ id, digest, files }: Pick<Parcel, "id" | "dige
   return `${lines.join("\n")}\n`;
 }
 
-/** Whether one of these fleet files asks for its signature: a change that takes the duty away is not freed of it yet. */
+/**
+ * Returns whether any of the given fleet settings requires the parcel to be signed. Callers pass old and new settings,
+ * so a change cannot exempt itself.
+ */
 export function needsSignature(
   { risk }: Pick<Parcel, "risk">,
   fleets: readonly (Pick<Fleet, "signatures"> | undefined)[],

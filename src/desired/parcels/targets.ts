@@ -6,7 +6,7 @@ import { selects } from "../selectors.ts";
 import { groupProfiles } from "./group-fit.ts";
 import type { Parcel } from "./parcel.ts";
 
-/** The nodes that a parcel's `targets:` stand for now, in roster order, and what is wrong with the names in it. */
+/** Resolves a parcel's `targets` to the current nodes, in roster order, and reports invalid selectors. */
 export function targetFacts(
   { selectors, canary, change }: Pick<Parcel, "selectors" | "canary" | "change">,
   roster: Pick<Draft, "nodes" | "names" | "parcels">,
@@ -33,7 +33,7 @@ interface Resolved {
   readonly problem: SelectorFacts["problem"];
 }
 
-/** The nodes that a selector stands for, and what is wrong where it can stand for none. */
+/** Returns the nodes that match a selector, and a problem if the selector names something unknown. */
 export function resolve(written: string, { nodes, names }: Roster): Resolved {
   const fits = nodes.filter(({ stem, value }) => selects(written, { ...value, name: stem }, names.roles));
   if (written === "all") return { fits, problem: null };
@@ -42,7 +42,7 @@ export function resolve(written: string, { nodes, names }: Roster): Resolved {
   if (kind === undefined) {
     const all = [...names.nodes, ...nodes.flatMap(({ value: node }) => node.aliases)];
     const hint = meant(written, all, null, "Correct the name, or add it to the aliases of the node that it means.");
-    // A node whose own file has errors is there, and they say so.
+    // A node with an invalid file still exists, and its errors are reported separately.
     return answer(fits, isKnown || names.nodes.has(written), `there is no node ${written}`, hint);
   }
   if (kind === "class") {

@@ -17,8 +17,8 @@ import { groupFit } from "./group-fit.ts";
 import type { Parcel, Upgrade } from "./parcel.ts";
 
 /**
- * An upgrade that was merged never changes, while its profile, roles and nodes do: what does not fit it any more is refused there. Only the
- * newest of a profile counts.
+ * Validates the newest registered upgrade of each profile. The upgrade is immutable, so changes to profiles, roles or
+ * nodes that conflict with it are errors.
  */
 export const registeredUpgrades: Rule = (draft) => {
   const withdrawn = new Set(draft.fleet?.value.withdrawn.map(({ parcel }) => parcel));
@@ -41,7 +41,7 @@ function unknownProfile(name: string): ProblemText {
   return { code: "unknown-profile", message: `there is no profile ${name}`, hint };
 }
 
-/** How an upgrade fits its profile, the nodes and their roles (DESIGN §3.5). */
+/** Validates an upgrade against its profile, its target nodes and their roles. */
 export function upgradeFit(entry: DraftEntry<Parcel>, draft: Draft): readonly Diagnostic[] {
   const { change } = entry.value;
   if (change.kind !== "upgrade") return [];
@@ -71,7 +71,10 @@ function addresses({ artifacts }: Upgrade, { runtime }: Profile): ProblemText[] 
   });
 }
 
-/** A variable that one node lacks is a finding here, and not on the node. */
+/**
+ * Renders a config template for every target, so that a missing variable is reported at validation instead of during
+ * the rollout.
+ */
 function templates(
   { stem, value: { files } }: DraftEntry<Parcel>,
   { configs }: Upgrade,
@@ -103,7 +106,7 @@ interface Disputed {
   readonly problem: ProblemText;
 }
 
-/** A path has one owner: a role that declares it too would put the old file under the new program. */
+/** Reports roles that manage a path which the upgrade also writes, because the role would restore the old file. */
 function owners(change: Upgrade, profile: Profile, nodes: readonly DraftEntry<NodeFile>[], draft: Draft): Disputed[] {
   const own = [
     ...(change.artifacts.length === 0 ? [] : [{ path: ["binary_name"], file: programOf(profile) }]),
@@ -124,7 +127,10 @@ function owners(change: Upgrade, profile: Profile, nodes: readonly DraftEntry<No
   });
 }
 
-/** `place`: how a sentence begins that says what to write there. */
+/**
+ * Returns the conflict between a role's resource and a file of the upgrade, or null. `place` is the opening phrase of
+ * the hint.
+ */
 function dispute(spec: ResourceSpec, file: string, whose: string, place: string): ProblemText | null {
   const why = provides(spec, "directory") ? openDirectory(spec as PathSpec, file) : null;
   if (why !== null) {
@@ -138,7 +144,10 @@ function dispute(spec: ResourceSpec, file: string, whose: string, place: string)
   return { code: "two-owners", message: `${file} is declared by ${whose}, too`, hint };
 }
 
-/** What is wrong with a folder above the file, as the node judges it (shell/functions/upgrades.ts); null: nothing. */
+/**
+ * Returns why a declared parent directory of `file` is unsafe, or null if it is safe. The node makes the same check
+ * during the upgrade.
+ */
 function openDirectory({ path, state, owner, mode }: PathSpec, file: string): string | null {
   if (!file.startsWith(`${path}/`)) return null;
   if (state === "absent") return "is to be removed";

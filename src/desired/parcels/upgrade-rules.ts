@@ -10,7 +10,7 @@ const WAVES = { type: "waves" } as const satisfies StrategyKeys;
 
 export type Found = readonly [at: YamlPath, problem: ProblemText];
 
-/** What must hold of an upgrade by itself (DESIGN §3.5), all at once. */
+/** Returns all problems that can be found in an upgrade manifest without reading other fleet files. */
 export function upgradeProblems(
   source: YamlSource,
   keys: UpgradeKeys,
@@ -130,7 +130,7 @@ const OPTIONS = {
   skip_validation: ["all_at_once"],
 } as const;
 
-/** A key that has no effect is refused: somebody counts on it. */
+/** Rejects options that the chosen strategy ignores, because the author presumably relies on them. */
 export function strategyProblems({ strategy = WAVES }: Pick<UpgradeKeys, "strategy">): Found[] {
   return Object.entries(OPTIONS).flatMap(([key, types]): Found[] => {
     const isUnused =

@@ -26,7 +26,7 @@ export function upgradeOf(keys: UpgradeKeys): Upgrade {
   };
 }
 
-/** As far as they are written; what is missing is a finding of the rules. */
+/** Returns the artifacts that the manifest fully specifies. `upgradeProblems` reports incomplete artifacts. */
 function artifactsOf({ target_url: url, target_checksum: checksum }: UpgradeKeys): readonly Artifact[] {
   if (url === undefined) return [];
   if (typeof url === "string") {
@@ -39,7 +39,7 @@ function artifactsOf({ target_url: url, target_checksum: checksum }: UpgradeKeys
   });
 }
 
-/** Of an image: its address holds the digest. */
+/** Extracts the SHA-256 from a container image reference that ends in `@sha256:…`. */
 export function digestIn(url: string): string | undefined {
   return /@sha256:([0-9a-f]{64})$/.exec(url)?.[1];
 }

@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../../kit/diagnostic.ts";
 
-/** Ansible's modules, and the resource that does the same. */
+/** Maps Ansible modules to the equivalent resource types. */
 const TYPES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     apt: "package",
@@ -21,7 +21,7 @@ const TYPES: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-/** Ansible's keys and ours. One that depends on the type is listed as `TYPE.KEY`. */
+/** Maps Ansible's parameter names to rollcall's keys. Type-specific entries have the form `TYPE.KEY`. */
 const KEYS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     dest: "path",
@@ -49,7 +49,7 @@ const KEYS: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-/** Keys that also take a list in Ansible, and our key for the list. */
+/** Maps keys that accept a list in Ansible to the rollcall key that takes the list. */
 const LIST_KEYS: ReadonlyMap<string, string> = new Map([["package.name", "names"]]);
 
 export function ansibleTypeHint(module: string): string | undefined {
@@ -57,7 +57,7 @@ export function ansibleTypeHint(module: string): string | undefined {
   return type === undefined ? undefined : `For Ansible's ${module}, write type: ${type}.`;
 }
 
-/** Names the key to use where a resource of this type was written as in Ansible. */
+/** Adds a hint with the right key to a diagnostic that was caused by an Ansible parameter name. */
 export function withAnsibleHint(diagnostic: Diagnostic, type: string): Diagnostic {
   const key = diagnostic.key.split(".").at(-1) ?? "";
   const listKey = diagnostic.code === "wrong-type" ? LIST_KEYS.get(`${type}.${key}`) : undefined;

@@ -8,7 +8,7 @@ import type { RoleFile } from "./read-role.ts";
 import { roleDigest } from "./role-digest.ts";
 import { withSecretRevisions } from "./secret-revisions.ts";
 
-/** Several states share the files that did not change, and so the roles made of them. */
+/** Caches the `Role` built from each file, so that desired states with unchanged files share it. */
 const cache = new WeakMap<RoleFile, Role>();
 
 export function assembleRole(

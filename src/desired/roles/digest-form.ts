@@ -3,15 +3,15 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { ResourceSpec } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 
-/** A resource record as digests contain it. */
+/** Returns a resource's declaration in the form that is hashed into digests. */
 export function digestedSpec(spec: ResourceSpec): Readonly<Record<string, unknown>> {
   const { alwaysHashed = [], schema } = resourceType(spec.type);
   return digestForm(alwaysHashed, schema, spec);
 }
 
 /**
- * Drops every later key that has its default. Otherwise a release that adds a key would change the digests of
- * unchanged files, roll out every role again, and void the operators' claims.
+ * Drops keys that have their default value, unless they are in `alwaysHashed`. Otherwise a release that adds a key
+ * would change the digests of unchanged files, roll out every role again and invalidate claims.
  */
 export function digestForm(
   alwaysHashed: readonly string[],

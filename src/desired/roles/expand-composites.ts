@@ -8,8 +8,8 @@ import type { ProblemText } from "../problem-at.ts";
 const REFERENCES = ["restart_on", "reload_on", "run_on"];
 
 /**
- * Replaces each resource that stands for several, such as a list of packages or a shipped tree, by its parts. They keep
- * its place and its common keys, and a reference to its id means all of them.
+ * Expands composite resources, such as a package list or a directory tree, into individual resources. The parts keep
+ * the position and common keys, and a reference to the composite's id refers to all parts.
  */
 export function expandComposites<Placed extends { readonly spec: ResourceSpec }>(
   resources: readonly Placed[],

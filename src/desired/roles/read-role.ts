@@ -16,13 +16,16 @@ import type { YamlValue } from "../yaml/values.ts";
 import { ansibleTypeHint, withAnsibleHint } from "./ansible-hints.ts";
 import { expandComposites } from "./expand-composites.ts";
 
-/** A manifest as its file has it. */
+/** A parsed role manifest, with the content of the files that its resources use. */
 export interface RoleFile extends Omit<RoleKeys, "resources"> {
-  /** The resources without errors of their own. */
+  /** The resources that passed validation. */
   readonly resources: readonly PlacedResource[];
-  /** False when some resource was left out: then what is not here may still be meant. */
+  /** False if an invalid resource was omitted, in which case a reference to a missing resource may still be correct. */
   readonly complete: boolean;
-  /** With `syntax: jinja`, resources and health checks are here as written, and the lists above are empty. */
+  /**
+   * The unrendered resources and health checks of a role with `syntax: jinja`. Such a role's `resources` and `health`
+   * are empty.
+   */
   readonly unexpanded?: {
     readonly resources: readonly ValueMap[];
     readonly health: Value;
@@ -32,7 +35,7 @@ export interface RoleFile extends Omit<RoleKeys, "resources"> {
 }
 
 export interface PlacedResource {
-  /** Its place in the file's list. */
+  /** The resource's index in the manifest's `resources` list. */
   readonly index: number;
   readonly declared: Declared;
 }
@@ -41,7 +44,7 @@ const TYPES = new Map<string, ResourceType>(
   RESOURCE_CATALOGUE.map((type) => [type.type, type as unknown as ResourceType]),
 );
 
-/** What the manifest alone says: plain JSON, the same for the same text. */
+/** A role manifest without the content of its files. It is plain JSON and depends only on the manifest's text. */
 export interface RoleManifest extends Omit<RoleFile, "resources"> {
   readonly resources: readonly (Pick<PlacedResource, "index"> & Pick<Declared, "spec" | "only">)[];
 }
@@ -78,7 +81,7 @@ function readJinjaManifest(source: YamlSource): Checked<RoleManifest> {
   return { value: { ...top.value, resources: [], complete: false, unexpanded: { resources, health } }, diagnostics };
 }
 
-/** One rendered resource of a Jinja role, read like a manifest that has only this one. */
+/** Validates one rendered resource of a Jinja role and loads the files that it refers to. */
 export function readShippedResource(
   source: YamlSource,
   index: number,
@@ -91,7 +94,7 @@ export function readShippedResource(
   return { value: shipped.resources, diagnostics: [...read.diagnostics, ...shipped.diagnostics] };
 }
 
-/** Says what to do about a key that only a Jinja role has. */
+/** Adds a hint about `syntax: jinja` to a diagnostic about a key that only Jinja roles support. */
 function withJinjaHint(diagnostic: Diagnostic): Diagnostic {
   const { code, key } = diagnostic;
   const isJinja =
@@ -118,10 +121,12 @@ export function readResource(
   return { value: { index, spec, ...(only === undefined ? {} : { only }) }, diagnostics: [] };
 }
 
-/** Of manifests that ship no file: several states share them. */
+/** Caches the roles that refer to no files, so that several desired states can share them. */
 const alone = new WeakMap<RoleManifest, RoleFile>();
 
-/** With the files that it ships. `role` is the file's stem: they lie in the folder of that name. */
+/**
+ * Attaches the content of a role's files to its manifest. `role` names the directory under host-roles/ that holds them.
+ */
 export function withShippedFiles(
   manifest: RoleManifest,
   source: YamlSource,
@@ -163,7 +168,7 @@ function shippedResources(
   return { resources, diagnostics };
 }
 
-/** The type that reads a resource, or why there is none. */
+/** Returns the resource type named by an entry's `type` key, or a diagnostic if that key is missing or invalid. */
 function typeOf(source: YamlSource, path: (string | number)[], value: YamlValue): ResourceType | Diagnostic {
   const at = (part: "key" | "value", key: string[], code: string, message: string, hint: string): Diagnostic =>
     problemAt(source, [...path, ...key], part, { code, message, hint });

@@ -8,14 +8,14 @@ import type { RoleFile } from "./read-role.ts";
 const ALWAYS_HASHED = ["requires", "mutually_exclusive", "mode", "risk", "on_release", "rollout"];
 
 /**
- * The unit digest of a role (DESIGN §3.2): lower-case hex SHA-256 over its manifest, defaults filled in, and the digests
- * of the files it ships. Comments and the order of keys do not count; everything that is read does.
+ * Returns a role's digest: the hexadecimal SHA-256 of its parsed manifest and the digests of its files. Comments and
+ * key order do not affect it.
  */
 export function roleDigest(role: RoleFile): string {
   return sha256Hex(stableJson(digested(role)));
 }
 
-/** The same without `version`: what must not change under an unchanged version. */
+/** Returns a role's digest without its `version`, to detect content that changed without a version increment. */
 export function roleContentDigest(role: RoleFile): string {
   return sha256Hex(stableJson({ ...digested(role), version: null }));
 }

@@ -7,8 +7,8 @@ import { problemAt } from "../problem-at.ts";
 import { roleContentDigest } from "./role-digest.ts";
 
 /**
- * A role whose manifest or files differ from the base's needs a greater `version` (DESIGN §3.2): people know what a node has by name and
- * version. Comments, key order and spelling do not count; roles that either side cannot read are left out.
+ * Reports roles whose content differs from the base without a greater `version`, since operators identify a role by
+ * name and version. Formatting changes and invalid roles are ignored.
  */
 export function roleVersions(base: DesiredFiles, head: DesiredFiles): readonly Diagnostic[] {
   return [...new Set(changedPaths(base, head).flatMap(roleOf))].flatMap((role) => {

@@ -1,9 +1,9 @@
 import type { DesiredState, Node, Role } from "../desired-state.ts";
 
-/** The base role: every Linux node has it without naming it, as soon as its manifest exists (host-state §6). */
+/** The name of the base role. If the role exists, every Linux node has it implicitly. */
 export const BASE_ROLE = "host";
 
-/** Names of a node's roles, the base role first; `known` are the roles that exist. */
+/** Returns the names of a node's roles, including the implicit base role. `known` holds the roles that exist. */
 export function roleNamesOf(
   node: Pick<Node, "os" | "roles">,
   known: { has(name: string): boolean },
@@ -13,8 +13,8 @@ export function roleNamesOf(
 }
 
 /**
- * A node's roles in apply order: `host` first, then each after those it requires, otherwise as the node lists them
- * (DESIGN §3.2). What `host` itself requires goes before it.
+ * Returns a node's roles in apply order: `host` first, then in the listed order, with each role after the roles that it
+ * requires.
  */
 export function rolesOf(node: Pick<Node, "os" | "roles">, { roles }: Pick<DesiredState, "roles">): readonly Role[] {
   const lists = ordered.get(roles) ?? new Map<string, readonly Role[]>();
@@ -26,7 +26,7 @@ export function rolesOf(node: Pick<Node, "os" | "roles">, { roles }: Pick<Desire
   return list;
 }
 
-/** By the names of the roles: many nodes have the same. */
+/** Caches the ordered roles by their names, because many nodes have the same list. */
 const ordered = new WeakMap<DesiredState["roles"], Map<string, readonly Role[]>>();
 
 function inOrder(names: readonly string[], roles: DesiredState["roles"]): readonly Role[] {

@@ -5,7 +5,7 @@ import { roleNamesOf } from "../roles/roles-of.ts";
 import { didYouMean } from "../schema/nearest.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** The canary that a role names is one of its nodes (DESIGN §3.3, canary-not-a-target), and there is a first wave for it. */
+/** Checks that a role's canary is one of its nodes, and that the role is rolled out in waves. */
 export const canaries: Rule = (draft) =>
   draft.roles.flatMap((entry) => [...notATarget(draft, entry), ...withoutWaves(entry)]);
 
@@ -13,7 +13,7 @@ function notATarget(draft: Draft, role: DraftEntry<RoleFile>): Diagnostic[] {
   const { canary } = role.value.rollout;
   if (canary === undefined) return [];
   const node = draft.nodes.find(({ stem }) => stem === canary);
-  // A node whose file has errors of its own may have the role for all that is known.
+  // The node's file is invalid, so its roles are unknown.
   if (node === undefined && draft.names.nodes.has(canary)) return [];
   const targets = (one: typeof node) =>
     one !== undefined && roleNamesOf(one.value, draft.names.roles).includes(role.stem);

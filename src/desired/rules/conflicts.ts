@@ -14,8 +14,8 @@ interface Claim {
 }
 
 /**
- * Two roles of a node must not declare one path, unit or package differently, and one role not twice (DESIGN §3.2).
- * Claims that only one role makes cost nothing, and nodes are asked only about those that differ.
+ * Checks that two roles of a node do not declare the same path, unit or package differently, and that no role declares
+ * one twice. Nodes are examined only for declarations that differ.
  */
 export const conflicts: Rule = (draft) => {
   const claims = draft.roles.flatMap((role) =>
@@ -53,7 +53,7 @@ function conflict(first: Claim, second: Claim, draft: Draft): Diagnostic[] {
   ];
 }
 
-/** Two resources of one id have their own rule. */
+/** Reports a duplicate declaration within one role. `resourceIds` reports resources that share an id. */
 function sameRole(first: Claim, second: Claim): Diagnostic[] {
   const { id } = first.resource.declared.spec;
   if (first.resource === second.resource || second.resource.declared.spec.id === id) return [];
@@ -66,7 +66,9 @@ function sameRole(first: Claim, second: Claim): Diagnostic[] {
   ];
 }
 
-/** What a resource wants, whatever it is called and wherever its bytes come from. */
+/**
+ * Returns a comparison key for a resource's desired state, ignoring its id, its triggers and the source of its content.
+ */
 function declaration({ declared: { spec, content } }: PlacedResource): string {
   return stableJson({
     ...spec,
@@ -80,8 +82,8 @@ function declaration({ declared: { spec, content } }: PlacedResource): string {
 }
 
 /**
- * Claims that may be in each other's way. Of those that one role makes for the same nodes only the first meets others, and no two roles that
- * say the same are compared: what hundreds of roles need alike costs no square.
+ * Returns the pairs of claims that could conflict. Identical declarations are not paired, which avoids quadratic time
+ * when hundreds of roles declare the same resource.
  */
 function toCompare(group: readonly Claim[]): readonly (readonly [Claim, Claim])[] {
   const alike = [

@@ -35,7 +35,7 @@ import { unloadedNetwork } from "./unloaded-network.ts";
 import { unrenderedJinja } from "./unrendered-jinja.ts";
 import { unusedFiles } from "./unused-files.ts";
 
-/** What must hold across files (DESIGN §3.2); a new rule is one file and one line here. */
+/** The cross-file validation rules. To add a rule, write it in its own file and list it here. */
 const RULES: readonly Rule[] = [
   ownNames,
   knownNames,
@@ -61,7 +61,7 @@ const RULES: readonly Rule[] = [
   registeredUpgrades,
 ];
 
-/** Rules about resources. Each gets drafts whose roles are expanded for their nodes. */
+/** The validation rules for resources. They receive drafts in which Jinja roles are already expanded. */
 const RESOURCE_RULES: readonly Rule[] = [
   healthChecks,
   resourceIds,

@@ -4,10 +4,10 @@ import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** Each hop is a connection inside the one before it. */
+/** The longest allowed chain of jump hosts. Each hop is a connection tunnelled through the previous hop. */
 const MAX_HOPS = 8;
 
-/** A jump leads through other nodes of the roster, and never in a circle. */
+/** Checks that every `jump` names another node of the roster and that the jump hosts form no cycle. */
 export const jumps: Rule = ({ nodes, names }) => {
   const byName = new Map(nodes.map((entry) => [entry.stem, entry]));
   return nodes.flatMap((entry) => {
@@ -35,7 +35,7 @@ function jumpProblem(
     if (next === entry.stem) {
       return { code: "jump-cycle", message: `the jump hosts form a loop: ${way}`, hint: "Reach one of them directly." };
     }
-    // Into a circle of others: they are told.
+    // The chain leads into a cycle of other nodes, which report it themselves.
     if (seen) return null;
     if (trail.length > MAX_HOPS + 1) {
       const message = `the path to this node has more than ${MAX_HOPS} hops: ${way} …`;

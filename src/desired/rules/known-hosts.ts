@@ -5,7 +5,7 @@ import type { Rule } from "./rule.ts";
 
 const MAX_SHOWN = 20;
 
-/** OpenSSH skips what it cannot read, so the other lines still work and these are warnings. */
+/** Reports unparsable lines in known_hosts. These are warnings, because OpenSSH skips such lines and uses the rest. */
 export const readableHostKeys: Rule = ({ files }) => {
   const text = new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes() ?? new Uint8Array());
   const problem = { code: "unreadable-host-key", severity: "warning" } as const;

@@ -6,7 +6,7 @@ import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** Whatever a file names must exist: roles of nodes, roles of roles, nodes of ignored drift, withdrawn parcels. */
+/** Checks that every role, profile, node and parcel that a fleet file refers to exists. */
 export const knownNames: Rule = ({ fleet, nodes, groups, roles, names }) => {
   const role = (name: string) => unknown("role", name, names.roles, `host-roles/${name}.yaml`);
   const node = (name: string) => unknown("node", name, names.nodes, `roster/nodes/${name}.yaml`);
@@ -32,8 +32,8 @@ export const knownNames: Rule = ({ fleet, nodes, groups, roles, names }) => {
 };
 
 /**
- * What `only:` of a resource names should be there. For a class or a label it is a warning: the last machine of a release may
- * leave before the lines that were for it.
+ * Checks the selectors in each resource's `only`. An unknown class or label is just a warning, because its last node
+ * may be removed before the resource is.
  */
 export const knownSelectors: Rule = (draft) =>
   draft.roles.flatMap((role) =>
@@ -56,7 +56,7 @@ export function unknownSelectors(
 
 type Problem = ReturnType<typeof unknown>;
 
-/** Many nodes have the very same list. */
+/** Checks a list of names in every node file. Valid lists are cached, because many nodes share the same list. */
 function ofNodes(nodes: readonly DraftEntry<NodeFile>[], key: "roles" | "profiles", check: (name: string) => Problem) {
   const good = new Set<readonly string[]>();
   return nodes.flatMap((entry) => {

@@ -8,7 +8,7 @@ import { FILE_LIMIT, MEMORY_LIMIT, MIB } from "../limits.ts";
 import { problemOf } from "../problem-at.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
 
-/** Limits of size and count. This rule reads no content, and runs before the rules that do. */
+/** Enforces the size and count limits. This rule reads no file content, and runs before the rules that do. */
 export const limits: Rule = (draft) => [
   ...oversizedFiles(draft),
   ...draft.roles.flatMap((role) =>
@@ -52,7 +52,7 @@ function tooMuchInMemory(entry: DraftEntry<unknown>, contents: readonly FileCont
   return [at(entry, [], { code: "limit-exceeded", message, hint: "Ship them as one archive, or split them up." })];
 }
 
-/** A node lists only so many resources as created by rollcall, and would forget the rest. */
+/** Reports nodes with more resources than `OWNED_LIMIT`, the most that a node can track as created by rollcall. */
 function crowdedNodes(draft: Draft): readonly Diagnostic[] {
   if (draft.roles.reduce((sum, role) => sum + role.value.resources.length, 0) <= OWNED_LIMIT) return [];
   const counts = new Map<DraftEntry<unknown>, number>();

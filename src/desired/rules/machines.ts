@@ -2,7 +2,7 @@ import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** Two nodes must not be one machine: their reports would stand in for each other. */
+/** Checks that no two nodes have the same machine id, because their results would be confused with each other. */
 export const machines: Rule = ({ nodes }) => {
   const pinned = nodes.filter(({ value }) => value.machineId !== null);
   const byMachine = groupBy(pinned, ({ value }) => value.machineId);

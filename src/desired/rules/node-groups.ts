@@ -7,7 +7,10 @@ import type { NodeGroup } from "../schema/group.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** Two groups of a node that set one name differently need different priorities, unless something above them decides. */
+/**
+ * Reports groups of equal priority that set a variable or fact differently, unless the node or a higher group overrides
+ * it.
+ */
 export const groupConflicts: Rule = ({ groups, nodes }) => {
   const byName = new Map(groups.map((group) => [group.stem, group]));
   const alike = groupBy(
@@ -20,7 +23,7 @@ export const groupConflicts: Rule = ({ groups, nodes }) => {
   });
 };
 
-/** `groups` are in rising priority. */
+/** Reports conflicting variables or facts among `groups`, which must be sorted by increasing priority. */
 function disagreements(
   key: "vars" | "facts",
   groups: readonly DraftEntry<NodeGroup>[],

@@ -1,7 +1,7 @@
 import { nodeFile, profileFile } from "../layout.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** A file's stem is the name: others refer to it by that, so what the file says must be the same (host-state §1). */
+/** Checks that the name declared in each file matches the file name, which other files use to refer to it. */
 export const ownNames: Rule = ({ nodes, profiles, roles, parcels }) => [
   ...nodes
     .filter(({ stem, value }) => value.name !== stem)

@@ -2,7 +2,7 @@ import type { Diagnostic } from "../../kit/diagnostic.ts";
 import type { DraftEntry } from "../draft.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** A list that names the same thing twice has lost something, usually in a merge. */
+/** Reports duplicates in lists of names, which usually result from a bad merge. */
 export const repeatedNames: Rule = ({ nodes, roles }) => [
   ...nodes.flatMap((entry) => [
     ...repeated(entry, "roles", entry.value.roles),

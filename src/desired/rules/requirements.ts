@@ -7,7 +7,7 @@ import { didYouMean } from "../schema/nearest.ts";
 import type { NodeFile } from "../schema/node.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** `requires` never leads in a circle: it also says what is applied first (DESIGN §3.2). */
+/** Reports cycles in `requires`, which would leave the apply order undefined. */
 export const requiresCycles: Rule = ({ roles }) => {
   const byName = new Map(roles.map((entry) => [entry.stem, entry]));
   return roles.flatMap((entry) => {
@@ -21,7 +21,7 @@ export const requiresCycles: Rule = ({ roles }) => {
   });
 };
 
-/** `rollout.after` names existing roles, and forms no cycle together with `requires`. */
+/** Checks that `rollout.after` names existing roles and forms no cycle together with `requires`. */
 export const rolloutOrder: Rule = ({ roles, names }) => {
   const earlier = new Map(
     roles.map(({ stem, value }) => [stem, [...value.requires, ...(value.rollout.after ?? []).map(ownerOf)]]),
@@ -46,7 +46,7 @@ export const rolloutOrder: Rule = ({ roles, names }) => {
   );
 };
 
-/** The shortest path from a role back to itself; null when there is none. */
+/** Returns the shortest dependency path from a role back to itself, or null if there is no cycle. */
 function circleFrom(start: string, earlierThan: (role: string) => readonly string[]): readonly string[] | null {
   const cameFrom = new Map<string, string>();
   const queue = [start];
@@ -68,7 +68,7 @@ function wayTo(last: string, start: string, cameFrom: ReadonlyMap<string, string
   return [start, ...way];
 }
 
-/** What a role requires is on the same node, and what it excludes is not (host-state §2). */
+/** Checks that each node has the roles that its roles require, and no roles that exclude each other. */
 export const requirements: Rule = (draft) => {
   const tied = draft.roles.filter(({ value }) => value.requires.length + value.mutually_exclusive.length > 0);
   if (tied.length === 0) return [];
@@ -109,7 +109,7 @@ function excluded(
   there: ReadonlySet<string>,
   byName: ReadonlyMap<string, RoleFile>,
 ): Diagnostic[] {
-  // When both exclude each other, the first of them by name says it.
+  // If both roles exclude each other, only the alphabetically first role reports it.
   const said = (other: string) => other < name && (byName.get(other)?.mutually_exclusive.includes(name) ?? false);
   return role.mutually_exclusive
     .filter((other) => there.has(other) && other !== name && !said(other))
@@ -122,7 +122,7 @@ function excluded(
     );
 }
 
-/** At the role's place in the list; the base role has none when it is not listed. */
+/** Creates a diagnostic at a role's position in the node's `roles`, or at the key itself for the implicit base role. */
 function atRole(entry: DraftEntry<NodeFile>, role: string, problem: Parameters<typeof at>[2]): Diagnostic {
   const index = entry.value.roles.indexOf(role);
   return at(entry, index === -1 ? ["roles"] : ["roles", index], problem);

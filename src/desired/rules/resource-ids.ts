@@ -5,8 +5,8 @@ import type { PlacedResource } from "../roles/read-role.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
 
 /**
- * An id names one resource of its role, in drift items, in `restart_on` and in markers (pitfall 50). Two may share it where no
- * node is asked for both (`only:`).
+ * Checks that resource ids are unique within a role, because drift reports, `restart_on` and markers refer to them. Two
+ * resources may share an id if `only` keeps them on different nodes.
  */
 export const resourceIds: Rule = (draft) => {
   let nodes: ReturnType<typeof nodesByRole> | null = null;
@@ -45,7 +45,7 @@ function misled(entry: Parameters<typeof at>[0], index: number, spec: ResourceSp
   });
 }
 
-/** `file:/etc/motd` for a key of root's: ids stand in `restart_on` and in reports, and must not pass for a path. */
+/** Detects an id that looks like the default id of another resource, such as `file:/etc/motd` for an SSH key. */
 function isMisleading(spec: ResourceSpec): boolean {
   const { id } = spec;
   const claims = RESOURCE_TYPES.some((type) => id.startsWith(`${type}:`));

@@ -7,10 +7,13 @@ import type { RoleFile } from "../roles/read-role.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** What a resource that was left out for errors of its own might have answered. */
+/**
+ * Diagnostic codes that are suppressed when a role has invalid resources, because the omitted resources may be the
+ * cause.
+ */
 const ABOUT_MISSING_SIBLINGS = new Set(["broken-unit-file", "unknown-resource"]);
 
-/** What each resource type has to say of its own records. */
+/** Runs each resource type's own validation on the resources of that type. */
 export const resourceProblems: Rule = ({ roles }) =>
   roles.flatMap((entry) => {
     const { resources, complete } = entry.value;
@@ -28,15 +31,18 @@ export const resourceProblems: Rule = ({ roles }) =>
     return problems;
   });
 
-/** Roles without such a problem, which several states share. */
+/** Caches the roles that passed this rule, because several desired states share them. */
 const sound = new WeakSet<RoleFile>();
 
-/** `restart_on.0` is the first item of a list. */
+/** Converts a numeric segment of a dotted key, as in `restart_on.0`, to a list index. */
 function step(part: string): string | number {
   return /^\d+$/.test(part) ? Number(part) : part;
 }
 
-/** What a `secret_ref` names must be listed in fleet.yaml, so that no role reaches further on the runner (DESIGN §3). */
+/**
+ * Checks that fleet.yaml lists every secret that a `secret_ref` names, so that a role cannot read arbitrary data on the
+ * controller.
+ */
 export const listedSecrets: Rule = ({ fleet, nodes, roles, files }) => {
   if (fleet === null) return [];
   const { env, folder } = fleet.value.secrets;

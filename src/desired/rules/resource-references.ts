@@ -8,7 +8,9 @@ import { linkTarget } from "../../simulation/files/file-tree.ts";
 import type { Draft } from "../draft.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
 
-/** `restarts` and `reloads` must name a unit that is declared started on every node that gets the resource. */
+/**
+ * Checks that `restarts` and `reloads` name a systemd unit that is declared as started on every node with the resource.
+ */
 export const notifiedUnits: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   return draft.roles.flatMap((entry) =>
@@ -33,7 +35,7 @@ export const notifiedUnits: Rule = (draft) => {
   );
 };
 
-/** An edit of a file whose whole content is declared would be overwritten by every apply. */
+/** Reports edits to a file whose whole content is also declared, because every apply would overwrite the edit. */
 export const editedFiles: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   return draft.roles.flatMap((entry) =>
@@ -53,7 +55,7 @@ export const editedFiles: Rule = (draft) => {
   );
 };
 
-/** Two edits of one file that undo each other would never converge. */
+/** Reports two edits of one file that undo each other, because the node would never converge. */
 export const opposedEdits: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const edits = draft.roles.flatMap((entry) =>
@@ -80,7 +82,10 @@ export const opposedEdits: Rule = (draft) => {
   );
 };
 
-/** When the link changes, such a path names one file for the plan and the rollback, and another for the change itself. */
+/**
+ * Reports paths below a managed symlink. If the link changes, the plan and the rollback would see a different file than
+ * the change.
+ */
 export const pathsBelowLinks: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const links = everyResource(draft).flatMap((link) => {
@@ -103,7 +108,10 @@ export const pathsBelowLinks: Rule = (draft) => {
   );
 };
 
-/** No resource names the files of an archive or a checkout, so a purge of their directory would delete them all. */
+/**
+ * Reports `purge` on the directory of an archive or checkout. No resource declares those files, so all would be
+ * deleted.
+ */
 export const purgedContent: Rule = (draft) => {
   const nodesOf = nodeFinder(draft);
   const fillers = everyResource(draft).filter(
@@ -125,7 +133,7 @@ export const purgedContent: Rule = (draft) => {
   );
 };
 
-/** Like a health check, `unless` must be able to fail and must not change the node. */
+/** Checks that commands such as `unless` can fail and do not change the node, because audits run them. */
 export const auditChecks: Rule = ({ roles }) =>
   roles.flatMap((entry) =>
     entry.value.resources.flatMap(({ index, declared: { spec } }) =>

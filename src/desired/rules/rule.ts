@@ -8,13 +8,13 @@ import type { NodeFile } from "../schema/node.ts";
 import { isAskedOf } from "../selectors.ts";
 import type { YamlPath } from "../yaml/place.ts";
 
-/** One thing that must hold across files. Pure; a rule that finds nothing returns nothing. */
+/** A pure cross-file validation rule, which returns its diagnostics. */
 export type Rule = (draft: Draft) => readonly Diagnostic[];
 
-/** Several rules ask. */
+/** Caches the result of `nodesByRole`, which several rules use. */
 const having = new WeakMap<Draft, ReadonlyMap<string, readonly DraftEntry<NodeFile>[]>>();
 
-/** The nodes that have each role. */
+/** Maps each role name to the nodes that have the role. */
 export function nodesByRole(draft: Draft): ReadonlyMap<string, readonly DraftEntry<NodeFile>[]> {
   const known = having.get(draft);
   if (known !== undefined) return known;
@@ -25,7 +25,7 @@ export function nodesByRole(draft: Draft): ReadonlyMap<string, readonly DraftEnt
   return groups;
 }
 
-/** Some node may be asked for both: `having` are those that have the role of each, and neither leaves the other out. */
+/** Returns the nodes among `having` that get both resources, according to the resources' `only` selectors. */
 export function meetOn(
   [one, other]: readonly [Declared, Declared],
   having: readonly DraftEntry<NodeFile>[],
@@ -36,7 +36,7 @@ export function meetOn(
   return having.filter((node) => isAsked(one, node) && isAsked(other, node));
 }
 
-/** A finding at a value of an entry's file. */
+/** Creates a diagnostic located at a value in the entry's file. */
 export function at(entry: DraftEntry<unknown>, path: YamlPath, problem: ProblemText): Diagnostic {
   return problemAt(entry.source, path, "value", problem);
 }

@@ -3,7 +3,7 @@ import { resolve } from "../parcels/targets.ts";
 import { stageOf } from "../stage-of.ts";
 import { at, nodesByRole, type Rule } from "./rule.ts";
 
-/** A stage without nodes would let every change through untested. */
+/** Validates the stages. Each must have a node, because an empty stage would let changes through untested. */
 export const stageMembers: Rule = ({ fleet, nodes, names }) => {
   if (fleet === null || nodes.length < names.nodes.size) return [];
   const { stages } = fleet.value;

@@ -9,8 +9,8 @@ import type { NodeFile } from "../schema/node.ts";
 import { at, meetOn, nodesByRole, type Rule } from "./rule.ts";
 
 /**
- * A file with `template: true` is rendered for every node that has the role: a variable that is not defined on one of them
- * is a finding here, not on the node (DESIGN §3.2). Each is said once, with the nodes that lack it.
+ * Renders each file with `template: true` for every node that gets it, so that undefined variables are found at
+ * validation. Each problem is reported once, with the affected nodes.
  */
 export const templates: Rule = (draft) => {
   return draft.roles.flatMap((role) => {
@@ -56,7 +56,9 @@ function findings(
   return [...found.values()].map((finding) => placed(role, resource, source, finding));
 }
 
-/** At the place in the shipped file; of an inline text at its key, with the place in the message. */
+/**
+ * Locates a problem in the template file. For inline content, points to the key and puts the position in the message.
+ */
 function placed(
   role: DraftEntry<RoleFile>,
   resource: PlacedResource,

@@ -4,7 +4,9 @@ import type { RoleFile } from "../roles/read-role.ts";
 import type { YamlPath } from "../yaml/place.ts";
 import { at, type Rule } from "./rule.ts";
 
-/** A role without `syntax: jinja` ships braces as they are, which somebody who comes from Ansible does not expect. */
+/**
+ * Warns about Jinja in a role without `syntax: jinja`. Such text is copied literally, which surprises Ansible users.
+ */
 export const unrenderedJinja: Rule = ({ roles }) =>
   roles.flatMap((role) => {
     if (role.value.syntax === "jinja") return unmarkedTemplates(role);
@@ -33,7 +35,10 @@ export const unrenderedJinja: Rule = ({ roles }) =>
       : [...inResources, warn(["vars"], "nothing reads these variables")];
   });
 
-/** Ansible renders all inline content, so `template: true` is easy to forget. The `{{ .Name }}` of Go templates is not meant. */
+/**
+ * Warns about content that looks like Jinja but lacks `template: true`, which Ansible does not need. Go's `{{ .Name }}`
+ * is ignored.
+ */
 function unmarkedTemplates(role: DraftEntry<RoleFile>): readonly Diagnostic[] {
   return (role.value.unexpanded?.resources ?? []).flatMap(({ template, content, source }, index) => {
     const isInline = typeof content === "string" && /\{[{%][-+]?\s*[A-Za-z_('"]/.test(content);

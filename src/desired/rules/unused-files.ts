@@ -5,7 +5,7 @@ import type { Expansion } from "../expansion/expand-roles.ts";
 import { fileKind, roleFilesDirectory } from "../layout.ts";
 import { problemOf } from "../problem-at.ts";
 
-/** A file under `files/` that no resource names is shipped nowhere: a warning, since somebody thought it would be. */
+/** Warns about files under a role's `files/` directory that no resource uses. */
 export const unusedFiles = ({ files, roles, names }: Draft, { usedFiles }: Expansion): readonly Diagnostic[] => {
   const shipped = files.paths.filter(
     (path) => path.startsWith("host-roles/") && path.includes("/files/") && !usedFiles.includes(path),
