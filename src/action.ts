@@ -3,17 +3,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { getInput, getMultilineInput, setOutput } from "@actions/core";
 
-/** Inputs that the command line reads from its environment. */
+/** Maps each action input that the CLI reads from the environment to its variable. */
 const IN_ENVIRONMENT = {
   token: "GITHUB_TOKEN",
   "ssh-key": "ROLLCALL_SSH_KEY",
   "ssh-signer": "ROLLCALL_SSH_SIGNER",
   "signing-key": "ROLLCALL_SIGNING_KEY",
 };
-/** What people write when they start a run by hand, and what a comment hands on: options of the same names. */
+/**
+ * Action inputs that become CLI options of the same name. They come from a manual workflow run or a pull request
+ * comment.
+ */
 const OPTIONS = ["accept_escalation", "take_over_lock", "main_rewritten", "instead", "answer_to"];
 
-// The JavaScript action (.github/action/action.yml): its inputs become one command line of `rollcall ci`, near no shell.
+// This is the entry point of the GitHub action. It turns the inputs into arguments of `rollcall ci` without using a
+// shell.
 for (const [input, variable] of Object.entries(IN_ENVIRONMENT)) {
   const value = getInput(input);
   if (value !== "") process.env[variable] = value;

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve, sep } from "node:path";
 import type { AnsibleSource } from "../../ports/ansible-source.ts";
 import { workTreeOf } from "../git/git-directory.ts";
 
-/** The Ansible project around a directory of playbooks or roles. */
+/** Opens the Ansible project that contains a directory of playbooks or roles. */
 export function ansibleSource(directory: string, extraRolePaths: readonly string[]): AnsibleSource {
   const candidates = [directory, dirname(directory), dirname(dirname(directory))];
   const root =

@@ -6,7 +6,7 @@ import type { VaultReader } from "../../ports/ansible-source.ts";
 const ENVELOPE = /^\s*\$ANSIBLE_VAULT;1\.[12];AES256\b[^\n]*\n([\da-f\s]+)$/;
 const PAYLOAD = /^([\da-f]+)\n([\da-f]{64})\n((?:[\da-f]{32})+)$/;
 
-/** Opens encrypted files with any of the passwords. Only `namesIn` sees their text. */
+/** Returns a reader that decrypts Ansible Vault files with any of the passwords. Only `namesIn` sees the plaintext. */
 export function vaultReader(
   passwordFiles: readonly string[],
   namesIn: (text: string) => readonly string[] | null,
@@ -15,7 +15,7 @@ export function vaultReader(
   return (path, text) => (passwords.length === 0 ? null : namesIn(decrypt(path, text, passwords)));
 }
 
-/** Like Ansible, this takes the bytes of the file without the ASCII whitespace around them. */
+/** Reads a password file and trims ASCII whitespace, as Ansible does. */
 function readPassword(path: string): Buffer {
   try {
     return Buffer.from(readFileSync(path, "latin1").replace(/^[\t-\r ]+|[\t-\r ]+$/g, ""), "latin1");

@@ -4,17 +4,17 @@ import { basename, dirname, join } from "node:path";
 import { DISK_FULL, DISK_FULL_HINT } from "../../kit/disk-full.ts";
 import { Trouble } from "../../kit/expected-error.ts";
 
-/** A name beside a file, for what is renamed onto it: the same folder, so that the rename is one step. */
+/** Returns a temporary file name in the same directory as `path`, so that renaming it to `path` is atomic. */
 export function stagedName(path: string): string {
   return join(dirname(path), `.${basename(path)}.${randomBytes(6).toString("hex")}.rollcall-staged`);
 }
 
-/** A leftover of an editor that was killed; no part of desired state. */
+/** Returns true for a temporary file left by an interrupted edit. Such files are not part of the desired state. */
 export function isStaged(name: string): boolean {
   return /^\..+\.[0-9a-f]{12}\.rollcall-staged$/.test(name);
 }
 
-/** Whoever reads the file meanwhile has the old one or the new one, whole. */
+/** Writes a file atomically, so that a concurrent reader sees either the old or the new content. */
 export async function writeWhole(path: string, text: string): Promise<void> {
   const staged = stagedName(path);
   try {

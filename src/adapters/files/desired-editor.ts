@@ -9,17 +9,17 @@ import { storedWrites } from "./desired-entries.ts";
 import { workingTreeFiles } from "./desired-files.ts";
 import { takeEditLock } from "./edit-lock.ts";
 
-/** Milliseconds; an edit of 10,000 nodes validates for a few seconds. */
+/** The default lock timeout in milliseconds. Validating an edit of 10,000 nodes takes a few seconds. */
 const PATIENCE = 30_000;
 
 export interface EditorOptions {
-  /** How long to wait for another editor, milliseconds. */
+  /** How long to wait for another process to release the edit lock, in milliseconds. */
   readonly patience?: number;
-  /** Called before each rename or removal; tests end the process there. */
+  /** A hook that runs before each rename or removal. Tests use it to kill the process midway. */
   readonly beforeOperation?: (path: string) => void;
 }
 
-/** The editor of a working tree: one at a time, all files or none (DESIGN §3.1). */
+/** Returns an editor for the working tree that runs one edit at a time and writes either all files or none. */
 export function desiredEditor(directory: string, options: EditorOptions = {}): DesiredEditor {
   const root = resolve(directory);
   return {
@@ -42,15 +42,15 @@ export function desiredEditor(directory: string, options: EditorOptions = {}): D
 
 interface Staged {
   readonly target: string;
-  /** null: the target is to go. */
+  /** The temporary file with the new content, or null if the target is to be deleted. */
   readonly fresh: string | null;
-  /** A copy of what is there now, for the way back; null when nothing is there. */
+  /** A backup of the target for rollback, or null if the target does not exist yet. */
   readonly old: string | null;
 }
 
 /**
- * Everything is on the disk beside its target before the first rename. A failure after that takes the way back; a kill
- * leaves the first files changed and the rest not, which is why the generation comes first.
+ * Writes all files to temporary names and then renames them into place, rolling back on failure. A killed process can
+ * leave only the first files changed, so the file with the generation must come first.
  */
 async function writeAll(
   root: string,
@@ -71,7 +71,7 @@ async function writeAll(
   } catch (error) {
     for (const { target, old } of done.reverse())
       await (old === null ? rm(target, { force: true }) : rename(old, target));
-    // A file that failed while it was staged is not in the list yet.
+    // A file that failed during staging is not in `staged` yet, so its temporary copies are found by name.
     await removeLeftovers(root);
     throw error;
   } finally {
@@ -95,7 +95,10 @@ async function stage(root: string, { path, text }: FileWrite): Promise<Staged> {
   return { target, fresh, old };
 }
 
-/** What is at a path, its links followed: a rename onto a link would replace the link. */
+/**
+ * Reads the file at `path`, or returns null if it is missing. Symlinks are resolved because a rename would replace the
+ * link itself.
+ */
 async function existingFile(path: string): Promise<{ target: string; mode: number; bytes: Uint8Array } | null> {
   try {
     const target = await realpath(path);
@@ -119,7 +122,7 @@ async function writeSynced(path: string, bytes: Uint8Array, mode: number): Promi
   } finally {
     await file.close();
   }
-  // The umask has a say in open, not here.
+  // The umask restricts the mode passed to `open`, so the exact mode is set afterwards.
   await chmod(path, mode);
 }
 
@@ -132,7 +135,7 @@ async function syncDirectory(directory: string): Promise<void> {
   }
 }
 
-/** What an editor that was killed left beside its targets. Only under the lock: nobody else stages then. */
+/** Removes temporary files left by an interrupted edit. The caller must hold the edit lock. */
 async function removeLeftovers(root: string): Promise<void> {
   for (const directory of DESIRED_DIRECTORIES) {
     const names = await readdir(join(root, directory), { recursive: true }).catch(() => []);

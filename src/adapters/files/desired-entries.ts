@@ -2,14 +2,14 @@ import path from "node:path/posix";
 import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles, RefusedFile } from "../../ports/desired-files.ts";
 
-/** What stands at a path, in a working tree or in a commit. */
+/** The kind of entry at a path in a working tree or commit. */
 export type DesiredEntry =
   | { readonly kind: "file" }
   | { readonly kind: "link"; readonly target: string }
   | { readonly kind: "other"; readonly what: string };
 
 export interface ResolvedEntries {
-  /** Path → the path whose bytes it has: itself, or what a link leads to. Sorted. */
+  /** Maps each path, in sorted order, to the file that holds its content: the path itself or its symlink target. */
   readonly files: ReadonlyMap<string, string>;
   readonly refused: readonly RefusedFile[];
   readonly storedAs: ReadonlyMap<string, string>;
@@ -17,19 +17,19 @@ export interface ResolvedEntries {
 
 const MAX_LINKS = 8;
 
-/** Such a file is listed under its `.yaml` name, so that the rest of the program knows one name for each manifest. */
+/** Returns true for a manifest that ends in `.yml`. It is listed as `.yaml`, so that other code needs only one name. */
 function isYmlManifest(name: string): boolean {
   return /^(roster\/fleet|(roster\/(nodes|groups|profiles)|host-roles)\/[^/]+)\.yml$/.test(name);
 }
 
-/** The writes with the paths under which their files are stored. */
+/** Maps the path of each write to the name that the file really has, such as `.yml` instead of `.yaml`. */
 export function storedWrites(writes: readonly FileWrite[], { storedAs }: DesiredFiles): readonly FileWrite[] {
   return writes.map((write) => ({ ...write, path: storedAs?.get(write.path) ?? write.path }));
 }
 
 /**
- * Follows links by name only, so that a working tree and the commit made from it give the same answer, and so that
- * nothing outside the desired folders is ever read: a link in a pull request must not bring a key of the runner in.
+ * Resolves symlinks by name only, so that a working tree and its commit give the same result. Nothing outside the
+ * desired-state directories is read, because a link in a pull request could otherwise expose a key on the runner.
  */
 export function resolveEntries(entries: ReadonlyMap<string, DesiredEntry>): ResolvedEntries {
   const files = new Map<string, string>();

@@ -12,13 +12,12 @@ import { LazyFile } from "./lazy-file.ts";
 import { lineEndConversion } from "./line-endings.ts";
 
 export interface WorkingTree extends DesiredFiles {
-  /** What was read and is kept: it stays as it is, whatever happens to the file. */
+  /** Returns the file's content if it is already cached in memory. Later changes on disk do not affect it. */
   known(path: string): FileContent | undefined;
 }
 
 /**
- * The desired files of a working tree as `git add -A` would store them. Folders are listed now; a file is read when it is first
- * asked for, once, and hashed only when somebody compares it.
+ * Lists the desired-state files of a working tree as `git add -A` would store them. Files are read and hashed lazily.
  */
 export async function workingTreeFiles(root: string): Promise<WorkingTree> {
   const entries = new Map<string, DesiredEntry>();
@@ -66,7 +65,7 @@ async function ignoredPaths(root: string): Promise<readonly string[]> {
     ...DESIRED_DIRECTORIES,
   );
   const paths = (listed ?? "").split("\0").map((path) => path.replace(/\/$/, ""));
-  // A fleet that is ignored as a whole, such as one in a scratch directory, is no part of the repository around it.
+  // If git ignores the whole fleet, as in a scratch directory, the surrounding repository's ignore rules do not apply.
   return paths.some((path) => /^roster\/fleet\.ya?ml$/.test(path)) ? [] : paths;
 }
 
@@ -100,14 +99,14 @@ async function entryOf(path: string, child: Dirent): Promise<DesiredEntry> {
 }
 
 /**
- * Of files of a working tree those that git stores in another form (Git LFS, git-crypt, any clean and smudge filter), with the filter's name:
- * what their author sees is not what nodes would get. git is asked only where some attributes name a filter.
+ * Returns the paths that git stores through a filter such as Git LFS or git-crypt, each with the filter's name. Nodes
+ * would receive different content from what the author sees.
  */
 async function filteredPaths(root: string, paths: readonly string[]): Promise<readonly (readonly [string, string])[]> {
   if (!hasFilters(root, paths)) return [];
   const input = paths.map((path) => `${path}\0`).join("");
   const answer = await demandGit(root, ["check-attr", "-z", "--stdin", "filter"], { input });
-  // path, `filter` and its value, each with a NUL after it.
+  // The output has three NUL-terminated fields for each file: the path, `filter` and the attribute's value.
   const words = answer.toString().split("\0");
   return paths.flatMap((path, index) => {
     const value = words[3 * index + 2] ?? "unspecified";
@@ -115,7 +114,7 @@ async function filteredPaths(root: string, paths: readonly string[]): Promise<re
   });
 }
 
-/** Whether git may store one of these in another form. */
+/** Returns true if any git attributes file that applies to `paths` mentions a filter. */
 function hasFilters(root: string, paths: readonly string[]): boolean {
   const own = paths.filter((path) => path.endsWith(".gitattributes") && basename(path) === ".gitattributes");
   return [".gitattributes", ".git/info/attributes", ...own].some((path) => namesFilter(join(root, path)));

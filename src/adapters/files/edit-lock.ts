@@ -10,21 +10,21 @@ import { bootId, isGone, processBegin } from "./process-start.ts";
 interface Holder {
   readonly pid: number;
   readonly host: string;
-  /** When the process began, in the kernel's words, where they can be read: numbers are given to new processes again. */
+  /** The start time of the process, or null if it is unavailable. It detects a reused PID. */
   readonly began: string | null;
-  /** Tells this lock from every other one. */
+  /** A random value that identifies this acquisition of the lock. */
   readonly token: string;
 }
 
 const LOCK = "rollcall-edit.lock";
 
-/** Milliseconds after which a takeover that was itself cut off is forgotten; it lasts less than one. */
+/** The age in milliseconds at which an interrupted lock takeover is discarded. A takeover normally takes under 1 ms. */
 const TAKEOVER_LIMIT = 60_000;
 
 /**
- * The right to edit a working tree. The lock is a file that names its holder and appears with its content in one step
- * (a link). A holder of this machine that no longer runs is taken over from; of a holder on another machine (a shared
- * disk) nothing is known, so a person must decide.
+ * Acquires the lock for editing a working tree. The lock file names its holder and is created atomically with a hard
+ * link. A dead holder on this machine is replaced. A holder on another machine cannot be checked, so the user must
+ * decide.
  */
 export async function takeEditLock(root: string, patience: number): Promise<{ release(): Promise<void> } | EditorBusy> {
   const path = lockPath(root);
@@ -51,8 +51,8 @@ export async function takeEditLock(root: string, patience: number): Promise<{ re
 }
 
 /**
- * Two that find the same dead lock must not both remove it: the later removal could hit the winner's new one. So the
- * removal itself is for one at a time, and looks again first.
+ * Removes the lock of a dead process. A second lock serializes the removal, because otherwise a slower process could
+ * delete the lock that a faster one has just acquired.
  */
 async function takeOver(ticket: string, path: string, dead: Holder): Promise<void> {
   const breaking = `${path}.takeover`;
@@ -70,7 +70,9 @@ async function takeOver(ticket: string, path: string, dead: Holder): Promise<voi
   }
 }
 
-/** Beside the roster when there is no git. */
+/**
+ * Returns the path of the lock file: inside the git directory, or in the fleet's root if there is no git repository.
+ */
 function lockPath(root: string): string {
   const git = gitDirectoryOf(root);
   return git === null ? join(root, `.${LOCK}`) : join(git, LOCK);
@@ -90,7 +92,7 @@ async function linked(from: string, to: string): Promise<boolean> {
   }
 }
 
-/** null: it went away meanwhile, or is no lock of ours. */
+/** Returns the holder of the lock, or null if the lock file is missing or invalid. */
 async function holderOf(path: string): Promise<Holder | null> {
   try {
     return JSON.parse(await readFile(path, "utf8")) as Holder;
@@ -104,7 +106,7 @@ function isDead({ pid, host, began }: Holder): boolean {
   return isGone(pid) || (began !== null && beginOf(pid) !== began);
 }
 
-/** When it began, with the boot; null where there is no /proc. */
+/** Returns the boot ID and start time of a process, or null on systems without /proc. */
 function beginOf(pid: number): string | null {
   const [boot, begin] = [bootId(), processBegin(pid)];
   return boot === null || begin === null ? null : `${boot}/${begin}`;

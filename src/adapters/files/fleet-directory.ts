@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 /**
- * The fleet repository that `from` is in: the nearest folder upwards that has a roster, as git finds its own. Not beyond the git
- * repository that one stands in. Where there is none, `from` itself, whose verbs then say what is missing.
+ * Finds the nearest directory at or above `from` that has a roster, without leaving the git repository. Returns `from`
+ * if there is none, so that the command can report what is missing.
  */
 export function fleetDirectory(from: string): string {
   for (let directory = from; ; directory = dirname(directory)) {

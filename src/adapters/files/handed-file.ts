@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
 
-/** A file that an earlier job of this run left, by its name, which ends with the digest of what is in it. */
+/** Reads a file written by an earlier job of this workflow run, and verifies it against the digest in its name. */
 export async function handedFile(directory: string, name: string): Promise<string> {
   const text = await readFile(join(directory, `${basename(name)}.json`), "utf8").catch(() => null);
   const digest = name.slice(name.lastIndexOf("-") + 1);
@@ -15,13 +15,16 @@ export async function handedFile(directory: string, name: string): Promise<strin
   });
 }
 
-/** Finds the name of the wave's file when no output says it. No shard job has run then, so only the first job wrote the directory. */
+/**
+ * Finds the name of the wave file when no job output provides it. In that case only the first job has written to the
+ * directory.
+ */
 export async function findWaveName(directory: string): Promise<string> {
   const files = await readdir(directory).catch(() => []);
   return basename(files.find((file) => /^wave-[0-9a-f]{64}\.json$/.test(file)) ?? "wave", ".json");
 }
 
-/** null: it is not there, or larger than so many bytes. */
+/** Reads a text file, or returns null if it is missing or larger than `max` bytes. */
 export async function smallText(path: string, max: number): Promise<string | null> {
   try {
     return (await stat(path)).size > max ? null : await readFile(path, "utf8");

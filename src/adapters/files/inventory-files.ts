@@ -5,7 +5,7 @@ import { Trouble } from "../../kit/expected-error.ts";
 interface InventoryFile {
   readonly path: string;
   readonly text: string;
-  /** Whose variables it has; null if it lists hosts. */
+  /** The group or host whose variables the file defines, or null if the file lists hosts. */
   readonly about: { readonly kind: "group" | "host"; readonly name: string } | null;
   readonly isBesidePlaybook?: boolean;
 }
@@ -86,7 +86,7 @@ function isDirectory(path: string): boolean {
   return statSync(path).isDirectory();
 }
 
-/** Sorted, without hidden files and dangling links. */
+/** Lists a directory in sorted order, skipping hidden files and dangling symlinks. */
 function namesIn(directory: string): readonly string[] {
   return readdirSync(directory)
     .filter((name) => !name.startsWith(".") && existsSync(join(directory, name)))

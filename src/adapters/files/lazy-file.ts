@@ -3,13 +3,13 @@ import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import type { FileContent } from "../../model/file-content.ts";
 import { hexDigest, readRange } from "./read-range.ts";
 
-/** Bytes; larger files are read again when they are needed again. */
+/** The maximum size in bytes of a cached file. Larger files are read from disk each time. */
 const KEEP_LIMIT = 1024 * 1024;
 
-/** Bytes; line ends are converted in memory. */
+/** The maximum size in bytes for converting line endings, because the conversion happens in memory. */
 const CONVERSION_LIMIT = 256 * 1024 * 1024;
 
-/** A file of the working tree: read when it is first asked for, once, and hashed only when somebody compares it. */
+/** A working tree file that is read on first access and hashed only when its digest is needed. */
 export class LazyFile implements FileContent {
   readonly path: string;
   #kept: Uint8Array | undefined;
@@ -18,13 +18,15 @@ export class LazyFile implements FileContent {
 
   readonly #isConverted: () => boolean;
 
-  /** `isConverted` tells whether git would store the file with LF. It is asked only about a file with CRLF. */
+  /**
+   * `isConverted` returns true if git would store the file with LF. It is called only for a file that contains CRLF.
+   */
   constructor(path: string, isConverted: () => boolean = () => false) {
     this.path = path;
     this.#isConverted = isConverted;
   }
 
-  /** It stays as it is, whatever happens to the file. */
+  /** True if the content is cached in memory, so that later changes on disk do not affect it. */
   get isKept(): boolean {
     return this.#kept !== undefined;
   }
@@ -34,7 +36,7 @@ export class LazyFile implements FileContent {
     return this.#digest;
   }
 
-  /** Asked before the bytes are, so that a huge file is refused without being read. */
+  /** The size in bytes. Callers check it first, so that a huge file is rejected without being read. */
   get size(): number {
     this.#size ??= this.#measure();
     return this.#kept?.length ?? this.#size;
@@ -70,7 +72,7 @@ export class LazyFile implements FileContent {
 
 const ROOM = Buffer.allocUnsafeSlow(16 * 1024);
 
-/** Nearly all files are small: these cost no question for their size. undefined: this one is not. */
+/** Reads a small file without a `stat` call. Returns undefined if the file does not fit into the shared buffer. */
 function readSmall(path: string): Uint8Array | undefined {
   const file = openSync(path, "r");
   try {

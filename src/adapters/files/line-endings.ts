@@ -1,7 +1,7 @@
 import { DESIRED_DIRECTORIES } from "../../model/desired-directories.ts";
 import { runGitSync } from "../git/start-git.ts";
 
-/** Tells whether git would store a file with LF in place of CRLF. git is asked once, at the first question. */
+/** Returns a predicate for whether git would store a file with LF instead of CRLF. git runs once, on the first call. */
 export function lineEndConversion(root: string): (path: string) => boolean {
   let converted: ReadonlySet<string> | undefined;
   return (path) => {
@@ -20,7 +20,7 @@ function convertedPaths(root: string): ReadonlySet<string> {
       const [, index = "", tree, attribute = "", path = ""] =
         /^i\/(\S*) +w\/(\S*) +attr\/(\S*)[^\t]*\t(.*)$/s.exec(row) ?? [];
       const isDetected = attribute === "text=auto" || (attribute === "" && isAutomatic);
-      // Detection leaves alone binary files, and files that were committed with CRLF.
+      // git's automatic detection does not convert binary files or files that were committed with CRLF.
       return attribute === "text" || (isDetected && tree !== "-text" && !/crlf|mixed/.test(index)) ? path : [];
     }),
   );

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** The boot of this machine, as the kernel names it; null where there is no /proc. */
+/** Returns the kernel's boot ID, or null on systems without /proc. */
 export function bootId(): string | null {
   try {
     return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
@@ -9,28 +9,32 @@ export function bootId(): string | null {
   }
 }
 
-/** Clock ticks since boot at which a process began (proc(5), field 22); null where it cannot be read. */
+/**
+ * Returns the start time of a process in clock ticks since boot (field 22 in proc(5)), or null if it cannot be read.
+ */
 export function processBegin(pid: number): string | null {
   return statusOf(pid)?.[19] ?? null;
 }
 
-/** Nothing runs under this number. */
+/** Returns true if no process has this PID. */
 export function isGone(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return false;
   } catch (error) {
-    // EPERM: it runs, and is somebody else's.
+    // EPERM means that the process exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code === "ESRCH";
   }
 }
 
-/** It ended, and nobody has asked for its exit status yet: a container without an init keeps such for ever. */
+/**
+ * Returns true if the process has exited but was not reaped. In a container without an init, zombies remain forever.
+ */
 export function isZombie(pid: number): boolean {
   return ["Z", "X"].includes(statusOf(pid)?.[0] ?? "");
 }
 
-/** The fields of proc(5) from the third on: the second may hold spaces and parentheses itself. */
+/** Returns the fields of /proc/PID/stat from the third onward. The second is skipped because it may contain spaces. */
 function statusOf(pid: number): string[] | null {
   try {
     const status = readFileSync(`/proc/${pid}/stat`, "utf8");

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Trouble } from "../../kit/expected-error.ts";
 import { workTreeOf } from "../git/git-directory.ts";
 
-/** The files of .github/workflows in a working tree, sorted; none where there is no such folder. */
+/** Reads the files in .github/workflows in sorted order. Returns an empty list if the directory does not exist. */
 export async function workflowFiles(
   root: string,
 ): Promise<readonly { readonly file: string; readonly text: string }[]> {

@@ -2,8 +2,8 @@ import { userInfo } from "node:os";
 import { settingOf } from "./git-settings.ts";
 
 /**
- * Who runs this, for the record: who started the workflow, else the name that commits carry here, else the login. One line of
- * at most 200 characters.
+ * Returns the user's name for the audit trail: the GitHub actor, else git's `user.name`, else the login name. The
+ * result is one line of at most 200 characters.
  */
 export async function actorName(directory: string, environment: NodeJS.ProcessEnv): Promise<string> {
   const names = [environment.GITHUB_ACTOR ?? "", await gitName(directory), login(environment)];
@@ -17,7 +17,7 @@ function oneLine(name: string): string {
   return name.replace(CONTROLS, " ").trim().slice(0, 200);
 }
 
-/** Empty where git is missing or has no name: then somebody else's word counts. */
+/** Returns git's `user.name`, or an empty string if it is unset or git is missing. */
 async function gitName(directory: string): Promise<string> {
   return (await settingOf(directory, "user.name").catch(() => undefined)) ?? "";
 }
@@ -26,7 +26,7 @@ function login(environment: NodeJS.ProcessEnv): string {
   try {
     return userInfo().username;
   } catch {
-    // An account number without a name, as in some containers.
+    // `userInfo` throws for a UID without a name, which happens in some containers.
     return environment.USER ?? "";
   }
 }

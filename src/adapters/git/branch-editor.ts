@@ -10,7 +10,10 @@ import { prefixOf } from "./git-directory.ts";
 import { gitHistory } from "./git-history.ts";
 import { REMOTE, refusalOf, runRemoteGit } from "./git-remote.ts";
 
-/** Pushes nothing where somebody pushed meanwhile. No working tree is touched: what is on that branch need not be trusted. */
+/**
+ * Returns an editor that commits to a remote branch, and fails if the branch has moved meanwhile. The branch is never
+ * checked out, so its content need not be trusted.
+ */
 export function branchEditor(
   directory: string,
   repository: Pick<Repository, "at" | "lineage">,

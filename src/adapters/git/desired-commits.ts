@@ -5,14 +5,14 @@ import { type DesiredEntry, type ResolvedEntries, resolveEntries } from "../file
 import type { WorkingTree } from "../files/desired-files.ts";
 import { contentBlobId, readBlobs, treeOf } from "./git-objects.ts";
 
-/** By path the id of its blob, links followed. */
+/** The desired-state files of a commit. `ids` maps each path to its blob ID, with symlinks resolved. */
 type Listed = Pick<ResolvedEntries, "refused" | "storedAs"> & {
   readonly ids: ReadonlyMap<string, string>;
 };
 
 /**
- * The desired files of a repository's commits. Each content is read once, and not from git where the working tree had it: equal
- * files are one {@link FileContent}, whichever commit they are of, so that what was made of one serves for all.
+ * Reads desired-state files from commits. Identical files share one {@link FileContent} across commits and the working
+ * tree, so each is read and parsed only once.
  */
 export class DesiredCommits {
   readonly #root: string;
@@ -44,9 +44,8 @@ export class DesiredCommits {
   }
 
   /**
-   * Desired files whose bytes are not those of the commit, sorted. Compared here and not asked of `git status`, which is silent
-   * about files that it was told to assume unchanged: what was not reviewed must show. Files are read when it is
-   * asked for.
+   * Returns a lazy, sorted list of the desired-state files that differ from the commit. `git status` is not used,
+   * because it hides files marked assume-unchanged and every unreviewed change must be reported.
    */
   async differing(commit: string, tree: DesiredFiles): Promise<() => readonly string[]> {
     const { ids } = await this.list(commit);
@@ -84,7 +83,7 @@ async function list(root: string, commit: string): Promise<Listed> {
   };
 }
 
-/** Asked when it is needed, and then known. */
+/** Returns a function that computes the value on its first call and caches it. */
 function once<Value>(ask: () => Value): () => Value {
   let known: { readonly value: Value } | undefined;
   return () => {

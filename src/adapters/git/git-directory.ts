@@ -2,19 +2,19 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 
 /**
- * git's own folder around `root`, where no status shows a file; of a linked work tree its own. null: there is none. Asked of the disk, because
- * git's answer to it is the same as to any trouble: 128 and a sentence.
+ * Finds the `.git` directory for `root`, or returns null outside a repository. It searches the disk because git exits
+ * with 128 both outside a repository and on any other error.
  */
 export function gitDirectoryOf(root: string): string | null {
   const git = join(root, ".git");
   if (existsSync(join(git, "HEAD"))) return git;
-  // Of a linked work tree `.git` is a file that names its folder.
+  // In a linked worktree, `.git` is a file that points to the real directory.
   if (statSync(git, { throwIfNoEntry: false })?.isFile())
     return resolve(root, /^gitdir: (.+)$/m.exec(readFileSync(git, "utf8"))?.[1] ?? "");
   return dirname(root) === root ? null : gitDirectoryOf(dirname(root));
 }
 
-/** The root of the working tree around `folder`, or `folder` itself outside git. */
+/** Returns the root of the working tree that contains `directory`, or `directory` itself outside git. */
 export function workTreeOf(directory: string): string {
   for (let root = resolve(directory); ; root = dirname(root)) {
     if (existsSync(join(root, ".git"))) return root;
@@ -22,7 +22,10 @@ export function workTreeOf(directory: string): string {
   }
 }
 
-/** The path from the repository's root to `folder` with a trailing slash, such as `infra/`. Empty at the root. */
+/**
+ * Returns the path of `directory` within its repository with a trailing slash, such as `infra/`. It is empty at the
+ * root.
+ */
 export function prefixOf(directory: string): string {
   const path = relative(workTreeOf(directory), directory).split(sep).join("/");
   return path === "" ? "" : `${path}/`;

@@ -1,9 +1,8 @@
 import { childEnvironment } from "../system/environment.ts";
 
 /**
- * What git may know of the caller's environment. GIT_DIR, GIT_INDEX_FILE and their kind are set inside hooks and would
- * turn every question to another repository than the folder that was named; GIT_CONFIG… is how containers and tests
- * configure git, and stays.
+ * Returns the GIT_* variables that are passed on to git. Hooks set GIT_DIR and GIT_INDEX_FILE, which would redirect git
+ * to another repository. GIT_CONFIG* is kept because containers and tests configure git with it.
  */
 function allowedGitVariables(environment: NodeJS.ProcessEnv): string[] {
   return Object.keys(environment).filter((name) =>
@@ -22,7 +21,7 @@ export function gitEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEn
  */
 const WAY_TO_REMOTES = /^(GIT_(SSH|ASKPASS|SSL|HTTP|PROXY)|RUNNER_TEMP$)/;
 
-/** For git itself: it speaks English, whatever the caller's language (what it says is read), and never asks a person. */
+/** Returns the environment for git processes. It disables prompts and forces English, because the output is parsed. */
 export function gitProcessEnvironment(): NodeJS.ProcessEnv {
   const signals = Object.entries(process.env).filter(([name]) => WAY_TO_REMOTES.test(name));
   return {
@@ -30,7 +29,8 @@ export function gitProcessEnvironment(): NodeJS.ProcessEnv {
     ...Object.fromEntries(signals),
     LC_ALL: "C",
     GIT_TERMINAL_PROMPT: "0",
-    // glibc gives memory back to the kernel after each object that git packs, which is half of the time of a large record.
+    // By default glibc releases memory after each object that git packs, which doubles the time for a large observed
+    // state.
     MALLOC_TRIM_THRESHOLD_: "16777216",
   };
 }

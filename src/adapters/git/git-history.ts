@@ -7,7 +7,7 @@ import { workTreeOf } from "./git-directory.ts";
 import { parentsOf, resolveCommit } from "./git-objects.ts";
 import { askGit, demandGit, gitLine, runGit } from "./git-process.ts";
 
-/** The past of a fleet repository, which may be a folder inside a larger one. */
+/** Gives access to the git history of a fleet, which may be a subdirectory of a larger repository. */
 export function gitHistory(directory: string): History {
   const root = resolve(directory);
   return {
@@ -61,7 +61,10 @@ export async function newestBefore(directory: string, head: string, moment: Date
   return (await askGit(directory, "rev-list", ...words)) || null;
 }
 
-/** The oldest commit that is there, and when it was made (RFC 3339): a cut clone or a compacted record has none before it. */
+/**
+ * Returns the oldest available commit and its RFC 3339 date. Shallow clones and compacted branches have no earlier
+ * history.
+ */
 export async function beginningOf(directory: string, head: string): Promise<{ commit: string; at: string }> {
   const words = ["--first-parent", "--max-parents=0", "--no-commit-header", "--format=%H %cI", head];
   const [commit = head, at = ""] = ((await askGit(directory, "rev-list", ...words)) ?? "").split(" ");

@@ -10,10 +10,13 @@ import { fetchRefs, hasRemote, REMOTE, refusalOf, runRemoteGit } from "./git-rem
 const FLEET_FILE = "roster/fleet.yaml";
 const STORED_NAMES = [FLEET_FILE, "roster/fleet.yml"];
 
-/** Desired files of a commit, links followed. */
+/** Returns the desired-state files of a commit, with symlinks resolved. */
 type FilesAt = (commit: string) => Promise<DesiredFiles | undefined>;
 
-/** `Repository.main()`: asked of the remote, which may have a new default branch since the clone was made. */
+/**
+ * Fetches the default branch and returns its tip. The remote is asked for the name, which may have changed since
+ * cloning.
+ */
 export async function fetchedMain(
   directory: string,
   localMain: () => Promise<{ readonly ref: string; readonly commit: string } | null>,
@@ -39,7 +42,7 @@ function trouble({ code, message, hint }: { code: string; message: string; hint:
   return new Trouble(message, { code, hint });
 }
 
-/** What the remote's HEAD is; of one that points nowhere yet, `main` or `master` where they are. */
+/** Returns the remote's default branch. If the remote's HEAD is unborn, it falls back to `main` or `master`. */
 async function remoteMain(directory: string): Promise<{ readonly branch: string; readonly commit: string } | null> {
   const names = ["HEAD", "refs/heads/main", "refs/heads/master"];
   const answer = await runRemoteGit(directory, ["ls-remote", "--quiet", "--symref", REMOTE, ...names]);
@@ -59,8 +62,8 @@ async function remoteMain(directory: string): Promise<{ readonly branch: string;
 }
 
 /**
- * `Repository.lineage()` (DESIGN §3.1). A clone is called shallow only when what it lacks was needed: depth 1 is enough
- * where `head` is the recorded commit itself.
+ * Compares `head` with the last reconciled commit, `recorded`. The clone is reported as shallow only if the comparison
+ * needs history that is missing.
  */
 export async function lineageOf(
   directory: string,
@@ -87,13 +90,13 @@ async function isAncestor(directory: string, older: string, newer: string): Prom
   return (await askGit(directory, "merge-base", "--is-ancestor", older, newer)) !== undefined;
 }
 
-/** "cut": the history ends, in this clone, before the answer. */
+/** Returns the newest commit that changed the desired state, or "cut" if a shallow clone ends before that commit. */
 async function newestChange(directory: string, head: string, filesAt: FilesAt): Promise<Lineage["newest"] | "cut"> {
   const words = ["rev-list", "--first-parent", "--max-count=1", head, "--", ...DESIRED_DIRECTORIES];
   const commit = (await demandGit(directory, words)).toString().trim();
   if (commit === "") return (await lacksHistory(directory, head)) ? "cut" : null;
   const [parent] = await parentsOf(directory, commit);
-  // At the edge of a shallow clone a commit looks as if it had made every file that it holds.
+  // The oldest commit of a shallow clone appears to add every file, so it cannot be trusted as the newest change.
   if (parent !== undefined && !(await isHere(directory, parent))) return "cut";
   return {
     commit,
@@ -103,8 +106,8 @@ async function newestChange(directory: string, head: string, filesAt: FilesAt): 
 }
 
 /**
- * Is something of the history of `head` missing here? Not asked of `--is-shallow-repository`, which also says so when only
- * another branch was cut.
+ * Returns true if some history of `head` is missing. `--is-shallow-repository` is not used, because it is also true
+ * when only another branch is shallow.
  */
 async function lacksHistory(directory: string, head: string): Promise<boolean> {
   const ends = (await demandGit(directory, ["rev-list", "--max-parents=0", head]))
@@ -118,7 +121,7 @@ async function lacksHistory(directory: string, head: string): Promise<boolean> {
 async function fleetFileAt(directory: string, commit: string, filesAt: FilesAt): Promise<FileContent | undefined> {
   const [entry] = await treeOf(directory, commit, STORED_NAMES);
   if (entry === undefined || !STORED_NAMES.includes(entry.path)) return undefined;
-  // A link is followed as everywhere, which needs the other files too.
+  // Resolving a symlink requires the listing of all desired-state files.
   if (entry.mode === "120000") return (await filesAt(commit))?.read(FLEET_FILE);
   return (await readBlobs(directory, [entry.id])).get(entry.id);
 }

@@ -8,14 +8,14 @@ import { runGitSync } from "./start-git.ts";
 
 /** A file, link or submodule of a commit. */
 export interface TreeEntry {
-  /** As git writes it in six digits: `100644`, `120000`, `160000`. */
+  /** The file mode as git prints it, such as `100644`, `120000` or `160000`. */
   readonly mode: string;
   readonly type: "blob" | "commit";
   readonly id: string;
   readonly path: string;
 }
 
-/** Full id of the commit that a name stands for. */
+/** Resolves a ref to a full commit ID, or returns undefined if it does not exist. */
 export async function resolveCommit(directory: string, name: string): Promise<string | undefined> {
   return name === "" ? undefined : (await readerOf(directory).ask("info", `${name}^{commit}`))?.id;
 }
@@ -24,20 +24,23 @@ export async function isHere(directory: string, commit: string): Promise<boolean
   return (await resolveCommit(directory, commit)) !== undefined;
 }
 
-/** The bytes of a commit, as its id and its signature cover them. */
+/** Returns the raw commit object, which is what its ID and signature cover. */
 export async function commitText(directory: string, commit: string): Promise<Buffer> {
   const found = await readerOf(directory).ask("contents", `${commit}^{commit}`);
   if (found === undefined) throw new Error(`git has no commit ${commit}`);
   return found.bytes;
 }
 
-/** As the commit itself says, whatever a shallow clone has cut off. */
+/** Returns the parents listed in the commit object, including those that a shallow clone lacks. */
 export async function parentsOf(directory: string, commit: string): Promise<string[]> {
   const [header = ""] = (await commitText(directory, commit)).toString("latin1").split("\n\n", 1);
   return header.split("\n").flatMap((line) => /^parent ([0-9a-f]+)$/.exec(line)?.[1] ?? []);
 }
 
-/** All files of a commit, sorted by path. With `names`: only what stands at or below them, named from `folder`, or as `from` says. */
+/**
+ * Lists the files of a commit in path order, limited to those at or below `names` if given. `from` selects whether
+ * paths are relative to `directory` or to the repository root.
+ */
 export async function treeOf(
   directory: string,
   commit: string,
@@ -61,7 +64,7 @@ export async function treeOf(
   return below(from === "top" ? `${commit}^{tree}` : `${commit}:./`, "", names);
 }
 
-/** `<mode> <name>\0<id>`, one after the other. `digits`: of an id of this repository. */
+/** Parses a git tree object, a sequence of `<mode> <name>\0<id>`. `digits` is the length of an object ID in hex. */
 function entriesOf(tree: Buffer, digits: number): { mode: string; id: string; name: string }[] {
   const entries = [];
   for (let at = 0; at < tree.length; ) {
@@ -77,11 +80,11 @@ function entriesOf(tree: Buffer, digits: number): { mode: string; id: string; na
   return entries;
 }
 
-/** Bytes: a blob above the first, or what would make the sum larger than the second, is read when it is asked for. */
+/** A blob is read lazily if it exceeds `BLOB_LIMIT` bytes or would push the total past `BUDGET`. */
 const BLOB_LIMIT = 4 * 1024 * 1024;
 const BUDGET = 256 * 1024 * 1024;
 
-/** The contents of blobs, by id; what is unusually large, or too much for the memory, is read when somebody asks for it. */
+/** Returns the contents of blobs by ID. Blobs that are large or exceed the memory budget are read lazily. */
 export async function readBlobs(
   directory: string,
   ids: readonly string[],
@@ -124,14 +127,14 @@ export function contentOf(size: number, bytes: () => Uint8Array): FileContent {
 
 const hashed = new WeakMap<FileContent, string>();
 
-/** As git would name it, where it names others like `example`. */
+/** Computes the git blob ID of the content, using the same hash algorithm as the ID `example`. */
 export function contentBlobId(content: FileContent, example: string): string {
   const id = hashed.get(content) ?? hexDigest(blobHash(content.size, example.length), content);
   hashed.set(content, id);
   return id;
 }
 
-/** As git names these bytes, where its ids have so many digits. */
+/** Computes the git blob ID of the bytes. `digits` is 40 for SHA-1 and 64 for SHA-256. */
 export function blobId(bytes: Uint8Array, digits: number): string {
   return blobHash(bytes.length, digits).update(bytes).digest("hex");
 }
@@ -140,10 +143,13 @@ function blobHash(size: number, digits: number): Hash {
   return createHash(digits === 64 ? "sha256" : "sha1").update(`blob ${size}\0`);
 }
 
-/** Bytes of blobs that one process reads together. */
+/** The maximum number of blob bytes that one git process reads in a batch. */
 const GROUP = 16 * 1024 * 1024;
 
-/** Reads one with its neighbours, since whoever asks for it mostly goes on to them. Only the last group is kept. */
+/**
+ * Returns a lazy blob reader. It reads adjacent blobs in one batch, since callers usually need them next, and caches
+ * the last batch.
+ */
 function laterBlobs(directory: string, sizes: ReadonlyMap<string, number>): (id: string) => Uint8Array {
   const groups = new Map<string, string[]>();
   let [group, bytes]: [string[], number] = [[], 0];

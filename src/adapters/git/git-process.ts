@@ -9,8 +9,7 @@ export interface GitProcessOptions {
 }
 
 /**
- * One git process with its exit status, its bytes and both of its streams, which simple-git does not tell apart. It speaks
- * English, whatever the caller's language (what it says is read), and never asks a person.
+ * Runs git and returns its exit code, stdout and stderr. simple-git is not used because it does not keep these apart.
  */
 export async function runGit(
   directory: string,
@@ -22,7 +21,7 @@ export async function runGit(
     child.on("error", reject);
     child.on("close", resolve);
   });
-  // git may end before it has read all; its exit status tells.
+  // git may exit before it has read all input. The exit code reports any failure.
   child.stdin.on("error", () => {});
   child.stdin.end(input ?? "");
   try {
@@ -35,27 +34,30 @@ export async function runGit(
   }
 }
 
-/** Whole once the process has closed. `buffer` of node:stream/consumers goes through a Blob, at a cost above git's own. */
+/**
+ * Collects a stream's chunks into an array that is complete once the process has closed. This is much faster than
+ * `buffer` from node:stream/consumers.
+ */
 function chunksOf(stream: Readable): Buffer[] {
   const chunks: Buffer[] = [];
   stream.on("data", (chunk: Buffer) => chunks.push(chunk));
   return chunks;
 }
 
-/** What a question printed, less the last line break; undefined when git says no. */
+/** Runs git and returns its output without the final newline, or undefined if git fails. */
 export async function askGit(directory: string, ...words: readonly string[]): Promise<string | undefined> {
   const { code, out } = await runGit(directory, words);
   return code === 0 ? out.toString("utf8").replace(/\n$/, "") : undefined;
 }
 
-/** What git must be able to say; mostly one line. */
+/** Runs a git command that must succeed, and returns its trimmed output. */
 export async function gitLine(directory: string, ...words: readonly string[]): Promise<string> {
   return (await demandGit(directory, words)).toString().trim();
 }
 
 /**
- * The bytes that git must be able to give: anything else is trouble with the repository, in git's own words. A no without a
- * word is an answer.
+ * Runs a git command that must succeed, and returns its raw output. Exit code 1 with an empty stderr counts as success;
+ * any other failure throws with git's message.
  */
 export async function demandGit(
   directory: string,
@@ -76,7 +78,9 @@ export function gitTrouble(directory: string, complaint: string): Trouble {
   });
 }
 
-/** The line of git's complaint that says most, without credentials: a server's own word, else the first error. */
+/**
+ * Extracts the most informative line of git's stderr, with credentials masked. A message from the server is preferred.
+ */
 export function gitWords(complaint: string): string {
   const lines = masked(complaint)
     .split(/[\r\n]+/)
@@ -97,7 +101,7 @@ export function gitWords(complaint: string): string {
     .slice(0, 400);
 }
 
-/** Addresses of remotes may carry a name and a token: `https://x:token@host/…`. */
+/** Masks credentials in remote URLs such as `https://user:token@host/`. */
 function masked(text: string): string {
   return text.replace(/\b([a-z][a-z0-9+.-]*:\/\/)[^\s/@]+(?:@[^\s/@]+)*@/gi, "$1***@");
 }

@@ -6,14 +6,14 @@ import { retryOutage } from "./remote-outage.ts";
 import type { GitAnswer } from "./start-git.ts";
 import { runGitWithTimeout } from "./start-git.ts";
 
-/** The one remote that counts (DESIGN §4); without it the refs live in the local repository. */
+/** The only remote that rollcall uses. If it is not configured, refs are stored in the local repository. */
 export const REMOTE = "origin";
 
-/** Milliseconds for one conversation with a remote; and for one that may have the record of years to bring. */
+/** Timeouts in milliseconds for a remote git command. The long one allows for fetching years of observed state. */
 const CONVERSATION_LIMIT = 180_000;
 const LONG_CONVERSATION_LIMIT = 1_800_000;
 
-/** A remote, or git itself, refuses or cannot be reached. Codes are stable; `message` is git's own word, masked. */
+/** A failed git operation. `code` is stable, and `message` is git's own error with credentials masked. */
 export interface GitRefusal {
   readonly kind: "failed";
   readonly code: string;
@@ -26,9 +26,9 @@ export async function hasRemote(directory: string): Promise<boolean> {
 }
 
 interface ConversationOptions {
-  /** One that says nothing for so many milliseconds is ended. */
+  /** The timeout of the command, in milliseconds. */
   readonly limit?: number;
-  /** `name=value`, for this command alone. */
+  /** git settings in the form `name=value` that apply only to this command. */
   readonly settings?: readonly string[];
 }
 
@@ -44,7 +44,7 @@ export function runRemoteGit(
   return retryOutage(directory, () => converseOnce(directory, words, options), outageIn);
 }
 
-/** These also keep git from reaching the remote, but waiting does not fix them. */
+/** Matches connection errors that retrying cannot fix. */
 const PERMANENT = /certificate|host key verification|returned error: 4(?!08|29)/i;
 
 function outageIn(answer: GitAnswer): string | null {
@@ -61,7 +61,7 @@ function converseOnce(
   return runGitWithTimeout(directory, words, ["http.lowSpeedLimit=1", "http.lowSpeedTime=60", ...settings], limit);
 }
 
-/** Fetches without a trace besides the refs that are named: no tags, no FETCH_HEAD, no housekeeping, no submodules. */
+/** Fetches only the given refs, without tags, submodules, FETCH_HEAD or automatic maintenance. */
 export async function fetchRefs(
   directory: string,
   refspecs: readonly string[],
@@ -74,9 +74,8 @@ export async function fetchRefs(
 }
 
 /**
- * Fetches commits of which `tip` is the one whose past may be long and is of no use here. To leave the past out makes the whole
- * repository a shallow one in git's eyes, and cuts main as well where the tip was branched off from main's: a person's clone
- * takes it, as with any `git fetch` there. One that is shallow already (a runner's) takes no more than it needs.
+ * Fetches refs whose history before `tip` is not needed. A shallow clone, as on a runner, skips that history. A full
+ * clone fetches it, because `--depth` would make the user's whole repository shallow.
  */
 export async function fetchTip(directory: string, refspecs: readonly string[], tip: string): Promise<GitAnswer> {
   const shallow = (await askGit(directory, "rev-parse", "--is-shallow-repository")) === "true";
@@ -88,7 +87,7 @@ export async function fetchTip(directory: string, refspecs: readonly string[], t
   );
 }
 
-/** In order: the first that fits is meant. Texts are those of git in English, of curl, of ssh, and of GitHub. */
+/** Classifies error messages from git, curl, ssh and GitHub. The first matching pattern wins. */
 const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly hint: string }[] = [
   {
     code: "disk-full",
@@ -137,7 +136,7 @@ const KINDS: readonly { readonly code: string; readonly says: RegExp; readonly h
   },
 ];
 
-/** What a failed conversation was about. */
+/** Classifies a failed remote git command into an error code, a message and a hint. */
 export function refusalOf({ code, err, timedOut }: GitAnswer, alsoSaid = ""): GitRefusal {
   const said = `${alsoSaid}\n${err}`;
   const kind = timedOut

@@ -16,8 +16,8 @@ import { settingOf } from "./git-settings.ts";
 import { readOrigin } from "./remote-origin.ts";
 
 /**
- * The git side of a fleet repository, which may be a folder inside a larger one. The working tree is read from the disk;
- * a commit costs no process of its own, however many files it has (but one for every 16 MiB of what does not fit into memory).
+ * Opens the git repository of a fleet, which may be a subdirectory of a larger repository. Commits are read through one
+ * shared git process, plus one for every 16 MiB that exceeds the memory budget.
  */
 export function gitRepository(directory: string): Repository {
   const root = resolve(directory);
@@ -49,7 +49,7 @@ export function gitRepository(directory: string): Repository {
     lineage: async (head, recorded) => {
       const query = `${head} ${recorded}`;
       const known = lineages.get(query) ?? (await lineageOf(root, head, recorded, at));
-      // Only a fetch of more history changes the answer.
+      // The result can be cached unless history was missing, because only a deeper fetch could change it.
       if (!known.shallow) lineages.set(query, known);
       return known;
     },
@@ -70,7 +70,7 @@ function inGit(directory: string): boolean {
   return gitDirectoryOf(directory) !== null;
 }
 
-/** `differing`: desired files whose bytes are not those of the commit, read when it is asked for. */
+/** Reads the status of the working tree. `differing` lazily lists the desired-state files that differ from a commit. */
 async function readStatus(
   root: string,
   tree: DesiredFiles,
@@ -84,9 +84,9 @@ async function readStatus(
   const merged = head !== null && main !== null && (!apart || (await none(head, "--not", main.ref)));
   // The main branch has commits that HEAD lacks and that change desired files.
   const isBehind = apart && !(await none(main.ref, "--not", head, "--", ...DESIRED_DIRECTORIES));
-  // Histories that have nothing in common are compared as they are.
+  // Unrelated histories have no merge base, so the tip of main is used instead.
   const behind = isBehind ? ((await askGit(root, "merge-base", head, main.ref)) ?? main.commit) : null;
-  // With commits of others that it lacks, a push is refused.
+  // `unpushed` requires a fast-forward, because git rejects a push from a branch that lacks remote commits.
   const isLocalMain = async () =>
     main?.ref === `refs/remotes/origin/${await gitLine(root, "branch", "--show-current")}`;
   const unpushed =
@@ -108,7 +108,10 @@ async function readStatus(
   };
 }
 
-/** `origin`'s default branch, or without a remote the local one. A remote that was never fetched has none yet. */
+/**
+ * Returns the default branch of `origin`, or the local one if there is no remote. Returns null if `origin` was never
+ * fetched.
+ */
 async function mainBranchOf(root: string): Promise<{ readonly ref: string; readonly commit: string } | null> {
   const isRemote = await hasRemote(root);
   const heads = isRemote ? `refs/remotes/${REMOTE}` : "refs/heads";
@@ -123,19 +126,19 @@ async function mainBranchOf(root: string): Promise<{ readonly ref: string; reado
   return ref === null || commit === undefined ? null : { ref, commit };
 }
 
-/** A file of main as far as main is known here. */
+/** Reads a file from the main branch as it was last fetched. */
 export async function fileOfMain(directory: string, path: string): Promise<FileContent | undefined> {
   const main = gitDirectoryOf(directory) === null ? null : await mainBranchOf(directory);
   return main === null ? undefined : fileAt(directory, main.commit, path);
 }
 
-/** Of a symbolic ref the one that it stands for. Most repositories keep it as a file, which costs no process to read. */
+/** Returns the target of a symbolic ref. It tries the ref's file first to avoid starting a git process. */
 async function targetOf(root: string, ref: string): Promise<string> {
   const kept = await readFile(join(gitDirectoryOf(root) ?? root, ref), "utf8").catch(() => "");
   return /^ref: (refs\/\S+)\n$/.exec(kept)?.[1] ?? gitLine(root, "for-each-ref", "--format=%(symref)", ref);
 }
 
-/** fleet.yaml at the commit where HEAD left the default branch. */
+/** Reads fleet.yaml at the merge base of HEAD and the default branch. */
 export async function branchPointFleetFile(directory: string): Promise<FileContent | undefined> {
   const main = inGit(directory) ? await mainBranchOf(directory) : null;
   const base = main === null ? undefined : await askGit(directory, "merge-base", "HEAD", main.commit);

@@ -4,14 +4,17 @@ import { gitDirectoryOf } from "./git-directory.ts";
 import { runGit } from "./git-process.ts";
 
 interface Known {
-  /** Of the repository's own file; null: it cannot be told when that changes. */
+  /** A fingerprint of the repository's config file, or null if changes to the file cannot be detected. */
   readonly version: string | null;
   readonly settings: Promise<ReadonlyMap<string, string>>;
 }
 
 const known = new Map<string, Known>();
 
-/** `name` as git prints it: section and key in small letters. All settings are read at once, and again when the repository's file changed. */
+/**
+ * Returns a git setting; `name` must have a lowercase section and key. Settings are cached until the config file
+ * changes.
+ */
 export async function settingOf(directory: string, name: string): Promise<string | undefined> {
   const version = versionOf(directory);
   const before = known.get(directory);
@@ -25,11 +28,11 @@ async function readSettings(directory: string): Promise<ReadonlyMap<string, stri
   const { code, out } = await runGit(directory, ["config", "--list", "-z"]);
   if (code !== 0) return new Map();
   const entries = out.toString("utf8").split("\0").filter(Boolean);
-  // Without a line break: a key that stands alone, which means true.
+  // An entry without a newline is a key with no value, which git treats as true.
   return new Map(entries.map((entry) => [entry.split("\n", 1)[0] ?? "", entry.slice(entry.indexOf("\n") + 1)]));
 }
 
-/** A linked work tree has its settings in the repository that it is of. */
+/** Returns a fingerprint of the git config file, or null for a linked worktree, which has no config of its own. */
 function versionOf(directory: string): string | null {
   const git = gitDirectoryOf(directory);
   const file = git === null ? undefined : statSync(join(git, "config"), { bigint: true, throwIfNoEntry: false });

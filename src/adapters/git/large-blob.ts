@@ -7,10 +7,10 @@ import { hexDigest, readRange } from "../files/read-range.ts";
 import { gitTrouble } from "./git-process.ts";
 import { runGitSync } from "./start-git.ts";
 
-/** Without these, git itself loads a packed blob into memory before it prints it. */
+/** Without these settings, git loads a whole packed blob into memory before it prints it. */
 const STREAMING = ["core.bigFileThreshold=1m", "core.packedGitWindowSize=8m", "core.packedGitLimit=32m"];
 
-/** By repository and id. Several commits usually share a blob, which is then extracted and hashed once. */
+/** Caches large blobs by repository and ID, so that a blob shared by several commits is extracted and hashed once. */
 const blobs = new Map<string, FileContent>();
 
 /** A blob that is too large for memory. It is extracted to a temporary file when it is first read. */
@@ -35,7 +35,10 @@ export function largeBlob(directory: string, id: string, size: number): FileCont
   return content;
 }
 
-/** The file is unlinked at once, so it disappears however the process ends. */
+/**
+ * Extracts a blob to a temporary file and returns the descriptor. The file is unlinked at once, so it is never left
+ * behind.
+ */
 function extract(directory: string, id: string): number {
   const path = join(tmpdir(), `rollcall-${randomUUID()}`);
   const descriptor = openSync(path, "wx+", 0o600);

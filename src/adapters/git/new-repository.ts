@@ -12,7 +12,7 @@ const ATTRIBUTES = `# Manifests have LF line ends on every system. Files for nod
 /parcels/*/*/** -text
 `;
 
-/** A folder with git history: made where it is missing, left alone where it is inside a repository. */
+/** Creates the directory and initializes a git repository there, unless it is already inside one. */
 export async function newRepository(directory: string): Promise<void> {
   await mkdir(directory, { recursive: true });
   if (![".gitattributes", "roster"].some((name) => existsSync(join(directory, name))))

@@ -2,7 +2,7 @@ import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { Trouble } from "../../kit/expected-error.ts";
 import { startGit } from "./start-git.ts";
 
-/** What git has under a name: `info` leaves `bytes` empty. */
+/** A git object. `bytes` is empty if only its `info` was requested. */
 export interface GitObject {
   readonly id: string;
   readonly type: string;
@@ -18,12 +18,12 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
-/** Milliseconds without a question after which the process ends. It never keeps this one alive. */
+/** The idle time in milliseconds after which the `git cat-file` process is closed. */
 const IDLE = 10_000;
 
 const readers = new Map<string, OpenReader>();
 
-/** The reader of a repository as it is reached from `folder`. */
+/** Returns the shared object reader for the repository at `directory`, starting it if necessary. */
 export function readerOf(directory: string): OpenReader {
   const open = readers.get(directory) ?? new OpenReader(directory, () => readers.delete(directory));
   readers.set(directory, open);
@@ -31,39 +31,41 @@ export function readerOf(directory: string): OpenReader {
 }
 
 /**
- * One `git cat-file` that stays open and answers all questions about objects, in their order: to start a process takes git
- * longer than the answer. Refs are followed anew for each question, and objects that a fetch brought are found.
+ * A long-running `git cat-file` process that answers object queries in order, which is much faster than one process per
+ * query. It sees updated refs and newly fetched objects.
  */
 class OpenReader {
   readonly #child: ChildProcessWithoutNullStreams;
   #waiting: Waiting[] = [];
-  /** How many of them are answered: to take the first out of a long list moves all others. */
+  /** The number of queries in `#waiting` that are answered. An index avoids the cost of shifting a long array. */
   #answered = 0;
   readonly #closed: () => void;
   #pieces: Buffer[] = [];
   #have = 0;
-  /** Bytes that the answer at hand is known to take. */
+  /** The number of bytes needed to complete the current response. */
   #need = 0;
   #complaint = "";
   #idle: NodeJS.Timeout | undefined;
 
   constructor(directory: string, closed: () => void) {
     this.#closed = closed;
-    // Replaced objects are not what was signed or reviewed.
+    // Replacement objects are ignored because they are not what was signed or reviewed.
     const words = ["--no-replace-objects", "cat-file", "--batch-command"];
     this.#child = startGit(directory, words);
     this.#child.stdout.on("data", (piece: Buffer) => this.#take(piece));
     this.#child.stderr.setEncoding("utf8").on("data", (text: string) => {
       this.#complaint = `${this.#complaint}${text}`.slice(0, 4000);
     });
-    // It may end before it has read all; its end tells.
+    // git may exit before it has read all input. The `close` handler reports the failure.
     this.#child.stdin.on("error", () => {});
     this.#child.on("error", (error) => this.#end(error));
     this.#child.on("close", (code) => this.#end(null, code));
     this.#hold(false);
   }
 
-  /** `name`: whatever git understands, such as an id, `main^{commit}` or `<commit>:./roster`; undefined: there is no such object. */
+  /**
+   * Looks up an object by any name that git accepts, such as `main^{commit}`. Returns undefined if it does not exist.
+   */
   ask(query: Query, name: string): Promise<GitObject | undefined> {
     if (name === "" || name.includes("\n")) return Promise.resolve(undefined);
     return new Promise((resolve, reject) => {
@@ -76,7 +78,7 @@ class OpenReader {
   #take(piece: Buffer): void {
     this.#pieces.push(piece);
     this.#have += piece.length;
-    // Joined once for each answer, not once for each piece.
+    // Chunks are concatenated only once the response is complete, to avoid repeated copying.
     if (this.#have < this.#need) return;
     let rest = Buffer.concat(this.#pieces);
     this.#need = 0;
@@ -98,7 +100,7 @@ class OpenReader {
     this.#hold(false);
   }
 
-  /** This process stays only for questions that are on their way. */
+  /** Keeps the Node.js event loop alive only while queries are pending. */
   #hold(needed: boolean): void {
     clearTimeout(this.#idle);
     for (const handle of [this.#child, this.#child.stdin, this.#child.stdout, this.#child.stderr] as Holdable[]) {
@@ -126,7 +128,9 @@ interface Holdable {
   unref?(): void;
 }
 
-/** The answer that `bytes` begin with, or how many bytes it takes at least. */
+/**
+ * Parses the first `git cat-file` response in `bytes`. If it is incomplete, returns the minimum number of bytes needed.
+ */
 export function firstAnswer(
   bytes: Buffer,
   withContents: boolean,

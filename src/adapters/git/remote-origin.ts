@@ -17,9 +17,11 @@ export async function readOrigin(directory: string): Promise<Origin | null> {
   return { names: remoteNames(url, realHost), usesSsh: target !== null };
 }
 
-/** Asks git's own ssh command for the host behind a name. `-G` prints the configuration without connecting, and git uses it too. */
+/**
+ * Resolves an SSH host alias with the ssh command that git uses. `ssh -G` prints the configuration without connecting.
+ */
 async function resolveHost(directory: string, { destination, port }: SshTarget): Promise<string | null> {
-  // ssh would read such a name as an option.
+  // ssh would parse a destination that starts with a dash as an option.
   if (destination.startsWith("-")) return null;
   const env = gitProcessEnvironment();
   const command = env.GIT_SSH_COMMAND || (await settingOf(directory, "core.sshcommand"));

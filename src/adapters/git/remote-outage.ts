@@ -9,7 +9,7 @@ const LONGEST_PAUSE_MS = 5000;
 /** When each repository stops waiting for its remote. All git commands share the deadline, so one outage costs one minute in total. */
 const deadlines = new Map<string, number>();
 
-/** Repeats `attempt` until `outageIn` finds no outage in its answer, or the time is up. */
+/** Repeats `attempt` with backoff until `outageIn` reports no outage or the deadline passes. */
 export async function retryOutage<Answer>(
   directory: string,
   attempt: () => Promise<Answer>,

@@ -2,12 +2,12 @@
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
 import { gitProcessEnvironment } from "./git-environment.ts";
 
-/** How one git process ended. Credentials in its output are not masked yet. */
+/** The result of a git process. Credentials in its output are not masked yet. */
 export interface GitAnswer {
   readonly code: number | null;
   readonly out: Buffer;
   readonly err: string;
-  /** rollcall ended the process because it was silent for too long. */
+  /** True if rollcall killed the process because it produced no output for too long. */
   readonly timedOut: boolean;
 }
 
@@ -19,11 +19,11 @@ interface SyncOptions {
   readonly input?: string;
   /** A file descriptor that receives the standard output, which is then not held in memory. */
   readonly output?: number;
-  /** Replaces the usual environment. */
+  /** The environment to use instead of the default one for git. */
   readonly env?: NodeJS.ProcessEnv;
 }
 
-/** Runs git for a caller that cannot wait, such as a file that is read on first use. */
+/** Runs git synchronously, for callers that cannot await, such as a lazily read file. */
 export function runGitSync(
   directory: string,
   args: readonly string[],
@@ -40,8 +40,8 @@ export function runGitSync(
 }
 
 /**
- * simple-git refuses variables that name a program or a setting, and editors, desktops and runners set many of them. They are the
- * caller's own, like their gitconfig, and nothing from a repository or another person can set one.
+ * Disables simple-git's checks on variables that name a program or setting. Editors and runners set many of them, and
+ * they come from the user's own environment, never from a repository.
  */
 const CALLERS_SETTINGS = Object.fromEntries(
   `Alias AskPass CommandBinaries ConfigEnvCount ConfigPaths CredentialHelper DiffExternal DiffTextConv Editor Filter FsMonitor
@@ -50,7 +50,7 @@ const CALLERS_SETTINGS = Object.fromEntries(
     .map((what) => [`allowUnsafe${what}`, true]),
 );
 
-/** Runs git with extra `name=value` settings, and ends it once it has printed nothing for `limitMs`. */
+/** Runs git with extra `name=value` settings, and kills it if it prints nothing for `limitMs`. */
 export async function runGitWithTimeout(
   directory: string,
   args: readonly string[],

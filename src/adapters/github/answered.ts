@@ -1,13 +1,13 @@
 import { type Answered, FORGE_BODY_LIMIT, type ForgeFailure, type ForgeFailureCode } from "../../model/github/forge.ts";
 
-/** What the client throws: without `response` no answer came. */
+/** An error thrown by Octokit. `response` is missing if the server did not respond. */
 interface RequestFailure {
   readonly status?: number;
   readonly message: string;
   readonly response?: { readonly headers: Readonly<Record<string, string | number | undefined>> };
 }
 
-/** Whatever comes of asking GitHub, as a value. */
+/** Runs a GitHub request and returns its result or its failure as a value instead of throwing. */
 export async function answered<T>(ask: () => Promise<T>): Answered<T> {
   try {
     return { kind: "ok", value: await ask() };
@@ -19,7 +19,10 @@ export async function answered<T>(ask: () => Promise<T>): Answered<T> {
   }
 }
 
-/** Like `answered`, for a text that GitHub limits. Checked here as well: it counts code points, which are never more. */
+/**
+ * Like `answered`, but first rejects a body over GitHub's size limit. The check is conservative, because GitHub counts
+ * code points.
+ */
 export async function answeredWith<T>(body: string | undefined, ask: () => Promise<T>): Answered<T> {
   const { length } = body ?? "";
   if (length <= FORGE_BODY_LIMIT) return answered(ask);
@@ -27,7 +30,7 @@ export async function answeredWith<T>(body: string | undefined, ask: () => Promi
 }
 
 function failed(code: ForgeFailureCode, message: string): ForgeFailure {
-  // The forge's text goes to logs, where a line may be a command.
+  // The message is reduced to one line because GitHub Actions may interpret a new log line as a command.
   const line = message.replace(/[\p{Cc}\u2028\u2029]+/gu, " ").trim();
   return { kind: "failed", code, message: line.length > 400 ? `${line.slice(0, 400)}…` : line, hint: HINTS[code] };
 }
@@ -37,7 +40,7 @@ function codeOf(
   message: string,
   headers: NonNullable<RequestFailure["response"]>["headers"],
 ): ForgeFailureCode {
-  // Limits come as a refusal does.
+  // GitHub uses the same status codes for rate limits and for missing permissions.
   if (status === 403 || status === 429) {
     if (/secondary rate/i.test(message)) return "secondary-limit";
     return String(headers["x-ratelimit-remaining"]) === "0" ? "rate-limited" : "forbidden";

@@ -8,26 +8,26 @@ export type Client = InstanceType<typeof Toolkit>;
 type Options = NonNullable<ConstructorParameters<typeof Toolkit>[0]>;
 
 export interface ClientOptions {
-  /** `https://api.github.com`, or an Enterprise server's. */
+  /** The API base URL: `https://api.github.com` or that of a GitHub Enterprise server. */
   readonly apiUrl: string;
-  /** Asked again when a token was refused: long runs outlive theirs. */
+  /** Returns the current token. It is called again after a 401, because a token can expire during a long run. */
   readonly token: () => Promise<string | undefined>;
-  /** Milliseconds for one request. */
+  /** The timeout for one request, in milliseconds. */
   readonly timeoutMs?: number;
-  /** How long the plugins wait; tests wait less. */
+  /** Overrides the delays of the retry and throttling plugins, so that tests run faster. */
   readonly waits?: { readonly retry: Options["retry"]; readonly throttle: object };
 }
 
-/** What GitHub answers, by area and method: `Data<"issues", "create">`. */
+/** The response type of a GitHub REST method, such as `Data<"issues", "create">`. */
 export type Data<
   Area extends keyof RestEndpointMethodTypes,
   Method extends keyof RestEndpointMethodTypes[Area],
 > = RestEndpointMethodTypes[Area][Method] extends { response: { data: infer Answer } } ? Answer : never;
 
-/** Most seconds that a request waits for one of GitHub's limits; it does so twice. */
+/** The longest wait in seconds for a GitHub rate limit to reset. A request waits at most twice. */
 const PATIENCE = 120;
 
-/** GitHub's client with its plugins for trouble and for limits, behind the runner's proxy (DESIGN §6). */
+/** Creates an Octokit client that retries errors, waits for rate limits and uses the runner's proxy. */
 export function gitHubClient({ apiUrl, token, timeoutMs = 30_000, waits }: ClientOptions): Client {
   const isNear = (seconds: number, _options: object, _client: object, waited: number) =>
     seconds <= PATIENCE && waited < 2;
@@ -37,7 +37,7 @@ export function gitHubClient({ apiUrl, token, timeoutMs = 30_000, waits }: Clien
     log: SILENT,
     request: { ...defaults.request, log: SILENT },
     authStrategy: () => ({ hook: delivery(token, timeoutMs) }),
-    // What a limit refused (429) was not done: the other plugin waits for it.
+    // The retry plugin skips status 429 because the throttling plugin handles it.
     retry: { doNotRetry: [400, 401, 403, 404, 410, 413, 422, 429, 451], ...waits?.retry },
     throttle: { onRateLimit: isNear, onSecondaryRateLimit: isNear, ...waits?.throttle },
   });
@@ -46,17 +46,17 @@ export function gitHubClient({ apiUrl, token, timeoutMs = 30_000, waits }: Clien
 type Sent = { readonly method?: string; readonly headers: object; request: Record<string, unknown> };
 type Send = (options: Sent) => Promise<{ readonly status: number; readonly data: unknown }>;
 
-/** One try of a request, below the plugins: a refused token is exchanged once for what its source holds now. */
+/** Returns the hook that authenticates and sends each request. After a 401 it retries once with a fresh token. */
 function delivery(source: ClientOptions["token"], timeoutMs: number) {
   let token: string | undefined;
   return async (send: Send, options: Sent) => {
-    // What makes something must not be made twice: its answer may be all that was lost, and the caller looks.
+    // POST requests are not retried, because the first one may have succeeded. The caller checks for that.
     options.request = { ...(options.method === "POST" && { retries: 0 }), ...options.request };
     const once = async () => {
       const headers = { ...options.headers, authorization: `Bearer ${token}` };
       const request = { ...options.request, signal: AbortSignal.timeout(timeoutMs) };
       const response = await send({ ...options, headers, request });
-      // The client hands out an answer that was cut off as text.
+      // Octokit returns a truncated JSON response as a string instead of failing.
       if (response.status === 204 || typeof response.data !== "string") return response;
       throw Object.assign(new Error("the answer was cut off"), { status: 500, request: options });
     };
@@ -72,6 +72,6 @@ function delivery(source: ClientOptions["token"], timeoutMs: number) {
   };
 }
 
-/** It warns of deprecations on the console, which would be in the middle of a verb's output. */
+/** Discards Octokit's deprecation warnings, which would otherwise appear in a command's output. */
 const silent = (): void => undefined;
 const SILENT = { debug: silent, info: silent, warn: silent, error: silent };

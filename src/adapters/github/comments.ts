@@ -31,7 +31,7 @@ export function comments(repo: Repo): Comments {
 
     react: (id, content) =>
       answered(async () => {
-        // GitHub keeps one of each.
+        // Retrying is safe because GitHub ignores duplicate reactions.
         const request = { retries: 3 };
         await reactions.createForIssueComment({ ...place, comment_id: id, content, request });
         return null;

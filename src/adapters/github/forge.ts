@@ -15,11 +15,11 @@ export interface GitHubForgeOptions
   extends ClientOptions,
     Pick<Repo, "place">,
     Partial<Pick<Repo, "now" | "settleMs">> {
-  /** Who writes with the token, where asking does not tell: that of another app. */
+  /** The login of the token's owner. It must be given for a custom GitHub App, whose token cannot look it up. */
   readonly login: string | undefined;
 }
 
-/** GitHub behind the Forge port (DESIGN §6). Opens nothing until it is asked, holds nothing open. */
+/** Implements the `Forge` port with the GitHub API. It opens no connection until a method is called. */
 export function gitHubForge(options: GitHubForgeOptions): Forge {
   const { place, login, now = Date.now, settleMs = 1000 } = options;
   const client = gitHubClient(options);
@@ -34,7 +34,7 @@ export function gitHubForge(options: GitHubForgeOptions): Forge {
     ...deployments(repo),
     dispatch: (workflow, ref, inputs) =>
       answered(async () => {
-        // Answers with the run that began; newer than the client's types.
+        // `return_run_details` makes GitHub return the new run's ID. Octokit's types do not include it yet.
         const wish = { ...place, workflow_id: workflow, ref, inputs: { ...inputs }, return_run_details: true };
         const { data } = await client.rest.actions.createWorkflowDispatch(wish);
         return { run: (data as { workflow_run_id?: number } | undefined)?.workflow_run_id ?? null };
@@ -47,8 +47,8 @@ export type ForgeSetup =
   | { readonly kind: "problem"; readonly code: string; readonly message: string; readonly hint: string };
 
 /**
- * The forge that the environment of a workflow names: GITHUB_REPOSITORY, GITHUB_API_URL, and GITHUB_TOKEN or, for runs that
- * outlive a token, GITHUB_TOKEN_FILE. ROLLCALL_GITHUB_LOGIN: who writes with it, for the token of an app of one's own.
+ * Creates the GitHub client from GITHUB_REPOSITORY, GITHUB_API_URL and GITHUB_TOKEN. Runs that outlive a token use
+ * GITHUB_TOKEN_FILE. ROLLCALL_GITHUB_LOGIN names the account behind a custom app's token.
  */
 export function forgeFromEnvironment(environment: NodeJS.ProcessEnv): ForgeSetup {
   const { GITHUB_REPOSITORY = "", GITHUB_TOKEN: token = "", GITHUB_TOKEN_FILE: file = "" } = environment;

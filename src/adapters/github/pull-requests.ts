@@ -16,7 +16,7 @@ type PullRequests = Pick<
   "approvals" | "pullRequest" | "pullRequestsOf" | "pullRequestsFrom" | "openPullRequests" | "permission"
 >;
 
-/** GitHub lists no more files of a pull request. */
+/** The maximum number of files that GitHub lists for a pull request. */
 const MAX_FILES = 3000;
 
 export function pullRequests({ client, place }: Repo): PullRequests {
@@ -35,7 +35,7 @@ export function pullRequests({ client, place }: Repo): PullRequests {
         client.paginate(pulls.listReviews, { ...place, ...PAGE_SIZE, pull_number: number }),
       );
       if (reviews.kind === "failed") return reviews;
-      // Of each person the last word counts; a comment takes nothing back.
+      // Only each reviewer's latest review counts, and a comment does not withdraw an approval.
       const last = new Map(
         reviews.value.filter(({ state }) => state !== "COMMENTED").map((one) => [one.user?.login, one]),
       );
@@ -77,7 +77,10 @@ export function pullRequests({ client, place }: Repo): PullRequests {
   };
 }
 
-/** `role_name` knows triage and maintain, and may be a role of the organisation's own, of which `permission` says the base. */
+/**
+ * Prefers `role_name`, which distinguishes triage and maintain. For a custom role it falls back to the base
+ * `permission`.
+ */
 function permissionOf(raw: { permission: string; role_name: string }): ForgePermission {
   const known = (name: string) => FORGE_PERMISSIONS.find((one) => one === name);
   return known(raw.role_name) ?? known(raw.permission) ?? "none";
@@ -93,7 +96,7 @@ function pullRequest(raw: Data<"pulls", "list">[number] | Data<"pulls", "get">):
     headSha: raw.head.sha,
     headBranch: raw.head.ref,
     baseBranch: raw.base.ref,
-    // A fork that was deleted leaves null, whatever the types say.
+    // `head.repo` is null if the fork was deleted, although the types do not allow that.
     fromFork: (raw.head.repo as { full_name: string } | null)?.full_name !== raw.base.repo.full_name,
     authorType: raw.user?.type === "Bot" ? "bot" : "person",
   };

@@ -1,24 +1,26 @@
 import { setTimeout } from "node:timers/promises";
 import type { Client } from "./client.ts";
 
-/** One repository on GitHub, and who this run writes as. */
+/** A GitHub repository, with the API client and the identity that this run uses. */
 export interface Repo {
   readonly client: Client;
   readonly place: { readonly owner: string; readonly repo: string };
-  /** The login. */
+  /** Returns the login of the authenticated user. */
   readonly me: () => Promise<string>;
   readonly now: () => number;
-  /** Milliseconds until what was made shows in lists. */
+  /** How long a newly created item takes to appear in GitHub's listings, in milliseconds. */
   readonly settleMs: number;
 }
 
-/** What a list's route asks for. */
+/** The page size parameter for GitHub's list endpoints. */
 export const PAGE_SIZE = { per_page: 100 } as const;
 
-/** The author of what a workflow writes with its own token. No person can have a name with brackets. */
+/** The author of anything written with a workflow's token. No user can have brackets in their login. */
 const WORKFLOW_AUTHOR = "github-actions[bot]";
 
-/** A workflow's token may not ask who it is, which is what tells it from a person's. */
+/**
+ * Returns a cached lookup of the token's login. A 403 identifies a workflow token, which may not call this endpoint.
+ */
 export function userLogin(client: Client): () => Promise<string> {
   let known: string | undefined;
   return async () => {
@@ -33,7 +35,7 @@ export function userLogin(client: Client): () => Promise<string> {
   };
 }
 
-/** Ours and marked (DESIGN §6): the mark is the first line, so that a quotation of it further down is no mark. */
+/** Returns true if the first line of `body` is the marker. A marker that is quoted further down does not count. */
 export function isMarked(body: string | null | undefined, mark: string): boolean {
   return body?.split(/\r?\n/, 1)[0] === mark;
 }
@@ -44,8 +46,8 @@ interface Written {
 }
 
 /**
- * Makes something once. After an answer that was lost it looks in `list` for one of ours with these `words`; only when it surely
- * is not there, it is made again.
+ * Creates an issue or comment exactly once. After a server or network error it searches `list` for the item, and
+ * retries only if the item is not there.
  */
 export async function madeOnce<T extends Written>(
   { me, now, settleMs }: Repo,
@@ -53,7 +55,7 @@ export async function madeOnce<T extends Written>(
   list: (since: string) => Promise<readonly T[]>,
   words: Partial<T>,
 ): Promise<T> {
-  // Some minutes before ours, because clocks differ.
+  // The search starts two minutes early to allow for clock skew.
   const since = new Date(now() - 120_000);
   for (let left = 2; ; left--) {
     try {

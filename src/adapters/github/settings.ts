@@ -6,7 +6,7 @@ import { PAGE_SIZE, type Repo } from "./repo.ts";
 
 type Settings = Pick<Forge, "settings" | "environmentSecrets" | "guard">;
 
-/** The id of the app GitHub Actions on github.com. */
+/** The app ID of GitHub Actions on github.com. */
 const ACTIONS_APP = 15_368;
 
 export function settings({ client, place }: Repo): Settings {
@@ -48,7 +48,7 @@ export function settings({ client, place }: Repo): Settings {
       const protection = await answered(async () =>
         protectionOf((await repos.getBranchProtection({ ...place, branch })).data),
       );
-      // The same status says "may not see it" and "no such branch"; only the text tells them apart.
+      // GitHub returns 404 for an unprotected, missing or hidden branch. Only the message tells them apart.
       const none = protection.kind === "failed" && /Branch not protected/i.test(protection.message);
       return {
         branch,

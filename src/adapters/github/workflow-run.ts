@@ -10,14 +10,14 @@ export function eventDefaultBranch(): string | undefined {
   return context.payload.repository?.default_branch;
 }
 
-/** What started the workflow. */
+/** Returns the event that triggered the workflow. */
 export function workflowEvent(): WorkflowEvent {
   return readWorkflowEvent(context.eventName ?? "", context.payload);
 }
 
 /**
- * The run that this process is a step of; away from GitHub what has no place is left out. `folder`: where documents go. `quiet`:
- * stdout is one JSON document, and has no room for commands to the runner.
+ * Gives access to the current GitHub Actions run; features that are unavailable elsewhere do nothing. `directory`
+ * receives output files. `quiet` suppresses workflow commands, for when stdout must be pure JSON.
  */
 export function workflowRun({
   directory,
@@ -68,14 +68,14 @@ export function workflowRun({
       ),
     group: (title, text) =>
       command(() => {
-        // Somebody else's text: the runner is to read no commands in it.
+        // The text is untrusted, so the runner must not interpret workflow commands in it.
         const word = randomUUID();
         core.startGroup(title);
         core.info(`::stop-commands::${word}\n${text.trimEnd()}\n::${word}::`);
         core.endGroup();
       }),
     mask(value) {
-      // Elsewhere nobody would take the line out of the log, and what is shorter would be found everywhere.
+      // Outside GitHub Actions this command would print the secret. Very short values would mask unrelated text.
       if (process.env.GITHUB_ACTIONS === "true" && value.length > 3) command(() => core.setSecret(value));
     },
   };
@@ -83,7 +83,7 @@ export function workflowRun({
 
 const ANNOTATE = { error: core.error, warning: core.warning, notice: core.notice } as const;
 
-/** Whole lines only: half of one could open what nothing closes. */
+/** Truncates Markdown to `limit` bytes at a line boundary, because a partial line could leave markup unclosed. */
 function withinBytes(text: string, limit: number): string {
   if (Buffer.byteLength(text) <= limit) return text;
   const note = "\n\nThe rest is over GitHub's limit of a summary; the artifact has all of it.\n";

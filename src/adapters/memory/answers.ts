@@ -18,7 +18,7 @@ import { findUnit, isReferenced, needsReload, unitFileState } from "../../simula
 import { containerReportOf } from "../../simulation/upgrades/containers.ts";
 import { terminalsOf } from "./terminals.ts";
 
-/** The facts that a node answers. Reads only, but for payloads that come with the questions. */
+/** Answers queries about an in-memory node. The only side effect is storing the payloads sent with the queries. */
 export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts {
   for (const { digest } of queries.payloads) node.payloads.add(digest);
   const machineId = node.files.get("/etc/machine-id");
@@ -31,7 +31,7 @@ export function answerQueries(node: MemoryNode, queries: NodeQueries): NodeFacts
       kernel: node.kernel,
       has: node.has,
     },
-    // Without dpkg there is no answer, not the answer that nothing is installed.
+    // A node without dpkg reports no package facts, rather than reporting that nothing is installed.
     packages: new Map(node.has.has("dpkg") ? queries.packages.map((name) => [name, packageFact(node, name)]) : []),
     paths: new Map(queries.paths.map((query) => [query.path, pathFact(node, query)])),
     units: new Map(queries.units.map((name) => [unitKey(name), unitFact(node, name)])),
@@ -66,7 +66,7 @@ function checkFact(node: MemoryNode, key: string, { payload }: StepText): CheckF
   return { kind: "ran", exit: node.passing.has(key) ? 0 : 1, output: "" };
 }
 
-/** The node changed hands since its record was written. */
+/** Returns true if the node's list of owned resources was written by a different fleet. */
 function isOthers({ owner, authority }: MemoryNode): boolean {
   return owner !== null && owner !== authority?.fleet;
 }
@@ -107,7 +107,7 @@ function pathFact(node: MemoryNode, query: PathQuery): PathFact {
   };
 }
 
-/** The number behind a name, where it is known without a table of them. */
+/** Returns the numeric ID for a user or group name if it is known without a lookup, as for `root` or a number. */
 function numbered(key: "uid" | "gid", name: string): { readonly uid?: number; readonly gid?: number } {
   if (name === "root") return { [key]: 0 };
   return /^\d+$/.test(name) ? { [key]: Number(name) } : {};

@@ -6,13 +6,13 @@ import { MemoryNode } from "../../simulation/memory-node.ts";
 import type { RepositoryPackage } from "../../simulation/packages/package-repository.ts";
 import { unpack } from "../../simulation/packages/packages.ts";
 
-/** What a new node is beside plain Debian. */
+/** Describes how a new in-memory node differs from a plain Debian installation. */
 export interface NodeSeed {
   readonly name: string;
   readonly repository?: readonly RepositoryPackage[];
-  /** Packages of the repository that it is born with: `name`, of several versions the last, or `name=version`. */
+  /** Preinstalled packages from `repository`, as `name=version`, or as `name` for the last listed version. */
   readonly installed?: readonly string[];
-  /** Path → text; root's, 0644. */
+  /** Maps paths to file contents. The files are owned by root and have mode 0644. */
   readonly files?: Readonly<Record<string, string>>;
   readonly users?: readonly string[];
   readonly groups?: readonly string[];
@@ -33,7 +33,7 @@ const DIRECTORIES = [
 ];
 const GROUPS = ["adm", "daemon", "nogroup", "shadow", "sudo", "www-data"];
 
-/** A node as it comes out of an installer, the same for the same seed. Its machine id is made from its name. */
+/** Creates a freshly installed in-memory Debian node. The same seed always gives the same node and machine ID. */
 export function debianNode(seed: NodeSeed): MemoryNode {
   const node = new MemoryNode(plainDebian());
   for (const group of [...GROUPS, ...(seed.groups ?? [])]) node.groups.add(group);

@@ -2,31 +2,31 @@ import type { NodeFence, OperationFailure } from "../../model/node/node-facts.ts
 import type { Step } from "../../model/node/node-operation.ts";
 
 /**
- * A moment of a change on the node: before effect `effect` of step `step`, so that `effect` 0 is before the step is begun
- * and the number of its effects is after the last one, before the step's outcome is written down. `begin`: before the
- * script arrives; `undo`: before something is taken back; `end`: everything is done, the answer is on its way.
+ * A point during a change at which a fault can be injected: just before the given operation of a step, or after its
+ * last one if `operation` equals their count. `begin` is before the script arrives, `undo` is before a rollback, and
+ * `end` is before the response is delivered.
  */
 export type Boundary = { readonly step: number; readonly operation: number } | "begin" | "undo" | "end";
 
-/** What becomes of a run whose controller is gone. */
+/** What happens to a run on a node after its controller disconnects. */
 export type Orphan =
-  /** It ends before anybody comes again. */
+  /** The run finishes before the next connection. */
   | "finishes"
-  /** It dies with the link, in the middle of what it did. */
+  /** The run dies midway, together with the connection. */
   | "dies"
-  /** It hangs inside its step, and not even a newer fence gets it out. */
+  /** The run hangs in its current step, even after a newer run claims the node. */
   | "hangs"
-  /** It passes this many boundaries before each next contact, and stops when it is fenced. */
+  /** The run advances this many boundaries before each later connection, and stops when a newer run claims the node. */
   | { readonly boundaries: number };
 
-/** Something that goes wrong, as a value. */
+/** A failure to inject into calls to an in-memory node. */
 export type Fault = { readonly node: string; readonly on?: CallMatch } & (
   | { readonly fault: ConnectFault }
-  /** `visit-ends`: its time in the run is over, and it goes on by itself. */
+  /** The call is interrupted. With `visit-ends`, the visit's time is up and the node continues on its own. */
   | { readonly fault: "link-lost" | "visit-ends" | "controller-killed"; readonly at: Boundary; readonly orphan: Orphan }
   /** Another controller claims the node. */
   | { readonly fault: "taken-over"; readonly at: Boundary; readonly by: NodeFence }
-  /** The effect fails in place of being done; `done`: it fails after it was done. */
+  /** An operation fails. If `done` is true, it takes effect before it fails. */
   | {
       readonly fault: "effect-fails";
       readonly step: number;
@@ -35,16 +35,16 @@ export type Fault = { readonly node: string; readonly on?: CallMatch } & (
       readonly detail: string;
       readonly done: boolean;
     }
-  /** Milliseconds that connecting and running a program seem to take, against the time-outs of the call. */
+  /** The simulated durations of connecting and of running a program, which are compared with the call's timeouts. */
   | { readonly fault: "slow"; readonly connectMs: number; readonly programMs: number }
-  /** Answers come after this many turns of the event queue: other nodes overtake this one. */
+  /** The response is delayed by this many microtask turns, so that other nodes respond first. */
   | { readonly fault: "late"; readonly turns: number }
 );
 
-/** Which calls a fault is for; without it, all. */
+/** Selects the calls that a fault applies to. A fault without it applies to every call. */
 export interface CallMatch {
   readonly kind: "observe" | "change" | "confirm";
-  /** Counted per node and kind from 0; without it, each. */
+  /** The zero-based index of the call, counted per node and kind. If omitted, every call matches. */
   readonly nth?: number;
 }
 
@@ -60,12 +60,12 @@ export const CONNECT_FAULTS = {
 } as const;
 export type ConnectFault = keyof typeof CONNECT_FAULTS;
 
-/** The controller was killed in the middle of a call: only tests catch this. */
+/** Simulates the controller being killed during a call. Only tests catch this error. */
 export class ControllerKilled extends Error {
   override readonly name = "ControllerKilled";
 }
 
-/** Every moment of a change at which something can break, in order. */
+/** Lists, in order, every point in a change at which a fault can be injected. */
 export function boundariesOf(steps: readonly Step[]): Boundary[] {
   const within = steps.flatMap(({ operations }, step) =>
     Array.from({ length: operations.length + 1 }, (_, operation) => ({ step, operation })),

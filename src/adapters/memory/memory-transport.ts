@@ -22,10 +22,10 @@ import { type Boundary, type CallMatch, CONNECT_FAULTS, ControllerKilled, type F
 import { isOwn, NodeRun, type RunHooks } from "./node-run.ts";
 import { goBackAlone } from "./undo.ts";
 
-/** Nodes by name: they outlive the transports that reach them. */
+/** In-memory nodes by name. They outlive the transports that connect to them. */
 export type MemoryFleet = ReadonlyMap<string, MemoryNode>;
 
-/** How long it seems to be since the last contact, milliseconds. */
+/** The simulated time between two connections to a node, in milliseconds. */
 const BETWEEN_CONTACTS_MS = 60_000;
 
 type Calls = { readonly [Kind in CallMatch["kind"]]: number };
@@ -37,8 +37,7 @@ interface Call {
 }
 
 /**
- * One controller's way to nodes in memory: for simulation, and for tests of everything that can go wrong. Nothing waits
- * and no clock is read; the same calls give the same answers.
+ * A deterministic transport to in-memory nodes, for simulation and fault injection. It never waits or reads a clock.
  */
 export class MemoryTransport implements Transport {
   readonly #fleet: MemoryFleet;
@@ -51,12 +50,12 @@ export class MemoryTransport implements Transport {
     this.#faults = faults;
   }
 
-  /** Round trips to a node so far. */
+  /** Returns the number of calls of each kind made to a node so far. */
   calls(node: string): Calls {
     return this.#calls.get(node) ?? { observe: 0, change: 0, confirm: 0 };
   }
 
-  /** A node that was rebooted is up again at once. */
+  /** Answers queries about a node. A simulated reboot takes no time. */
   async observe(target: NodeTarget, queries: NodeQueries, patience?: Patience): Promise<Observation> {
     const contact = await this.#contact(target, "observe");
     if ("kind" in contact) return contact;
@@ -131,7 +130,7 @@ export class MemoryTransport implements Transport {
     return { node, call: { target, kind, faults } };
   }
 
-  /** A killed process makes no more calls, and those it was in never return. */
+  /** Throws if the transport is closed or its controller was killed, because a dead process makes no more calls. */
   #mustBeOpen(): void {
     if (this.#state === "killed") throw new ControllerKilled("this controller was killed");
     if (this.#state === "closed") throw new Error("the transport is closed");
@@ -156,7 +155,7 @@ export class MemoryTransport implements Transport {
   }
 }
 
-/** As `renderHealthWait` of `src/shell`. */
+/** Simulates `renderHealthWait` in `src/shell`: waits for newly started services, then collects facts. */
 function factsAfterWait(node: MemoryNode, request: ChangeRequest): NodeFacts {
   const { healthWait } = request;
   const services = servicesToWatch(request);
@@ -172,7 +171,9 @@ function factsAfterWait(node: MemoryNode, request: ChangeRequest): NodeFacts {
   return { ...facts, units: withRestartedServices(facts.units, running) };
 }
 
-/** As `claimFence` and the lock of `src/shell`: null when the node is this run's and nobody else is at work on it. */
+/**
+ * Simulates `claimFence` in `src/shell`. Returns null if this run now holds the node exclusively, or else the failure.
+ */
 function claim(node: MemoryNode, request: ChangeRequest): Exclude<ChangeResult, { kind: "changed" }> | null {
   const { seen, epoch, lastRun, authority = null } = request.fence;
   const own = { epoch, runId: request.runId };
@@ -183,7 +184,7 @@ function claim(node: MemoryNode, request: ChangeRequest): Exclude<ChangeResult, 
   node.authority = authority;
   const waited = node.atWork !== null;
   if (node.atWork?.stop() === false) return failureOf("busy", "an older run is still active and did not stop in time");
-  // What was done since is not in the facts from which these steps were decided.
+  // If an earlier run made progress meanwhile, the steps were planned from outdated facts.
   const wentOn = lastRun !== undefined && runProgress(lastRun) !== runProgress(node.lastRun);
   return waited || wentOn ? { kind: "stale", by: seen, facts: answerQueries(node, request.queries) } : null;
 }

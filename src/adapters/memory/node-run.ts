@@ -9,7 +9,7 @@ import { prepareUndo, rollBack } from "./undo.ts";
 
 export interface RunHooks {
   readonly onStep: (index: number) => void;
-  /** Does the effect, or fails in its place or after it. */
+  /** Wraps each operation to inject a failure before or after it runs, or null if there are no faults. */
   readonly intervene:
     | ((operation: NodeOperation, at: OperationPlace, run: () => OperationResult) => OperationResult)
     | null;
@@ -21,13 +21,14 @@ export interface OperationPlace {
 }
 
 /**
- * The steps of one request at work on a node (DESIGN §7): as `src/shell/runner.ts`, it looks at the fence before each
- * step, and leaves out what a failed step forbids. It goes on boundary by boundary, so that a caller can stop anywhere.
+ * Runs the steps of one request on an in-memory node, as `src/shell/runner.ts` does on a real one. It checks the fence
+ * before each step and skips dependents of failed steps. It advances one boundary at a time, so a caller can interrupt
+ * it anywhere.
  */
 export class NodeRun {
   readonly steps: StepResult[] = [];
   fenced = false;
-  /** null: nothing was taken back. */
+  /** The result of the rollback, or null if there was none. */
   undo: Undone | null = null;
   readonly #node: MemoryNode;
   readonly #request: ChangeRequest;
@@ -41,13 +42,13 @@ export class NodeRun {
     this.#moments = this.#perform();
   }
 
-  /** On to the next boundary; undefined when the run has ended. */
+  /** Advances to the next boundary, or returns undefined when the run has ended. */
   next(): Boundary | undefined {
     const moment = this.#moments.next();
     return moment.done === true ? undefined : moment.value;
   }
 
-  /** Lives on without a controller. */
+  /** Detaches the run from its controller. `fate` decides how it continues. */
   orphan(fate: Orphan): RunAtWork | null {
     this.#hooks = { ...this.#hooks, onStep: () => {} };
     if (fate === "dies") return null;

@@ -13,7 +13,7 @@ import { plainName } from "../../simulation/packages/packages.ts";
 import { enableUnit, reloadDaemon, startUnit } from "../../simulation/units/unit-operations.ts";
 import { debianNode } from "./debian-node.ts";
 
-/** A machine that has what its needs say and nothing else: the same for the same needs. */
+/** Creates a deterministic in-memory node that has exactly the given prerequisites. */
 export function simulatedNode(needs: SimulatedPrerequisites): MemoryNode {
   const { name, users, groups, packages, managers } = needs;
   const installed = packages.filter((one) => one.installed).map((one) => plainName(one.name));
@@ -33,7 +33,9 @@ export function simulatedNode(needs: SimulatedPrerequisites): MemoryNode {
   return node;
 }
 
-/** The one that nobody named last, since that is what apt takes when it is not told which. */
+/**
+ * Lists the available versions of a package. The placeholder version comes last, so that it is installed by default.
+ */
 function offered({ name, versions, units }: SimulatedPackage): RepositoryPackage[] {
   const architecture = name.split(":")[1] ?? "all";
   const files = units.map(({ name: unit }) => ({
@@ -56,7 +58,9 @@ function fileName(unit: string): string {
   return unit.replace(/@.+(?=\.[a-z]+$)/, "@");
 }
 
-/** It can be run, kept, reloaded and enabled: what can be said of it at all can be made so. */
+/**
+ * Returns a placeholder systemd unit that supports start, reload and enable, so that any declared state can be reached.
+ */
 function unitText(unit: string): string {
   const service = unit.endsWith(".service") ? "[Service]\nExecStart=/bin/imagined\nExecReload=/bin/imagined\n" : "";
   return `[Unit]\nDescription=imagined\n${service}[Install]\nWantedBy=multi-user.target\n`;

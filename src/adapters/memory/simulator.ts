@@ -26,7 +26,7 @@ class Machine implements SimulatedMachine {
   }
 }
 
-/** Imagined machines are nodes in memory. */
+/** Implements the `Simulator` port with in-memory nodes. */
 export const memorySimulator: Simulator = {
   assume: (needs) => new Machine(needs),
   transport: (machines, faults) => {
@@ -74,7 +74,7 @@ function connectionFault(fault: SimulatedFault): Fault[] {
     case "unreachable":
       return [{ node, fault: "unreachable" }];
     case "slow":
-      // Longer than any step may take, and than no connection.
+      // Connections succeed at once, but every program exceeds its timeout.
       return [{ node, fault: "slow", connectMs: 0, programMs: Number.MAX_SAFE_INTEGER }];
     case "drops-link":
       return [{ node, on: { kind: "change" }, fault: "link-lost", at: "end", orphan: "finishes" }];
@@ -83,7 +83,7 @@ function connectionFault(fault: SimulatedFault): Fault[] {
   }
 }
 
-/** Which step it is, is known only once there are steps. */
+/** Turns a simulated failure into a fault for one step. The step's index is known only once the request exists. */
 function stepFault(fault: SimulatedFault, target: NodeTarget, request: ChangeRequest): Fault[] {
   if (fault.kind !== "fails" || fault.node !== target.name) return [];
   const step = request.steps.findIndex(({ resource }) => fault.resource === null || fault.resource === resource);

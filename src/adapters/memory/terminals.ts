@@ -2,7 +2,7 @@ import { parseEnvironmentFile } from "../../kit/environment-file/environment-fil
 import { HOLDER, TERMINALS_SERVICE, type TerminalSession, type Terminals } from "../../model/node/terminals.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 
-/** Each agent's service that runs has its session, and there are those that others made. */
+/** Lists a node's terminal sessions: one for each running agent, plus any that rollcall did not create. */
 export function terminalsOf(node: MemoryNode): Terminals {
   const holder = node.runtime.get(TERMINALS_SERVICE);
   if (holder?.activeState !== "active") return { server: "off", sessions: [] };

@@ -10,7 +10,7 @@ import type { FileEntry } from "../../simulation/files/file-tree.ts";
 import type { MemoryNode, OperationResult, UndoEntry } from "../../simulation/memory-node.ts";
 import { stopUnit } from "../../simulation/units/unit-operations.ts";
 
-/** Before the first step. */
+/** Saves the state needed for rollback. It must be called before the first step. */
 export function prepareUndo(
   node: MemoryNode,
   { rollbacks = [], runId }: ChangeRequest,
@@ -32,7 +32,10 @@ export function prepareUndo(
   }
 }
 
-/** Newest first; a part that worked is gone afterwards. Yields before each effect, so that a caller can stop there. */
+/**
+ * Rolls a unit back, newest change first, and keeps only the entries that failed. It yields before each operation so
+ * that a caller can interrupt it.
+ */
 export function* rollBack(node: MemoryNode, unit: string, runId: string): Generator<"undo", Undone> {
   const left: UndoEntry[] = [];
   let why = "";
@@ -55,7 +58,7 @@ export function* rollBack(node: MemoryNode, unit: string, runId: string): Genera
   return { result, why };
 }
 
-/** What guards do by themselves once their time is over, or once a run that had to finish has died. */
+/** Simulates the node's automatic rollback, which starts when a change is not confirmed in time or its run dies. */
 export function goBackAlone(node: MemoryNode): void {
   for (const [unit, { state, runId }] of node.undone) {
     const entry = node.undo.get(unit)?.at(-1);
@@ -82,11 +85,11 @@ function undo(node: MemoryNode, operation: UndoOperation, { kept }: UndoEntry): 
     return stopped;
   }
   const result = perform(node, operation);
-  // What somebody has put into a folder since it was made stays.
+  // A directory that has gained other files since its creation is left in place.
   return operation.do === "remove-directory" && result?.code === "not-removable" ? null : result;
 }
 
-/** Other runs may have recorded things of other units since. */
+/** Restores the owned resources of this unit only, because other runs may have changed those of other units since. */
 function restoreOwned(node: MemoryNode, unit: string, before: readonly OwnedResource[]): void {
   if (node.owner !== null && node.owner !== node.authority?.fleet) return;
   const isOwn = ({ role }: OwnedResource) => role === ownerOf(unit);

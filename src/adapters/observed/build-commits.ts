@@ -2,26 +2,26 @@ import type { ObservedWrites } from "../../ports/observed-store.ts";
 import { runGit } from "../git/git-process.ts";
 import { type GitRefusal, refusalOf } from "../git/git-remote.ts";
 
-/** A commit to be made. No ref knows it afterwards. */
+/** A commit to create. No ref will point to it. */
 export interface NewCommit {
-  /** One line or more; of a lock, its record. */
+  /** The commit message. For a lock commit, this is the lock record as JSON. */
   readonly message: string;
   readonly at: Date;
   readonly parent: string | null;
-  /** The tree to start from, by id; `parent`: the parent's, or none. */
+  /** The tree to start from: a tree ID, the parent's tree, or an empty tree. */
   readonly tree: string | "parent" | "empty";
   readonly writes: ObservedWrites;
 }
 
-/** The record is rollcall's own, whoever runs it: the actor stands in the events. Works without any user.name. */
+/** rollcall commits under its own name, so `user.name` need not be set. The events record the actual user. */
 const COMMITTER = "rollcall <rollcall@users.noreply.invalid>";
 
-/** `ids`: of the commits, in order. */
+/** The IDs of the new commits in order, or the git failure. */
 export type BuiltCommits = { readonly kind: "built"; readonly ids: readonly string[] } | GitRefusal;
 
 /**
- * Makes commits through one `git fast-import`, which takes unchanged folders as they are: one node's change makes as many
- * objects as its path is deep. Neither index nor working tree nor any ref is touched.
+ * Creates commits with one `git fast-import`, which reuses unchanged trees. It does not touch the index, the working
+ * tree or any ref.
  */
 export async function buildCommits(directory: string, commits: readonly NewCommit[]): Promise<BuiltCommits> {
   const commands = commits.flatMap((commit, index) => commitCommands(commit, index + 1));
@@ -37,7 +37,7 @@ function commitCommands(commit: NewCommit, mark: number): string[] {
   const { message, at, parent, tree, writes } = commit;
   const name = `refs/rollcall/building/${mark}`;
   const seconds = Math.floor(at.getTime() / 1000);
-  // A writer may mean a file where a folder was: what goes, goes first.
+  // Deletions come first, because a write may replace a directory with a file.
   const removals = [...writes].flatMap(([path, text]) => (text === null ? `D ${checkedPath(path)}\n` : []));
   return [
     `commit ${name}\nmark :${mark}\ncommitter ${COMMITTER} ${seconds} +0000\n`,
@@ -48,7 +48,7 @@ function commitCommands(commit: NewCommit, mark: number): string[] {
     ...[...writes].flatMap(([path, text]) =>
       text === null ? [] : `M 100644 inline ${checkedPath(path)}\n${data(text)}`,
     ),
-    // The name was for the stream alone: reset, it never becomes a ref.
+    // fast-import requires a ref name. Resetting it prevents the ref from being created.
     `\nget-mark :${mark}\nreset ${name}\n\n`,
   ];
 }
@@ -57,7 +57,7 @@ function data(text: string): string {
   return `data ${Buffer.byteLength(text)}\n${text}\n`;
 }
 
-/** Paths are made by rollcall from names that were checked; another one is a bug, and must not become a command. */
+/** Throws if a path could inject a fast-import command. Paths come from validated names, so that would be a bug. */
 function checkedPath(path: string): string {
   const parts = path.split("/");
   const odd = parts.some((part) => ["", ".", ".."].includes(part) || part.toLowerCase() === ".git");

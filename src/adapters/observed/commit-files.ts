@@ -3,17 +3,14 @@ import { NO_FILES } from "../../ports/no-files.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 import { blobId, contentOf, readBlobs, treeOf } from "../git/git-objects.ts";
 
-/** Of a byte-order mark nothing is dropped: what differs in bytes must differ as text. */
+/** Keeps a byte order mark, so that different bytes always decode to different text. */
 const TEXT = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/**
- * Reads the files of one ref again and again, each content once: two processes a commit, however many files it has, and
- * none for a commit that was read last.
- */
+/** Reads the files of successive commits on one branch, caching blobs so that each is read only once. */
 export class CommitFiles {
   readonly #directory: string;
   #files: ObservedFiles = NO_FILES;
-  /** By path, of the files that were read last; and what blobs hold. */
+  /** The blob ID of each path in the commit that was read last. */
   #ids: ReadonlyMap<string, string> = new Map();
   #contents: ReadonlyMap<string, FileContent> = new Map();
 
@@ -26,7 +23,10 @@ export class CommitFiles {
     return this.#files.commit === commit ? this.#files : this.#load(commit);
   }
 
-  /** Of a commit that was made by `writes` on the one that was read last, or on nothing. */
+  /**
+   * Updates the cache for a new commit, made by applying `writes` to the last commit read, or to an empty tree if
+   * `from` is null.
+   */
   advance(from: string | null, commit: string, writes: ObservedWrites): ObservedFiles {
     const ids = new Map(from === null ? [] : this.#ids);
     const contents = new Map(this.#contents);
@@ -47,7 +47,7 @@ export class CommitFiles {
 
   async #load(commit: string): Promise<ObservedFiles> {
     const listed = await treeOf(this.#directory, commit, undefined, "top");
-    // Links and submodules are nothing that rollcall writes.
+    // Symlinks and submodules are skipped because rollcall never writes them.
     const files = listed.filter(({ type, mode }) => type === "blob" && mode !== "120000");
     const known = this.#contents;
     const news = await readBlobs(
@@ -74,7 +74,7 @@ export class CommitFiles {
   }
 }
 
-/** What of the wished writes would change anything. */
+/** Returns only the writes that would change a file. */
 export function changedWrites(files: ObservedFiles, wished: ObservedWrites): ObservedWrites {
   return new Map([...wished].filter(([path, text]) => (files.read(path) ?? null) !== text));
 }

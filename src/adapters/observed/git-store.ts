@@ -31,10 +31,10 @@ import { observedRefs } from "./remote-refs.ts";
 import { SignedBranches, type StateSigning, UNSIGNED } from "./signed-branches.ts";
 
 export interface GitStoreOptions {
-  /** `fleet.observed_branch`. */
+  /** The name of the observed-state branch, from `fleet.observed_branch`. */
   readonly branch: string;
   readonly clock: Clock;
-  /** Left out: commits are neither signed nor judged. */
+  /** Signs and verifies commits. If omitted, commits are neither signed nor verified. */
   readonly signing?: StateSigning;
 }
 
@@ -42,15 +42,15 @@ interface BranchWrite {
   readonly target: Branch;
   readonly edit: (files: ObservedFiles) => ObservedWrites;
   readonly message: string;
-  /** Renewed with it; with signs of life, which come last, it goes free. */
+  /** The lock to renew in the same push. A write to the live branch ends the run, so it releases the lock instead. */
   readonly lock: HeldLock | null;
-  /** Without what came before it. */
+  /** True to create a root commit, which discards the branch's history. */
   readonly root: boolean;
 }
 
 /**
- * The record in git (DESIGN §4): on `origin` where there is one, else in the local repository. It goes by the objects
- * alone: working tree, index and HEAD are never touched. Reaches the remote with the checkout's own configuration.
+ * Stores observed state in git branches on `origin`, or in the local repository if there is no remote. It never touches
+ * the working tree, the index or HEAD.
  */
 export function gitObservedStore(
   directory: string,
@@ -95,7 +95,7 @@ async function readBoth(ports: StorePorts): ReturnType<ObservedStore["read"]> {
   return { ...files, isOpen, holder: lockHolder(lock), ...(needsSignature && { needsSignature }) };
 }
 
-/** Signs of life have no history. */
+/** Reads the observed state as it was at a past time. The live branch has no history, so it is returned empty. */
 async function readThen(ports: StorePorts, then: Date): ReturnType<ObservedStore["read"]> {
   const { refs, directory } = ports;
   const fetched = await refs.fetch();
@@ -109,7 +109,7 @@ async function readThen(ports: StorePorts, then: Date): ReturnType<ObservedStore
   return { observed: files, live: NO_FILES, ...(isCut && { begins: first.at }) };
 }
 
-/** Whether something in these files happened by then, so that there was a record. */
+/** Returns true if the rollout logs contain an event at or before `then`. */
 function tellsOf(files: ObservedFiles, then: Date): boolean {
   const logs = files.paths.filter((path) => path.startsWith("rollouts/"));
   return logs.some((path) => {
@@ -118,7 +118,7 @@ function tellsOf(files: ObservedFiles, then: Date): boolean {
   });
 }
 
-/** The files of the newest commit that counts. */
+/** Returns the files of the newest trusted commit on a branch. */
 async function believed({ parts, names, signed }: StorePorts, branch: Branch, tips: Tips): Promise<ObservedFiles> {
   const { commit, foreign } = await signed.believed(tips[branch], names[branch]);
   const files = await parts[branch].at(commit);
@@ -131,7 +131,10 @@ async function written(ports: StorePorts, wish: BranchWrite): Promise<WriteResul
   return untilWon<WriteResult>((attempt) => tryToWrite(ports, wish, attempt === 1 ? ports.refs.known() : null));
 }
 
-/** `known`: tips to begin from without a conversation. Where they are outdated, the lease of the push finds it. */
+/**
+ * Makes one attempt to write. Passing cached tips as `known` saves a fetch; if they are stale, the push fails its
+ * lease.
+ */
 async function tryToWrite(ports: StorePorts, wish: BranchWrite, known: Tips | null): Promise<WriteResult | Raced> {
   const { directory, refs, clock, parts, signed } = ports;
   const fetched = known === null ? await refs.fetch() : { kind: "fetched" as const, tips: known };
@@ -191,12 +194,15 @@ async function renewalOf(
   return "lost" in own ? own : { held: lock, record: isLast ? free(own.record) : own.record };
 }
 
-/** A new root is also news when nothing else is, as long as there is something before it. */
+/** Returns true if the write would discard history, which makes it necessary even when no file changes. */
 async function losesHistory(directory: string, { target, root }: BranchWrite, commit: string | null): Promise<boolean> {
   return root && target !== "live" && commit !== null && (await parentsOf(directory, commit)).length > 0;
 }
 
-/** `parent`: the tip, also one that counts for nothing: what was written there stays to be seen, and is outdone. */
+/**
+ * Builds the next commit from the last trusted tree. `parent` is the branch tip even if untrusted, so that untrusted
+ * commits stay in the history.
+ */
 async function commitFor(
   { directory, signed }: StorePorts,
   { message, root, lock }: BranchWrite,
@@ -221,10 +227,10 @@ async function takeLock(ports: StorePorts, request: LockRequest): Promise<LockAn
     if (fetched.kind === "failed") return fetched;
     const seen = await readLock(ports.directory, fetched.tips.lock);
     if (attempt === 1) meant = tokenOf(seen);
-    // A reason counts against the holder it was given for, not against whoever was quicker to take it over.
+    // A forced takeover applies only to the holder seen first, not to another run that took the lock meanwhile.
     const takeOver = tokenOf(seen) === meant ? request.takeOver : null;
     const locked = await lockFrom(ports, { ...request, takeOver }, fetched.tips, seen);
-    // It may be free by now.
+    // The refusal was based on cached tips, so fetch and retry in case the lock is free now.
     return known !== null && locked.kind === "refused" ? { kind: "raced", words: locked.message } : locked;
   });
   return answer.kind === "failed" ? { ...answer, kind: "refused" } : answer;
@@ -234,7 +240,10 @@ function tokenOf(seen: SeenLock): string | null {
   return seen.kind === "record" ? (seen.record.token ?? seen.record.run_id) : null;
 }
 
-/** One attempt at the lock, from what was seen at `tips`. Where the record has moved since, it fails, so that who has the lock need not ask again. */
+/**
+ * Makes one attempt to acquire the lock. It fails if any observed-state branch has moved from `tips`, so the new holder
+ * need not fetch again.
+ */
 async function lockFrom(ports: StorePorts, request: LockRequest, tips: Tips, seen: SeenLock) {
   const { directory, refs, clock } = ports;
   const now = clock.now();

@@ -8,12 +8,12 @@ import { describeLockHolder, expiry, lockCommit, readLock } from "./lock-commit.
 import type { ObservedRefs } from "./observed-refs.ts";
 import { untilWon } from "./push-retry.ts";
 
-/** What a lock shares with the store that gave it. */
+/** The dependencies that a held lock shares with its store. */
 export interface LockPorts {
   readonly directory: string;
   readonly refs: ObservedRefs;
   readonly clock: Clock;
-  /** One at a time: a renewal must not cross a record's. */
+  /** Serializes git operations, so that a lock renewal never overlaps a write of observed state. */
   readonly alone: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
@@ -25,7 +25,7 @@ export function free(record: LockRecord): LockRecord {
 
 type Put = { readonly kind: "put" } | { readonly kind: "lost"; readonly by: string } | GitRefusal;
 
-/** The lock as this process holds it. It is renewed by a timer as well, as long as the process lives. */
+/** The fleet lock held by this process. A timer renews the lease for as long as the process lives. */
 export class GitHeldLock implements HeldLock {
   readonly #ports: LockPorts;
   #leaseMs: number;
@@ -43,7 +43,7 @@ export class GitHeldLock implements HeldLock {
     this.#commit = commit;
     this.#leaseMs = leaseMs;
     this.#renewedAt = ports.clock.now().getTime();
-    // Without it a long step on a node would outlast the lease.
+    // The timer renews the lock during long steps on a node, which would otherwise outlast the lease.
     this.#timer = setInterval(() => void this.keep().catch(() => {}), Math.max(1000, leaseMs / 4));
     this.#timer.unref();
     // A cancelled run must not block the next one until the lease ends. Nodes fence its unfinished work by the epoch.
@@ -62,7 +62,7 @@ export class GitHeldLock implements HeldLock {
     return this.#ports.alone(async () => {
       if (this.#lost !== null) return { lost: this.#lost };
       const now = this.#ports.clock.now().getTime();
-      // A clock that was set back must not keep it from being renewed.
+      // The lease is also renewed if the clock has been set back.
       if (now >= this.#renewedAt && now - this.#renewedAt < this.#leaseMs / 3) return { lost: null };
       const put = await this.#put((record) => record);
       if (put.kind === "put") return { lost: null };
@@ -73,7 +73,7 @@ export class GitHeldLock implements HeldLock {
   }
 
   confirm(): Promise<boolean> {
-    // Who asks before the question is on its way is answered by the same push.
+    // Calls that arrive before the push starts share its result.
     this.#confirming ??= this.#ports.alone(async () => {
       this.#confirming = null;
       return this.#lost === null && (await this.#put((record) => record)).kind === "put";
@@ -104,7 +104,10 @@ export class GitHeldLock implements HeldLock {
     this.#unregister();
   }
 
-  /** For a push of which the lock's renewal is a part. `tip`: the ref as just fetched. Call it alone. */
+  /**
+   * Returns the renewed lock record to include in a push, or the new holder if the lock is lost. `tip` is the freshly
+   * fetched lock ref. The caller must hold the store's mutex.
+   */
   async renewal(tip: string | null): Promise<{ readonly record: LockRecord } | { readonly lost: string }> {
     if (this.#lost !== null) return { lost: this.#lost };
     if (tip === this.#commit) return { record: this.#renewed() };
@@ -115,7 +118,7 @@ export class GitHeldLock implements HeldLock {
       seen.record.holder !== null &&
       seen.record.token === this.#record.token
     ) {
-      // Ours, and perhaps one whose answer never came.
+      // The lock is still ours. It may come from a push whose response was lost.
       this.#commit = tip;
       this.#record = seen.record;
       return { record: this.#renewed() };
@@ -125,7 +128,7 @@ export class GitHeldLock implements HeldLock {
     return { lost: this.#lost };
   }
 
-  /** The renewal has landed, or what sets it free. */
+  /** Records that a renewal or release of the lock was pushed successfully. */
   landed(record: LockRecord, commit: string): void {
     this.#record = record;
     this.#commit = commit;
@@ -143,7 +146,7 @@ export class GitHeldLock implements HeldLock {
   async #put(change: (record: LockRecord) => LockRecord): Promise<Put> {
     const { directory, refs, clock } = this.#ports;
     return untilWon<Put>(async (attempt) => {
-      // Most often nobody else has touched the ref, and one conversation is enough.
+      // The first attempt skips the fetch, because the ref has usually not moved.
       const own = attempt === 1 ? null : await this.#asFetched();
       if (own !== null) return own;
       const record = change(this.#renewed());
@@ -157,7 +160,7 @@ export class GitHeldLock implements HeldLock {
     });
   }
 
-  /** null: it is still ours. */
+  /** Fetches the lock ref and returns null if this run still holds the lock, or else the reason for failure. */
   async #asFetched(): Promise<Put | null> {
     const fetched = await this.#ports.refs.fetch();
     if (fetched.kind === "failed") return fetched;

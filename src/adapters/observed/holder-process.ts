@@ -2,15 +2,15 @@ import { readlinkSync } from "node:fs";
 import type { LockProcess } from "../../model/observed/lock-record.ts";
 import { bootId, isGone, isZombie, processBegin } from "../files/process-start.ts";
 
-/** This process, as others of this machine can judge it; null where the machine cannot tell. */
+/** Identifies this process so that others on this machine can check whether it is alive. Returns null without /proc. */
 export function ownProcess(): LockProcess | null {
   const [boot, namespace, began] = [bootId(), ownNamespace(), processBegin(process.pid)];
   return boot === null || namespace === null || began === null ? null : { boot, namespace, pid: process.pid, began };
 }
 
 /**
- * Is it known that the holder no longer runs? Only a process of this boot and of this namespace of numbers can be judged;
- * of any other nothing is known.
+ * Returns true if the lock holder has certainly exited. This is only known for a process with the same boot ID and PID
+ * namespace.
  */
 export function isKnownDead(holder: LockProcess | null | undefined): boolean {
   if (holder === null || holder === undefined) return false;
@@ -20,7 +20,7 @@ export function isKnownDead(holder: LockProcess | null | undefined): boolean {
   return isZombie(holder.pid) || (began !== null && began !== holder.began);
 }
 
-/** The namespace of process numbers (namespaces(7)): containers of one machine share its boot, but not this. */
+/** Returns this process's PID namespace. Containers on one machine share a boot ID but not a PID namespace. */
 function ownNamespace(): string | null {
   try {
     return readlinkSync("/proc/self/ns/pid");

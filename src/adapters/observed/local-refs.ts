@@ -6,7 +6,7 @@ import { demandGit, runGit } from "../git/git-process.ts";
 import { readerOf } from "../git/open-reader.ts";
 import { meaningOf, NO_TIPS, type RefChange, type RefHome, type RefNames, type Tips } from "./observed-refs.ts";
 
-/** Without a remote the refs live in the local repository (DESIGN §4). */
+/** Stores the observed-state refs in the local repository, for a fleet without a remote. */
 export function localRefs(directory: string, names: RefNames): RefHome {
   return {
     fetch: async () => ({ kind: "fetched", tips: await tipsOf(directory, names) }),
@@ -18,7 +18,7 @@ async function swap(directory: string, names: RefNames, changes: readonly RefCha
   const checkedOut = await checkedOutRef(directory, names, changes);
   if (checkedOut !== null) return checkedOut;
   const lines = changes.map(({ ref, from, to }) => `update ${names[ref]} ${to} ${from ?? "0".repeat(to.length)}`);
-  // A reflog would keep every heartbeat that ever was.
+  // The reflog is disabled because it would retain every past heartbeat commit.
   const words = ["-c", "core.logAllRefUpdates=false", "update-ref", "--stdin"];
   const answer = await runGit(directory, words, { input: ["start", ...lines, "prepare", "commit", ""].join("\n") });
   if (answer.code === 0) return { kind: "swapped" } as const;
@@ -33,7 +33,7 @@ export async function tipsOf(directory: string, names: RefNames): Promise<Tips> 
   return { ...NO_TIPS, ...Object.fromEntries(await Promise.all(ids)) };
 }
 
-/** To move a branch under a working tree would make that tree look as if somebody had undone the record in it. */
+/** Refuses to move a branch that is checked out, because its working tree would then appear to revert the change. */
 async function checkedOutRef(directory: string, names: RefNames, changes: readonly RefChange[]) {
   if (await isElsewhere(directory, Object.values(names))) return null;
   const words = ["for-each-ref", "--format=%(refname) %(worktreepath)", ...Object.values(names)];
@@ -50,10 +50,13 @@ async function checkedOutRef(directory: string, names: RefNames, changes: readon
   } as const;
 }
 
-/** The only working tree is at none of these: most repositories tell by a file, which costs no process to read. */
+/**
+ * Returns true if none of `refs` is checked out. It reads HEAD directly to avoid starting git, and returns false if
+ * unsure.
+ */
 async function isElsewhere(directory: string, refs: readonly string[]): Promise<boolean> {
   const git = gitDirectoryOf(directory);
-  // The one is there in a repository with further work trees, the other in those.
+  // `worktrees` exists in a repository that has linked worktrees, and `commondir` exists in each of those.
   if (git === null || ["worktrees", "commondir"].some((name) => existsSync(join(git, name)))) return false;
   const head = await readFile(join(git, "HEAD"), "utf8").catch(() => "");
   const [, ref = ""] = /^ref: (refs\/heads\/[^.\s]\S*)\n$/.exec(head) ?? [];

@@ -6,14 +6,14 @@ import { commitText } from "../git/git-objects.ts";
 import type { NewCommit } from "./build-commits.ts";
 import { ownProcess } from "./holder-process.ts";
 
-/** What a commit of `observed-lock` says. */
+/** The parsed content of the `observed-lock` branch. */
 export type SeenLock =
   | { readonly kind: "absent" }
   | { readonly kind: "record"; readonly record: LockRecord }
-  /** Written by another hand, or by a newer rollcall. `epoch`: as far as it can be made out, else 0. */
+  /** The lock was edited by hand or written by a newer rollcall. `epoch` is 0 if it cannot be recovered. */
   | { readonly kind: "damaged"; readonly epoch: number };
 
-/** The record is the message of a commit without files and without parents: a lock has no history. */
+/** Reads the lock record, which is stored as the message of a commit with no files and no parents. */
 export async function readLock(directory: string, commit: string | null): Promise<SeenLock> {
   if (commit === null) return { kind: "absent" };
   const text = (await commitText(directory, commit)).toString("utf8");
@@ -55,7 +55,7 @@ export function expiry(now: Date, leaseMs: number): string {
   return new Date(now.getTime() + leaseMs).toISOString();
 }
 
-/** null: it is free. */
+/** Returns the holder of the lock, or null if the lock is free. */
 export function lockHolder(seen: SeenLock): LockHolder | null {
   if (seen.kind === "damaged") return { runId: "", until: "" };
   if (seen.kind === "absent" || seen.record.holder === null) return null;
@@ -67,7 +67,7 @@ export function epochOf(seen: SeenLock): number {
   return seen.kind === "record" ? seen.record.epoch : seen.epoch;
 }
 
-/** Who has it, in a few words; for people. */
+/** Returns a short, human-readable description of the lock's holder. */
 export function describeLockHolder(seen: SeenLock): string {
   if (seen.kind === "absent") return "nobody, its branch was deleted";
   if (seen.kind === "damaged") return "unknown, the lock's record cannot be read";

@@ -6,12 +6,15 @@ export type Freedom =
   | { readonly kind: "free"; readonly tookOver: string | null }
   | Extract<LockAnswer, { kind: "refused" }>;
 
-/** Milliseconds that two clocks may differ before an expiry far ahead is held to be a wrong clock. */
+/** The allowed clock skew in milliseconds before a distant lock expiry is reported as a wrong clock. */
 const CLOCK_TOLERANCE = 5 * 60_000;
 
 const TAKE_OVER = 'rollcall reconcile --take-over-lock --reason "…"';
 
-/** May this request have the lock, and from whom is it taken (DESIGN §4)? `dead`: its holder is known not to run any more. */
+/**
+ * Decides whether the request may acquire the lock, and whether that is a takeover. `dead` means that the holder has
+ * exited.
+ */
 export function freedomOf(
   seen: SeenLock,
   request: Pick<LockRequest, "leaseMs" | "takeOver" | "runId">,

@@ -1,6 +1,6 @@
 /**
- * A queue: what is asked for while something runs waits for it, whatever becomes of it. Work never begins before the call
- * has returned: a lock's `confirm` counts on that.
+ * Returns a mutex that runs async tasks in order, even after one fails. A task never starts synchronously, which the
+ * lock's `confirm` relies on.
  */
 export function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();

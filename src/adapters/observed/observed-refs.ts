@@ -2,11 +2,11 @@ import { type GitRefusal, refusalOf } from "../git/git-remote.ts";
 import type { GitAnswer } from "../git/start-git.ts";
 import type { Raced } from "./push-retry.ts";
 
-/** The three refs of the record (DESIGN §4). */
+/** The three git refs that hold observed state. */
 export const OBSERVED_REFS = ["observed", "live", "lock"] as const;
 export type ObservedRef = (typeof OBSERVED_REFS)[number];
 export type RefNames = Readonly<Record<ObservedRef, string>>;
-/** Commit ids; null: the ref is not there. */
+/** The commit ID of each ref, or null if the ref does not exist. */
 export type Tips = Readonly<Record<ObservedRef, string | null>>;
 
 export interface RefChange {
@@ -15,19 +15,19 @@ export interface RefChange {
   readonly to: string;
 }
 
-/** `raced`: some ref is not what it was; nothing was written. */
+/** The result of an atomic ref update. `raced` means that a ref had moved and nothing was written. */
 export type SwapAnswer = { readonly kind: "swapped" } | Raced | GitRefusal;
 export type FetchAnswer = { readonly kind: "fetched"; readonly tips: Tips } | GitRefusal;
 
-/** Where the refs live: on the remote, or here. */
+/** The storage for the observed-state refs: either the remote or the local repository. */
 export type RefHome = Omit<ObservedRefs, "known">;
 
 export interface ObservedRefs {
-  /** Tips as they are now; their objects are here afterwards. */
+  /** Fetches the refs and returns their current tips. */
   fetch(): Promise<FetchAnswer>;
-  /** As last fetched or swapped, without asking anybody; null: nothing is known, or somebody else moved one. */
+  /** Returns the cached tips from the last fetch or update, or null if they are unknown or stale. */
   known(): Tips | null;
-  /** All of them, or none. */
+  /** Updates all the refs atomically. */
   swap(changes: readonly RefChange[]): Promise<SwapAnswer>;
 }
 
@@ -37,13 +37,13 @@ export function refNames(branch: string): RefNames {
 
 export const NO_TIPS: Tips = { observed: null, live: null, lock: null };
 
-/** What git says when somebody else was at the same ref at the same moment, and a second look shows nothing. */
+/** Matches git errors caused by a concurrent update of the same ref, which may leave the ref unchanged. */
 const COLLISION =
   /stale info|cannot lock ref|failed to (lock|update ref)|already exists|unable to create .*\.lock|fetch first|non-fast-forward|unable to update local ref/i;
 
 /**
- * What a failed swap means is read from the refs themselves, not from git's words: a push whose answer was lost may have
- * landed, and a remote that says "failed to update ref" may mean a race or a rule.
+ * Interprets a failed ref update from the refs' current tips, because git's error is ambiguous. A push may have
+ * succeeded despite a lost response, and "failed to update ref" may mean a race or a rule.
  */
 export function meaningOf(
   changes: readonly RefChange[],
@@ -53,13 +53,13 @@ export function meaningOf(
 ): SwapAnswer {
   const words = refusalOf(answer, complaint);
   if (tips === null) return words;
-  // All or none: what was to stay where it was may have moved since.
+  // The update is atomic, so only the refs that had to change need checking. The others may have moved since.
   if (changes.every(({ ref, from, to }) => from === to || tips[ref] === to)) return { kind: "swapped" };
   const moved = changes.some(({ ref, from }) => tips[ref] !== from);
   return moved || COLLISION.test(`${complaint}\n${answer.err}`) ? { kind: "raced", words: words.message } : words;
 }
 
-/** Is it one git process in the way of another, in this very repository? */
+/** Returns true if git failed because another git process was updating the same ref. */
 export function isCollision(answer: GitAnswer): boolean {
   return answer.code !== 0 && COLLISION.test(answer.err);
 }

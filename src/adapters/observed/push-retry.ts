@@ -1,16 +1,19 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { GitRefusal } from "../git/git-remote.ts";
 
-/** Somebody else was first; `words` are git's. */
+/** Another writer updated the ref first. `words` is git's error message. */
 export interface Raced {
   readonly kind: "raced";
   readonly words: string;
 }
 
-/** How often a lost race is run again before it is said that it was lost. */
+/** The maximum number of attempts before a lost race is reported as a failure. */
 const MAX_TRIES = 24;
 
-/** Runs `attempt` (told its number, from 1) until it is not raced, with drawn pauses, so that those who met do not meet again. */
+/**
+ * Repeats `attempt`, numbered from 1, until it no longer loses a race. Random backoff keeps writers from colliding
+ * again.
+ */
 export async function untilWon<Answer extends { readonly kind: string }>(
   attempt: (number: number) => Promise<Answer | Raced>,
 ): Promise<Exclude<Answer, Raced> | GitRefusal> {

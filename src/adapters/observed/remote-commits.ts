@@ -8,7 +8,7 @@ import { SignedBranches, type StateSigning } from "./signed-branches.ts";
 
 const FULL_ID = /^[0-9a-f]{40}([0-9a-f]{24})?$/;
 
-/** Leaves no branch, tag or FETCH_HEAD behind. */
+/** Fetches individual commits from the remote without creating local branches, tags or FETCH_HEAD. */
 export function remoteCommits(directory: string, signing: StateSigning): RemoteCommits {
   const record = new SignedBranches(directory, signing);
   const files = new CommitFiles(directory);

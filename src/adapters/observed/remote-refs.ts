@@ -20,11 +20,14 @@ import {
 } from "./observed-refs.ts";
 import { type Raced, untilWon } from "./push-retry.ts";
 
-/** A remote may be added while a process runs: the next fetch finds it, and then it is what counts. */
+/**
+ * Returns the observed-state refs with a cache of their tips. Each fetch checks for a remote, since one may be added
+ * during a run.
+ */
 export function observedRefs(directory: string, names: RefNames): ObservedRefs {
   let home: RefHome | null = null;
   let known: Tips | null = null;
-  /** All refs were found where they are known to be by the last thing that was done. */
+  /** True if the last operation confirmed the tips of all refs, so that the next fetch can be skipped. */
   let isCertain = false;
   const find = async () => ((await hasRemote(directory)) ? remoteRefs(directory, names) : localRefs(directory, names));
   return {
@@ -50,10 +53,7 @@ export function observedRefs(directory: string, names: RefNames): ObservedRefs {
   };
 }
 
-/**
- * Whether a run still has the fleet's lock, for a process that needs nothing else of the record and can write none: the lock's ref alone is
- * fetched.
- */
+/** Checks whether a run still holds the fleet lock. It fetches only the lock ref and needs no write access. */
 export async function lockStands(
   directory: string,
   branch: string,
@@ -68,7 +68,7 @@ export async function lockStands(
   return isOwn ? { kind: "held" } : { kind: "lost", by: describeLockHolder(seen) };
 }
 
-/** The refs on the remote. What is known of them here stands in remote-tracking refs, which `git log` can show too. */
+/** Stores the observed-state refs on the remote. Local copies are remote-tracking refs, so `git log` can show them. */
 function remoteRefs(directory: string, names: RefNames): RefHome {
   const known = trackingNames(names);
   return {
@@ -82,7 +82,7 @@ function trackingNames(names: RefNames): RefNames {
   return { observed: branch(names.observed), live: branch(names.live), lock: branch(names.lock) };
 }
 
-/** One conversation when nothing is new, two otherwise. */
+/** Lists the remote's tips, and fetches only the refs that have moved. */
 async function fetchTips(directory: string, names: RefNames, known: RefNames): Promise<FetchAnswer> {
   return untilWon<FetchAnswer>(async () => {
     const asked = await askTips(directory, names);
@@ -98,7 +98,7 @@ async function fetchTips(directory: string, names: RefNames, known: RefNames): P
     const first = here.observed === null ? asked.tips.observed : null;
     const answer = first === null ? await fetchRefs(directory, refspecs) : await fetchTip(directory, refspecs, first);
     if (answer.code === 0) return { kind: "fetched", tips: await after(directory, known, asked.tips) };
-    // Another process of this machine fetches into the same repository, or a ref went away since it was listed.
+    // Retry if another local process was fetching at the same time, or if a ref was deleted after it was listed.
     const again = isCollision(answer) || /couldn't find remote ref|shallow file has changed/i.test(answer.err);
     const refusal = refusalOf(answer);
     return again ? { kind: "raced", words: refusal.message } : refusal;
@@ -106,8 +106,8 @@ async function fetchTips(directory: string, names: RefNames, known: RefNames): P
 }
 
 /**
- * Brings the record of the time before there was a remote there: without it a run would know of no failure, hold or resource of
- * ours. Nothing of it stays behind, where it would be old one day. null: there is none.
+ * Moves local observed state to a newly added remote, so that failures, holds and owned resources are not forgotten.
+ * The local branches are then deleted. Returns null if there is no local state.
  */
 async function takeAlong(
   directory: string,
@@ -124,7 +124,7 @@ async function takeAlong(
   const refs = changes.map(({ ref }) => names[ref].replace(/^refs\/heads\//, ""));
   const pushed = await push(directory, names, known, changes);
   if (pushed.kind === "swapped") {
-    // One that is checked out stays, as git wants it.
+    // git refuses to delete a branch that is checked out, and that failure is ignored.
     await runGit(directory, ["branch", "--quiet", "-D", ...refs]);
     return { kind: "fetched", tips: here };
   }
@@ -137,7 +137,7 @@ async function takeAlong(
   };
 }
 
-/** The fetch may have brought newer tips than were listed before it. */
+/** Returns the tips after a fetch, which may be newer than those listed before it. */
 async function after(directory: string, known: RefNames, listed: Tips): Promise<Tips> {
   const here = await tipsOf(directory, known);
   const tip = (ref: (typeof OBSERVED_REFS)[number]) => (listed[ref] === null ? null : here[ref]);
@@ -154,8 +154,8 @@ async function askTips(directory: string, names: RefNames): Promise<FetchAnswer>
 }
 
 /**
- * Each ref moves only from where it was last seen, all in one transaction of the remote. The checkout's own hooks are not
- * asked: they are for what people push.
+ * Pushes all changes atomically, each with a lease on its last known tip. Local hooks are skipped because they are
+ * meant for users' pushes.
  */
 async function push(
   directory: string,
@@ -173,7 +173,8 @@ async function push(
   ];
   const leases = changes.map(({ ref, from }) => `--force-with-lease=${names[ref]}:${from ?? ""}`);
   const refspecs = changes.map(({ ref, to }) => `${to}:${names[ref]}`);
-  // git itself notes here what it pushed, so that nothing sweeps that away and the next fetch is short.
+  // These refspecs make git update the tracking refs, which protects the commits from pruning and shortens the next
+  // fetch.
   const tracked = changes.map(({ ref }) => `remote.${REMOTE}.fetch=+${names[ref]}:${known[ref]}`);
   const settings = ["core.logAllRefUpdates=false", ...tracked];
   const answer = await runRemoteGit(directory, ["push", ...quiet, ...leases, REMOTE, ...refspecs], { settings });
@@ -184,18 +185,20 @@ async function push(
   return meaning.kind === "failed" && rejected === "" ? perhapsTaken(meaning) : meaning;
 }
 
-/** Where the link broke, the remote may be at work still, and take what it had been given after all. */
+/** Adds a hint that the remote may have accepted the push even though the connection failed. */
 function perhapsTaken(refusal: GitRefusal): GitRefusal {
   if (!["remote-unreachable", "git-failed"].includes(refusal.code)) return refusal;
   const hint = "the remote may have accepted the push; run it again, it continues from what is recorded";
   return { ...refusal, hint };
 }
 
-/** `!\t<from>:<to>\t[remote rejected] (hook declined)`: what became of single refs, in the machine's form. */
+/**
+ * Extracts the rejected refs from porcelain push output, such as `!\t<from>:<to>\t[remote rejected] (hook declined)`.
+ */
 function rejections(output: Buffer): string {
   const lines = output.toString("utf8").split("\n");
   const reasons = lines.flatMap((line) => /^!\t[^\t]*:([^\t]*)\t(.*)$/.exec(line)?.slice(1, 3).join(" ") ?? []);
-  // Those that only went down with another one say nothing.
+  // Refs that were rejected only because the push is atomic do not explain the failure.
   const telling = reasons.filter((reason) => !/atomic (push|transaction) failed/.test(reason));
   return (telling.length > 0 ? telling : reasons).join("\n");
 }

@@ -4,30 +4,36 @@ import { commitText, isHere, parentsOf } from "../git/git-objects.ts";
 import { runGit } from "../git/git-process.ts";
 import { fetchRefs, type GitRefusal, hasRemote } from "../git/git-remote.ts";
 
-/** What main says of who may write the record. */
+/** The rules from the main branch about who may write observed state. */
 export interface SigningRules {
-  /** `roster/allowed_signers` of main where it lists a key for the record; null: the record needs no signature. */
+  /**
+   * The content of `roster/allowed_signers` on main, or null if it lists no key for observed state and no signature is
+   * required.
+   */
   readonly signers: Uint8Array | null;
-  /** Stands in what is signed: the record of another fleet does not count. */
+  /** The fleet ID. It is part of the signed text, so that commits from another fleet are rejected. */
   readonly fleet: string;
-  /** The id that an unmerged commit gives a fleet without one. Commits are signed for both, so they survive that merge. */
+  /**
+   * The ID that an unmerged commit assigns to a fleet that has none. Commits are signed for both IDs, so they survive
+   * that merge.
+   */
   readonly nextFleet?: string | null;
-  /** A key was given to this process, so that it signs also where that is not asked for yet. */
+  /** True if this process was given a signing key, in which case it signs even if that is not required yet. */
   readonly signsAnyway: boolean;
 }
 
-/** How commits of the record are signed and judged (DESIGN §4). */
+/** Signs and verifies commits of observed state. */
 export interface StateSigning {
   rules(): Promise<SigningRules>;
-  /** null: there is no key here. */
+  /** Signs the text, or returns null if this machine has no signing key. */
   sign(text: Uint8Array, rules: SigningRules): Promise<Signed | SignatureProblem | null>;
   verify(text: Uint8Array, signature: Uint8Array, signers: Uint8Array): Promise<SignatureVerdict>;
 }
 
 export interface Believed {
-  /** The newest commit whose signature counts, or the tip where none is needed; null: there is none. */
+  /** The newest commit with a valid signature, the tip if no signature is required, or null if there is neither. */
   readonly commit: string | null;
-  /** Newer ones that were passed over, the newest first. */
+  /** The newer, untrusted commits that were skipped, newest first. */
   readonly foreign: readonly ForeignCommit[];
 }
 
@@ -37,13 +43,13 @@ export const UNSIGNED: StateSigning = {
   verify: async () => ({ kind: "problem", detail: "nothing is verified", hint: null }),
 };
 
-/** Commits that are passed over before it is said that nobody with a listed key wrote here. */
+/** The maximum number of untrusted commits to skip while searching for a trusted one. */
 const MAX_FOREIGN = 1000;
 
 export class SignedBranches {
   readonly #directory: string;
   readonly #signing: StateSigning;
-  /** Verdicts on commits, by signers' file and fleet: neither changes while a run goes on. */
+  /** Caches why each commit is untrusted, or null if it is trusted. The signing rules do not change during a run. */
   readonly #judged = new Map<string, string | null>();
   #objection: Promise<GitRefusal | null> | undefined;
 
@@ -56,7 +62,7 @@ export class SignedBranches {
     return (await this.#signing.rules()).signers !== null;
   }
 
-  /** `ref`: on the remote, for commits that a shallow clone lacks. */
+  /** Finds the newest trusted commit at or before `tip`. `ref` is used to fetch history that a shallow clone lacks. */
   async believed(tip: string | null, ref: string): Promise<Believed> {
     const rules = await this.#signing.rules();
     if (tip === null || rules.signers === null) return { commit: tip, foreign: [] };
@@ -71,19 +77,19 @@ export class SignedBranches {
     return { commit: null, foreign };
   }
 
-  /** Whether a commit of the record was written by who may; also true of any where no signature is needed. */
+  /** Returns true if the commit has a valid signature or the fleet does not require one. */
   async counts(commit: string): Promise<boolean> {
     const { signers, fleet } = await this.#signing.rules();
     return signers === null || (await this.#objectionTo(commit, { signers, fleet })) === null;
   }
 
-  /** Why this process must not begin what it would have to record; null: it may. */
+  /** Returns the reason why this process cannot write observed state, or null if it can. */
   objection(): Promise<GitRefusal | null> {
     this.#objection ??= this.#tried();
     return this.#objection;
   }
 
-  /** What stands below the subject, and is signed with it. */
+  /** Returns the trailers of the commit message, which bind the signature to this fleet and run. */
   async trailers(run: { readonly runId: string; readonly epoch: number } | null): Promise<string> {
     const { fleet, nextFleet, signers, signsAnyway } = await this.#signing.rules();
     if (signers === null && !signsAnyway) return "";
@@ -91,14 +97,20 @@ export class SignedBranches {
     return ["", ...fleets, ...(run === null ? [] : [`Run: ${run.runId}`, `Epoch: ${run.epoch}`]), ""].join("\n");
   }
 
-  /** Whether to sign what is there is news enough: the list of main may soon ask for it. */
+  /**
+   * Returns true if the unsigned tip should be signed now even without other changes, because main may soon require
+   * signatures.
+   */
   async wantsSignature(tip: string | null): Promise<boolean> {
     const { signers, signsAnyway } = await this.#signing.rules();
     if (tip === null || signers !== null || !signsAnyway) return false;
     return withoutSignature((await commitText(this.#directory, tip)).toString("latin1")) === null;
   }
 
-  /** The same commit with a signature, as `git commit -S` makes it; itself where no signature is needed. */
+  /**
+   * Returns the ID of a signed copy of the commit, as `git commit -S` would create. Returns the same ID if no signature
+   * is needed.
+   */
   async signed(commit: string): Promise<string | GitRefusal> {
     const rules = await this.#signing.rules();
     if (rules.signers === null && !rules.signsAnyway) return commit;
@@ -113,7 +125,7 @@ export class SignedBranches {
     });
     if (code !== 0) throw new Error(`git cannot store a signed commit: ${err}`);
     const signed = out.toString("latin1").trim();
-    // Whether this key counts was asked before anything was written.
+    // The key was verified before the first write, so this commit is trusted.
     this.#judged.set(signed, null);
     return signed;
   }
@@ -137,7 +149,7 @@ export class SignedBranches {
     return verdict.kind === "good" ? null : verdict.detail;
   }
 
-  /** A shallow clone has the newest commit alone; more is fetched only when that one does not count. */
+  /** Makes sure that `commit` is available, deepening a shallow clone if necessary. */
   async #reached(commit: string, ref: string): Promise<boolean> {
     if (await isHere(this.#directory, commit)) return true;
     if (!(await hasRemote(this.#directory))) return false;
@@ -145,7 +157,7 @@ export class SignedBranches {
     return isHere(this.#directory, commit);
   }
 
-  /** A signature is tried before anything is done: a key may be missing, locked, or not listed. */
+  /** Makes a test signature before any work starts, because the key may be missing, locked or not listed. */
   async #tried(): Promise<GitRefusal | null> {
     const rules = await this.#signing.rules();
     if (rules.signers === null) return null;
@@ -173,16 +185,16 @@ function refusalOf(problem: SignatureProblem | null): GitRefusal {
   };
 }
 
-/** To ask ssh-keygen takes longer than to push a commit: most keys that are not listed are found here. */
+/** Rejects most unlisted keys quickly, without the cost of running ssh-keygen. */
 function mayBeListed(signature: string, signers: Uint8Array): boolean {
   const wire = Buffer.from(signature.replace(/-----[^-]*-----/g, ""), "base64");
   if (wire.length < 14) return false;
-  // PROTOCOL.sshsig: six letters, the version, and the key with its length before it.
+  // In PROTOCOL.sshsig, a 6-byte magic and a 4-byte version precede the length-prefixed public key.
   const key = wire.subarray(14, 14 + wire.readUInt32BE(10));
   return /-cert-v01@/.test(key.toString("latin1")) || Buffer.from(signers).includes(key.toString("base64"));
 }
 
-/** A commit as it was before it was signed, and its signature. */
+/** Splits a commit into its signed text and its signature, or returns null if it is unsigned. */
 function withoutSignature(text: string): { readonly text: string; readonly signature: string } | null {
   const end = text.indexOf("\n\n");
   const found = /^gpgsig (.*(?:\n .*)*)\n/m.exec(text);

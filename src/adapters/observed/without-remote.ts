@@ -14,8 +14,8 @@ interface Here {
 }
 
 /**
- * Main and the record as they were last fetched, for who must act while the remote is away. What is written goes nowhere: the next run
- * reads the nodes again.
+ * Provides main and the observed state as last fetched, for use while the remote is unreachable. Writes are discarded,
+ * so the next run checks the nodes again.
  */
 export function withoutRemote(directory: string, { repository, simulator, clock }: Here) {
   const files = new CommitFiles(directory);

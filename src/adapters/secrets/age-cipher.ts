@@ -42,7 +42,7 @@ export function ageCipher(options: AgeSourceOptions): SecretCipher {
           message: `key ${wrong + 1} of ${RECIPIENTS_FILE} is not an age public key`,
           hint: "each line is a comment or begins with age1",
         });
-      // Reading a secret drops one final line break.
+      // A newline is appended because reading a secret strips one.
       return armor.encode(await encrypter.encrypt(`${value}\n`));
     },
     async decrypt(name) {

@@ -3,12 +3,15 @@ import { askGit } from "../git/git-process.ts";
 import { readerOf } from "../git/open-reader.ts";
 import type { AgeSourceOptions } from "./age.ts";
 
-/** Each revision costs a key exchange. Older ones count as unknown, so nodes that still hold them show no output. */
+/**
+ * The maximum number of old revisions to decrypt, since each costs a key exchange. Nodes that hold an older value show
+ * no output.
+ */
 const MAX_REVISIONS = 200;
 
 /**
- * The values of the encrypted files that were replaced or deleted on the way to `commits`, newest first. Revisions
- * that this clone lacks, or that no key here opens, are left out.
+ * Returns earlier values of encrypted secrets from the history of `commits`, newest first. Revisions that are missing
+ * or cannot be decrypted are skipped.
  */
 export async function earlierAgeValues(options: AgeSourceOptions, commits: readonly string[]): Promise<string[]> {
   const { ROLLCALL_AGE_KEY: key, ROLLCALL_AGE_KEY_FILE: keyFile } = options.environment;

@@ -8,7 +8,7 @@ export type AgeKeys =
 
 export const AGE_KEY_HINT = "`age-keygen` writes such a file: lines that begin with AGE-SECRET-KEY-1, and comments.";
 
-/** The identities of `ROLLCALL_AGE_KEY` (the text itself) and `ROLLCALL_AGE_KEY_FILE`, those of both when both are set. */
+/** Reads age identities from both `ROLLCALL_AGE_KEY` and `ROLLCALL_AGE_KEY_FILE`. */
 export async function readAgeKeys(environment: NodeJS.ProcessEnv): Promise<AgeKeys> {
   const { ROLLCALL_AGE_KEY: text = "", ROLLCALL_AGE_KEY_FILE: file = "" } = environment;
   const written = [{ source: "ROLLCALL_AGE_KEY", text }];
@@ -32,7 +32,7 @@ export async function readAgeKeys(environment: NodeJS.ProcessEnv): Promise<AgeKe
     : problem("no-key", `ROLLCALL_AGE_KEY_FILE ${file} holds no identity`, AGE_KEY_HINT);
 }
 
-/** null when a line is neither an identity nor a comment. Identities are written in capitals, and read in either case. */
+/** Parses age identities case-insensitively. Returns null if a line is neither an identity nor a comment. */
 function identitiesIn(text: string): string[] | null {
   const lines = text.split("\n").map((line) => line.trim());
   const written = lines.filter((line) => line !== "" && !line.startsWith("#")).map((line) => line.toUpperCase());

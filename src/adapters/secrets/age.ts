@@ -7,18 +7,18 @@ import { secretText } from "./secret-text.ts";
 import { isBelow, locate, readSmallFile } from "./small-file.ts";
 
 export interface AgeSourceOptions {
-  /** The fleet repository. */
+  /** The root directory of the fleet repository. */
   readonly root: string;
-  /** Holds the identity. */
+  /** The environment that provides the age identity. */
   readonly environment: NodeJS.ProcessEnv;
 }
 
-/** Bytes; with its header, its armor and many recipients, more than any secret makes. */
+/** The maximum size of an encrypted file in bytes, which allows for armor and many recipients. */
 const FILE_LIMIT = 1024 * 1024;
 
 /**
- * `age:PATH`, a committed file that is encrypted with age, armored or not. Without an identity here it is absent; a file
- * that is missing is a mistake in the repository, and a problem.
+ * Resolves `age:PATH` secrets from committed age files, armored or binary. Without a key the secret counts as absent,
+ * but a missing file is an error.
  */
 export function ageSource({ root, environment }: AgeSourceOptions): SecretSource {
   return async (written, _reach, committed) => {
@@ -43,7 +43,7 @@ export function ageSource({ root, environment }: AgeSourceOptions): SecretSource
 
 type Failure = Pick<SourceProblem, "code" | "message" | "hint">;
 
-/** What the library says of a failure is dropped: it repeats the first line of a file that is not encrypted at all. */
+/** Decrypts an age file. The library's error messages are discarded because they can quote a plaintext secret. */
 async function open(content: Uint8Array, decrypter: Decrypter): Promise<Uint8Array | Failure> {
   const file = dearmored(content);
   if (file === null || !hasAgeHeader(file)) return NOT_ENCRYPTED;
@@ -93,7 +93,7 @@ async function encryptedFile(root: string, target: string, what: string): Promis
   return problem("too-large", `${what} has more than ${FILE_LIMIT} bytes`, "Keep one secret in one small file.");
 }
 
-/** null when an identity is not one: a character of it is missing or wrong. */
+/** Creates a decrypter, or returns null if an identity is malformed. */
 function decrypterFor(identities: readonly string[]): Decrypter | null {
   const decrypter = new Decrypter();
   try {
@@ -104,7 +104,7 @@ function decrypterFor(identities: readonly string[]): Decrypter | null {
   }
 }
 
-/** null: armor that is broken. */
+/** Removes ASCII armor if there is any. Returns null if the armor is invalid. */
 function dearmored(content: Uint8Array): Uint8Array | null {
   const text = new TextDecoder("latin1").decode(content);
   if (!text.trimStart().startsWith("-----BEGIN AGE ENCRYPTED FILE-----")) return content;

@@ -1,29 +1,29 @@
 import type { SecretReach } from "../../model/secret/secret-ref.ts";
 
-/** What became of a reference. Messages name places, never values. */
+/** The result of resolving a secret reference. Messages never contain the secret's value. */
 export type SourceResolution =
   | { readonly kind: "value"; readonly value: string }
-  /** This machine does not have it: what depends on it is deferred, and nothing is broken. */
+  /** The secret is not available on this machine. This is no error; resources that need it are deferred. */
   | { readonly kind: "absent"; readonly why: string }
-  /** It is there and must not or cannot be used. */
+  /** The secret exists but cannot or must not be used. */
   | {
       readonly kind: "problem";
       readonly code: SecretProblemCode;
       readonly message: string;
-      /** What to do next. */
+      /** The suggested next step for the user. */
       readonly hint: string;
     };
 
 export type SecretProblemCode =
-  /** The file is in git, so whoever can read the repository has the secret. */
+  /** The file is committed, so everyone who can read the repository has the secret. */
   | "secret-committed"
-  /** Nothing keeps the next `git add` from committing it. */
+  /** The file is not ignored, so the next `git add` could commit it. */
   | "secret-not-ignored"
   | "outside-repository"
   | "outside-folder"
-  /** fleet.yaml does not list it under `secrets:`. */
+  /** The secret is not listed under `secrets` in fleet.yaml. */
   | "secret-not-listed"
-  /** It is the key of the fleet, or another credential of the controller. */
+  /** The value is the fleet's SSH key or another credential of the controller. */
   | "own-credential"
   | "forbidden-path"
   | "no-such-file"
@@ -42,7 +42,10 @@ export function problem(code: SecretProblemCode, message: string, hint: string):
   return { kind: "problem", code, message, hint };
 }
 
-/** One scheme: what stands after its colon → what became of it. It throws only when it is broken. */
+/**
+ * Resolves secret references of one scheme. `target` is the part after the colon. Expected failures are returned, not
+ * thrown.
+ */
 export type SecretSource = (target: string, reach: SecretReach, committed?: Uint8Array) => Promise<SourceResolution>;
 
 export function notListed(what: string, hint: string): SourceProblem {

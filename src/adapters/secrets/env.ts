@@ -1,8 +1,8 @@
 import { notListed, type SecretSource } from "./contract.ts";
 
 /**
- * `env:NAME`, a variable of the runner, as it is. An empty one counts as absent: it is what GitHub Actions hands over
- * for a secret that does not exist, or that a fork may not see.
+ * Resolves `env:NAME` secrets. An empty variable counts as absent, because GitHub Actions passes one for a missing or
+ * inaccessible secret.
  */
 export function envSource(environment: Readonly<Record<string, string | undefined>>): SecretSource {
   return async (name, { env }) => {

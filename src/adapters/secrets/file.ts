@@ -5,13 +5,13 @@ import { SECRET_LIMIT, secretText } from "./secret-text.ts";
 import { isBelow, locate, readSmallFile } from "./small-file.ts";
 
 export interface FileSourceOptions {
-  /** For git. */
+  /** The environment in which git runs. */
   readonly environment: NodeJS.ProcessEnv;
 }
 
 /**
- * `file:PATH`, a file below the folder of secrets on the machine that runs rollcall. It is refused when git has it, or would take it with the next
- * `git add`: a secret in a work tree must be ignored. Links are followed first, so that neither rule can be gone around.
+ * Resolves `file:PATH` secrets from the controller's secrets directory. A file in a git working tree must be ignored by
+ * git. Symlinks are resolved first, so they cannot bypass these checks.
  */
 export function fileSource({ environment }: FileSourceOptions): SecretSource {
   return async (target, { folder }) => {
@@ -31,7 +31,10 @@ export function fileSource({ environment }: FileSourceOptions): SecretSource {
   };
 }
 
-/** Where the keys of rollcall itself could be found: its environment under /proc, a checkout's token in .git/config. */
+/**
+ * Rejects paths that could expose rollcall's own credentials, such as its environment in /proc or a token in
+ * .git/config.
+ */
 function forbiddenPlace(path: string, what: string): SourceProblem | null {
   if (!/^\/(proc|sys|dev(?!\/shm\/))\//.test(path) && !path.split(sep).includes(".git")) return null;
   const hint = "Put the secret into a file of its own.";

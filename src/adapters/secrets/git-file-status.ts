@@ -3,15 +3,15 @@ import { basename, dirname, join } from "node:path";
 import { gitEnvironment } from "../git/git-environment.ts";
 import { runGitSync } from "../git/start-git.ts";
 
-/** What git makes of a file: `kept-out` is one that it ignores, or that is in no work tree. */
+/** The git status of a secret file. `kept-out` means that it is ignored or outside any working tree. */
 export type GitFileStatus =
   | { readonly kind: "tracked" }
   | { readonly kind: "not-ignored" }
   | { readonly kind: "kept-out" }
-  /** It is in a work tree, and git does not say more. */
+  /** The file is in a working tree, but git failed to report its status. */
   | { readonly kind: "unknown"; readonly message: string };
 
-/** Asked in the file's own folder, so that a work tree other than the fleet's counts too. `path` holds no links. */
+/** Returns a file's status in whichever git repository contains it. `path` must not contain symlinks. */
 export function gitFileStatus(path: string, environment: NodeJS.ProcessEnv): GitFileStatus {
   const directory = dirname(path);
   if (!inWorkTree(directory)) return { kind: "kept-out" };

@@ -6,19 +6,19 @@ import { envSource } from "./env.ts";
 import { fileSource } from "./file.ts";
 import { ownCredential, ownCredentials } from "./own-credentials.ts";
 
-/** The door to secrets (host-state §2, DESIGN §3.2). */
+/** Resolves secret references of every scheme. */
 export interface SecretSources {
-  /** Each reference is looked up once a run, so that one run sees one value of it. */
+  /** Resolves a reference. The result is cached, so that a run sees only one value for each secret. */
   resolve(ref: SecretRef, reach: SecretReach, committed?: Uint8Array): Promise<SourceResolution>;
-  /** Every value handed out so far: what must be masked in whatever is printed, logged or recorded. */
+  /** Returns every secret value resolved so far, so that callers can mask them in all output. */
   values(): readonly string[];
 }
 
 export interface SecretOptions {
-  /** The fleet repository. */
+  /** The root directory of the fleet repository. */
   readonly root: string;
   readonly environment: NodeJS.ProcessEnv;
-  /** Is told each value that is looked up. */
+  /** Called with each secret value as it is resolved. */
   readonly onSecret?: (value: string) => void;
 }
 
@@ -47,17 +47,17 @@ export function openSecrets(options: SecretOptions): SecretSources {
   };
 }
 
-/** For `keyedHash`: another one for each run, kept nowhere. */
+/** Generates the key for `keyedHash`. Each run has its own key, which is never stored. */
 export function newHashKey(): Uint8Array {
   return randomBytes(HASH_KEY_SIZE);
 }
 
-/** A new scheme is one file, one line here and one in model/secret/secret-ref.ts. */
+/** Returns the source for each secret scheme. A new scheme must also be added in model/secret/secret-ref.ts. */
 function sourcesFor(options: SecretOptions): Readonly<Record<SecretScheme, SecretSource>> {
   return {
     env: envSource(options.environment),
     file: fileSource(options),
-    // Loaded when a fleet has one: the curves are the largest part of this program.
+    // The age module is loaded on demand because its cryptography is the largest part of the bundle.
     age: async (...asked) => (await import("./age.ts")).ageSource(options)(...asked),
   };
 }

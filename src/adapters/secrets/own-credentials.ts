@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { problem, type SourceProblem } from "./contract.ts";
 
-/** Variables that hold a credential of the controller, and those that name a file with one. */
+/** `VALUES` lists the variables that hold a controller credential, and `FILES` those that name a file with one. */
 const VALUES = [
   "ROLLCALL_SSH_KEY",
   "ROLLCALL_AGE_KEY",
@@ -13,8 +13,8 @@ const VALUES = [
 const FILES = ["GITHUB_TOKEN_FILE", "ROLLCALL_SSH_KEY_FILE", "ROLLCALL_AGE_KEY_FILE", "ROLLCALL_SIGNING_KEY_FILE"];
 
 /**
- * Tells whether a value is a credential of the controller itself, under whatever name it was found: a copy of the fleet's key
- * among the secrets, or a link to it, must not reach a node.
+ * Returns a predicate that detects the controller's own credentials by value, so that no copy of one is ever sent to a
+ * node.
  */
 export function ownCredentials(environment: NodeJS.ProcessEnv): (value: string) => Promise<boolean> {
   let known: Promise<ReadonlySet<string>> | undefined;
@@ -25,7 +25,7 @@ export function ownCredentials(environment: NodeJS.ProcessEnv): (value: string) 
 }
 
 async function readAll(environment: NodeJS.ProcessEnv): Promise<ReadonlySet<string>> {
-  // A file that cannot be read is told by whoever needs it.
+  // An unreadable file is ignored here, because the code that needs it reports the error.
   const files = FILES.map((name) => (environment[name] ? readFile(environment[name], "utf8").catch(() => "") : ""));
   const texts = [...VALUES.map((name) => environment[name] ?? ""), ...(await Promise.all(files))];
   return new Set(texts.map(plain).filter((text) => text !== ""));

@@ -6,7 +6,10 @@ import type { Secrets } from "../../ports/secrets.ts";
 import { earlierAgeValues } from "./age-history.ts";
 import { newHashKey, openSecrets, type SecretOptions } from "./index.ts";
 
-/** The secrets of one run, with a key for their hashes that is kept nowhere. `commits`: whose history has earlier values. */
+/**
+ * Creates the secret resolver for one run, with a temporary hash key. The history of `commits` is searched for earlier
+ * values.
+ */
 export function runSecrets(options: SecretOptions, commits: () => readonly string[] = () => ["HEAD"]): Secrets {
   const door = openSecrets(options);
   const key = newHashKey();
@@ -43,7 +46,10 @@ export function runSecrets(options: SecretOptions, commits: () => readonly strin
   };
 }
 
-/** A template may have passed an earlier value through `b64decode`. The redactor knows the results of the other filters. */
+/**
+ * Adds the base64-decoded form of a value, which a template may have produced with `b64decode`. The redactor handles
+ * other filters.
+ */
 function withDecodedForm(value: string): readonly string[] {
   const decoded = Buffer.from(value, "base64");
   return /^[A-Za-z0-9+/\s]+={0,2}$/.test(value) && isUtf8(decoded) ? [value, decoded.toString()] : [value];

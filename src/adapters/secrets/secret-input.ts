@@ -8,7 +8,8 @@ import { secretText } from "./secret-text.ts";
 export async function readSecretInput(): Promise<string> {
   const bytes = process.stdin.isTTY ? new TextEncoder().encode(await prompt()) : await buffer(process.stdin);
   const found = secretText(bytes, "the input");
-  // A key or certificate needs its final line break. After a single line it comes from `echo`.
+  // A multi-line value such as a key keeps its final newline. After a single line, the newline comes from `echo` and is
+  // dropped.
   if (found.kind === "value") return found.value.includes("\n") ? new TextDecoder().decode(bytes) : found.value;
   throw new Refused(
     found.kind === "problem" ? found : { code: "not-text", message: found.why, hint: "type the value, or pipe it in" },

@@ -3,12 +3,12 @@ import type { Clock } from "../../../ports/clock.ts";
 import type { HeldLock, LockRequest } from "../../../ports/observed-store.ts";
 import type { MemoryRefs } from "./memory-refs.ts";
 
-/** An expiry that is further ahead than this is no lease: some clock is wrong. Milliseconds. */
+/** The longest plausible lease in milliseconds. A later expiry indicates a wrong clock. */
 export const LONGEST_LEASE_MS = 3_600_000;
 
 type LockOptions = Pick<LockRequest, "holder" | "runId" | "leaseMs">;
 
-/** The lock as one controller holds it, until somebody takes it over. */
+/** The in-memory fleet lock, held by one controller until it is released or taken over. */
 export class MemoryLock implements HeldLock {
   readonly runId: string;
   readonly epoch: number;
@@ -51,7 +51,7 @@ export class MemoryLock implements HeldLock {
       this.#refs.lock = { ...this.#refs.lock, holder: null };
   }
 
-  /** Who has it now; null: still this one. */
+  /** Returns the new holder of the lock, or null if this run still holds it. */
   lostTo(): string | null {
     const now = this.#refs.lock;
     const own = now !== null && now.holder !== null && now.run_id === this.runId && now.epoch === this.epoch;

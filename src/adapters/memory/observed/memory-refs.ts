@@ -1,22 +1,22 @@
 import type { LockRecord } from "../../../model/observed/lock-record.ts";
 import type { ObservedFiles, ObservedWrites } from "../../../ports/observed-store.ts";
 
-/** One branch: its files, and a commit for each time that they changed. */
+/** An in-memory git branch with its current files and its commit history. */
 export interface MemoryBranch {
   readonly files: ReadonlyMap<string, string>;
   readonly commits: readonly { readonly id: string; readonly subject: string; readonly paths: readonly string[] }[];
 }
 
-/** The observed refs as values (DESIGN §4): they outlive the stores that reach them, as a remote outlives its clients. */
+/** The in-memory observed-state branches. Like a git remote, they outlive the stores that use them. */
 export class MemoryRefs {
   observed: MemoryBranch = { files: new Map(), commits: [] };
   live: MemoryBranch = { files: new Map(), commits: [] };
   lock: LockRecord | null = null;
-  /** Run ids whose process is known to have died on this machine: their lock is free. */
+  /** The IDs of runs whose process is known to have died. Their lock counts as free. */
   readonly dead = new Set<string>();
 }
 
-/** A branch after one more commit, or the same one when nothing differs. */
+/** Returns the branch with `writes` committed, or the same branch if they change nothing. */
 export function committed(branch: MemoryBranch, writes: ObservedWrites, subject: string): MemoryBranch {
   const changes = [...writes].filter(([path, text]) => (branch.files.get(path) ?? null) !== text);
   if (changes.length === 0) return branch;

@@ -17,12 +17,12 @@ import { committed, type MemoryRefs, snapshot } from "./memory-refs.ts";
 import type { StoreCall, StoreFault } from "./store-faults.ts";
 
 /**
- * One controller's way to observed refs in memory: for simulation, and for tests of everything that can go wrong. Between
- * a read and its write others get their turn, and a write that lost a race reads and edits again.
+ * An in-memory observed-state store, for simulation and fault injection. As with git, other writers can run between a
+ * read and its write, and a write that loses the race is retried.
  */
 export class MemoryStore implements ObservedStore {
   readonly refs: MemoryRefs;
-  /** A killed process makes no more calls, and those it was in never return. */
+  /** True once the simulated controller is killed. All later and pending calls then throw. */
   killed = false;
   readonly #clock: Clock;
   readonly #faults: readonly StoreFault[];
@@ -34,7 +34,7 @@ export class MemoryStore implements ObservedStore {
     this.#faults = faults;
   }
 
-  /** How often it was asked so far. */
+  /** Returns the number of calls of this kind so far. */
   calls(kind: StoreCall): number {
     return this.#calls.get(kind) ?? 0;
   }
@@ -59,7 +59,7 @@ export class MemoryStore implements ObservedStore {
     return this.#call("publish", (faults) => this.#write("live", edit, options, faults));
   }
 
-  /** Nothing in memory is signed. */
+  /** Never objects, because the in-memory store needs no signing key. */
   async objection(): Promise<null> {
     return null;
   }
@@ -143,7 +143,7 @@ export class MemoryStore implements ObservedStore {
   }
 }
 
-/** The lock, asked through the store, so that faults strike there too. */
+/** A lock that routes its calls through the store, so that injected faults apply to them too. */
 class LockInUse extends MemoryLock {
   through: <Answer>(kind: StoreCall, ask: () => Promise<Answer>) => Promise<Answer> = (_kind, ask) => ask();
 
@@ -164,7 +164,7 @@ function ownLock(lock: HeldLock | null): MemoryLock | null {
 }
 
 type Freedom =
-  /** `why`: of a lock that was taken from somebody. */
+  /** The lock is available. `why` explains a takeover from another holder. */
   | { readonly free: true; readonly why: string | null }
   | { readonly free: false; readonly refusal: Extract<LockAnswer, { kind: "refused" }> };
 

@@ -1,20 +1,20 @@
 import type { ObservedWrites } from "../../../ports/observed-store.ts";
 
-/** What a store is asked. */
+/** The store calls into which a fault can be injected. */
 export const STORE_CALLS = ["read", "record", "publish", "lock", "keep", "confirm", "release"] as const;
 export type StoreCall = (typeof STORE_CALLS)[number];
 
-/** Something that goes wrong with the observed refs, as a value. */
+/** A failure to inject into the in-memory observed-state store. */
 export type StoreFault = {
   readonly on: StoreCall;
-  /** Counted per kind of call from 0; without it, each. */
+  /** The zero-based index of the call, counted per kind. If omitted, every call matches. */
   readonly nth?: number;
 } & (
   | { readonly fault: "controller-killed"; readonly at: "before" | "after" }
-  /** Somebody else writes to the branch between the read and the write of this call. */
+  /** Another writer updates the branch between this call's read and its write. */
   | { readonly fault: "race"; readonly writes: ObservedWrites }
-  /** The remote takes nothing; of `read` it cannot be reached at all. */
+  /** The remote rejects the write, or is unreachable in the case of `read`. */
   | { readonly fault: "refused"; readonly message: string }
-  /** Somebody takes the lock over just before. */
+  /** Another run takes over the lock just before this call. */
   | { readonly fault: "lock-lost"; readonly by: string }
 );
