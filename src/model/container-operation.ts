@@ -1,8 +1,9 @@
 import type { Artifact, Watched } from "./upgrade-operation.ts";
 
 /**
- * `backup` as in upgrade-effect.ts, with what the container is made from in `container/`. Where an effect has `from`, that is the backup of
- * a container that is made again; null: it is to be as the present one, with a new image.
+ * The container to replace and its backup directory, which stores the container's settings in `container/`. An
+ * operation's `from` names a backup to recreate the container from, or is null to reuse the current settings with a new
+ * image.
  */
 export interface ContainerReplacement {
   readonly container: string;
@@ -10,15 +11,16 @@ export interface ContainerReplacement {
 }
 
 /**
- * How an upgrade replaces a container (DESIGN §3.5): `NAME.new` is made beside the running one, then NAME becomes `NAME.bak` and `NAME.new`
- * becomes NAME. Each effect looks first which of the three there are, so that it may be done again from every state between.
+ * The operations that replace a container. `NAME.new` is created next to the running container, then `NAME` is renamed
+ * to `NAME.bak` and `NAME.new` to `NAME`. Each operation first checks which of the three exist, so it can be repeated
+ * after an interruption.
  */
 export type ContainerOperation =
   | ({
-      /** Fails where the container cannot be replaced without a loss; else what it is made from is kept. */
+      /** Saves the container's settings, and fails if replacing the container would lose data. */
       readonly do: "keep-container";
       readonly from: string | null;
-      /** Files of the node that the container must see through its mounts. */
+      /** The paths on the node that must be visible in the container through its mounts. */
       readonly configs: readonly string[];
     } & ContainerReplacement)
   | {
@@ -31,19 +33,25 @@ export type ContainerOperation =
       readonly artifacts: readonly Artifact[];
       readonly from: string | null;
     } & ContainerReplacement)
-  /** It keeps no restart policy, so that no restart of the daemon brings back what was stopped. */
+  /** Stops the container and clears its restart policy, so that restarting the daemon does not start it again. */
   | ({ readonly do: "stop-container" } & ContainerReplacement)
   | ({ readonly do: "swap-container" } & ContainerReplacement)
   | ({ readonly do: "start-container" } & ContainerReplacement)
   | ({
-      /** As `watch-service`. The old container is removed once the new one is healthy, unless something would be lost with it. */
+      /**
+       * Watches the new container like `watch-service`. Once it is healthy, the old container is removed unless that
+       * would lose data.
+       */
       readonly do: "watch-container";
-      /** A line for sh that prints the version. */
+      /** A shell command that prints the version. */
       readonly says: string;
     } & ContainerReplacement &
       Watched)
   | ({ readonly do: "drop-container"; readonly from: string | null } & ContainerReplacement)
-  /** These take an upgrade back, each its part. They do nothing where it has not stopped the container, and wait for the daemon. */
+  /**
+   * Each `undo-` operation reverses one part of an upgrade. They wait for the daemon, and do nothing if the upgrade
+   * never stopped the container.
+   */
   | ({ readonly do: "undo-container-start" } & ContainerReplacement)
   | ({ readonly do: "undo-container-swap" } & ContainerReplacement)
   | ({ readonly do: "undo-container-stop"; readonly waitMs: number } & ContainerReplacement);

@@ -1,2 +1,2 @@
-/** The folders of a fleet repository whose changes raise the generation (DESIGN §3, §3.1). */
+/** The directories of a fleet repository in which any change must increment the generation. */
 export const DESIRED_DIRECTORIES = ["roster", "host-roles", "parcels"] as const;

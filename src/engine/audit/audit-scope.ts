@@ -3,23 +3,23 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { ObservedStore } from "../../ports/observed-store.ts";
 import type { Recheck } from "../../ports/recheck.ts";
 
-/** What an audit is about beside its nodes. */
+/** The inputs of an audit other than its nodes. */
 export interface AuditScope {
   readonly state: DesiredState;
-  /** null: there is no record to read or to write. */
+  /** The store of observed state, or null if there is none to read or write. */
   readonly store: ObservedStore | null;
   /**
-   * Whether the desired state is main's, unchanged: else nothing is published and no probe of a verdict is sent; and why. `pages`: made from
-   * the record and kept beside it, by path.
+   * Whether the desired state equals the main branch. If not, the audit publishes nothing, runs no probes of down
+   * nodes, and reports `why`. `pages` renders the files that are stored with observed state, keyed by path.
    */
   readonly main:
     | { readonly is: true; readonly recheck: Recheck; pages(observedState: ObservedState): ReadonlyMap<string, string> }
     | { readonly is: false; readonly why: string };
 }
 
-/** Whether others will learn of it. Codes are stable. */
+/** Whether the audit's results were saved to observed state. The error codes are stable. */
 export type Recorded =
   | { readonly ok: true }
-  /** Nothing is recorded from here at all, and that is in order. */
+  /** Saving was skipped on purpose, which is not an error. */
   | { readonly ok: null; readonly why: string }
   | { readonly ok: false; readonly code: string; readonly message: string; readonly hint: string };

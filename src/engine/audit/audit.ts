@@ -32,30 +32,29 @@ import { publishAudit } from "./publish-audit.ts";
 import { type AuditedVerdict, recheckVerdicts } from "./recheck-down-nodes.ts";
 
 export interface AuditResult extends AuditFindings {
-  /** Not looked at, since a run is changing them. */
+  /** The nodes that were skipped because a run is changing them. */
   readonly atWork: readonly NodeAtWork[];
   readonly reports: readonly DriftReport[];
   readonly outcomes: readonly NodeOutcome[];
   readonly unreachable: readonly UnreachableNode[];
   readonly verdicts: readonly AuditedVerdict[];
-  /** How each unit stands after it, in the order of a run: what the board says from now on. */
+  /** The status of each unit after the audit, in rollout order, as the board will show it. */
   readonly units: readonly (UnitStatus & { readonly unit: string })[];
   readonly damaged: ObservedState["damaged"];
-  /** The record was there to be compared with: without one nobody can tell who changed what. */
+  /** Whether observed state existed. Without it, drift cannot be told apart from a change that was never applied. */
   readonly hadObservedState: boolean;
   readonly recorded: Recorded;
 }
 
 /**
- * The loop up to `compare`, over whoever was asked for, and what it means beside the record (DESIGN §5). It changes no node, and
- * takes no lock.
+ * Checks the given nodes for drift and compares the findings with observed state. It changes no node and takes no lock.
  */
 export async function audit(all: readonly NodeWork[], run: RunContext, scope: AuditScope): Promise<AuditResult> {
   const { observedState, observed, trouble, holder } = await recordOf(scope);
   const newer = newerStateRefusal(observedState, scope.state.fleet.observedBranch);
   if (newer !== null) throw new Refused(newer);
   const busy = new Map(nodesAtWork(observedState, holder, run.clock.now()).map((one) => [one.node, one]));
-  // What is half changed is neither drift nor silence.
+  // Skip nodes that a run is changing, since they could falsely appear drifted or unreachable.
   const works = all
     .filter(({ node }) => !busy.has(node.name))
     .map((work) => ({ ...work, markers: observedState.states.get(work.node.name)?.markers ?? [] }));
@@ -127,7 +126,7 @@ function overlaid(
   return { reports: new Map([...reports, ...nodeReports]), heartbeats: new Map([...heartbeats, ...beats]) };
 }
 
-/** Of nodes that stood at these addresses before: what was found there says that theirs may have changed. */
+/** Finds markers of other nodes that used to have the audited addresses, because those machines may have changed. */
 function doubtsOf(
   reports: ReadonlyMap<string, NodeReport>,
   observedState: ObservedState,
@@ -148,7 +147,7 @@ function statesAfter(observedState: ObservedState, doubts: readonly Doubt[]): Ob
   return known.states;
 }
 
-/** A record that cannot be reached does not hide what the nodes say; nobody else will learn of it then. */
+/** Reads observed state. If the store is unreachable, the audit continues with an empty state and saves nothing. */
 async function recordOf({ store, state }: Pick<AuditScope, "store" | "state">): Promise<{
   observedState: ObservedState;
   observed: ObservedFiles;
@@ -180,7 +179,7 @@ interface Seen {
   readonly run: RunContext;
 }
 
-/** Of those that were attempted; whom nothing is asked has no sign of life either. */
+/** Builds a heartbeat for each node that the audit tried to contact. Skipped nodes get none. */
 function heartbeatsOf(
   outcomes: readonly NodeOutcome[],
   { observedState, verdicts, startedAt, run, counts }: Seen,

@@ -12,20 +12,23 @@ import type { RunContext } from "../node/run-context.ts";
 import type { AuditScope, Recorded } from "./audit-scope.ts";
 import { driftWrites } from "./record-drift.ts";
 
-/** What an audit has for the record. */
+/** The audit results to write to observed state. */
 interface Audited {
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly doubts: readonly Doubt[];
   readonly states: ObservedState["states"];
-  /** As it was when the audit began. */
+  /** The files of observed state when the audit began. */
   readonly observed: ObservedFiles;
-  /** RFC 3339. */
+  /** The start time of the audit, in RFC 3339 format. */
   readonly startedAt: string;
   readonly run: Pick<RunContext, "clock" | "runId">;
 }
 
-/** Heartbeats and full reports go to `observed-live`, which has no history; what is news of a node also to `observed` (DESIGN §4). */
+/**
+ * Writes heartbeats and full reports to the `observed-live` branch, which has no history. Changes in drift are also
+ * committed to the `observed` branch.
+ */
 export async function publishAudit(
   { state, store, main }: AuditScope,
   { heartbeats, reports, doubts, states, observed, startedAt, run }: Audited,
@@ -61,7 +64,7 @@ interface Published extends Pick<Audited, "heartbeats" | "reports"> {
   readonly now: Date;
 }
 
-/** On top of whatever stands there by now: of two attempts at one node the later one stays. */
+/** Merges the audit's results into the current live files. If two runs contacted a node, the later attempt wins. */
 function liveWrites(live: ObservedFiles, { known, heartbeats, reports, now }: Published): ObservedWrites {
   const before = readObservedState(NO_FILES, live);
   const merged = new Map([...before.heartbeats].filter(([node]) => known.has(node)));

@@ -7,19 +7,19 @@ import type { NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import type { AuditScope } from "./audit-scope.ts";
 
-/** A down verdict after it was asked again (rollout-model §6). */
+/** The result of rechecking a node that an operator marked as down. */
 export interface AuditedVerdict {
   readonly node: string;
   readonly reason: string;
   readonly by: string;
   readonly since: string;
-  /** `reachable`, or the probe. */
+  /** How the node is rechecked: `reachable`, or a probe. */
   readonly recheck: string;
   readonly standing: Exclude<DownStatus["standing"], "none">;
-  /** What it said just now; null: it was not asked, and `message` says why. */
+  /** The result of the recheck, or null if it did not run, in which case `message` gives the reason. */
   readonly asked: NonNullable<Heartbeat["recheck"]> | null;
   readonly message: string;
-  /** The command that settles it; empty while it holds. */
+  /** The command that the operator should run next. Empty while the node still counts as down. */
   readonly hint: string;
 }
 
@@ -30,7 +30,7 @@ interface Context {
   readonly run: RunContext;
 }
 
-/** Asks every verdict of these nodes again: by what the look at the node came to, or by its probe. */
+/** Rechecks every node that is marked as down, using either the audit's connection attempt or the node's probe. */
 export async function recheckVerdicts(
   works: readonly NodeWork[],
   context: Context,

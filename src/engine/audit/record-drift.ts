@@ -19,8 +19,8 @@ import { unitModeOf } from "../../plan/status/set-aside.ts";
 import type { ObservedFiles, ObservedWrites } from "../../ports/observed-store.ts";
 
 /**
- * What an audit adds to the history (DESIGN §4): that a node is not as it was applied any more, or is again. Nothing as long as it finds
- * the same, so that hourly audits cost no history. A run may have been there since: what it found counts more.
+ * Returns the writes that record drift appearing or disappearing. Unchanged drift writes nothing, so hourly audits add
+ * no commits. If a run visited the node after the audit read it, the run's findings win.
  */
 export function driftWrites(
   files: ObservedFiles,
@@ -33,7 +33,9 @@ export function driftWrites(
     ...finder
   }: Pick<RolloutEvent, "at" | "run_id" | "actor"> & {
     readonly now: Date;
-    /** When the audit began: of a renamed node no file has the state yet. */
+    /**
+     * The node states when the audit began. They cover renamed nodes, which have no state file under the new name yet.
+     */
     readonly states: ReadonlyMap<string, NodeState>;
   },
 ): ObservedWrites {
@@ -54,7 +56,7 @@ export function driftWrites(
   return new Map([...writes, ...driftEvents(files, news, finder, now)]);
 }
 
-/** Whether the record would say the same of the node without this look. */
+/** Returns whether observed state already has the same machine and drift as the new report. */
 function wasKnown(
   before: NodeReport | undefined,
   report: NodeReport,
@@ -65,7 +67,10 @@ function wasKnown(
   return machine === report.machine_id && differing(before, there, state) === differing(report, there, state);
 }
 
-/** What differs and is not to be expected: of units that were applied as they are asked for, or that are only observed. */
+/**
+ * Returns a comparison key for a node's drift. Only units that are applied at their current version, or are in observe
+ * mode, count.
+ */
 function differing(report: NodeReport | undefined, there: NodeState | undefined, state: DesiredState): string {
   if (report === undefined) return "";
   const applied = new Set<string>(there?.markers.flatMap((one) => (isHeldAgainst(report, one) ? [one.unit] : [])));

@@ -11,12 +11,12 @@ import type { NodeObservation, ObservedNode } from "./observe-node.ts";
 import { whyFileWithheld } from "./program-output.ts";
 import type { RunContext } from "./run-context.ts";
 
-/** Of all files of one node together, bytes: more is not fetched for being looked at. */
+/** The maximum number of bytes fetched from one node to show diffs. */
 const NODE_LIMIT = 4_194_304;
 
 /**
- * What `--diff` adds to a check: nodes with files that differ are asked for just these, in one more round trip each; all
- * others are left in peace (docs/decisions/010).
+ * Computes the file diffs for `--diff`. Only nodes with differing files are contacted again, in one extra round trip
+ * each (docs/decisions/010).
  */
 export async function contentDiffs(
   observations: readonly NodeObservation[],
@@ -51,7 +51,7 @@ function whyHidden({ path, hidden }: ComparableContent, { texts }: Reading, { wo
   return hidden ?? (text ? whyFileWithheld(work, new TextDecoder().decode(text)) : null);
 }
 
-/** Passwords that were committed by mistake are not spread further by comments and logs. */
+/** Masks passwords that were committed by mistake, so that diffs do not spread them to comments and logs. */
 function withoutExposed(compared: ContentComparison, exposed: readonly string[]): ContentComparison {
   if (compared.status !== "text" || exposed.length === 0) return compared;
   return { ...compared, diff: exposed.reduce((diff, value) => diff.replaceAll(value, "<hidden>"), compared.diff) };
@@ -59,7 +59,7 @@ function withoutExposed(compared: ContentComparison, exposed: readonly string[])
 
 interface Reading {
   readonly texts: ReadonlyMap<string, Uint8Array | null>;
-  /** Why there is no text of a path. */
+  /** Returns the reason why the content of a path is missing. */
   readonly whyNot: (path: string) => string;
 }
 
@@ -74,7 +74,7 @@ async function readTexts({ work }: ObservedNode, paths: readonly string[], run: 
   };
 }
 
-/** In order, as long as there is room. */
+/** Selects the files to fetch, in order, skipping those that would exceed the size limit per node. */
 function wantedTexts(contents: readonly ComparableContent[]): readonly string[] {
   let room = NODE_LIMIT;
   const wanted: string[] = [];
@@ -91,7 +91,7 @@ function isTooLarge({ declared, onNode }: ComparableContent): boolean {
   return Math.max(declared?.size ?? 0, onNode?.size ?? 0) > TEXT_LIMIT;
 }
 
-/** What many imagined nodes do not have yet is compared once. */
+/** Caches the diff of a new file, which is the same for every simulated node that lacks the file. */
 const missing = new WeakMap<FileContent, { readonly path: string; readonly compared: ContentComparison }>();
 
 function comparison(content: ComparableContent, reading: Reading, labels?: SideLabels): ContentComparison {
@@ -113,7 +113,7 @@ function compare(content: ComparableContent, { texts, whyNot }: Reading, labels?
     return { status: "too-large", from_bytes: onNode?.size ?? null, to_bytes: declared?.size ?? null };
   }
   const text = texts.get(path) ?? null;
-  // Between the two questions somebody may have written it; a diff must belong to the item that it stands below.
+  // The file may have changed between the two reads. The diff must match the hash of the reported drift item.
   const isTheOne = text !== null && (onNode?.sha256 ?? sha256Hex(text)) === sha256Hex(text);
   if (onNode !== null && !isTheOne) return { status: "unread", message: whyNot(path) };
   return compareContents({ path, onNode: text, declared: after, hidden }, labels);

@@ -6,9 +6,11 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { NodeWork } from "./node-work.ts";
 
 /**
- * Services of the node's other roles that run and are to be restarted for what these roles change, or changed before they
- * were cut off (DESIGN §3.2). Each role is a rollout of its own, so nobody else would come to do it: the other role is as
- * declared. `changes`: of these roles; `watched`: keys of services that were restarted so, and that must be up after it.
+ * Returns running services of the node's other roles that need a restart because of the selected roles' changes,
+ * including changes from an interrupted run. The other role shows no drift, so its own rollout would never restart
+ * them.
+ * `changes` are the selected roles' changes. `watched` has the keys of services already restarted this way, which must
+ * be running afterwards.
  */
 export function restartsBeside(
   work: NodeWork,
@@ -22,7 +24,7 @@ export function restartsBeside(
   );
   if (concerned.length === 0) return [];
   const ours = causesIn(work, released);
-  // Several roles may declare one unit. It restarts once.
+  // Several roles may declare the same service, but it restarts only once.
   const restarted = new Set(changes.changing);
   const isFirst = ({ resource }: DriftEntry): boolean =>
     claimsOf(resource).every((claim) => !restarted.has(claim) && restarted.add(claim));
@@ -39,12 +41,14 @@ function isUp(resource: Declared, { facts }: NodeComparison): boolean {
   return isService({ resource }) && resourceType(resource.spec.type).observe(resource, facts)?.active === true;
 }
 
-/** Which services an apply of these entries restarts in other roles. */
+/** Returns the keys of the services in other roles that applying these entries restarts. */
 export function servicesRestartedInOtherRoles(work: NodeWork, entries: readonly DriftEntry[]): ReadonlySet<string> {
   return new Set(entries.filter(({ role }) => work.beside.some((one) => one === role)).map(keyOf));
 }
 
-/** As a restart that is due names what made it so: by id in its own role, by path elsewhere. */
+/**
+ * Returns the names under which these resources can trigger a restart: the id within a role, and the path across roles.
+ */
 function causesIn({ roles }: NodeWork, released: readonly DriftEntry[]): ReadonlySet<string> {
   const resources = [...roles.flatMap((role) => role.resources), ...released.map(({ resource }) => resource)];
   return new Set(
@@ -59,7 +63,7 @@ function isService({ resource }: Pick<DriftEntry, "resource">): boolean {
   return resourceType(resource.spec.type).unit !== undefined;
 }
 
-/** What does not run needs no restart: its own rollout starts it. */
+/** A stopped service needs no restart, because the rollout of its own role starts it. */
 function isRunningAndDue(entry: DriftEntry, causes: ReadonlySet<string>): boolean {
   const { finding } = entry;
   const { because } = finding.params;

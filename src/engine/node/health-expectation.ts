@@ -16,7 +16,10 @@ export function passes(id: string, { checks }: NodeFacts): boolean {
   return result?.kind === "ran" && result.exit === 0;
 }
 
-/** `earlier` is the unit's last result on the node, and `digest` is what the change is about to apply. */
+/**
+ * Records which health checks must pass after a change. `earlier` is the unit's last result on the node, and `digest`
+ * is the version about to be applied.
+ */
 export function expectingHealth(observed: ObservedNode, earlier?: Marker, digest?: string): ObservedNode {
   const { work, facts } = observed;
   return { ...observed, work: { ...work, health: healthExpectation(work.everyRole, facts, earlier, digest) } };

@@ -4,9 +4,8 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Transport } from "../../ports/transport.ts";
 
 /**
- * Which machine each node is, as it was last read: one machine under two names is refused before anything is done to either
- * (DESIGN §3), also when the two are not looked at in the same run. A machine id is a machine's own word, which another may
- * copy, so that it counts only where the host keys do not tell the two apart (DESIGN §7).
+ * Tracks the last known machine id of each node, so that one machine listed under two names is refused even when the
+ * names are visited in different runs. Machine ids can be cloned, so a match counts only if the host keys match too.
  */
 export class Machines {
   readonly #nodes: ReadonlyMap<string, Node>;
@@ -18,7 +17,7 @@ export class Machines {
     for (const node of state.nodes) {
       const { name } = node;
       const markers = states.get(name)?.markers ?? [];
-      // Who answered at another address says nothing of who answers at this one.
+      // A machine id that was read at an old address may belong to a different machine.
       const hasMoved = markers.some(({ address }) => address !== addressOf(node));
       if (hasMoved) continue;
       this.seen(name, reports.get(name)?.machine_id ?? states.get(name)?.machine_id ?? null);
@@ -34,7 +33,7 @@ export class Machines {
     this.#names.set(machineId, (this.#names.get(machineId) ?? new Set()).add(node));
   }
 
-  /** Other names of a node's machine, sorted. */
+  /** Returns the other node names that refer to the same machine, sorted. */
   othersOf(name: string, transport: Pick<Transport, "isSameHost">): readonly string[] {
     const node = this.#nodes.get(name);
     const alike = [...(this.#names.get(this.#ofNode.get(name) ?? "") ?? [])].filter((other) => other !== name).sort();

@@ -4,7 +4,7 @@ import type { NodeFailure, Transport } from "../../ports/transport.ts";
 
 type Redact = (text: string) => string;
 
-/** A value in which every secret of the run is masked, string by string, so that what comes out has the same shape. */
+/** Returns a copy of a value with the run's secrets masked in every string. The structure is unchanged. */
 export function withoutSecrets<Value>(value: Value, redact: Redact): Value {
   return redacted(value, redact) as Value;
 }
@@ -16,10 +16,13 @@ function redacted(value: unknown, redact: Redact): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, redacted(inner, redact)]));
 }
 
-/** Before it has shown its key a node has said nothing; the message has the line that is to be added. */
+/**
+ * Failures that occur before the node sends any output. They are not masked, because the message contains the
+ * known_hosts line to add.
+ */
 const OURS: ReadonlySet<string> = new Set(["host-key-unknown", "host-key-changed"]);
 
-/** Why a node did not answer may be in its own words. */
+/** Wraps a transport to mask secrets in failure messages, which may quote the node's output. */
 export function withMaskedFailures(transport: Transport, { redact }: Pick<Secrets, "redact">): Transport {
   const masked = <Answer extends { readonly kind: string }>(answer: Answer | NodeFailure): Answer | NodeFailure =>
     "outcome" in answer && !OURS.has(answer.outcome) ? { ...answer, message: redact(answer.message) } : answer;
@@ -32,12 +35,12 @@ export function withMaskedFailures(transport: Transport, { redact }: Pick<Secret
   };
 }
 
-/** Longest text of an event or an outcome in the record, characters. */
+/** The maximum number of characters stored for the text of an event or outcome. */
 const MAX_WORDS = 4000;
 
 /**
- * An event or an outcome as it is recorded: what somebody said is masked and bounded. Names, digests and codes stay: they are in the open, and
- * without them nobody could read the record. A secret may well be a word such as `postgres`.
+ * Masks and truncates the `message` and `reason` of an event or outcome before it is stored. Names, digests and codes
+ * are public and stay unmasked, because a secret may be a common word such as `postgres`.
  */
 export function recordedWords<Value extends object>(value: Value, secrets: Pick<Secrets, "redact">): Value {
   const said = Object.entries(value).flatMap(([key, text]) =>
@@ -48,7 +51,7 @@ export function recordedWords<Value extends object>(value: Value, secrets: Pick<
   return { ...value, ...Object.fromEntries(said) };
 }
 
-/** A difference in which no secret is, and which still says of what it is. */
+/** Masks secrets in the values of a drift item, and keeps the fields that identify the resource. */
 export function itemWithoutSecrets(item: DriftItem, secrets: Pick<Secrets, "redact">): DriftItem {
   const { declared, observed, action_to_apply: action } = item;
   return {

@@ -14,8 +14,8 @@ import { itemWithoutSecrets } from "./masked.ts";
 import type { ObservedNode } from "./observe-node.ts";
 
 /**
- * With the markers that it is held against: those that stood when the node was read. Of a unit that is to leave the node it says
- * nothing, and what was seen of it before still holds: the unit may come back.
+ * Adds to a report the ids of the markers that were current when the node was read. Units awaiting removal from the
+ * node keep their earlier findings, because they may be assigned again.
  */
 export function heldAgainst(newReport: NewReport, { states }: Pick<ObservedState, "states">): NewReport {
   const { report } = newReport;
@@ -30,8 +30,8 @@ export function heldAgainst(newReport: NewReport, { states }: Pick<ObservedState
 }
 
 /**
- * What the record keeps of one look at a node (DESIGN §4). No secret, in whatever form a tool printed it, is among it. Of a role
- * whose secret this run does not have it says only what differs: nobody knows whether the rest is as declared.
+ * Builds the report that is stored after checking a node, with all secrets masked. A role whose secret this run lacks
+ * counts as compared only if it shows drift, because the run cannot confirm that it matches.
  */
 export function newReport({ work, facts, entries }: ObservedNode, secrets: Pick<Secrets, "redact">): NewReport {
   const { node, everyRole, roles, only } = work;

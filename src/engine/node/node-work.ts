@@ -12,52 +12,65 @@ import type { Assignment, Conduct } from "../../units/contract.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 import { versionChecks } from "../../units/services.ts";
 
-/** One node and what it should be: what a run needs to know of it. */
+/** A node and its desired configuration, with everything a run needs to check or change it. */
 export interface NodeWork {
   readonly node: Node;
   readonly target: NodeTarget;
-  /** Which fleet is to act on it. */
+  /** The identity of the fleet that acts on the node. */
   readonly fleet: DesiredState["fleet"]["identity"];
-  /** In apply order, those that the run is about. */
+  /** The roles selected for this run, in apply order. */
   readonly roles: readonly Assignment[];
-  /** Other enforced roles with services, which may have to be restarted for what these roles change (dependent-restarts.ts). */
+  /** Other enforced roles whose services may need a restart when the selected roles change. */
   readonly beside: readonly Assignment[];
-  /** All roles of the node, as declared. */
+  /** All roles assigned to the node, selected or not. */
   readonly everyRole: readonly Assignment[];
-  /** All manifests of the repository, and the names that the run is about (null: all): for what was released. */
+  /**
+   * All manifests in the repository, used to decide what happens to released resources. `only` names the selected
+   * roles, or is null for all.
+   */
   readonly manifests: ReadonlyMap<string, Conduct>;
   readonly only: ReadonlySet<string> | null;
-  /** Stands in for the manifests of deleted roles, whose `on_release` the first release did not record on the node. */
+  /**
+   * The deleted roles whose resources are to be removed. Needed because 0.1.0 did not record `on_release` on the node.
+   */
   readonly removeOnRelease?: readonly string[] | undefined;
-  /** Also when the node has none of these roles any more: to let go of what they left there. Left out: it is skipped then. */
+  /**
+   * Whether to visit the node even if it no longer has a selected role, in order to release that role's resources. By
+   * default it is skipped.
+   */
   readonly letsGo?: boolean;
   readonly queries: NodeQueries;
-  /** Some of its resources hold secrets. */
+  /** Whether any selected resource contains a secret. */
   readonly confidential: boolean;
-  /** The run lacks a secret of this node, and so could not redact it from what the node's programs print. */
+  /** Whether the run lacks one of the node's secrets, and so cannot redact it from program output. */
   readonly lacksSecret: boolean;
   readonly earlierSecrets?: EarlierSecrets | undefined;
   /** The node's results before this run. Absent if the command does not read observed state. */
   readonly markers?: readonly Marker[];
   readonly exposedSecrets: DesiredState["exposedSecrets"];
-  /** Set for a change. Without it, only the health checks of `roles` count, and all of them must pass. */
+  /**
+   * The health checks that must pass after a change. If absent, all health checks of `roles` must pass, and no others.
+   */
   readonly health?: HealthExpectation;
 }
 
-/** Which health checks of a node decide about a change. The sets contain ids of checks. */
+/** The ids of the health checks that decide whether a change to a node succeeded. */
 export interface HealthExpectation {
   /** Checks of any enforced role that passed before the change, and so must pass after it and after its rollback. */
   readonly passed: ReadonlySet<string>;
-  /** Unchanged checks of the changed role that already failed. The change is not their cause, so it stays. */
+  /** Unchanged checks of the changed role that were already failing. Their failure does not cause a rollback. */
   readonly tolerated: ReadonlySet<string>;
 }
 
-/** False for a disabled or retired node, which no command contacts. */
+/** Returns false for a disabled or retired node, which no command contacts. */
 export function isActive({ node }: Pick<NodeWork, "node">): boolean {
   return node.inactive === undefined;
 }
 
-/** Names of the roles that no commit has changed since they were applied to the node; undefined if that is not known. */
+/**
+ * Returns the names of the roles that have not changed in git since they were applied to the node, or undefined if that
+ * is unknown.
+ */
 export function appliedRoles({ everyRole, markers }: NodeWork): ReadonlySet<string> | undefined {
   if (markers === undefined) return undefined;
   const proofs = new Map(
@@ -70,12 +83,15 @@ export function appliedRoles({ everyRole, markers }: NodeWork): ReadonlySet<stri
   return new Set(applied.map(({ name }) => name));
 }
 
-/** Roles of which steps may be taken. */
+/** Returns the roles that may contribute steps: the selected roles, and other roles whose services may restart. */
 export function rolesAtWork({ roles, beside }: Pick<NodeWork, "roles" | "beside">): readonly Assignment[] {
   return beside.length === 0 ? roles : [...roles, ...beside];
 }
 
-/** `only`: names of roles to look at; null for all of the node's. `isAsked`: whether the node is asked for a unit at all. */
+/**
+ * Collects what a run needs for one node. `only` names the selected roles, or is null for all. `isAsked` filters the
+ * units assigned to the node.
+ */
 export function nodeWork(
   state: DesiredState,
   node: Node,
@@ -85,7 +101,7 @@ export function nodeWork(
 ): NodeWork {
   const everyRole = assignmentsOf(node, state).filter((one) => !one.isRefused && isAsked(one) && runsOn(one, node));
   const roles = everyRole.map((role) => bind(role, { secrets, scope: nodeScope(node) }));
-  // All of the node is asked about: one answer serves every role, and costs no process more.
+  // Query the resources of all roles, because a single round trip then serves every rollout at no extra cost.
   const queries = roles.flatMap((role) =>
     role.resources.map(({ spec }) => resourceType(spec.type).queries(spec, secrets)),
   );
@@ -123,7 +139,7 @@ function runsOn({ unit, resources }: Assignment, { os, claims, declines }: Node)
   );
 }
 
-/** Of the work on all roles of a node that on some of them. */
+/** Narrows the work for a node to the named roles. */
 export function workOn(whole: NodeWork, only: ReadonlySet<string>): NodeWork {
   const roles = whole.roles.filter(({ name }) => only.has(name));
   const isApart = (role: Assignment) => role.independent === true && roles.every(({ independent }) => independent);
@@ -137,8 +153,8 @@ function isConfidential(roles: readonly Assignment[]): boolean {
 }
 
 /**
- * Keeps the secrets in files from being sent back. An edit is computed from the whole file, so the files of `line`
- * and `block` are read that way only by a run that changes nothing.
+ * Builds queries that read files without sending their secrets back to the controller. Edits by `line` and `block` need
+ * the whole file, so those files are read this way only in read-only runs.
  */
 export function secretQueries(roles: readonly Conduct[], isReadOnly: boolean): NodeQueries {
   const all = roles.flatMap((role) => role.resources);
@@ -153,7 +169,7 @@ export function secretQueries(roles: readonly Conduct[], isReadOnly: boolean): N
   return mergeQueries([{ ...NO_QUERIES, secretTexts }, ...resources.map(historyQueries)]);
 }
 
-/** The same, as one visit means it. */
+/** Adapts each resource's spec to the kind of visit. */
 export function workForVisit(work: NodeWork, visit: VisitKind): NodeWork {
   const roles = work.roles.map((role) => ({
     ...role,
@@ -174,7 +190,7 @@ function bind(role: Assignment, binding: Binding): Assignment {
   return { ...role, resources };
 }
 
-/** How a node is reached, jump hosts and all. */
+/** Returns the connection settings of a node, including its chain of jump hosts. */
 export function nodeTarget(state: DesiredState, node: Node): NodeTarget {
   const jump = node.jump === null ? undefined : state.nodes.find((other) => other.name === node.jump);
   return {

@@ -7,8 +7,8 @@ import { type NodeObservation, observeNode } from "./observe-node.ts";
 import type { RunContext } from "./run-context.ts";
 
 /**
- * Reads all nodes, in the order given. Two names that turn out to be one machine are both refused, before anything is
- * done to either (DESIGN §3).
+ * Reads all nodes and returns the results in input order. Two names that turn out to be the same machine are both
+ * refused before either is changed.
  */
 export async function observeFleet(works: readonly NodeWork[], run: RunContext): Promise<NodeObservation[]> {
   const observations = await inParallel(works, run.parallel, (work) => observeNode(work, run));
@@ -28,7 +28,7 @@ export async function observeFleet(works: readonly NodeWork[], run: RunContext):
   });
 }
 
-/** Nodes by the machine id that they say; those without one are no one's twin. */
+/** Groups nodes by their reported machine id, omitting nodes that have none. */
 function byMachine(observations: readonly NodeObservation[]): ReadonlyMap<string | null, readonly Node[]> {
   const machines = new Map<string | null, Node[]>();
   for (const observation of observations) {
@@ -39,7 +39,7 @@ function byMachine(observations: readonly NodeObservation[]): ReadonlyMap<string
   return machines;
 }
 
-/** `others`: names of nodes that are the same machine. */
+/** Builds the outcome for a node that is the same machine as the nodes named in `others`. */
 export function duplicateMachine(name: string, others: readonly string[]): NodeOutcome {
   const message = `has the host key and the machine id of ${others.join(", ")}: one machine under two names, or a cloned disk; give each its own of both, or remove one node`;
   return { node: name, outcome: "duplicate-machine", message };

@@ -18,14 +18,14 @@ import type { RunContext } from "./run-context.ts";
 import { SECRET_HISTORIES } from "./secret-histories.ts";
 import { noteUnknownSecrets } from "./unknown-secrets.ts";
 
-/** A node that answered: its facts, and how it differs from what is declared. */
+/** A node that was read successfully, with its facts and its drift. */
 export interface ObservedNode {
   readonly work: NodeWork;
   readonly facts: NodeFacts;
-  /** The node's record of what is rollcall's, and what has left desired state of it. */
+  /** The node's list of resources that rollcall manages, and which of them are no longer declared. */
   readonly reading: OwnedReading;
   readonly release: ReleaseDrift;
-  /** What is released and there comes first. */
+  /** The differences found. Released resources that still exist come first. */
   readonly entries: readonly DriftEntry[];
   readonly startedAt: Date;
   readonly finishedAt: Date;
@@ -36,8 +36,8 @@ export type NodeObservation =
   | { readonly kind: "left"; readonly outcome: NodeOutcome };
 
 /**
- * Reads one node in one round trip (DESIGN §3.2), and in a second one where something left desired state: only the node's
- * record tells what else to ask. A node that nothing is to be done to is not contacted.
+ * Reads one node in one round trip. A second is needed if resources were released, because only the node's own list
+ * says what to query. Nodes with nothing to do are not contacted.
  */
 export async function observeNode(work: NodeWork, run: RunContext): Promise<NodeObservation> {
   const left = (outcome: OutcomeCode, message: string): NodeObservation => {
@@ -71,8 +71,8 @@ async function observeAll(work: NodeWork, run: RunContext): Promise<Observation>
 }
 
 /**
- * An answer counts only when it is that of the machine that is meant, and of one that obeys this fleet or is to (DESIGN §3.7).
- * Nothing that another fleet made there is ours.
+ * Rejects an observation from the wrong machine, or from a node that another fleet manages. During a takeover, the
+ * other fleet's list of managed resources is ignored.
  */
 export function accepted(work: NodeWork, observation: Observation): Observation {
   if (observation.kind === "failure") return observation;
@@ -99,12 +99,12 @@ export function newerStateFailure(newerState: string): NodeFailure {
   return { kind: "failure", outcome: "unsupported-node", message: `${STATE_DIRECTORY}/${newerState}; update rollcall` };
 }
 
-/** The node obeys another fleet until a visit takes it over, whatever else there is to do. */
+/** Returns whether the node still belongs to another fleet. It then needs a visit even if it has no drift. */
 export function isTakeover({ work, facts }: Pick<ObservedNode, "work" | "facts">): boolean {
   return authorityStatus(work.node, work.fleet, facts.authority) === "takeover";
 }
 
-/** What the roles ask, and what is to be known of released resources. */
+/** Returns the queries for the node's roles and for its released resources. */
 export function queriesOf(work: NodeWork, facts: NodeFacts): NodeQueries {
   const released = releasedOn(work, facts);
   return released.length === 0 ? work.queries : mergeQueries([work.queries, releaseQueries(released)]);
@@ -114,7 +114,7 @@ function releasedOn({ everyRole }: NodeWork, facts: NodeFacts): OwnedReading["re
   return releasedItems(facts.owned.resources, everyRole).released;
 }
 
-/** `watched`: see {@link restartsBeside}. */
+/** Compares a node's facts with its roles. See {@link restartsBeside} for `watched`. */
 export function observedNode(
   work: NodeWork,
   answered: NodeFacts,
@@ -138,7 +138,7 @@ export function observedNode(
   return { work, facts, reading, release, entries, startedAt, finishedAt };
 }
 
-/** The envelope of host-state §4, without secrets. */
+/** Builds the drift report of a node, with secrets masked. */
 export function driftReport(
   observed: ObservedNode,
   { runId, secrets }: Pick<RunContext, "runId" | "secrets">,
@@ -167,7 +167,7 @@ function reasonToLeave(work: NodeWork): { outcome: OutcomeCode; message: string 
   if (node.os === "windows") {
     return { outcome: "unsupported-os", message: `${node.os} nodes can be registered, but not observed or changed` };
   }
-  // A node without any role may still have what its last one left there.
+  // A node without any role is still read, because resources of a removed role may remain on it.
   if (work.roles.length === 0 && work.only !== null && work.letsGo !== true)
     return { outcome: "skipped", message: "it has none of the selected roles" };
   return null;

@@ -6,7 +6,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { NodeWork } from "./node-work.ts";
 
-/** The shortest and longest value that is looked for by its hash, in characters. */
+/** The minimum and maximum length, in characters, of a secret that is searched for by its hash. */
 const MIN_LENGTH = 4;
 const MAX_LENGTH = 256;
 /** Output that would take more hashes than this to search is withheld instead. */
@@ -14,7 +14,7 @@ const MAX_HASHES = 200_000;
 /** Allows for the leading whitespace that is trimmed from a check's output. */
 const TRIMMED_BYTES = 40;
 
-/** Why this output of a node's program must not be shown even when redacted, as a clause; null if it may be. */
+/** Returns why a program's output must not be shown even after redaction, or null if it is safe to show. */
 function whyWithheld({ lacksSecret, earlierSecrets, node }: NodeWork, output: string): string | null {
   if (lacksSecret) return "this run lacks a secret of the node";
   const unknown = earlierSecrets?.unknown.get(node.name);
@@ -22,18 +22,21 @@ function whyWithheld({ lacksSecret, earlierSecrets, node }: NodeWork, output: st
   return unknown.whyHeld ?? (mayContain(output, unknown) ? "it may contain an earlier value of a secret" : null);
 }
 
-/** The output of a node's program, or the reason why it is withheld. The caller still has to redact it. */
+/** Returns a program's output, or the reason why it is withheld. The caller must still redact the result. */
 export function showableOutput(work: NodeWork, output: string): string {
   const why = output === "" ? null : whyWithheld(work, output);
   return why === null ? output : `output withheld, because ${why}`;
 }
 
-/** A failed rollback reports what the failing program printed. */
+/** Withholds unsafe program output from the result of a rollback, which quotes the program that failed. */
 export function showableUndo(work: NodeWork, undo: Undone | null): Undone | null {
   return undo && { ...undo, why: showableOutput(work, undo.why) };
 }
 
-/** Why the node's copy of a file that has no declared secret must not be shown. A command may have copied one into it. */
+/**
+ * Returns why a file's content must be hidden, or null. Even a file without a declared secret may contain one that a
+ * command copied there.
+ */
 export function whyFileWithheld(work: NodeWork, text: string): string | null {
   const unknown = work.earlierSecrets?.unknown.get(work.node.name);
   if (unknown === undefined) return null;
@@ -59,13 +62,16 @@ export function withShowableOutput(work: NodeWork, facts: NodeFacts): NodeFacts 
   return { ...facts, checks, undone: new Map(undone) };
 }
 
-/** The node cuts long output at any byte, and the first half of a secret would not be recognized. */
+/** Drops the last word of truncated output, because a partial secret would escape redaction. */
 function withoutCutWord(output: string): string {
   const mayBeCut = new TextEncoder().encode(output).length >= OUTPUT_LIMIT - TRIMMED_BYTES;
   return mayBeCut ? output.replace(/\S+$/, "…") : output;
 }
 
-/** A replaced value can live on in a backup or a process. Only its hash is known, so each run of whole words is tried. */
+/**
+ * Returns whether output may contain an old secret value, which can survive in a backup or a process. Only its hash is
+ * known, so every sequence of whole words is hashed.
+ */
 function mayContain(output: string, { hashes }: UnknownValues): boolean {
   let remaining = MAX_HASHES;
   for (const candidate of wordRuns(output)) {

@@ -14,10 +14,13 @@ export interface MachineReading {
   readonly facts: NodeFacts;
 }
 
-/** A script may start another one; nobody goes further than this. */
+/** The maximum depth to follow scripts that refer to other scripts. */
 const DEEPEST = 4;
 
-/** What a machine is, read-only: what there is, what its units name, what scripts among that name, and then all of it. */
+/**
+ * Reads a machine for import without changing it. It surveys the machine, follows the files that systemd units and
+ * their scripts refer to, and then queries everything found.
+ */
 export async function readMachine(target: NodeTarget, transport: Transport): Promise<MachineReading | NodeFailure> {
   const first = await transport.observe(target, { ...NO_QUERIES, survey: true });
   if (first.kind === "failure") return first;

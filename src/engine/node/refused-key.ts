@@ -3,15 +3,15 @@ import { Trouble } from "../../kit/expected-error.ts";
 import type { NodeOutcome, OutcomeCode } from "../../model/node/node-outcome.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 
-/** No key was shown to the node. */
+/** Outcomes that occur before the SSH key is offered to the node. */
 const BEFORE_LOGIN: ReadonlySet<OutcomeCode> = new Set([
   ...(["unreachable", "timed-out", "host-key-unknown", "host-key-changed"] as const),
   ...(["unsupported-os", "skipped"] as const),
 ]);
 
 /**
- * Ends the run where several nodes refuse its key and none accepts it: that is no news of nodes, and nothing of it is recorded. A node
- * that refuses it alone may have lost its authorized_keys.
+ * Aborts the run if several nodes reject its SSH key and none accepts it. The key is then at fault, so nothing is
+ * recorded about the nodes. A single rejection may just mean that the node lost its authorized_keys.
  */
 export function keyMustOpenSome(outcomes: readonly NodeOutcome[]): void {
   const shown = outcomes.filter(({ outcome }) => !BEFORE_LOGIN.has(outcome));
@@ -23,21 +23,21 @@ export function keyMustOpenSome(outcomes: readonly NodeOutcome[]): void {
   });
 }
 
-/** So many refusals, and nobody who accepts it, are no chance. */
+/** The number of rejections, with no successful login, that proves the SSH key is wrong. */
 const ENOUGH = 10;
 
-/** What became of the logins of a run that reads node after node: a refusal is held against the answers of others first. */
+/** Tracks login results during a run, to tell a wrong SSH key apart from a problem with one node. */
 export class KeyTrial {
   readonly #outcomes = new Map<string, NodeOutcome>();
   #isOpen = false;
 
-  /** `outcome`: null: it answered. */
+  /** Records a login result. `outcome` is null if the login succeeded. */
   heard(node: string, outcome: NodeOutcome | null): void {
     if (outcome === null) this.#isOpen = true;
     else this.#outcomes.set(node, outcome);
   }
 
-  /** Whom to read as well, before a refusal counts as a node's. */
+  /** Returns more nodes to try before a rejected login is blamed on the node. Throws if the key is evidently wrong. */
   others(
     nodes: ReadonlyMap<string, Node>,
     { heartbeats }: Pick<ObservedState, "heartbeats">,
@@ -46,7 +46,7 @@ export class KeyTrial {
     const outcomes = [...this.#outcomes.values()];
     const refusals = outcomes.filter(({ outcome }) => outcome === "auth-failed").length;
     if (this.#isOpen || refusals === 0) return [];
-    // Who did not answer the last time will hardly tell.
+    // A node that was unreachable last time is unlikely to help test the key.
     const isUnreachable = (name: string) => (heartbeats.get(name)?.failing_since ?? null) !== null;
     const left = [...nodes.values()].filter(
       ({ name, down }) => down === null && !this.#outcomes.has(name) && !isUnreachable(name),

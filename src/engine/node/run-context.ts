@@ -7,20 +7,22 @@ import type { Transport } from "../../ports/transport.ts";
 import type { Webhook } from "../../ports/webhook.ts";
 import type { Declared } from "../../resources/contract.ts";
 
-/** What every part of one run shares. */
+/** The services and settings shared by all parts of a run. */
 export interface RunContext {
   readonly runId: string;
   readonly transport: Transport;
   readonly secrets: Secrets;
   readonly clock: Clock;
   readonly progress: Progress;
-  /** Nodes at work at one time. */
+  /** The maximum number of nodes handled concurrently. */
   readonly parallel: number;
-  /** Left out: nodes that cannot fetch anything get nothing. */
+  /** Downloads files on the controller for nodes that cannot. If absent, there is no such fallback. */
   readonly download?: Download;
-  /** The fleet's lock, whose epoch fences the nodes (DESIGN §4); left out: each node's own count goes on. */
+  /**
+   * The fleet's lock, whose epoch is the fencing token sent to nodes. If absent, each node continues its own counter.
+   */
   readonly lock?: HeldLock;
-  /** Left out: nobody else is told of what happens. */
+  /** The webhook that receives events. If absent, no notifications are sent. */
   readonly webhook?: Webhook;
   /** Whether the run refuses something that a comparison of this resource needs. Only the live plan of a pull request does. */
   readonly withholds?: (node: string, resource: Declared) => boolean;

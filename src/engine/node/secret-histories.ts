@@ -5,19 +5,19 @@ import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import { historyPath } from "../../plan/drift/secret-history.ts";
 import { defineProbe } from "../../simulation/assumptions.ts";
 
-/** The values that one resource was given for one secret, whether or not a role still declares it. */
+/** The hashes of the values that a resource has received for one secret, even if no role declares it now. */
 export interface SecretHistory {
-  /** The file on the node that records it. */
+  /** The path of the history file on the node. */
   readonly file: string;
   readonly resource: string;
   readonly reference: string;
-  /** The resource's path, or its id if it has no path; null if neither the id nor the roles tell it. */
+  /** The resource's path, or its id if it has no path. Null if neither can be determined. */
   readonly subject: string | null;
-  /** The newest one is last. */
+  /** The hashes of the values, oldest first. */
   readonly hashes: readonly string[];
 }
 
-/** Only shell builtins are used, so a node without secrets pays nothing for it. */
+/** Reads all secret history files on a node. It uses only shell builtins, so it starts no process. */
 export const SECRET_HISTORIES: ProbeQuery = {
   key: "all",
   probe: defineProbe({
@@ -34,7 +34,10 @@ done`,
   }),
 };
 
-/** A file is named after a hash of its subject, so the subject is looked for among `subjects` and in the resource's id. */
+/**
+ * Parses a node's secret histories. Each file is named after a hash of its subject, so the subject is recovered by
+ * trying `subjects` and parts of the resource id.
+ */
 export function secretHistories(facts: NodeFacts, subjects: () => readonly string[]): readonly SecretHistory[] {
   const lines = answerTo(SECRET_HISTORIES, facts);
   if (lines.length === 0) return [];
@@ -51,7 +54,9 @@ export function secretHistories(facts: NodeFacts, subjects: () => readonly strin
   });
 }
 
-/** A default id is `TYPE:PATH`, which an edit follows with a space and its name. */
+/**
+ * Lists the subjects that a resource id may contain. A default id is `TYPE:PATH`, or `TYPE:PATH NAME` for a file edit.
+ */
 function subjectsIn(id: string): readonly string[] {
   const words = id.slice(id.indexOf(":") + 1).split(" ", 20);
   return [id, ...words.map((_word, index) => words.slice(0, index + 1).join(" "))];

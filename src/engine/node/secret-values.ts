@@ -8,8 +8,8 @@ import { declarationsOf } from "../../units/index.ts";
 export type SecretProblem = Extract<SecretResolution, { kind: "problem" }>;
 
 /**
- * Looks up every secret that the roles name, before any node is contacted. One that is there and must not be used (it is in
- * git, it cannot be decrypted) ends the run; one that this machine does not have defers what depends on it.
+ * Resolves every secret that the roles refer to, before any node is contacted. An unusable secret (committed in plain
+ * text, or undecryptable) ends the run. A missing secret only defers the resources that need it.
  */
 export async function secretValues(state: DesiredState, secrets: Secrets): Promise<SecretValues | SecretProblem> {
   secrets.allow(namesIn(state));
@@ -32,7 +32,7 @@ export async function secretValues(state: DesiredState, secrets: Secrets): Promi
   };
 }
 
-/** What people call nodes and units by: it stands in git for everybody who can read the plan. */
+/** Returns the names of nodes and units. They are already public in git, so they are never masked. */
 function namesIn({ nodes, roles, parcels, profiles }: DesiredState): readonly string[] {
   const ofNodes = nodes.flatMap(({ name, aliases, agents }) => [
     name,
@@ -47,7 +47,7 @@ function referencesOf(state: DesiredState): ReadonlySet<string> {
   return new Set(resources.flatMap(secretRefsOf));
 }
 
-/** References that some role names and this run has no value for. */
+/** Returns the secret references for which this run has no value. */
 export function missingSecrets(state: DesiredState, secrets: SecretValues): ReadonlySet<string> {
   return new Set([...referencesOf(state)].filter((reference) => secrets.valueOf(reference) === null));
 }

@@ -19,7 +19,7 @@ interface ComparedNode {
   readonly entries: readonly DriftEntry[];
 }
 
-/** Notes for the rest of the run which values a node was given that the run cannot redact. Returns whether there are any. */
+/** Remembers which secret values on a node this run cannot redact, and returns whether there are any. */
 export async function noteUnknownSecrets(observed: ComparedNode, run: RunContext): Promise<boolean> {
   const { work, facts } = observed;
   const earlier = work.earlierSecrets;
@@ -74,14 +74,14 @@ async function whyStillHeld(
   return isLastUnknown || !isFinished ? holding(reference) : null;
 }
 
-/** Whether a secret that no role uses at this place any more has left it. */
+/** Returns whether a secret that is no longer declared for a path has been removed from that path. */
 async function isRemoved(
   { resource, subject }: SecretHistory,
   { work, entries }: ComparedNode,
   run: RunContext,
 ): Promise<boolean> {
   if (subject === null) return false;
-  // A command had the value only in its environment.
+  // A subject that is not a path is a command, which had the secret only in its environment.
   if (!subject.startsWith("/")) return true;
   const replacesIt = (one: Declared): boolean =>
     subjectOf(one) === subject &&
@@ -98,7 +98,10 @@ function isCreateOnly({ spec }: Declared): boolean {
   return "create_only" in spec && spec.create_only === true;
 }
 
-/** A resource has no history if 0.1.0 applied it, or if it needed no change. A difference may then be a rotation. */
+/**
+ * Detects a possible secret rotation in a resource without history, and returns the reason to withhold output. History
+ * is missing if 0.1.0 applied the resource or if it never needed a change.
+ */
 function unrecordedChange({ work, facts, entries }: ComparedNode, histories: readonly SecretHistory[]): string | null {
   for (const { role, resource, finding } of entries) {
     const { id, type } = resource.spec;

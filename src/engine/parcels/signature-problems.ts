@@ -10,30 +10,30 @@ import type { SignatureVerifier } from "../../ports/parcel-signatures.ts";
 
 export interface SignatureFault {
   readonly code: "signature";
-  /** One line without a full stop. */
+  /** A one-line description of the problem, without a final period. */
   readonly detail: string;
-  /** What to do next. */
+  /** The next step for the user. */
   readonly hint: string;
 }
 
 export interface SignedState {
   readonly state: DesiredState;
-  /** From which the state was read. */
+  /** The files from which `state` was loaded. */
   readonly files: DesiredFiles;
   /**
-   * Whose allowed signers count, and whose `signatures:` too: the base's for a pull request, so that nobody approves their own key;
-   * main's in a merge run.
+   * The files that supply the allowed signers and the `signatures` policy. For a pull request these come from the base,
+   * so that authors cannot approve their own key. After a merge they come from main.
    */
   readonly trusted: DesiredFiles;
   readonly verifier: SignatureVerifier;
 }
 
-/** Verifications at one time: each is a few short processes. */
+/** The number of signatures verified concurrently. Each takes a few short processes. */
 const PARALLEL = 8;
 
 /**
- * Registered parcels whose signature does not hold, by unit (DESIGN §3.3). `signatures:` of the fleet says which must have one;
- * drafts and withdrawn ones are left out. `only`: the others are not even looked at.
+ * Returns the registered parcels with a missing or invalid signature, keyed by unit. The fleet's `signatures` setting
+ * decides which need one. Drafts, withdrawn parcels and those rejected by `only` are skipped.
  */
 export async function signatureProblems(
   { state, files, trusted, verifier }: SignedState,

@@ -9,30 +9,30 @@ import { DUE_REASONS } from "../../resources/due-restart.ts";
 import type { Assignment } from "../../units/contract.ts";
 import { assignmentsOf } from "../../units/index.ts";
 
-/** A desired state that nodes may have been made as, looked up by node. */
+/** A version of the desired state that may have been applied, with its nodes indexed by name. */
 export interface DeclaredState {
   readonly state: DesiredState;
   readonly nodes: ReadonlyMap<string, Node>;
 }
 
-/** What is known of one role on one node, and from where. */
+/** The version of a role that a node is known to have, and the drift seen since. */
 export interface RoleGround {
   readonly role: string;
-  /** Index among the sources: the node is as that state declares the role. */
+  /** The index of the desired state whose version of the role the node has. */
   readonly source: number;
-  /** Its digests there, of the unit and of the node. */
+  /** The role's digests in that desired state: the unit's and the node's. */
   readonly digests: readonly string[];
-  /** How the node was seen to differ from that; empty: it was not read since, or it did not. */
+  /** The recorded drift from that version. Empty if none was found or the node has not been checked since. */
   readonly drift: readonly RecordedItem[];
-  /** The last reading was of this very digest. */
+  /** Whether the last check compared the node with exactly this version. */
   readonly read: boolean;
-  /** A change that did not end left it so, and nobody else. */
+  /** Whether the drift comes from an unfinished change rather than from a manual edit. */
   readonly halfway: boolean;
 }
 
 /**
- * The roles that a node is known to have as some source declares them: by its marker, or, where it has none that counts, because an audit
- * compared it with just that. Earlier sources count first. A marker of another machine proves nothing.
+ * Determines which version of each role a node has, from its marker or else from an audit against that version. Earlier
+ * sources take precedence. Markers from a different machine are ignored.
  */
 export function roleGrounds(
   node: string,
@@ -66,7 +66,7 @@ export function roleGrounds(
   return [...grounds.values()].sort((a, b) => (a.role < b.role ? -1 : 1));
 }
 
-/** The roles as the node is known to have them. */
+/** Returns a node's role assignments at the versions that it is known to have. */
 export function groundAssignments(
   node: string,
   grounds: readonly RoleGround[],
@@ -80,20 +80,26 @@ export function groundAssignments(
   });
 }
 
-/** Units whose last change did not end as it should. */
+/** Returns the units whose last change on the node was interrupted or failed. */
 function leftHalfway(node: string, { states }: ObservedState): ReadonlySet<string> {
   const markers = states.get(node)?.markers ?? [];
   return new Set(markers.flatMap(({ unit, result }) => (result === "begun" || result === "differs" ? [unit] : [])));
 }
 
-/** What differed when it was read. Held against a later version, what that one changed differs too: nobody did it on the node. */
+/**
+ * Returns the recorded drift of a role. If the report compared a different version, items caused only by the version
+ * difference are dropped.
+ */
 function driftOf(assignment: Assignment, report: NodeReport | undefined): readonly RecordedItem[] {
   const seen = (report?.items ?? []).filter((item) => isDrift(item) && unitOfItem(item) === assignment.unit);
   const isRead = report?.digests[assignment.unit] === assignment.digest;
   return isRead ? seen : seen.filter((item) => isDeclaredIn(assignment, item));
 }
 
-/** Just as the item was held against it, and not for the sake of something else that was to change. */
+/**
+ * Returns whether a drift item was compared with this exact declaration, and was not triggered by another pending
+ * change.
+ */
 function isDeclaredIn({ resources }: Assignment, { resource, declared, action_to_apply: { params } }: RecordedItem) {
   const own = resources.find(({ spec }) => spec.type === resource.type && spec.id === resource.id);
   const isDue = Array.isArray(params?.reasons) && params.reasons.some((reason) => DUE_REASONS.has(String(reason)));
@@ -101,7 +107,10 @@ function isDeclaredIn({ resources }: Assignment, { resource, declared, action_to
   return own !== undefined && !isDue && !isOther && stableJson(own.spec) === stableJson(declared);
 }
 
-/** What was read of a machine says nothing of the one that takes its place: as if these nodes had answered as others, and not said more. */
+/**
+ * Clears the machine id and findings of the given nodes, because data from a replaced machine does not describe its
+ * successor.
+ */
 export function withoutMachines(observedState: ObservedState, nodes: ReadonlySet<string>): ObservedState {
   if (nodes.size === 0) return observedState;
   const changed = <Value extends object>(known: ReadonlyMap<string, Value>, change: Partial<Value>) =>
@@ -114,7 +123,10 @@ export function withoutMachines(observedState: ObservedState, nodes: ReadonlySet
   };
 }
 
-/** By unit: what the machine that stands there was last made as. A change that was taken back whole left what was there before. */
+/**
+ * Returns the marker of the last version applied to the node's current machine, keyed by unit. After a complete
+ * rollback, that is the previous version.
+ */
 export function validMarkers(node: string, observedState: ObservedState): ReadonlyMap<string, Marker> {
   const state = observedState.states.get(node);
   const machine = observedState.reports.get(node)?.machine_id ?? state?.machine_id ?? null;
@@ -135,7 +147,7 @@ function wentBack(node: string, { unit, result, run_id }: Marker, { rollouts }: 
   return known.has(`${unit} ${node} ${run_id}`);
 }
 
-/** Of each record once, however many nodes are asked about. */
+/** Caches the rolled-back visits, so that the events are scanned once for all nodes. */
 const rolledBack = new WeakMap<ObservedState["rollouts"], ReadonlySet<string>>();
 
 function visitsRolledBack(id: string, events: readonly RolloutEvent[]): readonly string[] {

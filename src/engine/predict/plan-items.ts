@@ -19,16 +19,16 @@ import { predict } from "./predict.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 import { withPredicted } from "./withheld-resources.ts";
 
-/** By unit, then by node. */
+/** The planned changes, keyed by unit and then by node. */
 export type PlanItems = ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
 
-/** A run that may ask nodes, for `plan --live`; what does not answer is predicted. */
+/** The context that `plan --live` needs to read nodes. Unreachable nodes fall back to prediction. */
 export interface LiveReading {
   readonly run: RunContext;
   readonly secrets: SecretValues;
 }
 
-/** Which units the next run visits each node for, in its order. */
+/** Returns, for each node, the units that the next run will visit it for, in order. */
 export function visitsOf(plan: FleetPlan): ReadonlyMap<string, readonly ExpectedVisit[]> {
   const visits = new Map<string, ExpectedVisit[]>();
   for (const unitPlan of plan.units) {
@@ -44,8 +44,8 @@ export function visitsOf(plan: FleetPlan): ReadonlyMap<string, readonly Expected
 }
 
 /**
- * Commits that nodes were made as and that no source declares, the most frequent first: read too, so that a node that is behind
- * is not taken for one that nobody knows.
+ * Returns the commits that were applied to nodes but match none of `sources`, most frequent first. Loading them lets
+ * the plan predict changes for nodes that are behind.
  */
 export function olderCommits(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
@@ -64,7 +64,10 @@ export function olderCommits(
   return [...counts].sort(([a, few], [b, many]) => many - few || (a < b ? -1 : 1)).map(([commit]) => commit);
 }
 
-/** What the next run is to find: predicted, and where nodes may be asked, read. `asked`: when nodes answered (RFC 3339). */
+/**
+ * Returns the changes that the next run will make, read from the nodes if `live` is set and predicted otherwise.
+ * `asked` has the time (RFC 3339) at which each node answered.
+ */
 export async function planItems(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   input: PredictionInput,
@@ -131,9 +134,9 @@ async function readAll(
 }
 
 /**
- * All roles were compared at once, so that what one brings for the next is known. But a run visits unit after unit: a service of
- * another role is restarted with whoever makes it due, and is due again only for what its own unit changes. `alone`: what the
- * visit for that role would find, were it the only one.
+ * Splits a comparison of all roles into one list per unit, since a run visits units one at a time. A service restart is
+ * listed under the unit that triggers it, and again only if the service's own unit also does. `alone` returns what a
+ * visit for just that role would find.
  */
 function byUnit(
   { entries, facts, work }: ObservedNode,
@@ -162,7 +165,7 @@ function byUnit(
   return found;
 }
 
-/** What else there was to do about the service is done by then. */
+/** Reduces a service's entry to a repeated restart or reload, since the earlier visit handled its other changes. */
 function onceMore(entry: DriftEntry): DriftEntry[] {
   const { because, enable: _done, ...params } = entry.finding.params;
   if (!Array.isArray(because)) return [];

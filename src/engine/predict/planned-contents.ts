@@ -7,12 +7,12 @@ import type { RunContext } from "../node/run-context.ts";
 
 const SIMULATED: SideLabels = { before: "last applied", after: "this change", isSimulated: true };
 
-/** By {@link contentKey}. */
+/** The planned file contents, keyed by {@link contentKey}. */
 export type PlannedContents = ReadonlyMap<string, PlannedContent>;
 
 /**
- * What the content of files would become, on a machine that was made up. Where the plan knows the bytes they are what the node
- * proved; where it does not, it says so and shows nothing (DESIGN §6).
+ * Computes file diffs against a simulated node. The old content is the last verified content. If that is unknown, the
+ * plan says so instead of showing a diff.
  */
 export async function simulatedContents(observation: NodeObservation, run: RunContext): Promise<PlannedContents> {
   const diffs = await contentDiffs([observation], run, SIMULATED);
@@ -23,7 +23,7 @@ export async function simulatedContents(observation: NodeObservation, run: RunCo
   );
 }
 
-/** The same where nodes were read. */
+/** Computes file diffs against the content read from a real node. */
 export async function readContents(observation: NodeObservation, run: RunContext): Promise<PlannedContents> {
   return byKey(await contentDiffs([observation], run), withoutPlace);
 }

@@ -9,8 +9,9 @@ import { predict } from "./predict.ts";
 import type { ExpectedVisit, PredictionInput } from "./prediction.ts";
 
 /**
- * Adds, as conditional, what a run may also do where observed state can be out of date: another machine may answer at a new address, and an
- * interrupted change may have left anything behind. Those nodes are predicted a second time, as if nothing were known about them.
+ * Adds conditional items to a plan where observed state may be out of date: a new address may lead to another machine,
+ * and an interrupted change may have left anything behind. Such nodes are predicted again as if nothing were known
+ * about them.
  */
 export async function withPossibleItems(
   expected: PlanItems,
@@ -45,7 +46,10 @@ const REMOVAL = {
   content: null,
 } satisfies Partial<PlannedItem>;
 
-/** The machine at a new address may have what was applied there under another name, or what this node had before. */
+/**
+ * Lists possible removals for a node with a new address. The machine there may have resources applied under another
+ * node name, or those this node had before.
+ */
 function recordedRemovals(
   name: string,
   unit: string,
@@ -72,7 +76,10 @@ function recordedRemovals(
   return [...new Map(items.map((item) => [item.resource, item])).values()];
 }
 
-/** A machine may report leftovers that it got under another name, of which this node's own results say nothing. */
+/**
+ * Lists the removals in a node's last report. They include resources applied under another node name, which the node's
+ * own markers do not show.
+ */
 function reportedRemovals(node: string, unit: string, { observedState }: PredictionInput): readonly PlannedItem[] {
   return (observedState.reports.get(node)?.items ?? []).flatMap((item): PlannedItem[] => {
     const { verb, params } = item.action_to_apply;

@@ -31,27 +31,30 @@ import { contentKey, simulatedContents } from "./planned-contents.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 import { simulatedRun, simulatedWork } from "./simulated-run.ts";
 
-/** One node, and all that is known of it that bears on what would be done. */
+/** Everything known about one node that affects its predicted changes. */
 export interface NodeSimulationInput {
   readonly node: string;
   readonly visits: readonly ExpectedVisit[];
   readonly grounds: readonly RoleGround[];
-  /** Proofs of what no source declares: nobody can say any more how the node was made. */
+  /** Markers of applied versions that match no loaded desired state, so they cannot be replayed. */
   readonly left: readonly Marker[];
-  /** What the node has of its roles, and rollcall did not make. */
+  /** Resources of the node's roles that already existed and were not created by rollcall. */
   readonly adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[];
 }
 
 interface Known {
   readonly grounds: ReadonlyMap<string, RoleGround>;
-  /** Claims of what the node proved at some time. */
+  /** The claims (paths, packages and so on) of all resources that were verified on the node. */
   readonly claimed: ReadonlySet<string>;
   readonly applied: readonly Declared[];
-  /** By {@link itemKey}: what cannot be imagined as the node proved it, and so is no news. */
+  /**
+   * Differences that the simulator could not remove when recreating the node, keyed by {@link itemKey}. The plan omits
+   * them.
+   */
   readonly beyond: ReadonlyMap<string, DriftEntry>;
 }
 
-/** A node made up as it is known. */
+/** A simulated node in its last known state. */
 interface SimulatedNode {
   readonly node: Node;
   readonly machine: SimulatedMachine;
@@ -59,7 +62,7 @@ interface SimulatedNode {
   readonly known: Known;
 }
 
-/** undefined: the roster has no such node. */
+/** Recreates a node's last known state in the simulator. Returns undefined if the node is not in the roster. */
 export async function simulateNode(
   simulated: NodeSimulationInput,
   input: Omit<PredictionInput, "observedState">,
@@ -73,7 +76,7 @@ export async function simulateNode(
   const after = [...assignmentsOf(node, input.head.state), { resources: gone }];
   const machine = input.simulator.assume(simulatedPrerequisites({ name: node.name, machineId }, before, after));
   seedSimulation(machine.node, before, after);
-  // An older state may know it by another name.
+  // An older desired state may list the node under a former name.
   const names = [...input.sources, input.head].flatMap(({ nodes }) => nodes.get(node.name)?.name ?? []);
   const run = simulatedRun(input.simulator.transport(new Map(names.map((name) => [name, machine])), []), input.now);
   const beyond = await makeAsProved(simulated, input, run);
@@ -94,7 +97,7 @@ export async function simulateNode(
   return { node, machine, run, known };
 }
 
-/** Visits it for one unit after the other, as a run would. */
+/** Predicts a node's changes by simulating one visit per unit, in the order of a real run. */
 export async function predictNode(simulated: NodeSimulationInput, input: PredictionInput): Promise<NodePrediction> {
   const prediction = new Map<string, readonly PlannedItem[]>();
   const made = await simulateNode(simulated, input, null);
@@ -102,7 +105,7 @@ export async function predictNode(simulated: NodeSimulationInput, input: Predict
   const { node, run, known } = made;
   const exposedSecrets = [input.head, ...input.sources].flatMap(({ state }) => state.exposedSecrets);
   const whole = { ...simulatedWork(input.head.state, node, null), exposedSecrets };
-  /** As the last visit left it. */
+  /** The node's facts after the previous visit. */
   let facts: NodeFacts | null = null;
   for (const [index, { unit }] of simulated.visits.entries()) {
     const role = ownerOf(unit);
@@ -121,7 +124,7 @@ export async function predictNode(simulated: NodeSimulationInput, input: Predict
   return prediction;
 }
 
-/** The record of a machine that cannot be made up from what it proved. */
+/** Returns the managed resources listed in a marker whose version cannot be replayed. */
 function leftBehind({ unit, proved }: Marker): OwnedResource[] {
   const role = ownerOf(unit);
   return (proved?.resources ?? []).flatMap(({ type, id, removal, on_release }) =>
@@ -129,14 +132,14 @@ function leftBehind({ unit, proved }: Marker): OwnedResource[] {
   );
 }
 
-/** Runs our own apply for each source; what it cannot do on an imagined machine is returned. */
+/** Applies each role's known version to the simulated node, and returns the differences that remain. */
 async function makeAsProved(
   { node, grounds }: NodeSimulationInput,
   { sources }: Pick<PredictionInput, "sources">,
   run: RunContext,
 ): Promise<ReadonlyMap<string, DriftEntry>> {
   const beyond = new Map<string, DriftEntry>();
-  // Older states first, so that what several of them declare ends as the likeliest has it.
+  // Apply older states first, so that the most likely state wins where several declare the same resource.
   for (const index of [...sources.keys()].reverse()) {
     const source = sources[index];
     const declared = source?.nodes.get(node);
@@ -159,7 +162,7 @@ async function applyAndObserve(before: NodeObservation, run: RunContext): Promis
   return observeNode(before.observed.work, run);
 }
 
-/** What was proved before somebody asked a unit to do anything is made all the same. */
+/** Switches every role to enforce mode, so that the simulation also recreates roles that were only observed. */
 function enforced(work: NodeWork): NodeWork {
   const inForce = (units: NodeWork["roles"]) => units.map((unit) => ({ ...unit, mode: "enforce" as const }));
   return { ...work, roles: inForce(work.roles), everyRole: inForce(work.everyRole) };
@@ -213,7 +216,10 @@ function declaredKey(role: string, { spec }: Declared): string {
   return itemKey({ role, resource: { type: spec.type, id: spec.id } });
 }
 
-/** It differs on the imagined machine just as it did when that was as proved: the machine is to blame, and not the change. */
+/**
+ * Returns whether a difference already existed before the change was simulated, which makes it an artifact of the
+ * simulator.
+ */
 function isNoNews(entry: DriftEntry, before: DriftEntry | undefined): boolean {
   if (before === undefined || entry.finding.severity === "warn") return false;
   const told = ({ finding, resource }: DriftEntry): string =>

@@ -5,14 +5,14 @@ import { type NodeSimulationInput, predictNode } from "./predict-node.ts";
 import type { ExpectedVisit, NodePrediction, PredictionInput } from "./prediction.ts";
 
 /**
- * What would be done to nodes, without contacting any (DESIGN §1, §6). Each is imagined as it is known to be, and then the
- * same loop runs over it that a run would. Nodes about which the same is known share one imagination, and its answer.
+ * Predicts the changes to nodes without contacting them. Each node is simulated in its last known state, and the real
+ * apply logic runs against it. Nodes with identical inputs share one simulation.
  */
 export async function predict(
   visits: ReadonlyMap<string, readonly ExpectedVisit[]>,
   input: PredictionInput,
 ): Promise<ReadonlyMap<string, NodePrediction>> {
-  // Of nodes that are alike no more is kept than their names: they are many, and large.
+  // Keep the input of only the first node in each group, because inputs are large and fleets have many nodes.
   const kinds = new Map<string, { readonly first: NodeSimulationInput; readonly nodes: string[] }>();
   for (const [node, expected] of visits) {
     const { key, nodeSimulationInput: one } = nodeSimulationInput(node, expected, input);
@@ -61,12 +61,13 @@ export function nodeSimulationInput(
     nodes.get(node)?.address === declared?.address && nodes.get(node)?.name === node ? "" : nodes.get(node)?.address,
   );
   const resources = left.map(({ unit, proved }) => [unit, proved?.resources]);
-  // Keys of these stand in one order, since each is made in one place: sorting them for 10,000 nodes would cost more than the plan.
+  // Plain JSON.stringify is stable here because each object is built in one place. Sorting keys for 10,000 nodes would
+  // cost more than the plan itself.
   const key = JSON.stringify([visits, wanted, moves, grounds.map(groundKey), resources, adopted]);
   return { key, nodeSimulationInput: { node, visits, grounds, left, adopted } };
 }
 
-/** Names of nodes and times differ between nodes that are alike. */
+/** Omits node names and timestamps, so that otherwise identical nodes get the same key. */
 function groundKey({ drift, ...ground }: RoleGround): unknown {
   return { ...ground, drift: drift.map(({ host: _host, discovered_at: _at, ...item }) => item) };
 }

@@ -3,7 +3,7 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Simulator } from "../../ports/simulator.ts";
 import type { DeclaredState } from "./known-state.ts";
 
-/** What a run would carry out on one node, in its order. */
+/** A visit that the next run is expected to make to a node. */
 export interface ExpectedVisit {
   readonly unit: string;
   readonly action: "converge" | "release";
@@ -11,12 +11,12 @@ export interface ExpectedVisit {
 
 export interface PredictionInput {
   readonly head: DeclaredState;
-  /** States that nodes may be at, the likeliest first; `head` may be among them. */
+  /** The desired states that nodes may currently have, most likely first. May include `head`. */
   readonly sources: readonly DeclaredState[];
   readonly observedState: ObservedState;
   readonly simulator: Simulator;
   readonly now: Date;
 }
 
-/** By unit: what its visit would find to do. */
+/** The predicted changes on one node, keyed by unit. */
 export type NodePrediction = ReadonlyMap<string, readonly PlannedItem[]>;

@@ -16,7 +16,7 @@ import { SIMULATED_SECRETS, simulatedRun } from "./simulated-run.ts";
 
 export interface SimulationInput extends PredictionInput {
   readonly state: DesiredState;
-  /** Of what is simulated, for its events. */
+  /** The commit being simulated, which is recorded in rollout events. */
   readonly commit: string;
   readonly observed: ObservedFiles;
   readonly live: ObservedFiles;
@@ -25,21 +25,21 @@ export interface SimulationInput extends PredictionInput {
 
 export interface Simulation {
   readonly runs: readonly SimulatedRun[];
-  /** As it would be in the end. */
+  /** The observed state at the end of the simulation. */
   readonly observedState: ObservedState;
 }
 
 interface SimulatedRun {
   readonly run_id: string;
-  /** By rollout, in the order in which they were begun. */
+  /** The events of each rollout, in the order in which the rollouts started. */
   readonly rollouts: readonly { readonly id: string; readonly events: readonly RolloutEvent[] }[];
-  /** null: the controller was killed, and said nothing any more. */
+  /** The result of the run, or null if the simulated controller was killed. */
   readonly result: ReconcileResult | null;
 }
 
 /**
- * The merge run over a fleet that is only imagined, from the record as it is (DESIGN §1): the very engine, and nothing real is
- * touched. After a kill the next run goes on, as it would be dispatched.
+ * Runs the real reconcile engine against a simulated fleet, starting from the current observed state. Nothing real is
+ * changed. If the first run is killed, a second run resumes it.
  */
 export async function simulate(input: SimulationInput): Promise<Simulation> {
   const machines = await simulatedFleet(input);
@@ -121,7 +121,7 @@ function eventsOf(runId: string, { rollouts }: ObservedState): SimulatedRun["rol
   });
 }
 
-/** The same store, whose process dies as soon as the record says that the wave is through. */
+/** Wraps a store to simulate the controller being killed as soon as the given wave is recorded as complete. */
 function killedAfter(store: ObservedStore, wave: number, runId: string): ObservedStore {
   return {
     read: () => store.read(),

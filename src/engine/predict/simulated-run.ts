@@ -5,7 +5,7 @@ import type { SecretValues } from "../../resources/contract.ts";
 import { type NodeWork, nodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 
-/** Stands for every secret: a plan needs none, and gets none (DESIGN §6). The same reference has the same value. */
+/** Supplies a stable placeholder for every secret, so that planning needs no real secrets. */
 export const SIMULATED_SECRETS: SecretValues & Secrets = {
   valueOf: secretPlaceholder,
   hash: () => "hidden",
@@ -15,7 +15,7 @@ export const SIMULATED_SECRETS: SecretValues & Secrets = {
   allow: () => {},
 };
 
-/** What a run over imagined machines has; its time stands still. */
+/** Creates the context for a run against simulated machines. Its clock does not advance. */
 export function simulatedRun(transport: RunContext["transport"], now: Date): RunContext {
   return {
     runId: "imagined",
@@ -27,7 +27,10 @@ export function simulatedRun(transport: RunContext["transport"], now: Date): Run
   };
 }
 
-/** Work on a node that is up and is the machine it should be: whether it is, is no matter of what would be done to it. */
+/**
+ * Builds the work for a simulated node. The OS and machine id checks are disabled, because they do not affect the
+ * predicted changes.
+ */
 export function simulatedWork(state: DesiredState, node: Node, only: ReadonlySet<string> | null): NodeWork {
   const ready: Node = { ...node, os: "linux", machineId: null };
   return { ...nodeWork(state, ready, only, SIMULATED_SECRETS), letsGo: true };

@@ -24,7 +24,7 @@ export function withPredicted(
   );
 }
 
-/** The ids that trigger the item, unless it is due anyway. */
+/** Returns the ids of the resources that trigger an item, or undefined if the item needs no trigger. */
 function causesOf({ kind, verb, params: { because } }: PlannedItem): readonly string[] | undefined {
   const isTriggered = (kind === "restart" || verb === "run") && Array.isArray(because) && because.length > 0;
   return isTriggered ? because.map(String) : undefined;

@@ -7,21 +7,27 @@ import { foldRollout } from "../../plan/rollout/fold-rollout.ts";
 import type { Rollout } from "../../plan/rollout/rollout.ts";
 import type { RolloutRun } from "./rollout-run.ts";
 
-/** As much of a unit's plan as its next wave goes by. */
+/** The part of a unit's plan that is needed to run its next wave. */
 export interface WavePlan extends Pick<UnitPlan, "unit" | "proved"> {
   readonly rollout: Pick<Rollout, "acceptsAlreadyTrue" | "forced"> | null;
   readonly next: Pick<StartingPlan["next"], "strategy" | "waves" | "targets">;
-  /** So many carry out a part of the wave each, and the others are taken to fare like this one; left out: it is alone. */
+  /**
+   * The number of processes that share the wave. The others are assumed to fail at the same rate. Absent for a single
+   * process.
+   */
   readonly processes?: number;
 }
 
 export interface AnnouncedWave {
-  /** From 1. */
+  /** The wave's number, starting at 1. */
   readonly number: number;
   readonly nodes: readonly string[];
 }
 
-/** The log says that a wave begins, and how its waves were formed where they are new. null: somebody has to start it. */
+/**
+ * Logs the start of a wave, preceded by the list of waves if that is new. Returns null if the rollout must be started
+ * by hand.
+ */
 export async function announceWave(plan: StartingPlan, context: RolloutRun): Promise<AnnouncedWave | null> {
   const { run, visited, recorder, stopCheck } = context;
   const { unit, next, rollout } = plan;
@@ -44,13 +50,13 @@ export async function announceWave(plan: StartingPlan, context: RolloutRun): Pro
   return { number, nodes };
 }
 
-/** Of its next wave, as far as the run is about them. */
+/** Returns the nodes of a unit's next wave that this run selected. */
 export function nextNodes({ asked, next }: StartingPlan): readonly string[] {
   const may = asked === null ? null : new Set(asked.attempt);
   return (next.waves[0] ?? []).filter((node) => may?.has(node) !== false);
 }
 
-/** Gives the number of the first. */
+/** Logs a new round of waves and returns the number of its first wave. */
 function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
   const { commit, actor, state, overrides, reviews, recorder } = context;
   const { round, strategy, targets, waves, reasons, leftOut } = next;
@@ -74,7 +80,9 @@ function formWaves({ unit, next }: StartingPlan, context: RolloutRun): 1 {
   return 1;
 }
 
-/** Number of the next wave among those that were formed last, where they are still the same; null: they are other ones. */
+/**
+ * Returns the next wave's number if the planned waves match what remains of the logged ones, or null if they differ.
+ */
 function knownWave(
   { targets, waves }: Pick<Extract<UnitNext, { kind: "start" }>, "targets" | "waves">,
   rollout: Rollout | null,
@@ -84,7 +92,7 @@ function knownWave(
   return index >= 0 && stableJson(leftOf(rollout)) === stableJson([targets, waves]) ? index + 1 : null;
 }
 
-/** What is left of the waves that were formed last: targets and waves. */
+/** Returns a rollout's targets and waves without the nodes that already succeeded. */
 function leftOf({ nodes, targets, waves }: Rollout): unknown {
   const isOpen = (node: string) => nodes.get(node)?.state !== "succeeded";
   return [

@@ -22,43 +22,43 @@ import type { Stop } from "./stop-check.ts";
 export interface RecordedApplyRequest {
   readonly state: DesiredState;
   readonly secrets: SecretValues;
-  /** Names of the nodes that were asked for, in roster order. */
+  /** The names of the selected nodes, in roster order. */
   readonly nodes: readonly string[];
-  /** null: all. */
+  /** The selected units, or null for all. */
   readonly units: ReadonlySet<string> | null;
-  /** Names that were written out: they are tried although they are marked down. */
+  /** The nodes that the user named explicitly. They are tried even if they are marked as down. */
   readonly named: ReadonlySet<string>;
-  /** Of main; null: what was never merged is applied, in one wave. */
+  /** The commit on main, or null when applying unmerged changes, which use a single wave. */
   readonly commit: string | null;
   readonly actor: string;
-  /** Opened under the lock of the same run. */
+  /** The recorder, opened while holding this run's lock. */
   readonly recorder: RunRecorder;
 }
 
 export interface RecordedApply {
   readonly kind: "applied";
-  /** Two of each node that answered: as it was met, and as it was left. */
+  /** Two drift reports for each node that answered: before and after the apply. */
   readonly reports: readonly DriftReport[];
-  /** One of each node that was asked for. */
+  /** One outcome for each selected node. */
   readonly outcomes: readonly NodeOutcome[];
-  /** Units that are due on these nodes and were not applied, and why. */
+  /** The units that are due on these nodes but were not applied, with the reasons. */
   readonly held: readonly HeldUnit[];
   readonly units: readonly ReconciledUnit[];
-  /** What had failed and was tried again: who applies by hand means just that. */
+  /** The failed units that were retried, since a manual apply implies a retry. */
   readonly retried: readonly RetriedUnit[];
-  /** Nodes that were tried although they are marked down, because they were named. */
+  /** The nodes that are marked as down but were tried because the user named them. */
   readonly despiteVerdict: readonly string[];
-  /** Nodes that were not tried, because they are marked down. */
+  /** The nodes that were skipped because they are marked as down. */
   readonly down: readonly string[];
-  /** Why it ended before it was finished; null: it was. */
+  /** Why the run stopped early, or null if it finished. */
   readonly stopped: Stop | null;
-  /** Nodes that were changed without a record of it. */
+  /** The nodes whose changes could not be saved to observed state. */
   readonly unrecorded: readonly string[];
 }
 
 /**
- * `apply` (DESIGN §5): the chosen nodes are read first, then reconciled, drift included. There is no other way to apply: waves,
- * gates and the record are those of every run.
+ * Implements `rollcall apply`: reads the selected nodes, then reconciles them and repairs their drift. It uses the same
+ * waves, gates and observed state as any other run.
  */
 export async function applyRecorded(
   request: RecordedApplyRequest,
@@ -75,7 +75,7 @@ export async function applyRecorded(
   const options = asked.size === state.nodes.length ? everywhere : { ...everywhere, nodes: asked };
   const visits = new Visits({ state, secrets, observedState: recorder.observedState, now: run.clock.now() });
   const failed = commit === null ? [] : failedUnits(planWith(all), { nodes: asked, units });
-  // Who does not answer is not tried, so that its failure stands.
+  // Unreachable nodes are not retried, so they stay failed.
   const met = await visits.check([...new Set(failed.flatMap(({ nodes }) => nodes))], run);
   const retried = retryFailed(
     failed,
@@ -110,13 +110,13 @@ export async function applyRecorded(
   };
 }
 
-/** What was seen on the way to a refusal counts all the same. */
+/** Publishes the results of node checks, which remain valid even though the apply was refused. */
 async function published(checks: readonly NodeCheck[], recorder: RunRecorder): Promise<void> {
   for (const check of checks) recorder.recordCheck(check);
   await recorder.publish();
 }
 
-/** Who is named is tried, marked down or not. */
+/** Clears the down mark of explicitly named nodes, so that they are tried. */
 function withoutNamedVerdicts(state: DesiredState, named: ReadonlySet<string>): DesiredState {
   return { ...state, nodes: state.nodes.map((node) => (named.has(node.name) ? { ...node, down: null } : node)) };
 }
@@ -127,7 +127,7 @@ function isDown(name: string, state: DesiredState, recorder: RunRecorder, run: R
   return downStatus(node?.down ?? null, heartbeat, run.clock.now()).standing === "down";
 }
 
-/** The node was read whole; told is what was asked for. */
+/** Returns a node's drift reports from before and after the apply, limited to the selected units. */
 function reportsOf(
   name: string,
   checks: Readonly<Record<"before" | "after", readonly NodeCheck[]>>,
@@ -149,7 +149,7 @@ interface Applied {
   readonly state: DesiredState;
 }
 
-/** What went wrong first, else what is held back, else how it was read. */
+/** Summarizes a node's outcome. A failure takes precedence over units that are held back, and those over success. */
 function outcomeOf(name: string, { result, before, held, down, state }: Applied): NodeOutcome {
   if (down.includes(name)) {
     const reason = state.nodes.find((node) => node.name === name)?.down?.reason ?? "";

@@ -1,27 +1,27 @@
 import type { FleetPlan, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { Cell } from "../../plan/status/cell.ts";
 
-/** A unit that is due on a node and was not applied there by this run. */
+/** A unit that is due on a node but was not applied there by this run. */
 export interface HeldUnit {
   readonly node: string;
   readonly unit: string;
-  /** One line: which nodes must come first, or why it is stopped. */
+  /** A one-line reason, such as the nodes that must go first or why the rollout is stopped. */
   readonly why: string;
-  /** What to do about it; may be empty. */
+  /** The next step for the operator, or an empty string. */
   readonly hint: string;
 }
 
-/** No node that was asked for may be visited yet (exit 2). Nothing was done. */
+/** The result of an apply that did nothing because none of the selected nodes may change yet (exit code 2). */
 export interface RefusedApply {
   readonly kind: "refused";
   readonly held: readonly HeldUnit[];
-  /** Nodes that must come first. */
+  /** The nodes that must be changed first. */
   readonly first: readonly string[];
 }
 
 /**
- * Only nodes were asked for whose wave has not come; null: there is something to do. `plan` is narrowed to those nodes, `whole`
- * is not.
+ * Returns a refusal if every selected node belongs to a later wave, or else null. `plan` covers only the selected
+ * nodes, and `whole` covers the fleet.
  */
 export function refusedApply(nodes: readonly string[], plan: FleetPlan, whole: FleetPlan): RefusedApply | null {
   if (nodes.length === 0 || plan.units.some(({ asked }) => (asked?.attempt.length ?? 0) > 0)) return null;
@@ -36,7 +36,9 @@ export function refusedApply(nodes: readonly string[], plan: FleetPlan, whole: F
   return { kind: "refused", held: early, first: next?.kind === "start" ? (next.waves[0] ?? []) : [] };
 }
 
-/** What is due on these nodes and stays so: its wave has not come, or it is stopped. */
+/**
+ * Returns the units that remain pending on these nodes because their wave has not started or their rollout is stopped.
+ */
 export function heldUnits(nodes: ReadonlySet<string>, plan: FleetPlan): readonly HeldUnit[] {
   return plan.units.flatMap((unit) =>
     unit.cells.flatMap((cell) => {
@@ -47,7 +49,7 @@ export function heldUnits(nodes: ReadonlySet<string>, plan: FleetPlan): readonly
   );
 }
 
-/** Kept back by what the roster says of the node, not by its turn. */
+/** Pending reasons that come from the node's roster entry rather than from the rollout order. */
 const NOT_HELD: ReadonlySet<string> = new Set(["down", "disabled", "unsupported-os"]);
 
 function whyHeld({ next, asked }: UnitPlan, cell: Extract<Cell, { state: "pending" }>): Pick<HeldUnit, "why" | "hint"> {

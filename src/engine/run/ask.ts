@@ -6,13 +6,13 @@ import type { RunContext } from "../node/run-context.ts";
 import type { AskedFact } from "./asked-fact.ts";
 
 export interface Answers {
-  /** The commonest first. */
+  /** The distinct answers with their nodes, most common first. */
   readonly answers: readonly { readonly answer: string; readonly nodes: readonly string[] }[];
-  /** Nodes that could not be asked. */
+  /** The outcomes of nodes that could not be queried. */
   readonly outcomes: readonly NodeOutcome[];
 }
 
-/** One fact of many nodes, read-only, one round trip each. */
+/** Reads one fact from many nodes, in one round trip each, and groups the nodes by answer. */
 export async function ask(
   selected: readonly NodeWork[],
   { queries, read }: AskedFact,

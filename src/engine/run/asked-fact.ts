@@ -2,14 +2,17 @@ import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { absolutePath } from "../../model/scalar.ts";
 
-/** One fact that a node can be asked for by itself, by readers that are built in: no text of anybody runs there. */
+/** A single fact that can be queried from nodes. Only built-in readers are used, so no user-supplied code runs. */
 export interface AskedFact {
   readonly queries: NodeQueries;
-  /** In a few words, the same for the same state: answers are grouped by it. */
+  /** Formats the fact as a short string. Equal states must give equal strings, because answers are grouped by it. */
   read(facts: NodeFacts): string;
 }
 
-/** `package:openssl`, `service:ssh.service`, `file:/etc/hosts`; undefined: it is none of these. */
+/**
+ * Parses a query such as `package:openssl`, `service:ssh.service` or `file:/etc/hosts`. Returns undefined for anything
+ * else.
+ */
 export function askedFact(written: string): AskedFact | undefined {
   const [, kind, name = ""] = /^(package|service|file):(\S.*)$/s.exec(written) ?? [];
   if (kind === "package") return packageFact(name);

@@ -11,11 +11,14 @@ import { remarks } from "../visit/node-verdict.ts";
 export interface CheckResult {
   readonly reports: readonly DriftReport[];
   readonly outcomes: readonly NodeOutcome[];
-  /** Of the content of files that differ, in the order of the reports; only when it was asked for. */
+  /** The diffs of files that differ, in report order. Present only with `--diff`. */
   readonly diffs?: readonly ContentDiff[];
 }
 
-/** The loop up to `compare`: what differs, read-only, one round trip a node; one more where content is to be shown. */
+/**
+ * Reports the drift of nodes without changing them. It takes one round trip per node, plus one if file diffs are
+ * requested.
+ */
 export async function check(
   works: readonly NodeWork[],
   run: RunContext,
@@ -48,7 +51,7 @@ export function checkOutcome(observed: ObservedNode): NodeOutcome {
   };
 }
 
-/** What another run left or is doing: the reader of a check should know that the facts may be half of something. */
+/** Describes another run that is active or was interrupted on the node, since the facts may show a partial change. */
 function runInProgress(observed: ObservedNode): string {
   const { busy, lastRun } = observed.facts;
   if (busy) return `run ${lastRun?.runId ?? "of another controller"} is changing this node right now`;

@@ -4,7 +4,10 @@ import { Availability, drainedRoles } from "../../plan/stages/availability.ts";
 import { quote } from "../../shell/text.ts";
 import type { DrainContext } from "./rollout-run.ts";
 
-/** Takes a node out of service for these roles. If that fails anywhere it is undone, and the reason is returned. */
+/**
+ * Takes a node out of service for these roles. If a drain command fails, the others are undone and the failure is
+ * returned.
+ */
 export async function drain(
   node: string,
   roles: readonly string[],
@@ -17,7 +20,7 @@ export async function drain(
       done.push(command);
       continue;
     }
-    // The command that failed may have got halfway.
+    // Undo the failed command too, because it may have had a partial effect.
     const undone = await Promise.all([...done, command].map((one) => runCommand(one, "in", context)));
     return {
       message: `${failure}; nothing was changed`,
@@ -27,7 +30,10 @@ export async function drain(
   return null;
 }
 
-/** Puts a drained node back for each role that is healthy there. The others stay recorded as drained. Returns what failed. */
+/**
+ * Returns a drained node to service for each role that is healthy on it. Other roles stay recorded as drained. Returns
+ * the first failure, or null.
+ */
 export async function restore(node: string, context: DrainContext): Promise<string | null> {
   const { recorder, visits, run, state } = context;
   const markers = recorder.observedState.states.get(node)?.markers ?? [];

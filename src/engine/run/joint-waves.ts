@@ -8,7 +8,7 @@ import type { RolloutRun } from "./rollout-run.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { RunningWave } from "./run-rollout.ts";
 
-/** Whose waves are next: the first unit that is due, and all that may share its visits. */
+/** Selects the units whose waves run next: the first unit that is due, plus all units that can share its visits. */
 export function together(plans: readonly UnitPlan[], recorder: Pick<RunRecorder, "markerOn">): readonly StartingPlan[] {
   const due = startingPlans(plans);
   const [first] = due;
@@ -19,7 +19,10 @@ export function together(plans: readonly UnitPlan[], recorder: Pick<RunRecorder,
   return shared === null ? [first] : due.filter((plan) => plan === first || visitsOf(plan) === shared);
 }
 
-/** What a unit requires may be gone with the machine that had it, and then comes first. True: nodes were read now, so that the run plans anew. */
+/**
+ * Reads nodes before applying units with requirements, because a replaced machine may have lost a required unit.
+ * Returns true if nodes were read, in which case the run must plan again.
+ */
 async function readFirst(plans: readonly StartingPlan[], context: RolloutRun): Promise<boolean> {
   const { read, visits, recorder, stopCheck, run } = context;
   const requiring = plans.filter(({ unit }) => unit.requires.length > 0);
@@ -31,7 +34,7 @@ async function readFirst(plans: readonly StartingPlan[], context: RolloutRun): P
   return true;
 }
 
-/** What comes next is planned anew. False: no node of them answered. */
+/** Runs the next wave of the given units, after which the caller plans again. Returns false if no node answered. */
 export async function runWaves(plans: readonly StartingPlan[], context: RolloutRun): Promise<boolean> {
   if (await readFirst(plans, context)) return true;
   const [only] = plans;

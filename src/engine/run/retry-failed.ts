@@ -1,26 +1,26 @@
 import type { FleetPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 
-/** A unit whose rollout stood still, and the nodes that are tried again because somebody asked for them. */
+/** A unit with a stopped rollout, and the nodes that are retried at the operator's request. */
 export interface RetriedUnit {
   readonly unit: string;
   readonly nodes: readonly string[];
 }
 
 export interface RetryScope {
-  /** Who was asked for. */
+  /** The names of the selected nodes. */
   readonly nodes: ReadonlySet<string>;
-  /** null: all. */
+  /** The selected units, or null for all. */
   readonly units: ReadonlySet<string> | null;
 }
 
 interface FailedUnit extends RetriedUnit {
   readonly digest: string;
-  /** By node: the names that its machine has in the log. */
+  /** The names under which each node's machine appears in the rollout log. */
   readonly logged: ReadonlyMap<string, readonly string[]>;
 }
 
-/** What stands still, and who of the asked nodes has failed. What an operator has stopped stays stopped. */
+/** Returns the stopped units that failed on any selected node. Rollouts that an operator stopped are excluded. */
 export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): readonly FailedUnit[] {
   return plan.units.flatMap(({ unit, next, rollout, open, held }) => {
     if (next.kind !== "stopped" || rollout === null || held !== null || units?.has(unit.id) === false) return [];
@@ -35,10 +35,7 @@ export function failedUnits(plan: FleetPlan, { nodes, units }: RetryScope): read
   });
 }
 
-/**
- * Who applies by hand means what failed to be tried again (DESIGN §3.4): the log gets `retry` of the failed nodes that were asked for
- * and answer.
- */
+/** Logs a `retry` signal for the failed nodes that are selected and reachable, since a manual apply implies a retry. */
 export function retryFailed(
   failed: readonly FailedUnit[],
   answering: ReadonlySet<string>,

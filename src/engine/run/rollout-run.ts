@@ -8,10 +8,10 @@ import type { Applied, Visits } from "../visit/visits.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import type { StopCheck } from "./stop-check.ts";
 
-/** All that carrying out units takes, beside the unit itself. */
+/** The context shared by all rollouts of a run. */
 export interface RolloutRun {
   readonly state: DesiredState;
-  /** The commit that is carried out; null: it was never merged. */
+  /** The commit being applied, or null for unmerged changes. */
   readonly commit: string | null;
   readonly actor: string;
   readonly visits: Visits;
@@ -20,23 +20,25 @@ export interface RolloutRun {
   readonly drains?: DrainContext;
   readonly stopCheck: StopCheck;
   readonly run: RunContext;
-  /** By unit. */
+  /** The gate overrides, keyed by unit. */
   readonly overrides: ReadonlyMap<string, RoundOverride>;
-  /** Pull requests that were merged since the run before. */
+  /** The pull requests that were merged since the previous run. */
   readonly reviews: Extract<RolloutEvent, { event: "reviewed" }>["pull_requests"];
-  /** `visitKey` of all that this run has visited. */
+  /** The `visitKey` of every visit that this run has made. */
   readonly visited: Set<string>;
-  /** Nodes that were read before a unit was brought there that requires others. */
+  /** The nodes already read in this run to confirm that they still have their required units. */
   readonly read: Set<string>;
-  /** `countSignals` when this was planned. */
+  /** The result of `countSignals` at planning time, used to detect new signals. */
   readonly signalCount: number;
-  /** By unit: where this run changed something for further waves to rest on. */
+  /** The changes that this run made on canary nodes, keyed by unit. Later waves depend on them. */
   readonly canaries: Map<string, readonly Applied[]>;
   /** Called for each node once its outcome is known. */
   readonly onNode: (visit: Visit) => void;
 }
 
-/** As much of it as one wave takes, also where another process has the record. */
+/**
+ * The part of the rollout context that one wave needs. It also works in a shard job, which cannot write observed state.
+ */
 export type WaveRun = Omit<RolloutRun, "actor" | "overrides" | "reviews" | "read" | "recorder"> & {
   readonly recorder: WaveRecorder;
 };
@@ -48,7 +50,7 @@ export type WaveRecorder = Pick<
   "append" | "mark" | "markerOn" | "report" | "heartbeat" | "mayAnswer" | "flush" | "flushedAt"
 > & { readonly observedState: Pick<ObservedState, "rollouts"> };
 
-/** A gate that was bypassed before the rollout began (DESIGN §2). */
+/** A gate that an operator bypassed before the rollout began. */
 export interface RoundOverride {
   readonly gate: string;
   readonly reason: string;

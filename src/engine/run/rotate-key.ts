@@ -10,30 +10,32 @@ import type { NodeWork } from "../node/node-work.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { plainChange } from "../visit/plain-change.ts";
 
-/** The controller's key before and afterwards. */
+/** The new SSH key of the controller, and the keys that it replaces. */
 export interface KeyRotation {
-  /** Line of an authorized_keys file. */
+  /** The new key, as an authorized_keys line. */
   readonly added: string;
-  /** Keys that go, as such lines have them: base64. */
+  /** The keys to remove, as the base64 field of their authorized_keys lines. */
   readonly removed: readonly string[];
 }
 
 export interface RotatedNode {
   readonly node: string;
-  /** `both`: either key opens it. `failed`: the new one does not. */
+  /**
+   * The result for the node. `both` means that the old and new keys both work, and `failed` that the new key does not.
+   */
   readonly state: "rotated" | "both" | "failed";
   readonly message: string;
 }
 
-/** Runs over the same nodes, one with each key. */
+/** Two run contexts for the same nodes: one logs in with the old key and one with the new key. */
 export interface KeyRuns {
   readonly old: RunContext;
   readonly new: RunContext;
 }
 
 /**
- * Gives every node the new key, one node first, and takes the old one away when all have answered with the new one. Run again,
- * it goes on where it stopped: a node that opens with the new key has it.
+ * Installs the new key on one canary and then on all nodes, and removes the old key once every node accepts the new
+ * one. Running it again resumes, skipping nodes that already accept the new key.
  */
 export async function rotateKey(
   works: readonly NodeWork[],
@@ -86,14 +88,14 @@ async function withoutOldKey(work: NodeWork, { removed }: KeyRotation, runs: Key
   return { node: work.node.name, state: left === null ? "rotated" : "both", message: left ?? "" };
 }
 
-/** The key may be listed elsewhere too: only a login that is refused shows that it is gone. */
+/** Verifies that the old key is rejected, since sshd may also list it in another file. Returns the problem, or null. */
 async function stillOpen({ target }: NodeWork, { transport, runId }: RunContext): Promise<string | null> {
   const answer = await transport.confirm(target, { units: [], runId, anew: true, forget: false });
   if (answer.kind !== "failure") return "the old key still opens it: sshd lists it in another file as well";
   return answer.outcome === "auth-failed" ? null : `whether the old key still opens it is unknown: ${answer.message}`;
 }
 
-/** Changes the lines of the file that says who may log in as the controller's account; null: done. */
+/** Edits the authorized_keys files of the controller's login account. Returns an error message, or null on success. */
 async function edited(
   { target }: NodeWork,
   run: RunContext,
@@ -115,7 +117,7 @@ async function edited(
   if (seen.kind === "failure") return seen.message;
   const login = loginOf(holder, seen.facts);
   if (login.own.length === 0) return `sshd reads no key file that belongs to ${name} alone; see AuthorizedKeysFile`;
-  // A link, or more than is read: what nobody has seen is not written over.
+  // Never overwrite a file that could not be read, such as a symlink or an oversized file.
   const unread = login.own.find(({ keys }) => keys === null);
   if (unread !== undefined) return `${unread.path} is no small regular file`;
   const operations = login.own.flatMap((file) => {

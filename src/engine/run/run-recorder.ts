@@ -39,39 +39,39 @@ import { recordedWords } from "../node/masked.ts";
 import { heldAgainst } from "../node/node-report.ts";
 import type { NodeCheck } from "../visit/node-check.ts";
 
-/** Whose ledger it is, and what it may say. */
+/** The identity and settings of the run that a recorder writes for. */
 export interface RecorderContext {
   readonly runId: string;
-  /** Who stands behind the run, on every event. */
+  /** The user or system that started the run. It is stored in every event. */
   readonly actor: string;
   readonly clock: Clock;
   readonly secrets: Pick<Secrets, "redact">;
-  /** null: nothing excludes another run, and no record is bound to it. */
+  /** The fleet lock that guards writes, or null if the run holds no lock. */
   readonly lock: HeldLock | null;
   readonly nodes: readonly Node[];
-  /** They are main's roster: files of others leave the observed refs. */
+  /** Whether `nodes` is the roster on main. If so, files of other nodes are deleted from the observed branches. */
   readonly isMain: boolean;
-  /** Pages that are made from the record, by their path; left out: none is written. */
+  /** Renders the status pages stored with observed state, keyed by path. If absent, no pages are written. */
   readonly pages?: (observedState: ObservedState) => ReadonlyMap<string, string>;
-  /** Is told what this run did, as soon as it is recorded. */
+  /** Receives notifications about this run's events as soon as they are stored. */
   readonly notify?: (notifications: readonly Notification[]) => void;
 }
 
-/** Who is on a branch alone says nothing of those who are on main. */
+/** Matches every node. A run from another branch must not delete data of nodes that may still exist on main. */
 const EVERYBODY = { has: () => true };
 
 interface OwnLog {
   readonly unit: string;
   readonly digest: string;
-  /** All that this run ever appended, in order: what its segment lacks of them is not recorded yet. */
+  /** All events that this run appended, in order. Those missing from its log segment have not been stored yet. */
   readonly events: NewRolloutEvent[];
-  /** How many of them others were told of. */
+  /** The number of events for which notifications were already sent. */
   told: number;
 }
 
 /**
- * What a run knows and has to write (DESIGN §4). It begins with what the refs say; what the run finds out is part of
- * {@link record} at once, and of the refs with the next {@link flush}, which also brings what others wrote: signals.
+ * Buffers a run's changes to observed state. They appear in {@link observedState} immediately, and are pushed to git by
+ * the next {@link flush}, which also fetches what others wrote, such as signals.
  */
 export class RunRecorder {
   readonly #store: ObservedStore;
@@ -79,7 +79,7 @@ export class RunRecorder {
   readonly #live: LiveNotes;
   #liveFiles: ObservedFiles;
   readonly #addresses: ReadonlyMap<string, string>;
-  /** Each flush reads the record anew, of which hardly anything has changed. */
+  /** Caches parsed files, because each flush rereads observed state and little of it changes. */
   readonly #before: ReadBefore = new Map();
   readonly #logs = new Map<string, OwnLog>();
   #changes: RecordedChange[] = [];
@@ -113,17 +113,17 @@ export class RunRecorder {
     return new RunRecorder(store, context, observed, live);
   }
 
-  /** As the refs said when they were last read, and all that this run has found out since. */
+  /** The observed state as last read from git, plus this run's changes since. */
   get observedState(): ObservedState {
     return this.#known;
   }
 
-  /** Another one whenever {@link record} has changed. */
+  /** A counter that increases whenever {@link observedState} changes. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** When the refs were last written or read anew. */
+  /** The time when observed state was last written or reloaded. */
   get flushedAt(): Date {
     return this.#flushedAt;
   }
@@ -132,7 +132,7 @@ export class RunRecorder {
     const id = rolloutId(unit, digest);
     const { runId, actor, clock, secrets } = this.#context;
     const event: NewRolloutEvent = {
-      // Why a run ended is one of our codes.
+      // The reason in a `run-ended` event is a fixed code, so it needs no redaction.
       ...(body.event === "run-ended" ? body : recordedWords(body, secrets)),
       at: clock.now().toISOString(),
       run_id: runId,
@@ -147,7 +147,9 @@ export class RunRecorder {
     placeEvent(this.#known, id, event);
   }
 
-  /** What a visit has to say of a unit there (DESIGN §3.4). `machineId`: who answered; left out: as it is known. */
+  /**
+   * Sets a unit's marker on a node. `machineId` identifies the machine that answered; if omitted, the known id is kept.
+   */
   mark(node: string, marker: Marker, machineId?: string | null): void {
     const change = { kind: "marker" as const, node, marker };
     this.#change(machineId === undefined ? change : { ...change, machineId });
@@ -163,7 +165,7 @@ export class RunRecorder {
     return this.#known.states.get(node)?.markers.find((marker) => marker.unit === unit);
   }
 
-  /** The node was read just now. */
+  /** Records the report of a node that was just read. */
   report(node: string, newReport: NewReport): void {
     const held = heldAgainst(newReport, this.#known);
     const { reports, states } = this.#known;
@@ -176,13 +178,13 @@ export class RunRecorder {
     for (const unit of new Set(newReport.report.items.map(unitOfItem))) this.#castDoubt(node, { unit, address });
   }
 
-  /** All that one look says. */
+  /** Records the report and the heartbeat from one check of a node. */
   recordCheck({ node, newReport, outcome }: Pick<NodeCheck, "node" | "newReport" | "outcome">): void {
     if (newReport !== null) this.report(node, newReport);
     this.heartbeat(outcome ?? { node, outcome: "converged", message: "" });
   }
 
-  /** The node was tried just now, with this outcome. */
+  /** Records the outcome of an attempt to contact a node. */
   heartbeat(outcome: NodeOutcome): void {
     const clean = recordedWords(outcome, this.#context.secrets);
     const before = this.#known.heartbeats.get(outcome.node);
@@ -191,17 +193,17 @@ export class RunRecorder {
     this.#known.heartbeats.set(outcome.node, this.#live.heartbeat(clean, at, before));
   }
 
-  /** Whether any of these nodes answered the last time, or was never asked. */
+  /** Returns whether any of these nodes answered its last attempt or has never been contacted. */
   mayAnswer(nodes: readonly string[]): boolean {
     return nodes.some((node) => (this.#known.heartbeats.get(node)?.failing_since ?? null) === null);
   }
 
-  /** What is carried out from now on (DESIGN §3.1): set when a run starts. */
+  /** Records the commit that is being reconciled. Called when a run starts. */
   reconciled(reconciled: Reconciled): void {
     this.#change({ kind: "reconciled", reconciled });
   }
 
-  /** Nodes whose visit came to an end that the refs do not have. */
+  /** Returns the nodes whose visits have finished but are not yet stored in git. */
   unrecorded(): readonly string[] {
     const visited = this.#changes.flatMap((change) =>
       change.kind === "marker" && change.machineId !== undefined ? change.node : [],
@@ -209,7 +211,7 @@ export class RunRecorder {
     return [...new Set(visited)].sort();
   }
 
-  /** One commit with all that is new, or none; then what others wrote is known too. `message`: the commit's subject. */
+  /** Commits all pending changes, if any, with `message` as the subject, and loads what others have written. */
   async flush(message: string): Promise<WriteResult> {
     let taken = { changes: 0, found: 0 };
     const answer = await this.#store.record(
@@ -236,7 +238,10 @@ export class RunRecorder {
     }
   }
 
-  /** Heartbeats and full reports to `observed-live`: at the end of a run, and wherever it is worth a push. `isLast`: nothing is recorded after it. */
+  /**
+   * Pushes heartbeats and full reports to the `observed-live` branch. Set `isLast` if the run will write nothing
+   * afterwards.
+   */
   async publish(isLast = false): Promise<WriteResult> {
     const writes = (files: ObservedFiles) => this.#live.writes(files, this.#context.clock.now());
     const answer = await this.#store.publish(writes, isLast ? this.#context.lock : null);
@@ -267,7 +272,7 @@ export class RunRecorder {
     for (const path of forgotten(files, this.#context.isMain ? this.#addresses : EVERYBODY)) writes.set(path, null);
     const { pages } = this.#context;
     const hasNews = [...writes].some(([path, text]) => (files.read(path) ?? null) !== text);
-    // Only beside other news: a board that says the same a day later is none.
+    // Render the pages only when something else changed, so that their timestamps alone cause no commit.
     if (pages === undefined || !hasNews) return writes;
     return new Map([...writes, ...pages(readObservedState(overlaid(files, writes), this.#liveFiles, this.#before))]);
   }
@@ -277,7 +282,7 @@ export class RunRecorder {
     this.#found = this.#found.slice(taken.found);
     this.#flushedAt = this.#context.clock.now();
     const own = this.#known;
-    // Nobody wrote, and what this run has to say was nothing new: reading it all again would give the same.
+    // The commit is unchanged, so reloading would give the same state.
     if (files.commit !== null && files.commit === own.commit) return;
     this.#revision += 1;
     this.#known = workingCopy(readObservedState(files, this.#liveFiles, this.#before));
@@ -296,7 +301,7 @@ export class RunRecorder {
   }
 }
 
-/** Its place is only supposed: it is given anew when it is recorded. */
+/** Appends an event with a provisional sequence number. The final number is assigned when the event is stored. */
 function placeEvent({ rollouts }: WorkingState, id: string, event: NewRolloutEvent): void {
   const log = rollouts.get(id) ?? [];
   rollouts.set(id, log);

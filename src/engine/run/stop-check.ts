@@ -1,24 +1,24 @@
 import type { Clock } from "../../ports/clock.ts";
 import type { HeldLock, WriteResult } from "../../ports/observed-store.ts";
 
-/** Why a run ends before it is through. */
+/** The reason why a run ends early. */
 export type Stop =
   | { readonly reason: "budget" | "interrupted" }
-  /** Somebody else holds the fleet's lock: nothing more is done, and nothing recorded. */
+  /** Another run holds the fleet's lock, so this run changes and records nothing more. */
   | { readonly reason: "lock-lost"; readonly by: string }
-  /** What was done could not be recorded: codes are the store's. */
+  /** Results could not be saved. `code` is the store's error code. */
   | { readonly reason: "unrecorded"; readonly code: string; readonly message: string; readonly hint: string };
 
 export interface BrakeSettings {
   readonly clock: Clock;
-  /** null: as long as it takes. */
+  /** The time after which no new work starts, or null for no limit. */
   readonly deadline: Date | null;
   readonly lock: HeldLock | null;
-  /** Somebody asked this process to end. */
+  /** Returns whether the process was asked to terminate. */
   readonly interrupted: () => boolean;
 }
 
-/** Asked before each wave and each node (DESIGN §4). Once it stops, the run never goes on. */
+/** Decides before each wave and each node whether the run may continue. A decision to stop is final. */
 export class StopCheck {
   readonly #settings: BrakeSettings;
   #stop: Stop | null = null;
@@ -35,7 +35,7 @@ export class StopCheck {
     this.#stop ??= stop;
   }
 
-  /** Whether it is on record now; where it is not, the run stops. */
+  /** Returns whether a write to observed state succeeded, and stops the run if it did not. */
   recorded(answer: WriteResult): boolean {
     if (answer.kind === "lock-lost") this.pull({ reason: "lock-lost", by: answer.by });
     if (answer.kind === "failed") {

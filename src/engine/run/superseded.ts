@@ -2,7 +2,9 @@ import { rolloutId } from "../../model/unit.ts";
 import type { OwnerlessRollout, UnitPlan } from "../../plan/fleet/fleet-plan.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 
-/** Ends the rollouts that this one takes the place of (DESIGN §3.4); one that must wait ends nothing yet. */
+/**
+ * Marks the rollouts that this unit's rollout replaces as superseded. A rollout that must wait supersedes nothing yet.
+ */
 export function endSuperseded({ unit, supersedes }: UnitPlan, recorder: RunRecorder): void {
   const own = rolloutId(unit.id, unit.digest);
   for (const { id } of supersedes) {
@@ -12,7 +14,7 @@ export function endSuperseded({ unit, supersedes }: UnitPlan, recorder: RunRecor
   }
 }
 
-/** Ends what nobody asks for any more, so that its log does not stay open for ever. */
+/** Ends the rollouts of units that are no longer declared, so that their logs do not stay open forever. */
 export function endOwnerless(rollouts: readonly OwnerlessRollout[], recorder: RunRecorder): void {
   for (const { unit, digest } of rollouts)
     recorder.append(unit, digest, { event: "superseded", by: `${unit} is no longer declared` });

@@ -19,12 +19,12 @@ import type { Shard } from "./hand-out.ts";
 export interface ShardRun {
   readonly run: RunContext & { readonly lock: HeldLock };
   readonly secrets: SecretValues;
-  /** No node begins after it. */
+  /** The time after which no further node is started. */
   readonly deadline: Date;
   readonly interrupted: () => boolean;
 }
 
-/** One part of a wave, as any run carries out a wave; what it would record becomes its claim. */
+/** Applies one shard of a wave. The results are returned as a claim instead of being written to observed state. */
 export async function applyShard(
   shard: Shard,
   { run, secrets, deadline, interrupted }: ShardRun,
@@ -68,7 +68,7 @@ export async function applyShard(
   return { claim, visits: done };
 }
 
-/** By node, all that a record would be told. */
+/** Collects, per node, the results that a normal run would write to observed state. */
 class Claims {
   readonly #shard: Shard;
   readonly #secrets: Pick<Secrets, "redact">;
@@ -102,7 +102,7 @@ class Claims {
     this.#set(body.node, { ends: [...this.of(body.node).ends, recordedWords(body, this.#secrets)] });
   }
 
-  /** Others have asked the node about units that this look may say nothing of: as far as the record knows of them. */
+  /** Stores a node's report, and lists the units known from observed state that this report did not compare. */
   report(node: string, { report, isCompared }: NewReport): void {
     const { states, reports } = this.#shard.observedState;
     const units = [

@@ -5,27 +5,28 @@ import type { NodeClaim, ShardClaim } from "../../model/observed/shard-claim.ts"
 import type { Visit } from "../run/rollout-run.ts";
 import type { RunRecorder } from "../run/run-recorder.ts";
 
-/** What was handed to which process. */
+/** The assignment of a wave's nodes to shard jobs. */
 export interface HandedNodes {
   readonly run_id: string;
   readonly epoch: number;
   readonly unit: string;
   readonly digest: string;
-  /** Names, by process. */
+  /** The node names of each shard. */
   readonly shards: readonly (readonly string[])[];
 }
 
 export interface Collected {
   readonly visits: readonly Visit[];
-  /** Nodes of which nobody knows what became of their part: they stay begun, and the next run reads them. */
+  /** The nodes without a usable result. They stay marked as begun, and the next run reads them. */
   readonly unknown: readonly string[];
-  /** One line for each process whose word does not count, or not for all of its nodes. */
+  /** One message for each shard whose result was rejected or incomplete. */
   readonly refused: readonly string[];
 }
 
 /**
- * Puts into the ledger what processes say of their parts of a wave (decision 034). Each counts for its own nodes alone, and for
- * nothing if it speaks of others. `claims`: by process; null: it gave none, or none that can be read. `epoch`: of the lock that the run has now.
+ * Records the results that shard jobs claim (docs/decisions/034). A claim is rejected entirely if it mentions a node
+ * outside its shard. `claims` has one entry per shard, null if missing or unreadable. `epoch` is that of the lock now
+ * held.
  */
 export function collectShards(
   handed: HandedNodes,
@@ -88,6 +89,6 @@ function replay(
   }
   if (outcome !== null) recorder.heartbeat(outcome);
   for (const end of ends) recorder.append(unit, digest, end);
-  // It was interrupted before it even looked.
+  // The shard was interrupted before it read this node.
   if (ends.length === 0) recorder.append(unit, digest, { event: "node-postponed", node });
 }

@@ -10,17 +10,19 @@ import type { RolloutRun } from "../run/rollout-run.ts";
 import { RunningWave } from "../run/run-rollout.ts";
 import { placed } from "./placement.ts";
 
-/** One process's part of a wave, with all that it needs for it: it reads no roster, no git and no record (decision 034). */
+/**
+ * One job's part of a wave. It is self-contained, so the job reads neither git nor observed state (docs/decisions/034).
+ */
 export interface Shard {
-  /** Beside its own nodes those through which they are reached, and those that were the same machine. */
+  /** The desired state, limited to the shard's nodes, their jump hosts, and nodes with the same machine id. */
   readonly state: DesiredState;
   readonly observedState: Pick<ObservedState, "states" | "reports">;
   readonly plan: WavePlan;
   readonly nodes: readonly string[];
   readonly commit: string | null;
-  /** Further waves wait for what this one proves, and may answer. */
+  /** Whether later waves with reachable nodes depend on this wave's result. */
   readonly othersFollow: boolean;
-  /** Nodes at work at one time. */
+  /** The maximum number of nodes changed concurrently in this shard. */
   readonly parallel: number;
 }
 
@@ -30,12 +32,15 @@ export interface HandedWave {
   readonly shards: readonly Shard[];
 }
 
-/** In a few words. */
+/** Summarizes a sharded wave as its unit and its numbers of nodes and jobs. */
 export function sizeOf({ unit, shards }: HandedWave) {
   return { unit, nodes: shards.reduce((sum, { nodes }) => sum + nodes.length, 0), jobs: shards.length };
 }
 
-/** Whether other processes carry out this wave. They could not tell each other that somebody was seen without the unit before it. */
+/**
+ * Returns whether a wave should be split across jobs. A unit that must first be seen failing is not split until one
+ * node is verified, because jobs cannot share that evidence.
+ */
 export function isForOthers({ unit, next, asked, proved }: StartingPlan, size: number, state: DesiredState): boolean {
   if (asked !== null || (unit.mustFailFirst && proved.length === 0)) return false;
   if ((next.waves[0]?.length ?? 0) <= size) return false;
@@ -50,12 +55,14 @@ export function isForOthers({ unit, next, asked, proved }: StartingPlan, size: n
 /** A shard carries every shipped file in one JSON text. With more bytes than this, the wave runs in this job, which streams them. */
 const SHARD_CONTENT_LIMIT = 64 * 1024 * 1024;
 
-/** Records that the wave begins, and gives its parts of about `size` nodes each; null: nothing begins. */
+/**
+ * Records the start of a wave and splits it into shards of about `size` nodes. Returns null if the wave does not start.
+ */
 export async function handOut(plan: StartingPlan, size: number, context: RolloutRun): Promise<HandedWave | null> {
   const { state, recorder, commit, run } = context;
   const announced = await announceWave(plan, context);
   if (announced === null) return null;
-  // As they stand before the wave is recorded as begun: what a visit finds is held against these.
+  // Copy the state before the wave is marked as begun, because visits compare their findings with the earlier markers.
   const observedState = {
     states: new Map(recorder.observedState.states),
     reports: new Map(recorder.observedState.reports),
@@ -106,7 +113,7 @@ function targetsOf(part: readonly UnitTarget[], { next }: StartingPlan): Startin
   return next.targets.filter(({ node }) => names.has(node));
 }
 
-/** It, and the jump hosts before it. */
+/** Returns a node's name followed by its chain of jump hosts. */
 function wayTo(name: string, all: ReadonlyMap<string, Node>): readonly string[] {
   const jump = all.get(name)?.jump ?? null;
   return jump === null ? [name] : [name, ...wayTo(jump, all)];

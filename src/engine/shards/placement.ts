@@ -2,13 +2,13 @@ import { sha256Hex } from "../../kit/digest.ts";
 import { groupBy } from "../../kit/group-by.ts";
 import type { UnitTarget } from "../../units/contract.ts";
 
-/** How many jobs GitHub starts for one matrix. */
+/** The maximum number of jobs that GitHub starts for one matrix. */
 const MAX_SHARDS = 256;
 
 /**
- * A wave in parts for processes that know nothing of each other. Each has a range of the hash of names, so that a node stays
- * where it is when others come and go. Where services may be away, a quarter of a class changes at a time (DESIGN §3.4): a class too
- * small to keep to that in several parts stays together. `parallel`: nodes that change at one time in all of them.
+ * Splits a wave into independent shards by a hash of the node name, so that assignments are stable as nodes come and
+ * go. If the change interrupts services, at most a quarter of a class may change at once, and a class too small to
+ * split under that limit stays in one shard. `parallel` is the total concurrency of all shards.
  */
 export function placed(
   targets: readonly UnitTarget[],

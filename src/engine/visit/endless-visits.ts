@@ -3,12 +3,12 @@ import type { Marker } from "../../model/observed/marker.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import { differingMarker, type Visited } from "./markers.ts";
 
-/** So many visits in a row may end without anybody knowing how, though the node answers; then it has failed. */
+/** The number of consecutive unfinished visits after which a reachable node counts as failed. */
 const MAX_UNFINISHED = 3;
 
 /**
- * What became of a visit whose end is not known; null: that is left to the next run. A node that answers and ends none could keep a change
- * from all others, and nobody would have to decide.
+ * Fails a node after too many unfinished visits, or returns null to let the next run retry. Otherwise a reachable node
+ * that never finishes could block a rollout forever without alerting an operator.
  */
 export function withoutEnd(
   left: NodeOutcome,

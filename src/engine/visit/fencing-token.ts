@@ -2,9 +2,9 @@ import type { NodeFence } from "../../model/node/node-facts.ts";
 import type { RunContext } from "../node/run-context.ts";
 
 /**
- * The epoch with which a run claims one node (DESIGN §4, §7). Under the fleet's lock it is the lock's. A node may say a higher
- * one: of a run before the lock's record was lost, of one without a lock, or of its own invention. That counts for this node
- * alone: who still holds the lock goes above it there, once. Without a lock each node's own count goes on.
+ * Chooses the epoch with which a run claims one node, normally that of the fleet lock. A node may report a higher
+ * epoch, for example after the lock's history was lost. The run then confirms that it still holds the lock and exceeds
+ * that epoch, once and for this node only. Without a lock, the node's own counter is incremented.
  */
 export class FencingToken {
   readonly #run: RunContext;
@@ -14,7 +14,7 @@ export class FencingToken {
     this.#run = run;
   }
 
-  /** null: a newer run has the node. */
+  /** Returns the epoch to use, or null if a newer run has claimed the node. */
   async above(seen: NodeFence | null): Promise<number | null> {
     const { lock, runId } = this.#run;
     const epoch = seen?.epoch ?? 0;

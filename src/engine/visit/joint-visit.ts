@@ -20,22 +20,25 @@ import { gradeOf, markerOf, type TargetAttempt, type VisitResult } from "./marke
 import { verdict } from "./node-verdict.ts";
 import { settledVisit } from "./rollback.ts";
 
-/** What one visit is to a unit. */
+/** One unit's part in a visit that applies several units. */
 export interface Part {
   readonly unit: Unit;
   readonly target: RolloutTarget;
   readonly attempt: TargetAttempt;
 }
 
-/** They do what they say and no more: a package or a command may make anything, also what another unit finds or takes back. */
+/**
+ * Operations without side effects. Packages and commands are excluded because they may change what another unit manages
+ * or rolls back.
+ */
 const PLAIN: ReadonlySet<NodeOperation["do"]> = new Set([
   ...(["write-file", "make-directory", "note-pending", "clear-pending"] as const),
   ...(["reload-daemon", "enable-unit", "start-unit", "restart-unit"] as const),
 ]);
 
 /**
- * The node as one visit for all of these units finds it, where none of them bears on another: each would do there alone what it does beside
- * the others. null: some may.
+ * Returns the observed node prepared for one joint visit, or null if its units might affect each other and need
+ * separate visits.
  */
 export function asApart(observed: ObservedNode): ObservedNode | null {
   const { entries, facts, work } = observed;
@@ -48,7 +51,7 @@ export function asApart(observed: ObservedNode): ObservedNode | null {
   return observedNode({ ...work, roles }, facts, observed.startedAt, observed.finishedAt);
 }
 
-/** Its role needs no other one, and it touches no service but its role's own, `units`. */
+/** Returns whether a step needs no other role, has no side effects, and touches only its role's own systemd `units`. */
 function isPlain({ role, needs, operations, confirm }: Step, units: ReadonlySet<string> | undefined): boolean {
   const isOwn = (operation: NodeOperation) => !("unit" in operation) || units?.has(unitKey(operation.unit)) === true;
   const isAlone = units !== undefined && confirm !== true && needs.every((name) => name === role);
@@ -59,18 +62,18 @@ function unitsOf({ resources }: Assignment): ReadonlySet<string> {
   return new Set(resources.flatMap(({ spec }) => resourceType(spec.type).queries(spec).units.map(unitKey)));
 }
 
-/** How it ended for one of the units. */
+/** The result of a joint visit for one of its units. */
 interface UnitEnd extends Convergence {
   readonly part: Part;
 }
 
 interface JointEnd {
-  /** The last observation; null: the node could not be read again. */
+  /** The last observation, or null if the node could not be read again. */
   readonly after: ObservedNode | null;
   readonly ends: readonly UnitEnd[];
 }
 
-/** All steps in one round trip; whoever failed is taken back alone. */
+/** Applies the steps of several units in one round trip. Each unit that fails is rolled back separately. */
 export async function jointVisit(before: ObservedNode, parts: readonly Part[], run: RunContext): Promise<JointEnd> {
   const made = await convergeNode(before, run, (steps, facts) => parts.map((part) => rollback(part, steps, facts)));
   const joint = { id: parts[0]?.unit.id ?? "", onFailure: "print", recovery: null } as const;
@@ -101,7 +104,10 @@ function copiesFor(unit: Unit, { saved = [], done }: Convergence): readonly Save
   return saved.filter((copy) => own.some(({ path }) => path === copy.path));
 }
 
-/** What was not there before needs no way back, unless it is to go where it fails. The run itself goes none: others are at work beside it. */
+/**
+ * Plans one unit's rollback in a joint visit. Independent units get none. The node must not roll back automatically,
+ * because other units share the script.
+ */
 function rollback({ unit, target, attempt }: Part, steps: readonly Step[], facts: NodeFacts): UnitRollback | null {
   if (unit.independent === true) return null;
   const isReload = (operation: NodeOperation) => operation.do === "reload-daemon";
@@ -118,7 +124,7 @@ function outcomeFor(
   { after, done, outcome }: Convergence & { readonly after: ObservedNode },
   { secrets }: RunContext,
 ): NodeOutcome {
-  // Another run was at work there, and no step of this one began.
+  // Another run was active on the node, so none of this run's steps started.
   if (OUTCOMES[outcome.outcome].open) return outcome;
   const { steps = [], results = [], recorded = true } = done ?? {};
   const own = results.filter(({ index }) => steps[index]?.role === ownerOf(unit.id));
@@ -127,7 +133,7 @@ function outcomeFor(
   return verdict({ ...seen, steps, results: own, recorded, redact });
 }
 
-/** `look`: what was read last. */
+/** Builds one unit's result from a joint visit. `newReport` is the node's latest report. */
 export function visitResult(
   { part: { unit, target, attempt }, outcome, after, rollbacks, saved = [] }: UnitEnd,
   { before: whole, newReport }: { readonly before: ObservedNode; readonly newReport: NewReport | null },

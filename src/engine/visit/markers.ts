@@ -16,63 +16,63 @@ import type { Unit } from "../../units/contract.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 
-/** What a rollout knows of a target that it visits. */
+/** The context of one attempt to apply a unit to a node. */
 export interface TargetAttempt {
-  /** The commit that is carried out; null: it was never merged. */
+  /** The commit being applied, or null for unmerged changes. */
   readonly commit: string | null;
-  /** The marker as it stands now. */
+  /** The unit's current marker on the node. */
   readonly marker: Marker | undefined;
-  /** As it stood before this visit began. */
+  /** The marker from before this visit began. */
   readonly earlier: Marker | undefined;
-  /** Further waves wait for what this one proves. */
+  /** Whether later waves depend on this visit's result. */
   readonly othersFollow: boolean;
-  /** Its strategy watches it twice as long. */
+  /** Whether the node is a canary, which is watched twice as long. */
   readonly isCanary: boolean;
 }
 
 export interface VisitResult {
   readonly outcome: NodeOutcome;
-  /** null: that of the visit's beginning stands, since no run knows its end. */
+  /** The new marker, or null to keep the `begun` marker because the result is unknown. */
   readonly marker: Marker | null;
-  /** What the node answered last; null: it did not. */
+  /** The node's latest report, or null if it did not answer. */
   readonly newReport: NewReport | null;
-  /** As it still lies on the node; left out: there is none. */
+  /** The rollback that is still stored on the node, if any. */
   readonly rollback?: UnitRollback | null;
-  /** A health check of the unit fails there, so the node proves nothing as a canary. */
+  /** Whether one of the unit's health checks fails, so that the node does not count as a successful canary. */
   readonly isUnhealthy?: boolean;
-  /** What the node copied before it overwrote it. */
+  /** The backup copies that the node made of overwritten files. */
   readonly saved?: readonly SavedCopy[];
-  /** Full reports of this visit, before and after (host-state §4). */
+  /** The full drift reports from before and after the visit. */
   readonly drift: readonly DriftReport[];
 }
 
-/** A visit as its marker tells of it. */
+/** The details of a visit that go into its marker. */
 export interface Visited {
   readonly unit: Unit;
   readonly target: Pick<RolloutTarget, "digest" | "action">;
   readonly node: Node;
-  /** null: the node has none. */
+  /** The node's machine id, or null if it has none. */
   readonly machineId: string | null;
   readonly at: Date;
   readonly run: Pick<RunContext, "runId" | "lock" | "secrets">;
 }
 
-/** Before the first step (DESIGN §3.4). What was proved before stays readable in it. */
+/** Builds the marker that is stored before the first step. It keeps the previously verified state. */
 export function begunMarker(before: Marker | undefined, visited: Visited): Marker {
   const { result, digest, failures = 0 } = before ?? {};
-  // Nobody knows how the last visit ended, and the node answers and has to be visited again.
+  // The previous visit never finished although the node is reachable, so it counts as a failure.
   if (result === "begun") return marker(before, "begun", visited, failures + 1);
-  // A retry of the change that failed last is no further failure.
+  // Retrying the change that failed last does not count as another failure.
   const isRetry = result === "differs" && digest === visited.target.digest;
   return marker(before, "begun", visited, Math.max(0, failures - Number(isRetry)));
 }
 
-/** What the log says beside that marker. */
+/** Builds the `node-started` log event that accompanies a `begun` marker. */
 export function startedEvent(node: string, { address, machine_id: id }: Marker): RolloutEventBody {
   return { event: "node-started", node, address, machine: id?.slice(0, 12) ?? null };
 }
 
-/** The visit ended, and the node is not as it was asked to be. `before`: the marker of its beginning. */
+/** Builds the marker for a visit that ended without converging. `before` is the visit's `begun` marker. */
 export function differingMarker(before: Marker | undefined, visited: Visited): Marker {
   return marker(before, "differs", visited, (before?.failures ?? 0) + 1);
 }
@@ -86,7 +86,7 @@ interface Proved {
   readonly commit: string | null;
 }
 
-/** The second observation found nothing of the unit that differs (DESIGN §3.2). */
+/** Builds the marker for a unit that showed no drift when it was read back. */
 function provedMarker(
   before: Marker | undefined,
   visited: Visited,
@@ -130,18 +130,20 @@ function marker(before: Marker | undefined, result: Marker["result"], visited: V
   };
 }
 
-/** Nothing is there any more of what left. */
+/** Returns the previously verified state, or null if there is none or the unit was released. */
 function provedBefore(before: Marker | undefined): Proof | null {
   return before === undefined || before.result === "released" ? null : before.proved;
 }
 
-/** Until a visit has ended well, what was there before may still be there. */
+/**
+ * Returns the requirements to store in a marker. Until a visit succeeds, those of the previous version are kept too.
+ */
 function requiredBy(before: Marker | undefined, result: Marker["result"], { unit }: Visited): readonly string[] {
   if (result === "released") return [];
   return result === "converged" ? unit.requires : [...new Set([...(before?.requires ?? []), ...unit.requires])];
 }
 
-/** What the machine said itself, where a type asks it for words. */
+/** Summarizes the node's evidence for a successful change, or counts the resources if no type supplies evidence. */
 function evidenceOf({ work, facts }: ObservedNode): string {
   const resources = work.roles.flatMap((role) => role.resources);
   const said = resources.flatMap((resource) => resourceType(resource.spec.type).evidence?.(resource, facts) ?? []);
@@ -161,12 +163,12 @@ function resourcesOf({ work, facts }: ObservedNode): Proof["resources"] {
   );
 }
 
-/** When and how it was proved first stays as long as it is the same that is proved. */
+/** Returns whether two proofs are for the same version. If so, the earlier one is kept with its time and grade. */
 function isSameProof(known: Proof, proof: Proof): boolean {
   return known.digest === proof.digest && known.unit_digest === proof.unit_digest && known.spec === proof.spec;
 }
 
-/** A visit that came to its end. */
+/** The details of a finished visit. */
 interface Ended {
   readonly unit: Unit;
   readonly target: RolloutTarget;
@@ -193,15 +195,15 @@ export function markerOf({ unit, target, attempt, grade, after, outcome, run }: 
 }
 
 /**
- * What a run that was cut off did is a transition too: it had seen a difference before it recorded that it begins (DESIGN §3.3: to
- * tell the two apart after a crash).
+ * Returns whether a visit changed the node or found it already correct. An earlier attempt at the same version counts
+ * as a change, because that attempt saw a difference before it began.
  */
 export function gradeOf({ entries }: ObservedNode, { digest }: RolloutTarget, { marker }: TargetAttempt): Grade {
   const wasVisited = marker?.digest === digest && (marker.result === "begun" || marker.result === "differs");
   return wasVisited || !isConverged(entries.map(({ item }) => item)) ? "transition" : "already-true";
 }
 
-/** Of what happens once, letting go is putting back what was there before. */
+/** Describes a visit to resource types. Releasing a one-time unit, such as a parcel, means undoing it. */
 export function visitKind(
   { repeats, overwritesEdits = false }: Unit,
   { action }: RolloutTarget,

@@ -9,9 +9,9 @@ import { verdictAsRead } from "./node-verdict.ts";
 import { waitForHealth } from "./waits.ts";
 
 /**
- * `reboot: if-needed` (DESIGN §3.3): where the system asks for it after the change, the node boots anew in its wave, and what it is
- * like afterwards counts. `isLeft`: an earlier visit made the change and did not get so far. A node that is adopted as it stands goes on
- * running, whatever somebody else has installed there.
+ * Implements `reboot: if-needed`: reboots the node if its OS requests that after the change, and judges the node
+ * afterwards. `isLeft` means that an earlier visit made the change but did not reboot. A node that needed no change is
+ * never rebooted.
  */
 export async function afterNeededReboot(
   ended: Convergence,

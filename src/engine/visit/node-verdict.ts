@@ -19,26 +19,26 @@ import type { RunContext } from "../node/run-context.ts";
 import type { EarlierPasses } from "./passes.ts";
 import { brokenDependent, errorSummary, failedHealthCheck } from "./service-failures.ts";
 
-/** What a run did to a node, as its outcome tells it. */
+/** The steps that a run applied to a node, with their results and the node's state before and after. */
 export interface Done {
   readonly before: ObservedNode;
   readonly after: ObservedNode;
   readonly steps: readonly Step[];
   readonly results: readonly StepResult[];
   readonly earlier?: EarlierPasses | null;
-  /** The record of what is rollcall's was read back as the run was to leave it. */
+  /** Whether the node's list of managed resources was read back as expected. */
   readonly recorded: boolean;
-  /** Masks secrets, before anything is cut short. */
+  /** Masks secrets. It must be called before text is truncated. */
   readonly redact: (text: string) => string;
 }
 
-/** Failed steps that say nothing against the change. */
+/** Maps step failures that are not the change's fault to their outcomes. */
 const SOFT: ReadonlyMap<string, OutcomeCode> = new Map([
   [NO_HEALTH_DATA, "health-unknown"],
   ["fetch-later", "not-fetched"],
 ]);
 
-/** What became of a node after its steps: a failed one, else what was read back (DESIGN §3.2). */
+/** Determines a node's outcome: the first failed step if there is one, and otherwise the state that was read back. */
 export function verdict(given: Done): NodeOutcome {
   const done = { ...given, redact: outputFilter(given.after, given.redact) };
   const { after, steps, results } = done;
@@ -74,7 +74,9 @@ export function verdict(given: Done): NodeOutcome {
   );
 }
 
-/** What a node's programs print is redacted, or withheld if the run could not recognize one of the node's secrets in it. */
+/**
+ * Returns a filter that redacts program output, or withholds it if it may contain a secret that the run does not know.
+ */
 export function outputFilter({ work }: ObservedNode, redact: Done["redact"]): Done["redact"] {
   return (text) => {
     const shown = showableOutput(work, text);
@@ -82,13 +84,13 @@ export function outputFilter({ work }: ObservedNode, redact: Done["redact"]): Do
   };
 }
 
-/** The same of a node that was only read. */
+/** Determines the outcome of a node that was read without applying any steps. */
 export function verdictAsRead(read: ObservedNode, { secrets }: Pick<RunContext, "secrets">): NodeOutcome {
   const redact = (text: string): string => secrets.redact(text);
   return verdict({ before: read, after: read, steps: [], results: [], recorded: true, redact });
 }
 
-/** What people should know of a node that is as declared: for the message of an outcome. */
+/** Returns warnings about a node, for inclusion in its outcome message. */
 export function remarks(observed: ObservedNode): string {
   return [recordTrouble(observed), adoptionWords(observed), stillUnhealthy(observed)]
     .filter((words) => words !== "")
@@ -108,7 +110,7 @@ function adoptionWords({ work, facts }: ObservedNode): string {
   return `the takeover is done; remove its line: rollcall node adopt ${node.name} --remove`;
 }
 
-/** Entries of the node's record that are not believed. */
+/** Describes the invalid entries that were ignored in the node's list of managed resources. */
 function recordTrouble({ facts, reading }: ObservedNode): string {
   const rejected = facts.owned.rejected + reading.rejected;
   if (rejected === 0) return "";
@@ -116,7 +118,7 @@ function recordTrouble({ facts, reading }: ObservedNode): string {
   return `${lines} ignored in ${STATE_DIRECTORY}/owned: not written by rollcall`;
 }
 
-/** Roles that were not begun, and that had something to do. */
+/** Returns the roles that had changes to make but were blocked from starting. */
 function notBegun({ entries, work }: ObservedNode): readonly BlockedRole[] {
   const roles = rolesAtWork(work);
   const acted = new Set(actedOn(entries, roles));
@@ -126,7 +128,7 @@ function notBegun({ entries, work }: ObservedNode): readonly BlockedRole[] {
   return blockedRoles(roles, entries).filter(({ role }) => waiting.some((entry) => entry.role.name === role));
 }
 
-/** Roles whose steps the node left out because a step of a role that they require failed. */
+/** Returns the roles whose steps were skipped because a role that they require failed. */
 function leftOut(steps: readonly Step[], results: readonly StepResult[]): readonly BlockedRole[] {
   const rolesWith = (...states: StepResult["state"][]): Set<string> =>
     new Set(results.filter(({ state }) => states.includes(state)).flatMap(({ index }) => steps[index]?.role ?? []));
@@ -187,7 +189,7 @@ function stillDiffers(entry: DriftEntry, done: Done): string {
   return logged === "" ? differs : `${differs}; its log ends with: ${logged}`;
 }
 
-/** The code of an obstacle does not say what to do about it, but its type's documentation does. */
+/** Returns the resource type's explanation of an error, since the code alone does not tell the user what to do. */
 function explanation({ resource, finding }: DriftEntry): string {
   const documented = resourceType(resource.spec.type).docs.reasons.find(
     ({ severity, codes }) => severity === "error" && codes.includes(finding.reasons[0] ?? ""),
@@ -195,7 +197,7 @@ function explanation({ resource, finding }: DriftEntry): string {
   return finding.severity === "error" && documented !== undefined ? ` (${documented.means})` : "";
 }
 
-/** What a reason means where all steps went well. */
+/** Explanations for drift reasons that remain after every step succeeded. */
 const AFTER_STEPS: Readonly<Record<string, string>> = {
   "verify-fails": "verify-fails; either apply does something else, or verify reads the wrong place",
   "unless-fails":
@@ -203,7 +205,7 @@ const AFTER_STEPS: Readonly<Record<string, string>> = {
   "live-value": "live-value; the kernel adjusted the value, or a later parameter reset it",
 };
 
-/** What a failed service said last itself; nothing of what systemd says about it (DESIGN §3.2). */
+/** Summarizes the last log output of a failed service, excluding systemd's own messages. */
 export function logOf({ resource }: DriftEntry, { after, redact }: Pick<Done, "after" | "redact">): string {
   const [unit] = resourceType(resource.spec.type).queries(resource.spec).units;
   if (unit === undefined) return "";

@@ -13,12 +13,12 @@ import type { NodeWork } from "../node/node-work.ts";
 import { rolesAtWork } from "../node/node-work.ts";
 import type { ObservedNode } from "../node/observe-node.ts";
 
-/** Plans the rollback of these steps for each unit of a change; null where there is none. */
+/** Plans the rollback of these steps for each unit of a change. An entry is null if its unit has no rollback. */
 export type RollbackPlanner = (steps: readonly Step[], facts: NodeFacts) => readonly (UnitRollback | null)[];
 
 /** What the earlier passes of one change have done. A change has several passes where it has checkpoints. */
 export interface EarlierPasses {
-  /** The node before the first pass: what a rollback restores. */
+  /** The node's facts before the first pass, which a rollback restores. */
   readonly facts: NodeFacts;
   readonly steps: readonly Step[];
   readonly rollbacks: readonly UnitRollback[];
@@ -60,7 +60,10 @@ export function nextPass(
   return { steps: noted, lastOf, entries, deferred, expected: whole.steps };
 }
 
-/** Services of other roles restart last, after everything that they read. */
+/**
+ * Returns whether an entry waits for a later pass. Services of other roles always wait, so that they restart after all
+ * their inputs have changed.
+ */
 export function isDeferred({ resource, role }: DriftEntry, deferred: readonly Declared[], work: NodeWork): boolean {
   return deferred.includes(resource) || work.beside.some((other) => other === role);
 }

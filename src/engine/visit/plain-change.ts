@@ -7,7 +7,9 @@ import { newerStateFailure } from "../node/observe-node.ts";
 import type { RunContext } from "../node/run-context.ts";
 import { FencingToken } from "./fencing-token.ts";
 
-/** A change of a node that belongs to no unit, and is neither declared nor recorded. `facts`: as it was read just now. */
+/**
+ * Runs steps on a node outside of any unit, without recording them in observed state. The facts must be freshly read.
+ */
 export async function plainChange(
   target: NodeTarget,
   { fence, lastRun, newerState }: Pick<NodeFacts, "fence" | "lastRun" | "newerState">,

@@ -4,12 +4,12 @@ import { describeCopies, type SavedCopy } from "../../model/node/saved-copy.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { RolloutEventBody } from "../../model/observed/rollout-event.ts";
 
-/** The copies that the node's last change saved, if it belongs to this run. */
+/** Returns the backup copies made by the node's last change, if that change belongs to the given run. */
 export function copiesOfRun({ lastRun }: NodeFacts, runId: string): readonly SavedCopy[] {
   return lastRun?.runId === runId ? (lastRun.saved ?? []) : [];
 }
 
-/** The copies of a run that was killed or lost its connection, and so could not report them. */
+/** Returns the backup copies made by a run that was killed or disconnected before it could report them. */
 export function unreportedCopies(facts: NodeFacts, earlier: Marker | undefined): readonly SavedCopy[] {
   return earlier?.result === "begun" ? copiesOfRun(facts, earlier.run_id) : [];
 }
@@ -19,7 +19,10 @@ export function withCopies(outcome: NodeOutcome, saved: readonly SavedCopy[]): N
   return { ...outcome, message: [outcome.message, describeCopies(saved)].filter(Boolean).join("; "), saved };
 }
 
-/** An event of its own would raise the stored format on an unchanged fleet, so the text is split into the items of this one. */
+/**
+ * Logs backup copies as the items of a `drift-found` event. A new event type would change the stored format on an
+ * unchanged fleet.
+ */
 export function copiesEvent(node: string, saved: readonly SavedCopy[]): RolloutEventBody {
   return { event: "drift-found", node, items: describeCopies(saved).match(/.{1,100}/gsu) ?? [], more: 0 };
 }

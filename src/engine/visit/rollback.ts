@@ -12,15 +12,15 @@ import { applySteps, type Convergence } from "./converge-node.ts";
 
 type Undoable = Pick<Unit, "id" | "recovery">;
 
-/** Beyond `confirm_wait`, for going back itself. */
+/** The time allowed for a rollback to run, in addition to `confirm_wait`. */
 const GOING_BACK_MS = 120_000;
 
 const WITHOUT_SYSTEMD =
   "it has no systemd: until this change was confirmed, a power loss could have locked rollcall out";
 
 /**
- * The end of a visit (DESIGN §1): what went well is confirmed where it could have cut the way in, and what failed is taken back, whole
- * or not at all. The outcome stays a failure and says what became of it.
+ * Finishes a visit. It confirms a successful change that could have locked the controller out, and rolls back a failed
+ * one completely or not at all. A rolled-back visit still counts as a failure.
  */
 export async function settledVisit(
   before: ObservedNode,
@@ -45,18 +45,18 @@ export async function settledVisit(
       return rolledBack(ended, after, unit, run);
     const isPrinted = rollback !== null && onFailure === "print";
     const stays = isPrinted ? { ...ended, outcome: saying(outcome, byHand(rollback, run)) } : ended;
-    // It stays as it is, as long as somebody can get in to mend it.
+    // Keep the failed change, provided that an operator can still log in to fix it.
     return isArmed ? confirmed(stays, after, unit, run) : stays;
   }
-  // Others are only tried where the door is still open here.
+  // Continue to other nodes only after confirming that this one still accepts new connections.
   if (isArmed || (othersFollow && ended.acted)) return confirmed(ended, after, unit, run);
-  // Secrets of earlier days leave the node at once, and its way back would not be whole without them.
+  // Delete the rollback immediately, because its backups contain old secrets and it is incomplete without them.
   if (rollback === null || !after.work.confidential) return ended;
   await forgetRollbacks(after.work.target, [id], run);
   return { ...ended, rollbacks: [] };
 }
 
-/** What nobody goes back to any more leaves the node; where that fails, the next visit for the unit does it. */
+/** Deletes rollback data that is no longer needed from a node. If this fails, the unit's next visit deletes it. */
 export async function forgetRollbacks(target: NodeTarget, units: readonly string[], run: RunContext): Promise<void> {
   await run.transport.confirm(target, { units, runId: run.runId, anew: false, forget: true });
 }
@@ -84,14 +84,14 @@ async function confirmed(
   const message = `since the change, new connections to the node fail: ${answer.message}`;
   const cutOff: Convergence = { ...ended, outcome: { ...ended.outcome, outcome: "locked-out", message } };
   if (ended.rollbacks.length === 0 && !isArmed) return { ...cutOff, after: null };
-  // A connection that is open survives a closed port.
+  // The existing SSH connection survives a closed port, so it can still run the rollback.
   const back = await rolledBack(cutOff, after, unit, run);
   if (back.isSilent) return whatItDid(cutOff, after, unit, run, GOING_BACK_MS);
   const again = await run.transport.confirm(after.work.target, visit);
   return again.kind === "failure" ? { ...cutOff, after: null } : back;
 }
 
-/** A change that went well and did not last. */
+/** Rolls back a change that succeeded at first but failed later, if the unit has automatic rollback. */
 export async function rolledBackLate(
   outcome: NodeOutcome,
   after: ObservedNode,
@@ -110,7 +110,7 @@ async function rolledBack(
 ): Promise<Convergence> {
   const goBack = () => applySteps(after, [], run, { rollBack: unit.id });
   const first = await goBack();
-  // Only its answer may have been lost, and to go back twice is to go back once.
+  // Retry once, since only the reply may have been lost and rollbacks are idempotent.
   const taken = first.kind === "failure" ? await goBack() : first;
   if (taken.kind === "failure") {
     const outcome = saying(ended.outcome, `its rollback was not reported: ${taken.message}`);
@@ -120,7 +120,7 @@ async function rolledBack(
   return { ...ended, outcome: backOutcome(ended.outcome, undo, unit, run), after: taken.after, undo };
 }
 
-/** A guarded node goes back by itself; it is asked until it answers. */
+/** Waits for a node that rolls back an unconfirmed change by itself, and reads the result. */
 async function whatItDid(
   ended: Convergence,
   { work, facts }: ObservedNode,
@@ -140,8 +140,8 @@ async function whatItDid(
 }
 
 /**
- * What the node did alone since a run died that had begun this very change there; null: nothing that counts, so that it is tried again. An
- * upgrade that is back was taken back because its run died, which says nothing against it.
+ * Returns the outcome of a rollback that the node ran by itself after the controller died during this same change, or
+ * null if the change should be retried. An upgrade that was rolled back this way is retried, since it did not fail.
  */
 export function undoneAlone(
   unit: Undoable & Pick<Unit, "reversible">,
@@ -172,7 +172,10 @@ function resultOf(record: UndoRecord | undefined): Undone | null {
   return state === "armed" || state === "undoing" || state === "confirmed" ? null : { result: state, why };
 }
 
-/** `recovery`: told where the node did not get back, to whoever reads the outcome wherever it is shown. */
+/**
+ * Adds the result of a rollback to a failed outcome. If the rollback failed, the message includes the unit's `recovery`
+ * instructions.
+ */
 function backOutcome(
   failed: NodeOutcome,
   { result, why }: Undone,

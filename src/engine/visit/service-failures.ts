@@ -13,7 +13,10 @@ const WIDTH = 240;
 const ERROR_LINE =
   /\b(emerg|alert|crit(ical)?|fatal|panic|\w*error|\w*exception|invalid|unknown|unrecognized|denied|cannot|could not|bad)\b/i;
 
-/** The lines of a program's output that most likely name the cause, or its last ones if none looks like an error. */
+/**
+ * Returns the lines of a program's output that most likely name the cause, or the last lines if none looks like an
+ * error.
+ */
 export function errorSummary(output: readonly string[], redact: Redact): string {
   const lines = [
     ...new Set(
@@ -30,7 +33,7 @@ export function errorSummary(output: readonly string[], redact: Redact): string 
   return chosen.map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line)).join(" | ");
 }
 
-/** The first health check that must pass and does not, as a message. */
+/** Describes the first required health check that fails, or returns null if all pass. */
 export function failedHealthCheck({ work, facts }: ObservedNode, redact: Redact): string | null {
   for (const role of work.everyRole) {
     const isChanged = work.roles.some(({ name }) => name === role.name);
@@ -47,8 +50,8 @@ export function failedHealthCheck({ work, facts }: ObservedNode, redact: Redact)
 }
 
 /**
- * systemd passes a restart on to the units that are part of a unit or depend on it, but reports success whatever
- * becomes of them. This names the first of them that the steps left broken.
+ * Describes the first dependent service that the steps left broken, or returns null. systemd propagates a restart to
+ * dependent units but reports success even if they fail.
  */
 export function brokenDependent(
   steps: readonly Step[],

@@ -3,8 +3,8 @@ import { type NodeObservation, type ObservedNode, observedNode, queriesOf } from
 import type { RunContext } from "../node/run-context.ts";
 
 /**
- * A verify may name files that its parcel ships, so they are there before it runs the first time (DESIGN §3.3): a node that lacks
- * them says so, and is asked again with them.
+ * Uploads a parcel's files and reads the node again if they were missing, because the parcel's `verify` command may
+ * need them.
  */
 export async function withPayloads(observed: ObservedNode, run: RunContext): Promise<NodeObservation> {
   const payloads = missingPayloads(observed);
@@ -17,7 +17,7 @@ export async function withPayloads(observed: ObservedNode, run: RunContext): Pro
   return { kind: "observed", observed: observedNode(work, answer.facts, startedAt, run.clock.now()) };
 }
 
-/** Of the units that the look is about. */
+/** Returns the parcel files that the selected units need and the node lacks. */
 function missingPayloads({ work, facts }: ObservedNode): readonly Payload[] {
   const own = new Set(work.roles.flatMap(({ resources }) => resources.map(({ spec }) => spec.id)));
   return work.queries.checks.flatMap(({ key, step }) =>

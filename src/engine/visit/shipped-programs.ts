@@ -4,7 +4,7 @@ import type { Artifact } from "../../model/upgrade-operation.ts";
 import type { Download } from "../../ports/download.ts";
 import type { RunContext } from "../node/run-context.ts";
 
-/** A node with neither curl nor wget gets its program from this machine, over the connection that is open anyway (DESIGN §3.5). */
+/** Downloads programs on the controller and sends them over SSH if the node has neither curl nor wget. */
 export async function withPrograms(
   steps: readonly Step[],
   { identity: { fetchesNothing } }: NodeFacts,
@@ -21,14 +21,14 @@ export async function withPrograms(
 async function shipped(operation: NodeOperation, own: string, download: Download): Promise<NodeOperation> {
   if (operation.do !== "fetch-program") return operation;
   const artifact = operation.artifacts.find(({ architecture }) => architecture === "any" || architecture === own);
-  // The node says what is wrong.
+  // Leave the operation unchanged, so that the node reports the unsupported architecture.
   if (artifact === undefined) return operation;
   const content = await download(artifact);
   if (typeof content === "string") return { ...operation, problem: content };
   return { do: "stage-file", path: operation.path, content };
 }
 
-/** As release files call what `uname -m` says. */
+/** Maps the output of `uname -m` to the architecture names used by release artifacts. */
 function architectureOf(machine: string): Artifact["architecture"] | "" {
   if (machine === "x86_64") return "amd64";
   if (machine === "aarch64") return "arm64";

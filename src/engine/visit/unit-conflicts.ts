@@ -11,8 +11,8 @@ import { hasCrashed } from "./service-failures.ts";
 type Whole = Extract<NodeObservation, { kind: "observed" }>;
 
 /**
- * A change that happens once may undo what another unit keeps, or what an earlier one did (DESIGN §3.3). The second observation is of
- * the whole node, so that it tells: what was as declared before this visit and is not any more.
+ * Fails a visit if its one-time change broke another unit, that is, if a resource of another unit matched before the
+ * visit and differs now.
  */
 export function withUnitConflicts(
   ended: Convergence,
@@ -26,7 +26,7 @@ export function withUnitConflicts(
   const own = new Set(after.work.roles.map(({ name }) => name));
   const turned = differing(whole(after).observed).filter((one) => !own.has(one.role.name) && !known.has(keyOf(one)));
   if (turned.length === 0) return ended;
-  // A service that crashed is a failure of the change, and no disagreement between two units.
+  // A crashed service means that the change failed, rather than that two units conflict.
   const crashed = turned.find(({ resource: { spec } }) => {
     const unit = resourceType(spec.type).unit?.(spec);
     const fact = unit === undefined ? undefined : after.facts.units.get(unitKey(unit));

@@ -7,7 +7,10 @@ import type { EarlierPasses, Pass } from "./passes.ts";
 
 type Wait = Pick<ChangeRequest, "healthWait">;
 
-/** What the node waits for after a pass: nothing before the last one, and then the longest wait of the changed roles. */
+/**
+ * Returns the health wait that follows a pass. Only the last pass waits, for the longest time that any changed role
+ * requires.
+ */
 export function waitAfterPass(work: NodeWork, pass: Pass, { facts, steps }: EarlierPasses): Wait {
   if (pass.deferred.length > 0) return {};
   const roles = rolesAtWork(work).filter(({ name }) => steps.some(({ role }) => role === name));
@@ -29,7 +32,7 @@ export function waitAfterPass(work: NodeWork, pass: Pass, { facts, steps }: Earl
   };
 }
 
-/** Gives these checks time to pass again, after a rollback or a reboot. */
+/** Builds a wait that gives these health checks time to pass again after a rollback or a reboot. */
 export function waitForHealth(work: NodeWork, ids: readonly string[]): Wait {
   if (ids.length === 0) return {};
   return {

@@ -1,6 +1,9 @@
 import type { PlannedUnit } from "./plan-document.ts";
 
-/** The nodes that a merge changes: those of the next run, and those of stages that open later without another review. */
+/**
+ * Returns the nodes that a merge changes: those of the next run, and those of stages that open later without another
+ * review.
+ */
 export function affectedNodes({ waves, stages = [], next }: PlannedUnit): readonly string[] {
   const later = next.kind === "stopped" ? [] : stages.filter(({ state }) => state !== "open");
   return [...new Set([...waves, ...later].flatMap(({ nodes }) => nodes))];

@@ -5,15 +5,15 @@ import { moment, name, unitIdSchema } from "../scalar.ts";
 import { UNIT_KINDS } from "../unit.ts";
 import { UNIT_STATUS_CODES } from "./unit-status-code.ts";
 
-/** `commit`, branch or folder that the board takes for what is wanted. */
+/** The source of the desired state that the board shows. */
 const desiredSchema = z.strictObject({
-  /** `main`: what is merged. `working-tree`: there is no main branch, so nobody can have reviewed it. */
+  /** `main` for merged state, or `working-tree` if the repository has no main branch and the state is unreviewed. */
   source: z.enum(["main", "working-tree"]),
   branch: storedMessage.nullable(),
   commit: commitId.nullable(),
-  /** The working tree holds something else than what the board is about. */
+  /** Whether the working tree differs from the desired state that the board shows. */
   unmerged: z.boolean(),
-  /** Why no run carries it out, and what mends it; left out: runs do. */
+  /** Why runs refuse to apply this state, and how to fix that. Absent if they accept it. */
   refused: z.strictObject({ code: label, message: storedMessage, hint: storedMessage }).optional(),
 });
 
@@ -22,9 +22,9 @@ const rolloutSchema = z.strictObject({
   round: z.int().min(1),
   strategy: z.enum(STRATEGY_NAMES),
   state: label,
-  /** Why it is paused or over; null otherwise. */
+  /** Why the rollout is paused or has ended, or null otherwise. */
   reason: z.strictObject({ code: label, detail: storedMessage }).nullable(),
-  /** Number of the wave that began last, from 1; 0: none did. */
+  /** The number of the last wave that started, counting from 1, or 0 if none has. */
   wave: count,
   waves: count,
 });
@@ -35,87 +35,97 @@ const unitSchema = z.strictObject({
   title: storedMessage,
   version: count.nullable(),
   digest,
-  /** False: it is only observed, and counts for nothing. */
+  /** False if the unit is only observed, in which case it is never applied or counted. */
   enforced: z.boolean(),
-  /** How it stands, in the word that every other answer has for it. */
+  /** The unit's status code, which is the same in all commands. */
   standing: z.enum(UNIT_STATUS_CODES),
-  /** Some node is pending or claimed. */
+  /** Whether any node is pending or claimed. */
   behind: z.boolean(),
-  /** How many nodes should have it, or must let go of it. Each is in exactly one of the four lists. */
+  /**
+   * The number of nodes that should have the unit or must release it. Each is in exactly one of the four state lists.
+   */
   targets: count,
   applied: z.array(name),
   claimed: z.array(name),
   pending: z.array(
     z.strictObject({
       node: name,
-      /** Stable code: `failed`, `unreachable`, `waiting`, … */
+      /** A stable code for why the node is pending, such as `failed`, `unreachable` or `waiting`. */
       reason: label,
       since: moment.nullable(),
       detail: storedMessage,
-      /** The command that moves it on, or what to do. */
+      /** The next command or action for the operator. */
       hint: storedMessage,
     }),
   ),
   not_for_me: z.array(z.strictObject({ node: name, reason: storedMessage, by: storedMessage })),
-  /** How the facts of `applied` came to be read (DESIGN §3.3). */
+  /** How many applied nodes were changed by rollcall (`transition`) and how many were already correct. */
   grades: z.strictObject({ transition: count, "already-true": count }),
-  /** Of `applied`: when the fact was last read that was read longest ago. */
+  /** The oldest of the times at which the applied nodes were last read. */
   oldest_read: moment.nullable(),
-  /** What was said of `claimed`. */
+  /** The operator's note for each claimed node. */
   claims: z.array(z.strictObject({ node: name, note: storedMessage, by: storedMessage, at: moment })),
-  /** Of this digest; null: there was none. */
+  /** The rollout of the unit's current version, or null if there is none. */
   rollout: rolloutSchema.nullable(),
   next: z.strictObject({
-    /** What the next run does about it. */
+    /** What the next run will do with the unit. */
     kind: z.enum(["nothing", "observe", "start", "stopped", "no-node", "waiting", "out-of-hours"]),
-    /** Why it stands as it does; may be empty. */
+    /** An explanation of the unit's status, or an empty string. */
     detail: storedMessage,
-    /** The command that moves it on, or two joined by ", or "; empty where none is needed or none helps. */
+    /** The next command, or two alternatives joined by ", or ". Empty if no command is needed or would help. */
     hint: storedMessage,
-    /** The units or secrets that it waits for. */
+    /** The units or secrets that this unit waits for. */
     waiting_on: z.array(storedMessage),
   }),
-  /** Said loudly: a second canary that is missing, a canary that is not as the author wanted it. */
+  /** Warnings about the rollout, such as a missing second canary or a canary other than the one requested. */
   warnings: z.array(storedMessage),
   escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: moment })),
-  /** Words to the rollout that it could not take. */
+  /** The signals that the rollout ignored, with the reasons. */
   ignored: z.array(z.strictObject({ event: label, why: storedMessage })),
 });
 
 /**
- * `rollcall board --json` (DESIGN §5): the four states of each unit, never added together. Text in it came from git and from
- * nodes and is not safe for a terminal as it is.
+ * The output of `rollcall board --json`, which lists the four states of each unit separately. Its text comes from git
+ * and from nodes, and must be sanitized before it is printed to a terminal.
  */
 export const boardSchema = z.strictObject({
   generation: z.int().min(1),
   desired: desiredSchema,
-  /** The moment that it is about, when that is over. */
+  /** The past time that the board describes, or null for the present. */
   at: moment.nullable(),
   observed: z.strictObject({
-    /** Of the observed branch; null: nothing was recorded yet. */
+    /** The commit of the observed branch, or null if nothing has been recorded yet. */
     commit: commitId.nullable(),
-    /** When a node last answered. */
+    /** The last time that any node answered. */
     read_at: moment.nullable(),
-    /** Whoever can push to it decides what it says (docs/github.md). */
+    /**
+     * Whether the observed branch is unsigned, so that anyone who can push to it controls its content (docs/github.md).
+     */
     unsigned: z.boolean(),
   }),
-  /** In the order of a run; those that are only observed are among them. */
+  /** All units in rollout order, including those that are only observed. */
   units: z.array(unitSchema),
-  /** Nodes that did not answer the last time, or for too long. What was applied there stays applied. */
+  /**
+   * The nodes that did not answer their last attempt or have not answered for too long. Their applied units stay
+   * applied.
+   */
   silent: z.array(
     z.strictObject({
       node: name,
-      /** `unreachable`: not the last time · `stale`: longer than `heartbeat_stale` · `never-reported`: not once. */
+      /**
+       * `unreachable` if the last attempt failed, `stale` if the last answer is older than `heartbeat_stale`, or
+       * `never-reported`.
+       */
       reason: z.enum(["never-reported", "unreachable", "stale"]),
-      /** When it last answered; null: never. */
+      /** When the node last answered, or null if it never has. */
       since: moment.nullable(),
       detail: storedMessage,
       hint: storedMessage,
-      /** Nodes that are reached through it, and do not answer either for that reason. */
+      /** The nodes that are unreachable because they use this node as a jump host. */
       behind: z.array(name),
     }),
   ),
-  /** Files of the record that cannot be read, and count as absent. */
+  /** The files of observed state that cannot be parsed and are treated as absent. */
   damaged: z.array(z.strictObject({ path: storedMessage, message: storedMessage })),
 });
 

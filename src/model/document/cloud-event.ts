@@ -1,6 +1,6 @@
 import * as z from "zod";
 
-/** What others can be told of (upgrade-rollout §22). */
+/** The rollout events that can be sent as notifications. */
 const ROLLOUT_NOTICES = [
   "started",
   "progress",
@@ -10,17 +10,17 @@ const ROLLOUT_NOTICES = [
   "rollback_initiated",
   "rollback_completed",
 ] as const;
-/** What `notify.on` may name. */
+/** The values allowed in `notify.on`. */
 export const NOTICES = [...ROLLOUT_NOTICES, "incident", "phase_changed"] as const;
 export type Notice = (typeof NOTICES)[number];
 const NODE_NOTICES = ["upgrade_started", "upgrade_completed", "upgrade_phase_changed"] as const;
 
-/** CloudEvents 1.0, in their JSON format. */
+/** A notification in the CloudEvents 1.0 JSON format. */
 export const cloudEventSchema = z.strictObject({
   specversion: z.literal("1.0"),
-  /** The same for the same event, whoever sends it. */
+  /** A deterministic id, so that the same event has the same id regardless of which run sends it. */
   id: z.string().min(1),
-  /** The fleet: where it lives, else its identity; `rollcall` where it has none. */
+  /** The fleet's repository location, or else its id, or `rollcall` if it has neither. */
   source: z.string().min(1),
   type: z.enum([
     ...ROLLOUT_NOTICES.map((news) => `rollcall.rollout.${news}` as const),
@@ -28,7 +28,7 @@ export const cloudEventSchema = z.strictObject({
     "rollcall.incident",
     "rollcall.audit.completed",
   ]),
-  /** `role:edge@0123456789ab`, or a node. */
+  /** A rollout id such as `role:edge@0123456789ab`, or a node name. */
   subject: z.string().optional(),
   time: z.iso.datetime(),
   datacontenttype: z.literal("application/json"),

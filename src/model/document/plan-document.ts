@@ -9,47 +9,50 @@ import { printedReasonsSchema } from "./rollout-document.ts";
 import { trustChange } from "./trust-change.ts";
 
 /**
- * `plan.v1` (DESIGN §5, §6): what a merge would do, as data. The pull request comment, the terminal and scripts read this and
- * nothing else. The same desired state, record and time give the same bytes: there is no run id and no clock in it. It holds
- * no secret and no hash of one; text in it came from git and from nodes and is not safe for a terminal as it is.
+ * The `plan.v1` document describes what a merge would do. It is the only input for the pull request comment, terminal
+ * output and scripts. It is deterministic and contains no secrets or hashes of secrets. Its text comes from git and
+ * from nodes, and must be sanitized before it is printed to a terminal.
  */
 
-/** How a fact came to be known. `desired`: it follows from what is declared, on a node that proved the base. */
+/**
+ * The possible sources of a planned item. `desired` means that it follows from the declarations, on a node verified at
+ * the base version.
+ */
 export const BASES = ["live", "desired", "audit", "unknown"] as const;
 export type Basis = (typeof BASES)[number];
 
 /**
- * What an item comes to. `unknown`: no observation tells what is there now. `keep`: it left desired state and stays on the node.
- * `obstacle`: it cannot be done, with the reason.
+ * The kinds of planned item. `unknown` means that the current state was never observed, `keep` that an undeclared
+ * resource stays on the node, and `obstacle` that the change is impossible.
  */
 export const ITEM_KINDS = ["create", "change", "unknown", "remove", "restart", "keep", "obstacle"] as const;
 export type ItemKind = (typeof ITEM_KINDS)[number];
 
-/** What a reviewer decides about, what weighs most first. */
+/** The risks that a reviewer must decide on, most serious first. */
 export const DECISION_CODES = [
-  /** A resource is taken away from nodes. */
+  /** A resource is removed from nodes. */
   "removes",
-  /** What a node's owner changed there by hand is written over. */
+  /** A manual change on a node is overwritten. */
   "overwrites",
-  /** A class has no healthy node left while the wave is at work. */
+  /** A class has no healthy node left while the wave runs. */
   "last-healthy",
-  /** No node of another class or OS sees the change before all the others. */
+  /** No node of a different class or OS gets the change before the rest of the fleet. */
   "second-canary-missing",
-  /** A warning of the strategy about its first wave, or a canary that was never read. */
+  /** The strategy warns about its first wave, or a canary has never been read. */
   "canary",
-  /** A gate was bypassed, by somebody and for a reason. */
+  /** An operator bypassed a gate. */
   "escape",
-  /** Only a person's word will say that it is in place. */
+  /** The change cannot be verified, so an operator must confirm it. */
   "unprovable",
-  /** A node leaves the roster: what rollcall made there stays. */
+  /** A node leaves the roster, and the resources that rollcall created stay on it. */
   "node-leaves",
-  /** Nodes whose present state nobody knows: whatever stands there is written over. */
+  /** The current state of some nodes is unknown, and will be overwritten. */
   "unknown-state",
-  /** Something in it cannot be done as declared. */
+  /** A resource cannot be applied as declared. */
   "obstacle",
-  /** A rollout stands still until somebody speaks. */
+  /** A rollout is stopped until an operator sends a signal. */
   "stopped",
-  /** Somebody is behind and nobody can be attempted. */
+  /** Some nodes are pending, but none of them can be attempted. */
   "no-node",
 ] as const;
 export type DecisionCode = (typeof DECISION_CODES)[number];
@@ -60,7 +63,7 @@ const finding = z.strictObject({
   code: label,
   message: storedMessage,
   hint: storedMessage,
-  /** Path in the repository; null: it is about no file. */
+  /** The path in the repository, or null if the finding is not about a file. */
   file: storedMessage.nullable(),
   line: z.int().min(1).nullable(),
 });
@@ -68,15 +71,18 @@ const finding = z.strictObject({
 const decision = z.strictObject({
   code: z.enum(DECISION_CODES),
   unit: unitIdSchema.nullable(),
-  /** What it is about: a resource's id, a gate, a class. */
+  /** The subject of the decision, such as a resource id, a gate or a class. */
   subject: storedMessage,
   nodes: names,
-  /** One sentence. */
+  /** A one-sentence description. */
   text: storedMessage,
 });
 
 const bytes = count.nullable();
-/** See `ContentComparison`; `changed` is a plan's own: what stands on the node is not what the base declares. */
+/**
+ * A file's planned content change, as in `ContentComparison`. The extra status `changed` means that the node's file
+ * differs from the base version.
+ */
 const contentSchema = z.discriminatedUnion("status", [
   z.strictObject({ status: z.literal("text"), diff: z.string() }),
   z.strictObject({ status: z.literal("binary"), from_bytes: bytes, to_bytes: bytes }),
@@ -90,16 +96,16 @@ export type PlannedContent = z.output<typeof contentSchema>;
 
 const item = z.strictObject({
   role: name,
-  /** What it is on the node, `file:/etc/motd`: never an id, which its author chose. */
+  /** The resource's name on the node, such as `file:/etc/motd`. It is never the id that the author chose. */
   resource: z.string().min(1).max(4200),
   type: storedTypeName,
   kind: z.enum(ITEM_KINDS),
   verb: z.enum(VERBS),
   /** What the resource's type says about the change, such as a link's target. */
   detail: z.string().optional(),
-  /** As in a drift item, without the reasons. */
+  /** The parameters of the action, as in a drift item but without the reasons. */
   params: z.record(z.string(), z.unknown()),
-  /** Every text of it that a shell of the node may run, whole. */
+  /** The full text of every shell command that this item may run on the node. */
   runs: z.array(
     z.strictObject({
       step: z.enum(["apply", "verify", "rollback", "health", "validate", "drain out", "drain in"]),
@@ -108,12 +114,15 @@ const item = z.strictObject({
     }),
   ),
   severity: z.enum(SEVERITIES),
-  /** Stable codes, most important first. */
+  /** Stable codes for why the item is needed, most important first. */
   reasons: z.array(label),
   basis: z.enum(BASES),
-  /** One line: why it is to be expected, or what nobody knows about it. */
+  /** A one-line explanation of why the item is expected, or of what is unknown about it. */
   why: storedMessage,
-  /** It may cut the way in, so that the node takes it back unless a new connection confirms it. */
+  /**
+   * Whether the change could lock the controller out. If so, the node rolls it back unless a new connection confirms
+   * it.
+   */
   guarded: z.boolean(),
   /** Why this item prevents the rollback of a failed change, such as "runs a command". Absent if it does not. */
   irreversible: storedMessage.optional(),
@@ -121,14 +130,14 @@ const item = z.strictObject({
   example: z.strictObject({ name: label, address: z.string() }).optional(),
   /** Later resources that need no change now. They are corrected in the same apply if this item changes them. */
   rechecks: z.array(z.string()).optional(),
-  /** Of what writes or removes a file that people may see; null: there is nothing to show. */
+  /** The content change of a file that is written or removed, or null if there is nothing to show. */
   content: contentSchema.nullable(),
 });
 export type PlannedItem = z.output<typeof item>;
 
-/** Nodes of one class on which a unit does the very same things. */
+/** A group of nodes in one class on which a unit makes identical changes. */
 const group = z.strictObject({
-  /** Digest of its items: equal in two documents where they do the same. */
+  /** A digest of the group's items, which is equal in two plans if they make the same changes. */
   same: digest,
   class: storedMessage,
   nodes: names.min(1),
@@ -148,23 +157,23 @@ const counts = {
 export const countsSchema = z.strictObject(counts);
 export type PlanCounts = z.output<typeof countsSchema>;
 
-/** See `UnitNext`; what a kind does not have is null or empty. */
+/** What the next run does with a unit, as in `UnitNext`. Fields that do not apply to the kind are null or empty. */
 const next = z.strictObject({
   kind: z.enum(["nothing", "observe", "start", "stopped", "no-node", "waiting", "out-of-hours"]),
   because: z.enum(["first", "changed", "joined", "heal", "leaving"]).nullable(),
   round: z.int().min(1).nullable(),
-  /** Of the rollout that stands. */
+  /** The state of the existing rollout. */
   state: label.nullable(),
   detail: storedMessage,
-  /** The command that moves it on; may be empty. */
+  /** The next command for the operator, or an empty string. */
   hint: storedMessage,
-  /** Units that must come first, and secrets that the last run did not have. */
+  /** The units that must be applied first, and the secrets that the last run lacked. */
   waiting_on: z.array(storedMessage),
 });
 
 const wave = z.strictObject({
   nodes: names.min(1),
-  /** Units of systemd that restart or reload in it, and where. */
+  /** The systemd units that restart or reload in this wave, with their nodes. */
   restarts: z.array(z.strictObject({ unit: storedMessage, how: z.enum(["restart", "reload"]), nodes: names.min(1) })),
 });
 
@@ -172,46 +181,49 @@ const plannedUnit = z.strictObject({
   unit: unitIdSchema,
   kind: z.enum(UNIT_KINDS),
   title: storedMessage,
-  /** Of a role. `from`: what the base has, or most of its targets proved; null: nothing yet. */
+  /** A role's version change. `from` is the version in the base or on most targets, or null if the role is new. */
   version: z.strictObject({ from: count.nullable(), to: count }).nullable(),
   digest,
   risk: z.enum(["risky", "safe"]),
   strategy: z.enum(STRATEGY_NAMES),
-  /** False: it is only observed, and nothing of it is done. */
+  /** False if the unit is only observed and never applied. */
   enforced: z.boolean(),
   provable: z.boolean(),
   next,
-  /** Those that are still to come, of a rollout that goes on. Empty: nothing is attempted. */
+  /** The remaining waves of the rollout. Empty if no node will be attempted. */
   waves: z.array(wave),
   reasons: printedReasonsSchema.nullable(),
-  /** All nodes that should have it, or must let go of it. */
+  /** All nodes that should have the unit or must release it. */
   targets: z.array(z.strictObject({ node: name, class: storedMessage, action: z.enum(["converge", "release"]) })),
   left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: storedMessage })),
-  /** Targets that will still be behind when all waves are through, and why. */
+  /** The targets that will still be pending after all waves, with the reasons. */
   pending: z.array(z.strictObject({ node: name, reason: label, detail: storedMessage })),
-  /** Units that go before it on a node that they share. */
+  /** The units that are applied before this one on a shared node. */
   after: z.array(unitIdSchema),
-  /** What can go wrong before anybody has seen a result. */
+  /** What the change can break before any result is known. */
   blast_radius: z.strictObject({
     nodes: names,
     restarts: z.array(storedMessage),
-    /** Nodes reboot where their system asks for it after the change. */
+    /** Whether nodes reboot if their OS requests it after the change. */
     reboots: z.boolean(),
-    /** Classes that have no healthy node but those of one wave, in any wave. */
+    /** The classes whose only healthy nodes are all in the same wave. */
     last_healthy: z.array(z.strictObject({ class: storedMessage, wave: count, nodes: names })),
   }),
   rollback: z.strictObject({
-    /** The command, or one line. */
+    /** The rollback command, or a one-line explanation. */
     how: storedMessage,
     tier: z.enum(["declared", "command", "none"]),
-    /** What becomes of a node where it fails. */
+    /** What happens to a node on which the change fails. */
     on_failure: storedMessage,
     /** Whether a node on which the change fails is rolled back without an operator. */
     automatic: z.boolean().optional(),
   }),
-  /** For those who decide. */
+  /** Notes for reviewers. */
   notes: z.array(storedMessage),
-  /** Absent in a fleet without stages. `groups` also has what waiting stages will get, and `waves` does not. */
+  /**
+   * The unit's stages, absent if the fleet has none. `groups` includes the nodes of waiting stages, but `waves` does
+   * not.
+   */
   stages: z
     .array(
       z.strictObject({
@@ -225,16 +237,16 @@ const plannedUnit = z.strictObject({
   /** Nodes without a current observation, where any resource of the unit may be corrected. */
   rechecked: z.array(z.string()).optional(),
   duration: z.strictObject({
-    /** From how long it took before; null: it never ran. */
+    /** The duration estimated from earlier rollouts, or null if there are none. */
     expected_ms: count.nullable(),
-    /** Until the next scheduled run goes on, should this one's budget end; null: it is not known here. */
+    /** The longest wait for the next scheduled run if this run exhausts its time budget, or null if unknown. */
     worst_wait_ms: count.nullable(),
   }),
   counts: countsSchema,
   groups: z.array(group),
   supersedes: z.array(z.strictObject({ id: storedMessage, state: label })),
   escapes: z.array(z.strictObject({ gate: label, reason: storedMessage, by: label, at: storedTime.nullable() })),
-  /** Other open pull requests that touch the same; whoever knows them fills this in. */
+  /** Other open pull requests that conflict with this one. Filled in by callers that have access to them. */
   conflicts: z.array(z.strictObject({ with: storedMessage, why: storedMessage })),
 });
 export type PlannedUnit = z.output<typeof plannedUnit>;
@@ -243,10 +255,10 @@ const nodeFacts = z.strictObject({
   node: name,
   class: storedMessage,
   os: z.enum(NODE_OSES),
-  /** `never`: it never answered. */
+  /** The source of the node's data. `never` means that the node has never answered. */
   basis: z.enum(["live", "audit", "never"]),
   observed_at: storedTime.nullable(),
-  /** It did not answer the last time, or has been silent for too long. */
+  /** Whether the node failed its last attempt or has not answered for too long. */
   silent: z.boolean(),
   down: z.strictObject({ reason: storedMessage, since: storedMessage, recheck: storedMessage }).nullable(),
 });
@@ -255,25 +267,30 @@ const revision = { commit: commitId.nullable(), generation: z.int().min(1) };
 
 export const planDocumentSchema = z.strictObject({
   plan_version: z.literal(1),
-  /** What nodes are taken to be at: the commit asked for, or the one last reconciled; null: none was yet. */
+  /**
+   * The revision that nodes are assumed to have: the requested commit or the last reconciled one. Null if there is
+   * neither.
+   */
   base: z.strictObject({ ...revision, source: z.enum(["asked", "reconciled"]) }).nullable(),
-  /** `commit` is null where files are not committed yet. `generation` is null where nobody can read it. */
+  /**
+   * The revision being planned. `commit` is null for uncommitted files, and `generation` is null if it cannot be read.
+   */
   head: z.strictObject({ ...revision, generation: revision.generation.nullable() }),
-  /** The record that it was made from; `at` is the newest sign of life in it. */
+  /** The observed state that the plan is based on. `at` is the time of its newest heartbeat. */
   observed: z.strictObject({ commit: commitId.nullable(), at: storedTime.nullable() }),
   live: z.boolean(),
-  /** Not empty: a merge would be refused, and there may be nothing else in the document. */
+  /** The errors that block a merge. If there are any, the rest of the document may be empty. */
   blocks: z.array(finding),
   warnings: z.array(finding),
-  /** What the next run will trust otherwise than `base` did, the gravest first. */
+  /** The changes to what rollcall trusts, compared with `base`, most serious first. */
   trust: z.array(trustChange),
   decisions: z.array(decision),
-  /** `units` and `nodes`: those that something is done to; `of_nodes`: all in the roster. */
+  /** The totals of the plan. `units` and `nodes` count those that change, and `of_nodes` counts the whole roster. */
   counts: z.strictObject({ ...counts, units: count, nodes: count, of_nodes: count }),
   worst_risk: z.enum(["none", "safe", "risky"]),
-  /** In the order in which a run takes them; those that need nothing are not in it. */
+  /** The units that need work, in rollout order. */
   units: z.array(plannedUnit),
-  /** Targets of those units, by name. */
+  /** The target nodes of those units, sorted by name. */
   nodes: z.array(nodeFacts),
 });
 export type PlanDocument = z.output<typeof planDocumentSchema>;

@@ -5,7 +5,7 @@ import { SKIP_REASONS, STRATEGY_NAMES, targetSchema, waveReasonsSchema } from ".
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { name, unitIdSchema } from "../scalar.ts";
 
-/** upgrade-rollout "Status Enums", and DESIGN §3.4's additions. `partial` comes with groups. */
+/** The states of a rollout. */
 export const ROLLOUT_STATES = [
   "pending",
   "running",
@@ -27,7 +27,10 @@ export const NODE_STATES = [
   "skipped",
 ] as const;
 
-/** Why it is in that state. `no-answer`: a node is silent since its visit began · `inconclusive`, `health-unknown`: see the outcomes. */
+/**
+ * The reasons for a rollout's state. `no-answer` means that a node has not answered since its visit began.
+ * `inconclusive` and `health-unknown` match the node outcomes of the same name.
+ */
 export const REASON_CODES = ["signal", "failed", "no-answer", "superseded", "inconclusive", "health-unknown"] as const;
 
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
@@ -38,42 +41,42 @@ export const printedReasonsSchema = waveReasonsSchema.extend({
 });
 
 /**
- * What `rollout get --json` prints (DESIGN §5): the state that folding the event log gives. Text in it came from git, from
- * operators and from nodes, and is not safe for a terminal as it is.
+ * The output of `rollout get --json`: a rollout's state, computed from its event log. Its text comes from git,
+ * operators and nodes, and must be sanitized before it is printed to a terminal.
  */
 export const rolloutDocumentSchema = z.strictObject({
-  /** `role:edge@0123456789ab`. */
+  /** The rollout id, such as `role:edge@0123456789ab`. */
   id: storedMessage,
   unit: unitIdSchema,
   digest,
-  /** Whether main asks for this digest; null: main could not be read. */
+  /** Whether main declares this version of the unit, or null if main could not be read. */
   current: z.boolean().nullable(),
-  /** Of the unit, where main asks for this digest; else empty. */
+  /** The unit's title, or an empty string if main does not declare this version. */
   title: storedMessage,
-  /** The group in which it has a place, from 0; null: none, or it is not what main asks for. */
+  /** The rollout's group and its zero-based position there. Null if it has no group or is not the current version. */
   group: z.strictObject({ id: storedMessage, index: z.int().min(0) }).nullable(),
-  /** What its author and its files say of it, a line each. */
+  /** One-line notes about the unit, from its author and its files. */
   notes: z.array(storedMessage),
   round: z.int().min(1),
   state: z.enum(ROLLOUT_STATES),
   reason: z.strictObject({ code: z.enum(REASON_CODES), detail: storedMessage }).nullable(),
   generation: z.int().min(1),
-  /** null: it was applied without being merged. */
+  /** The commit that was applied, or null for unmerged changes. */
   commit: commitId.nullable(),
   created_by: label,
   created_at: storedTime,
   strategy: z.enum(STRATEGY_NAMES),
-  /** Number of the wave that began last, from 1; 0: none did. */
+  /** The number of the last wave that started, counting from 1, or 0 if none has. */
   wave: count,
   waves: z.array(z.array(name)),
   reasons: printedReasonsSchema,
-  /** No proof is waited for any more. */
+  /** Whether an operator forced the rollout, so that waves no longer wait for verification. */
   forced: z.boolean(),
-  /** An operator accepted that the change was already in place. */
+  /** Whether an operator accepted that the change was already in place. */
   accepted_already_true: z.boolean(),
-  /** `rollout start` was given, and no run has formed new waves since. */
+  /** Whether `rollout start` was requested and no run has formed new waves since. */
   restart_requested: z.boolean(),
-  /** In wave order. */
+  /** The rollout's nodes, in wave order. */
   nodes: z.array(
     targetSchema.extend({
       wave: count,
@@ -82,7 +85,7 @@ export const rolloutDocumentSchema = z.strictObject({
       grade: z.enum(GRADES).nullable(),
       outcome: z.enum(outcomes).nullable(),
       message: storedMessage,
-      /** `signal`: an operator skipped the node. */
+      /** `signal` if an operator skipped the node, or null if it was not skipped. */
       skipped: z.enum(["signal"]).nullable(),
       at: storedTime.nullable(),
     }),

@@ -2,60 +2,60 @@ import * as z from "zod";
 import { name } from "../scalar.ts";
 
 /**
- * What a change of desired state makes rollcall believe or reach, which no item on a node shows (DESIGN §6). What weighs most
- * stands first.
+ * The kinds of change to what rollcall trusts or connects to, most serious first. No resource diff would show these
+ * changes.
  */
 export const TRUST_CODES = [
-  /** Which machine counts as the node. */
+  /** The host key that identifies a node changes. */
   "host-key",
-  /** Who may sign parcels, and which must be signed. */
+  /** The allowed parcel signers change, or the rule for which parcels must be signed. */
   "signer",
   "signatures",
-  /** Of a new node too: it gets what its roles hold, secrets as well. */
+  /** A node's address changes or is added. The machine there receives the node's roles and secrets. */
   "address",
   "login",
   "become",
   "transport",
   "jump",
   "machine-id",
-  /** It is taken over from another fleet. */
+  /** A node is taken over from another fleet. */
   "adopt",
   "fleet-id",
   "fleet-home",
-  /** Who may log in on nodes, or do more there: keys and groups of accounts. */
+  /** The SSH keys or groups of an account change, which affects access to nodes. */
   "account",
-  /** Where the record is read and written. */
+  /** The branch that stores observed state changes. */
   "observed-branch",
-  /** A secret is written to another place. */
+  /** A secret is written to a new location. */
   "secret",
-  /** Somebody's word in place of an observation. */
+  /** An operator's statement replaces an observation. */
   "claim",
   "decline",
   "down",
   "ignore",
   "withdrawn",
-  /** How far a rollout may go wrong before it stops. */
+  /** A setting changes that limits how far a failing rollout can spread. */
   "setting",
 ] as const;
 export type TrustCode = (typeof TRUST_CODES)[number];
 
-/** Of nodes on which the very same changes. */
+/** One trust change, with all nodes to which it applies. */
 export const trustChange = z.strictObject({
   code: z.enum(TRUST_CODES),
-  /** Empty: it is about no node of the roster. */
+  /** The affected nodes. Empty if the change concerns no node in the roster. */
   nodes: z.array(name),
-  /** What of it, where there are several: the type of a key, a unit, a setting. */
+  /** The specific item that changes, such as a key type, a unit or a setting. */
   subject: z.string(),
-  /** null: there was none. */
+  /** The old value, or null if there was none. */
   from: z.string().nullable(),
-  /** null: there is none any more. */
+  /** The new value, or null if it was removed. */
   to: z.string().nullable(),
 });
 export type TrustChange = z.output<typeof trustChange>;
 
 const ACCESS: ReadonlySet<TrustCode> = new Set(TRUST_CODES.slice(0, TRUST_CODES.indexOf("observed-branch") + 1));
 
-/** It decides which machines and people rollcall obeys or hands secrets to. */
+/** Returns whether a change affects which machines and people rollcall trusts or sends secrets to. */
 export function isAccess({ code, from }: Pick<TrustChange, "code" | "from">): boolean {
   // A fleet without an id gets one with its next edit or with `migrate`, whose pull request has no reviewed plan.
   if (code === "fleet-id" && from === null) return false;

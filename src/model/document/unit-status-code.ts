@@ -1,40 +1,39 @@
 /**
- * How a unit stands, in one word. Terminal, board, summary, issue and rollout status all say this one and no other:
- * closed, stable codes.
+ * The stable status codes of a unit. The terminal, board, job summary, issues and rollout status all use the same code.
  */
 export const UNIT_STATUS_CODES = [
-  /** Every target has it, as far as it is known. */
+  /** Every target has the unit, as far as is known. */
   "applied",
-  /** `mode: observe`: never acted on, never counted. */
+  /** The unit has `mode: observe`, so it is never applied or counted. */
   "observed",
-  /** Every target declines it: neither good nor bad (DESIGN §3.3). */
+  /** Every target declines the unit, which is neither a success nor a failure. */
   "no-targets",
-  /** What is left was confirmed by hand and not verified. */
+  /** The remaining nodes were confirmed by hand and not verified. */
   "claimed",
-  /** The next run goes on with it. */
+  /** The next run continues the rollout. */
   "due",
-  /** Scheduled runs go on with it when `rollout.hours` open. */
+  /** Scheduled runs continue the rollout once `rollout.hours` allows it. */
   "out-of-hours",
   /** A stage waits for a soak or an approval. */
   "staged",
-  /** For another unit, or for a secret. */
+  /** The unit waits for another unit or for a secret. */
   "waiting",
-  /** An operator stopped it. */
+  /** An operator stopped the rollout. */
   "paused",
   "canceled",
-  /** Its nodes have what was there before, and main still declares it. */
+  /** The nodes were rolled back, but main still declares the change. */
   "rolled-back",
   /** A node failed, or may have been cut off by the change. */
   "failed",
-  /** It was applied, and changed on the node since; `drift.heal` is off. */
+  /** A node drifted after the unit was applied, and `drift.heal` is off. */
   "drift",
-  /** All that answered have it. */
+  /** The only nodes that lack the unit are unreachable. */
   "silent",
-  /** All that are not marked down have it. */
+  /** The only nodes that lack the unit are marked as down. */
   "down",
-  /** Nothing can be done there: another operating system. */
+  /** The remaining nodes run an unsupported operating system. */
   "unsupported",
-  /** What is left runs another version than the upgrade starts from, or not the service at all. */
+  /** The remaining nodes lack the service or do not run the version that the upgrade starts from. */
   "not-qualified",
 ] as const;
 export type UnitStatusCode = (typeof UNIT_STATUS_CODES)[number];
