@@ -14,7 +14,7 @@ const LOOKS = {
   verify: "the same as status; exit 1 when anything differs",
 } as const satisfies Record<AgentCommand, string>;
 
-/** The verbs that look at agents (DESIGN §3.6, §5). */
+/** Adds the commands that inspect terminal agents. */
 export function addAgentCommands(program: Command, run: Run): void {
   addTerminalCommands(program, run);
   for (const verb of ["status", "doctor", "verify"] as const) {
@@ -30,7 +30,7 @@ export function addAgentCommands(program: Command, run: Run): void {
   }
 }
 
-/** `agent attach` and `agent logs`: one agent, to be seen (DESIGN §5). */
+/** Adds the `agent attach` and `agent logs` commands. */
 function addTerminalCommands(program: Command, run: Run): void {
   const agent = program.command("agent").description("attach to a terminal agent, or read its logs");
   agent
@@ -65,7 +65,7 @@ async function terminalOf({ directory, repository }: FleetContext) {
 
 const WORDS = "key=value, launch.command=…, env.NAME=value, secret.NAME=env:NAME; key= removes it";
 
-/** `node agent …`: what agents a node has, guarded by the generation (DESIGN §3.1, §3.6). */
+/** Adds the `node agent` commands, which edit a node's terminal agents. */
 export function addAgentEdits(node: Command, run: Run): void {
   const agent = node.command("agent").description("edit the agents of a node");
   const verb = (name: string, does: AgentEditKind, description: string, word?: string): Command => {

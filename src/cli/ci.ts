@@ -27,7 +27,7 @@ interface MergeOptions {
   readonly handed?: string;
 }
 
-/** DESIGN §6: what the workflows call. */
+/** Adds the `ci` commands that the GitHub workflows run. */
 export function addCiCommands(program: Command, run: Run): void {
   const ci = program.command("ci").description("commands for the GitHub workflows");
   const verb = (name: string, description: string) =>
@@ -111,13 +111,13 @@ export function addCiCommands(program: Command, run: Run): void {
           return runCiComment(ports, { scheduleMs: schedule });
         }
         const { runCiLiveComment } = await import("../commands/ci/comment/comment-live.ts");
-        // The known hosts of the working tree, which is main's.
+        // Host keys come from the working tree, which is a checkout of main and not of the pull request.
         return ports.overNodes((open) => runCiLiveComment({ ...ports, open }));
       }),
     );
 }
 
-/** What the jobs of a wave were handed, and what each says of it. */
+/** Loads the input of a finished wave and the result that each shard job reported. */
 async function endedWave(directory: string, name: string | null) {
   const { findWaveName, handedFile, smallText } = await import("../adapters/files/handed-file.ts");
   const { claimIn, claimFile, handedNodes } = await import("../commands/ci/shards/handed-files.ts");
@@ -128,10 +128,13 @@ async function endedWave(directory: string, name: string | null) {
   return { handed, claims: await Promise.all(claims) };
 }
 
-/** Bytes that a job may say of one node, on average. */
+/** The allowed size of a shard job's result, in bytes per node. */
 const MAX_BYTES_PER_NODE = 256 * 1024;
 
-/** The fleet with the workflow's event, run and repository on GitHub. Secrets of nodes are masked for later steps too. */
+/**
+ * Extends the fleet context with the GitHub event, workflow run and API client. Secrets are also masked in later
+ * workflow steps.
+ */
 async function inWorkflow(fleet: FleetContext, command: Command) {
   const { fleetAt } = await import("./fleet.ts");
   const { memorySimulator } = await import("../adapters/memory/simulator.ts");

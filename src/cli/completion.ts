@@ -17,7 +17,7 @@ export function addCompletion(program: Command, run: Run): void {
     );
 }
 
-/** undefined: not a shell that it is written for. */
+/** Returns the completion script, or undefined for an unsupported shell. */
 function completionScript(program: Command, shell: string): string | undefined {
   const verbs = verbsOf(program, []);
   if (shell === "bash") return bash(verbs);
@@ -26,7 +26,7 @@ function completionScript(program: Command, shell: string): string | undefined {
 }
 
 interface Verb {
-  /** `["node", "add"]`; empty: the program itself. */
+  /** The command's path, such as `["node", "add"]`. It is empty for the root command. */
   readonly path: readonly string[];
   readonly next: readonly { readonly name: string; readonly description: string }[];
   readonly options: readonly string[];
@@ -48,7 +48,7 @@ const NODES = "$(cd roster/nodes 2>/dev/null && ls | sed -n 's/\\.yaml$//p')";
 function bash(verbs: readonly Verb[]): string {
   const cases = verbs.map(({ path, next, options, takesNodes }) => {
     const words = [...next.map(({ name }) => name), ...options, ...(takesNodes ? [NODES] : [])].join(" ");
-    // What stands behind a verb without further ones are its arguments.
+    // For a command without subcommands, the pattern also matches any arguments that follow.
     const pattern = `"${path.join(" ")}"${path.length > 0 && next.length === 0 ? "*" : ""}`;
     return `    ${pattern}) words="${words}" ;;`;
   });

@@ -2,7 +2,7 @@ import { type Command, Option } from "commander";
 import { givenEnvironment } from "../adapters/system/environment.ts";
 import { collectOption } from "./options.ts";
 
-/** The flags that `node add` and `node set` had in the first release. */
+/** Adds the hidden, deprecated flags of `node add` and `node set` from the first release. */
 export function addDeprecatedNodeFlags(command: Command): void {
   const flags: readonly (readonly [option: Option, instead: string])[] = [
     [new Option("--enabled <boolean>"), 'rollcall node down NODE --reason "…"'],
@@ -13,7 +13,10 @@ export function addDeprecatedNodeFlags(command: Command): void {
     command.addOption(option.hideHelp()).on(`option:${option.name()}`, () => warn(`--${option.name()}`, instead));
 }
 
-/** The value of a variable that an option has replaced. Workflows set it to an empty string when the input is not given. */
+/**
+ * Reads a deprecated environment variable and warns if it is set. An empty value, which workflows pass for a missing
+ * input, counts as unset.
+ */
 export function deprecatedVariable(name: string, instead: string): string | undefined {
   const value = givenEnvironment()[name]?.trim() || undefined;
   if (value !== undefined) warn(name, instead);

@@ -31,14 +31,14 @@ import type { Secrets } from "../ports/secrets.ts";
 
 export type FleetContext = ReturnType<typeof fleetAt>;
 
-/** Other keys, or other known hosts, than those of this environment and folder. */
+/** Overrides the SSH keys or known hosts that are used to reach nodes. */
 type WayToNodes = Pick<Partial<ConnectionOptions>, "environment" | "knownHosts">;
 
 type Work<Ports> = (ports: Ports) => Promise<CommandResult>;
 
 /**
- * The real adapters for the fleet repository in `folder`. Nothing is read before a command asks; SSH is not even loaded.
- * `heard` is told each secret that a run over nodes looks up.
+ * Wires up the real adapters for the fleet repository in `directory`, loading and reading everything lazily. `onSecret`
+ * is called with each secret that a run resolves.
  */
 export function fleetAt(directory: string, onSecret: (secret: string) => void = () => {}) {
   const runId = newRunId(systemClock.now());
@@ -50,10 +50,10 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
 
   const repository = withConvertedCommits(gitRepository(directory), directory);
   const history = gitHistory(directory);
-  /** As a verb was told; null: none asked. */
+  /** The main branch as the command last fetched it, or null if it has not done so. */
   let main: Awaited<ReturnType<Repository["main"]>> = null;
 
-  /** Opens what reaches the nodes and closes it whatever happens. No secret leaves it. */
+  /** Opens the SSH transport for `work` and always closes it. Secrets are redacted from the result and from errors. */
   async function overNodes(work: Work<OpenRun>, more: WayToNodes = {}): Promise<CommandResult> {
     const { sshTransport } = await import("../adapters/ssh/transport.ts");
     const { runSecrets } = await import("../adapters/secrets/run-secrets.ts");
@@ -100,7 +100,7 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
       const { ageCipher } = await import("../adapters/secrets/age-cipher.ts");
       return ageCipher({ root: directory, environment: givenEnvironment() });
     },
-    /** What a verb that has read main does not know: commits here that are not there yet. null: there are none. */
+    /** Returns a note if the command read main while local commits are still unpushed, and null otherwise. */
     async unpushedNote(): Promise<string | null> {
       if (main === null || (await history.commit("HEAD"))?.id === main.commit) return null;
       const { unpushed } = await repository.status();
@@ -112,7 +112,7 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
     signing,
     lockStands: (branch: string, own: { readonly runId: string; readonly epoch: number }) =>
       lockStands(directory, branch, own),
-    /** For who acts while the remote is away: nothing is asked of it, and nothing recorded. */
+    /** Returns ports that work without the remote. They use the last fetched state and record nothing. */
     async unrecorded() {
       const { withoutRemote } = await import("../adapters/observed/without-remote.ts");
       const { memorySimulator: simulator } = await import("../adapters/memory/simulator.ts");
@@ -126,13 +126,13 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
     clock: systemClock,
     directory,
     runId,
-    /** Who runs this, for the record and for the fleet's lock. */
+    /** Identifies the user for the audit trail and for the fleet lock. */
     async caller() {
       const actor = await actorName(directory, process.env);
       return { actor, holder: holderText(actor, process.env) };
     },
     overNodes,
-    /** The same, for what ends where nothing is lost when somebody asks this process to end. */
+    /** Like `overNodes`, but lets `work` stop at a safe point when the process is interrupted. */
     async untilInterrupted(work: Work<{ readonly open: OpenRun; readonly interrupted: () => boolean }>) {
       const { untilInterrupted } = await import("../adapters/system/interruption.ts");
       return untilInterrupted((interrupted) => overNodes((open) => work({ open, interrupted })));
@@ -140,19 +140,19 @@ export function fleetAt(directory: string, onSecret: (secret: string) => void = 
   };
 }
 
-/** The same for the repository that `folder` is in. */
+/** Like `fleetAt`, but first searches upwards from `directory` for the fleet repository. */
 export function fleetAround(directory: string): FleetContext {
   return fleetAt(fleetDirectory(directory));
 }
 
-/** Nobody has looked through the cause for secrets. */
+/** Copies an error with secrets redacted from its message. The cause is dropped because it may contain secrets. */
 function withoutCause(error: unknown, secrets: Secrets): Error {
   const message = secrets.redact(error instanceof Error ? error.message : String(error));
   if (error instanceof Refused) return new Refused({ ...error.refusal, message });
   return error instanceof Trouble ? new Trouble(message, { code: error.code, hint: error.hint }) : new Error(message);
 }
 
-/** What a failing tool on a node printed may hold a secret in any form. */
+/** Redacts secrets from a command's result, because a failing program on a node may have printed them. */
 function answerWithoutSecrets(result: CommandResult, secrets: Secrets): CommandResult {
   return {
     exitCode: result.exitCode,
@@ -161,7 +161,7 @@ function answerWithoutSecrets(result: CommandResult, secrets: Secrets): CommandR
   };
 }
 
-/** The record's signatures as main wants them. `ofMain`: a file there, as far as it is known here. */
+/** Configures the signing of observed state from the rules on main. `ofMain` reads a file from main as last fetched. */
 export function stateSigning(
   ofMain: (path: string) => Promise<FileContent | undefined>,
   environment: () => NodeJS.ProcessEnv,

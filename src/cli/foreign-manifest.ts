@@ -7,7 +7,10 @@ function textAt(path: string): string | undefined {
   return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, "utf8") : undefined;
 }
 
-/** Without `templates`, looks beside the manifest and, for `upgrades/PROFILE/ID.yaml`, in the directory above `upgrades`. */
+/**
+ * Reads another tool's upgrade manifest. Unless `templates` is given, templates are looked up next to it and above its
+ * `upgrades` directory.
+ */
 export function readForeignManifest(path: string, templates: string | undefined): ForeignManifest | undefined {
   const text = textAt(path);
   if (text === undefined) return undefined;

@@ -8,7 +8,7 @@ import type { FleetContext } from "./fleet.ts";
 import type { Run } from "./output.ts";
 import { writerInto } from "./repository.ts";
 
-/** Defined by build.mjs. */
+/** The reference of this version's released GitHub action, or an empty string. build.mjs defines it. */
 declare const __ROLLCALL_ACTION__: string;
 
 export function addWorkflows(program: Command, run: Run): void {
@@ -68,14 +68,17 @@ async function bundledAction(
   return { action: `${await repositoryName(fleet)}@${commit}`, push: () => pushBundledAction(fleet.directory, commit) };
 }
 
-/** The first branch that is pushed to an empty repository becomes its default branch. */
+/**
+ * Returns the default branch. For an empty remote that is the current branch, because the first one pushed becomes the
+ * default.
+ */
 async function defaultBranch({ directory, repository }: FleetContext, online: boolean): Promise<string> {
   const { askGit } = await import("../adapters/git/git-process.ts");
   const known = online ? (await repository.main())?.branch : (await repository.status()).mainBranch;
   return known?.replace(/^origin\//, "") || (await askGit(directory, "branch", "--show-current")) || "main";
 }
 
-/** `OWNER/NAME`, also behind an SSH host alias or on an Enterprise host. */
+/** Returns the repository's `OWNER/NAME`, even behind an SSH host alias or on GitHub Enterprise. */
 async function repositoryName({ repository }: FleetContext): Promise<string> {
   return ((await repository.remote()) ?? "").split("/").slice(-2).join("/");
 }

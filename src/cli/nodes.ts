@@ -5,7 +5,7 @@ import { type CommandResult, EXIT, refused } from "../commands/result.ts";
 import { collectOption, parseDurationOption } from "./options.ts";
 import type { Run } from "./output.ts";
 
-/** The verbs that go to nodes (DESIGN §5). */
+/** Adds the commands that connect to nodes. */
 export function addNodeCommands(program: Command, run: Run): void {
   selecting(program, "check", "show how nodes differ from the repository, read-only")
     .option("--diff", "also show how file content differs, except secrets", false)
@@ -73,7 +73,7 @@ function addKey(program: Command, run: Run): void {
         if (old.includes(added) && rotation.removed.length === 0)
           return unusableKey(`${file} is the same key that rollcall uses now; create a new one with ssh-keygen`);
         const { holder } = await fleet.caller();
-        // An agent's other keys would open the nodes too, and hide whether the old one does.
+        // The SSH agent is disabled, because its other keys would hide whether the old key still works.
         return fleet.overNodes(
           (open) =>
             fleet.overNodes((openNew) => runRotateKey({ ...fleet, open, openNew }, rotation, holder), { environment }),
@@ -83,7 +83,7 @@ function addKey(program: Command, run: Run): void {
     );
 }
 
-/** Beside the verbs that edit the roster. */
+/** Adds the `node leave` command. */
 export function addLeave(node: Command, run: Run): void {
   node
     .command("leave")

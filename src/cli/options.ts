@@ -4,7 +4,7 @@ import type { CommandResult } from "../commands/result.ts";
 import { parseDuration } from "../kit/duration.ts";
 import type { FleetContext } from "./fleet.ts";
 
-/** Reads an option's duration, in milliseconds. The error message shows `example`. */
+/** Returns a parser that converts a duration option to milliseconds. Its error message shows `example`. */
 export function parseDurationOption(example: string, least = 1): (text: string) => number {
   return (text) => {
     const milliseconds = parseDuration(text);
@@ -13,7 +13,7 @@ export function parseDurationOption(example: string, least = 1): (text: string) 
   };
 }
 
-/** For an option that may be given several times: each adds to what was there. */
+/** Collects the values of a repeatable option into an array. */
 export function collectOption(item: string, items: readonly string[] = []): readonly string[] {
   return [...items, item];
 }
@@ -23,7 +23,7 @@ export function parseWholeNumber(text: string): number {
   return Number(text);
 }
 
-/** Guards an edit by the generation that the caller believes is current (DESIGN §3.1). */
+/** The `--generation` option, which makes an edit fail unless the fleet is at the expected generation. */
 export const GENERATION = ["--generation <n>", "fail unless this is the current generation", parseWholeNumber] as const;
 
 export const BUDGET = [
@@ -32,7 +32,7 @@ export const BUDGET = [
   parseDurationOption("50m or 1h30m"),
 ] as const;
 
-/** A day means its end, in UTC. */
+/** Parses a date option. A date without a time means the end of that day in UTC. */
 function moment(text: string): Date {
   const isDay = /^\d{4}-\d\d-\d\d$/.test(text);
   const at = new Date(isDay ? `${text}T23:59:59.999Z` : text);
@@ -42,7 +42,7 @@ function moment(text: string): Date {
 
 export const AT = ["--at <date>", "as it was known then, such as 2026-10-01", moment] as const;
 
-/** `at`: left out, the fleet as it is. */
+/** Returns the fleet as it was at the time `at`, or the current fleet if `at` is undefined. */
 export async function asOf(fleet: FleetContext, at: Date | undefined): Promise<BoardPorts | CommandResult> {
   if (at === undefined) return fleet;
   const { fleetThen } = await import("../commands/plan/fleet-then.ts");

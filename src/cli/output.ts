@@ -9,12 +9,12 @@ import { PLAIN } from "../render/text/colour.ts";
 import { visibleJson } from "../render/text/printable.ts";
 import type { FleetContext } from "./fleet.ts";
 
-/** Makes a verb the action of its command: it gets the fleet and what commander passes, and its result is written. */
+/** Wraps a command handler as a Commander action that supplies the fleet context and prints the result. */
 export type Run = <Given extends unknown[]>(
   verb: (fleet: FleetContext, ...given: Given) => Promise<CommandResult>,
 ) => (...given: Given) => Promise<void>;
 
-/** Writes a verb's answer: one JSON document on stdout, or text for people; the exit code is set, never forced. */
+/** Prints a command's result as JSON or text, and sets the exit code without exiting. */
 export function printResult(result: CommandResult, json: boolean): void {
   process.exitCode = result.exitCode;
   if (json) process.stdout.write(`${jsonOf(result)}\n`);
@@ -22,7 +22,7 @@ export function printResult(result: CommandResult, json: boolean): void {
   if (!json && result.aside !== undefined) writeText(process.stderr, result.aside(terminalPaint(process.stderr)));
 }
 
-/** The last catch of all (STYLE: exceptions are for bugs and broken adapters): one line, no stack trace, exit 70. */
+/** Prints an uncaught error without a stack trace. The exit code is 70 unless the error is a refusal. */
 export function printFailure(error: unknown, json: boolean): void {
   const message = error instanceof Error ? error.message : String(error);
   const hint = "this is a bug in rollcall or a problem of this machine; set ROLLCALL_DEBUG=1 to see where";
@@ -36,7 +36,7 @@ export function printFailure(error: unknown, json: boolean): void {
   else writeText(process.stderr, result.text(terminalPaint(process.stderr)));
 }
 
-/** What the account may not do with a file, or the disk has no room for; null: something else is wrong. */
+/** Explains a file permission error or a full disk. Returns null for any other error. */
 function refusedFile(error: unknown): Refusal | null {
   const { code = "", path, syscall, message } = error as NodeJS.ErrnoException;
   if (DISK_FULL.test(message))

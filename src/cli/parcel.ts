@@ -20,7 +20,7 @@ interface NewFlags {
   readonly templates?: string;
 }
 
-/** A change that happens once: begun, registered, withdrawn (DESIGN §3.3). */
+/** Adds the commands that create, register and withdraw parcels. */
 export function addParcelCommands(program: Command, run: Run): void {
   const parcel = program.command("parcel").description("create and withdraw parcels, which are one-time changes");
   parcel
@@ -107,7 +107,7 @@ function addRegister(program: Command, run: Run): void {
 const FIELDS: readonly AnalysedStep["field"][] = ["apply", "verify", "rollback"];
 const SHELLS: readonly AnalysedStep["shell"][] = ["sh", "bash", "powershell"];
 
-/** Needs no repository: authors try their steps with it before they write them down. */
+/** Adds the `proof` command. It needs no repository, so authors can test a step before they put it in a parcel. */
 export function addProof(program: Command, run: Run): void {
   program
     .command("proof")

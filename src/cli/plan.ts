@@ -16,7 +16,7 @@ interface BoardFlags {
   readonly at?: Date;
 }
 
-/** What a merge would do, and how every unit stands (DESIGN §5). */
+/** Adds the `plan` and `board` commands. */
 export function addPlanCommands(program: Command, run: Run): void {
   program
     .command("plan")

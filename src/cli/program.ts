@@ -51,7 +51,7 @@ export async function runProgram(argv: readonly string[], version: string): Prom
     if (!(error instanceof CommanderError)) return printFailure(error, json);
     if (error.exitCode === 0) return;
     const known = error.code === "commander.unknownCommand" ? suggestCommand(program.args) : undefined;
-    // What looks alike is no help where the meaning is known.
+    // Commander's spelling suggestion is dropped when there is a specific hint for the unknown command.
     const message = error.message.replace(known === undefined ? /^error: / : /^error: |\n\(Did you mean .*/g, "");
     const shown = error.code === "commander.help" ? "a command is missing" : message;
     const hint = known ?? `${["rollcall", ...commandPath(program, argv.slice(2))].join(" ")} --help shows how`;
@@ -59,7 +59,10 @@ export async function runProgram(argv: readonly string[], version: string): Prom
   }
 }
 
-/** Commander answers `--help` before it looks at the command's name, so a misspelt command would succeed. */
+/**
+ * Returns true if the arguments name an unknown command. Commander would otherwise accept a misspelled command with
+ * `--help`.
+ */
 function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[]): boolean {
   if (word === undefined || word === "help" || command.commands.length === 0 || command.registeredArguments.length > 0)
     return false;
@@ -71,7 +74,7 @@ function namesUnknownCommand(command: Command, [word, ...rest]: readonly string[
   return next === undefined || namesUnknownCommand(next, rest);
 }
 
-/** The verb that was typed, as far as there is one: `node set`. */
+/** Returns the known command names among the typed words, such as `["node", "set"]`. */
 function commandPath(command: Command, words: readonly string[]): readonly string[] {
   const [word, ...rest] = words;
   if (word === undefined) return [];
@@ -79,7 +82,7 @@ function commandPath(command: Command, words: readonly string[]): readonly strin
   return next === undefined ? commandPath(command, rest) : [word, ...commandPath(next, rest)];
 }
 
-/** As `--help` shows them: what people look for together. */
+/** The headings and order of the commands in `--help`. */
 const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] = [
   ["Setup:", ["init", "import", "node", "bootstrap", "workflows", "github", "key", "fleet"]],
   [
@@ -92,7 +95,7 @@ const GROUPS: readonly (readonly [heading: string, names: readonly string[]])[] 
 ];
 const OTHERS = "Other:";
 
-/** Every verb with its arguments and options; `run` makes one the action of its command. */
+/** Builds the command tree with all arguments and options. `run` wraps each handler as an action. */
 export function commandLine(version: string, run: Run): Command {
   const program = new Command("rollcall")
     .description("rollcall applies what a git repository declares for each machine, over SSH, and verifies it.")
@@ -125,20 +128,20 @@ export function commandLine(version: string, run: Run): Command {
   addExplain(program, run);
   for (const [heading, names] of GROUPS)
     for (const command of program.commands) if (names.includes(command.name())) command.helpGroup(heading);
-  // As they stand there; help shows them in the order in which there are commands.
+  // Commander lists commands in array order, so they are sorted to match `GROUPS`.
   const order = GROUPS.flatMap(([, names]) => names);
   const placeOf = (command: Command) => [...order, command.name()].indexOf(command.name());
   (program.commands as Command[]).sort((a, b) => placeOf(a) - placeOf(b));
   return program;
 }
 
-/** That a switch is off is nothing that anybody needs to read. */
+/** Hides the uninformative "(default: false)" from the help for boolean flags. */
 const HELP = {
   optionDescription: (option: Option) =>
     option.defaultValue === false ? option.description : new Help().optionDescription(option),
 };
 
-/** `rollcall check | head`: the reader left, which is no fault of anybody. */
+/** Ignores EPIPE, which is normal when the output is piped to a program such as `head`. */
 function endQuietlyWhenReaderLeft(error: NodeJS.ErrnoException): void {
   if (error.code !== "EPIPE") throw error;
 }

@@ -1,12 +1,9 @@
 import { problem, type SourceResolution } from "./contract.ts";
 
-/** Bytes: what one variable of a process can hold (MAX_ARG_STRLEN); nothing larger is a secret. */
+/** The maximum size of a secret in bytes, which is Linux's limit for one environment variable (MAX_ARG_STRLEN). */
 export const SECRET_LIMIT = 128 * 1024;
 
-/**
- * The content of a file as a secret. One line end at its end is the editor's and not part of it; any more are. `what` names
- * the file in messages.
- */
+/** Decodes a file's content as a secret and strips one trailing newline. `what` names the file in error messages. */
 export function secretText(bytes: Uint8Array, what: string): SourceResolution {
   if (bytes.length > SECRET_LIMIT) {
     return problem("too-large", `${what} has more than ${SECRET_LIMIT} bytes`, "Keep one secret in one small file.");

@@ -8,7 +8,7 @@ export type LocatedFile =
   | { readonly kind: "missing" }
   | SourceProblem;
 
-/** The file that a path leads to in the end, all links followed. `what` names it in messages. */
+/** Resolves all symlinks in a path. `what` names the file in error messages. */
 export async function locate(path: string, what: string): Promise<LocatedFile> {
   try {
     return { kind: "found", path: await realpath(path) };
@@ -19,12 +19,12 @@ export async function locate(path: string, what: string): Promise<LocatedFile> {
   }
 }
 
-/** Whether a path with all links followed is below a folder, links in the folder's own name followed too. */
+/** Returns true if the already resolved `path` is inside `directory`, whose symlinks are resolved too. */
 export async function isBelow(path: string, directory: string): Promise<boolean> {
   return path.startsWith(`${await realpath(directory)}${sep}`);
 }
 
-/** The bytes of a regular file, at most `limit` and one more. Nothing else is waited for: no pipe, no device. */
+/** Reads at most `limit + 1` bytes of a regular file. Pipes and devices are rejected without blocking. */
 export async function readSmallFile(path: string, what: string, limit: number): Promise<Uint8Array | SourceProblem> {
   let file: FileHandle | undefined;
   try {

@@ -3,19 +3,21 @@ import type { SignatureProblem, Signed } from "../../ports/parcel-signatures.ts"
 import { runTool, withFiles } from "./ssh-keygen.ts";
 import { lines, type Purpose } from "./verify-signature.ts";
 
-/** Milliseconds: somebody may have to type a passphrase or touch a key. */
+/** The signing timeout in milliseconds. It allows time to type a passphrase or touch a hardware key. */
 const PATIENCE = 120_000;
 
-/** `keyFile`: a private key, or a public one whose other half an agent has; null: whatever the environment offers. */
+/**
+ * Selects the signing key. `keyFile` is a private key, the public half of an agent key, or null to use the environment.
+ */
 export interface SigningKey {
   readonly keyFile: string | null;
-  /** An allowed_signers file: a key of the agent is taken only when it is listed there. */
+  /** The content of allowed_signers. A key from the SSH agent is used only if it is listed there. */
   readonly signers: Uint8Array;
 }
 
 /**
- * Signs with the key that is asked for, else with ROLLCALL_SIGNING_KEY or ROLLCALL_SIGNING_KEY_FILE, else with a key of the agent
- * that allowed_signers lists; null: there is none of them.
+ * Signs with the first available of `keyFile`, ROLLCALL_SIGNING_KEY, ROLLCALL_SIGNING_KEY_FILE and a listed agent key.
+ * Returns null if there is no key.
  */
 export async function signStatement(
   purpose: Purpose,
@@ -43,7 +45,9 @@ async function signWith(file: string, purpose: Purpose, input: string | Uint8Arr
   return problem(`${file} cannot sign: ${why}`, "Name a private key, or load it into an agent: ssh-add KEY");
 }
 
-/** A key that is only a text, as in a workflow, is never written to a file: OpenSSH's signature (PROTOCOL.sshsig) made here. */
+/**
+ * Creates an OpenSSH signature (PROTOCOL.sshsig) in this process, so that a key given as text is never written to disk.
+ */
 async function signHere(text: string, purpose: Purpose, statement: string | Uint8Array) {
   const { default: ssh2 } = await import("ssh2");
   const parsed = ssh2.utils.parseKey(`${text.replaceAll("\r", "").trim()}\n`);
@@ -65,14 +69,14 @@ async function signHere(text: string, purpose: Purpose, statement: string | Uint
   return { kind: "signed", signature: signed } as const;
 }
 
-/** As SSH writes a string: its length and its bytes. */
+/** Encodes bytes as an SSH wire string, with a 4-byte length prefix. */
 function field(bytes: string | Buffer): Buffer {
   const length = Buffer.alloc(4);
   length.writeUInt32BE(Buffer.byteLength(bytes));
   return Buffer.concat([length, Buffer.from(bytes as Buffer)]);
 }
 
-/** A line of `ssh-add -L`; null: there is no agent, or it has no key of the list. */
+/** Returns the first public key in the SSH agent that `signers` lists, or null if there is none. */
 async function agentKey(signers: string): Promise<string | null> {
   const { code, out } = await runTool("ssh-add", ["-L"], { limit: 10_000 });
   const listed = new Set(signers.split("\n").flatMap((line) => (line.startsWith("#") ? [] : line.split(/\s+/))));

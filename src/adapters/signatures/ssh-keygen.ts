@@ -6,16 +6,16 @@ import { Trouble } from "../../kit/expected-error.ts";
 import { childEnvironment } from "../system/environment.ts";
 
 export interface ToolAnswer {
-  /** null: ended by a signal, as when it took too long. */
+  /** The exit code, or null if a signal killed the process, as on a timeout. */
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
 }
 
-/** More than any of their answers; a file of allowed signers cannot make more of them. */
+/** The maximum output to keep from ssh-keygen or ssh-add, far more than either normally prints. */
 const MAX_OUTPUT = 1024 * 1024;
 
-/** `ssh-keygen` or `ssh-add`: it is ended after `limit` milliseconds. */
+/** Runs `ssh-keygen` or `ssh-add`, and kills it after `limit` milliseconds. */
 export async function runTool(
   program: "ssh-keygen" | "ssh-add",
   words: readonly string[],
@@ -31,7 +31,7 @@ export async function runTool(
       if (texts[name].length < MAX_OUTPUT) texts[name] += text;
     });
   }
-  // It may end before it has read all; its exit status tells.
+  // The program may exit before it has read all input. The exit code reports any failure.
   child.stdin.on("error", () => {});
   child.stdin.end(input);
   try {
@@ -50,7 +50,7 @@ export async function runTool(
   }
 }
 
-/** Writes files that these programs want to have by name, for as long as `work` takes. */
+/** Writes the files to a temporary directory, passes their paths to `work`, and deletes them afterwards. */
 export async function withFiles<Name extends string, Result>(
   files: Readonly<Record<Name, string | Uint8Array>>,
   work: (paths: Readonly<Record<Name, string>>) => Promise<Result>,

@@ -1,16 +1,16 @@
 import type { SignatureVerdict, SignatureVerifier } from "../../ports/parcel-signatures.ts";
 import { runTool, type ToolAnswer, withFiles } from "./ssh-keygen.ts";
 
-/** What a signature is for: one for another purpose does not count. `git` is git's own, of commits. */
+/** The SSH signature namespace. A signature made for one namespace is invalid in another; `git` is used for commits. */
 export type Purpose = "rollcall-parcel" | "git";
 
-/** Milliseconds; it takes five. */
+/** The timeout for ssh-keygen in milliseconds. Verification normally takes about 5 ms. */
 const LIMIT = 10_000;
 
-/** Larger than any signature, of certificates too. */
+/** The maximum signature size in bytes, large enough for signatures that include a certificate. */
 const MAX_BYTES = 64 * 1024;
 
-/** One key may stand in more lines than these; the others are not tried. */
+/** The maximum number of allowed_signers lines to try for one key. */
 const MAX_LINES = 10;
 
 export const parcelVerifier: SignatureVerifier = {
@@ -20,7 +20,7 @@ export const parcelVerifier: SignatureVerifier = {
 export interface Signature {
   readonly statement: string | Uint8Array;
   readonly signature: Uint8Array;
-  /** An allowed_signers file. */
+  /** The content of an allowed_signers file. */
   readonly signers: Uint8Array;
 }
 
@@ -32,7 +32,8 @@ export async function verifySignature(purpose: Purpose, given: Signature): Promi
   for (let tried = 0; tried < MAX_LINES; tried++) {
     const answer = await tryFirstLine(purpose, { statement, signature, signers: list.join("\n") });
     if ("signer" in answer) return { kind: "good", signer: answer.signer };
-    // ssh-keygen looks no further than the first line of a key, which may be for another purpose or have expired.
+    // ssh-keygen stops at the first line for a key, even if that line is expired or for another namespace, so drop it
+    // and retry.
     const [, line, why] = /:(\d+): key (has expired|is not yet valid|is not permitted)/.exec(answer.err) ?? [];
     if (line === undefined) break;
     limit = why;
@@ -70,7 +71,7 @@ function check(
   return runTool("ssh-keygen", ["-Y", ...words, "-n", purpose, "-s", signature], { input, limit: LIMIT });
 }
 
-/** Whether the signature is of something else, or of a key that may not sign this. */
+/** Explains a failed verification: either the signature does not match the content, or its key is not allowed. */
 function problemOf(purpose: Purpose, { code, out, err }: ToolAnswer, limit: string | undefined): SignatureVerdict {
   if (code !== 0) return /parse signature|armor/.test(err) ? UNREADABLE : SOMETHING_ELSE;
   const key = /\bkey (SHA256:\S+)/.exec(out)?.[1] ?? "an unknown key";

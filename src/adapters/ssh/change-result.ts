@@ -5,7 +5,10 @@ import type { ChangeResult, NodeFailure } from "../../ports/transport.ts";
 import type { ChangeVerdict } from "../../shell/change-script.ts";
 import type { RunOutcome } from "../../shell/outcome-file.ts";
 
-/** What the node said about a change, as the port's result; `said` is its last word on stderr, `: words` or nothing. */
+/**
+ * Converts the node's report of a change into a `ChangeResult`. `said` is the end of its stderr, prefixed with ": ", or
+ * empty.
+ */
 export function changeResult(
   verdict: ChangeVerdict | undefined,
   request: ChangeRequest,
@@ -43,7 +46,7 @@ export function changeResult(
   }
 }
 
-/** The node answered, but could not write to its state directory. */
+/** Returns the failure for a node that responded but could not write to its state directory. */
 export function stateDirectoryFailure(isFull: boolean, said: string): NodeFailure {
   return isFull
     ? failure("failed", `disk-full: the file system of ${STATE_DIRECTORY} has no room; nothing was changed`)
@@ -53,7 +56,7 @@ export function stateDirectoryFailure(isFull: boolean, said: string): NodeFailur
       );
 }
 
-/** Every step has a result: one that the node does not speak of was not begun. */
+/** Returns a result for every requested step. Steps that the node did not report count as skipped. */
 function stepResults(outcome: RunOutcome, request: ChangeRequest): StepResult[] {
   const known = new Map(outcome.steps.map((step) => [step.index, step]));
   return request.steps.map(

@@ -1,7 +1,9 @@
 import type { NodeTarget } from "../../model/node/node.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 
-/** Why there is no connection to a node: nothing was sent, so that trying again is harmless where it may help. */
+/**
+ * A failure to connect to a node. Nothing was sent, so a retry is always safe; `mayRetry` says whether it could help.
+ */
 export interface ConnectFailure {
   readonly kind: "failure";
   readonly outcome: OutcomeCode;
@@ -9,14 +11,14 @@ export interface ConnectFailure {
   readonly mayRetry: boolean;
 }
 
-/** What a connection is waiting for, in this order; each is told in the message of a time-out. */
+/** The phases of an SSH connection, in order. A timeout message names the phase that was reached. */
 export type ConnectPhase = "TCP connection" | "SSH banner" | "key exchange" | "authentication";
 
 export function connectFailure(outcome: OutcomeCode, message: string, mayRetry = false): ConnectFailure {
   return { kind: "failure", outcome, message, mayRetry };
 }
 
-/** Silence before TCP stands is an unreachable node; after that the node is there and does not answer. */
+/** Returns the failure for a connect timeout: `unreachable` before TCP is established, and `timed-out` after. */
 export function connectTimedOut(target: NodeTarget, phase: ConnectPhase): ConnectFailure {
   const waited = `${place(target)} did not answer within ${target.connectTimeoutMs / 1000} s (${phase})`;
   if (phase === "TCP connection") {
@@ -26,7 +28,7 @@ export function connectTimedOut(target: NodeTarget, phase: ConnectPhase): Connec
   return connectFailure("timed-out", `${waited}${advice}`);
 }
 
-/** Who answers there, and hangs up, may be no SSH server, or one that is flooded. */
+/** Returns the failure for a peer that closed the connection. It may be overloaded or not an SSH server. */
 export function hungUp(target: NodeTarget, phase: ConnectPhase, said: string): ConnectFailure {
   if (phase === "TCP connection")
     return connectFailure("unreachable", `${place(target)} cannot be reached: ${said}`, true);

@@ -4,11 +4,11 @@ import { type ConnectFailure, isFailure } from "./connect-failure.ts";
 import type { Connect } from "./connection-pool.ts";
 import type { Link } from "./link.ts";
 
-/** Logins in flight to one address or through one bastion: OpenSSH drops some from the tenth on (MaxStartups). */
+/** The maximum concurrent logins per address or bastion. By default, sshd starts dropping them at ten (MaxStartups). */
 const LOGINS_AT_ONCE = 8;
 const RETRIES = 2;
 
-/** One try, which has so many milliseconds. */
+/** Makes one connection attempt, limited to `timeoutMs`. */
 export type ConnectOnce<Kind extends Link> = (
   target: NodeTarget,
   bastion: Kind | null,
@@ -16,8 +16,8 @@ export type ConnectOnce<Kind extends Link> = (
 ) => Promise<Kind | ConnectFailure>;
 
 /**
- * Connects and logs in, within the target's connect timeout, retries included. Only what may help is tried again, and
- * only here: once something was sent to a node nothing is ever repeated (pitfalls 58, 62).
+ * Adds retries and a concurrency limit to a connect function, within the target's connect timeout. Only connecting is
+ * retried; a command that was sent to a node is never repeated.
  */
 export function connector<Kind extends Link>(connectOnce: ConnectOnce<Kind>): Connect<Kind> {
   const limiters = new Map<string, Limiter>();
@@ -45,7 +45,7 @@ async function withRetries<Kind extends Link>(
   }
 }
 
-/** Lets at most `limit` pieces of work through at one time, first come first served. */
+/** Runs async tasks in arrival order, with a limit on how many run at once. */
 export type Limiter = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
 export function limiter(limit: number): Limiter {
@@ -57,7 +57,7 @@ export function limiter(limit: number): Limiter {
     try {
       return await work();
     } finally {
-      // The place passes on to the next in line, or becomes free.
+      // Pass the slot to the next waiting task, or free it.
       const enter = queue.shift();
       if (enter === undefined) inside--;
       else enter();

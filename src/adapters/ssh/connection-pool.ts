@@ -2,56 +2,56 @@ import type { NodeTarget } from "../../model/node/node.ts";
 import { type ConnectFailure, connectFailure, isFailure } from "./connect-failure.ts";
 import type { Link } from "./link.ts";
 
-/** Connections kept open between a node's round trips; beyond that the one idle for longest is closed. */
+/** The maximum number of idle connections. Beyond it, the least recently used one is closed. */
 const MAX_IDLE = 200;
-/** Connections of nodes that go through one bastion at one time: each is a channel of its connection. */
+/** The maximum number of node connections through one bastion at a time. */
 const THROUGH_ONE_BASTION = 64;
 
-/** A site with a dead bastion costs one time-out in so long, however many nodes are behind it. */
+/** How long an unresponsive bastion is skipped, so that the nodes behind it do not each wait for a timeout. */
 const DEAD_MS = 60_000;
-/** One that refuses may only be starting anew. */
+/** How long a bastion that refuses connections is skipped. This is short because it may just be restarting. */
 const REFUSING_MS = 5000;
 
-/** A connection in use by one caller, who gives it back. */
+/** A pooled connection that one caller has borrowed and must return. */
 export interface Lease<Kind extends Link = Link> {
   readonly kind: "lease";
   readonly link: Kind;
-  /** It was open already, and may have died since without a word. */
+  /** True if the connection was already open, in which case it may have died unnoticed. */
   readonly reused: boolean;
-  /** `broken`: it is of no use to anybody any more. */
+  /** Returns the connection to the pool, or closes it if it is `broken`. */
   giveBack(how: "fine" | "broken"): void;
 }
 
 export interface ConnectionPool {
   lease(target: NodeTarget): Promise<Lease | ConnectFailure>;
-  /** A connection of its own beside those that are open, closed when it is given back: does the node let anybody in now? */
+  /** Opens a new, unpooled connection to test that the node still accepts logins. It is closed when returned. */
   leaseAnew(target: NodeTarget): Promise<Lease | ConnectFailure>;
-  /** Closes everything; resolves when the sockets are gone or a second has passed. */
+  /** Closes all connections, waiting at most one second for them to end. */
   close(): Promise<void>;
 }
 
 interface Entry<Kind extends Link> {
   readonly key: string;
   readonly link: Kind;
-  /** Given back when this one is closed. */
+  /** The lease on the bastion's connection, which is returned when this connection closes. */
   readonly bastion: Lease<Kind> | null;
-  /** Node name of the bastion, whose channels are counted. */
+  /** The bastion's node name, used to count its channels, or null for a direct connection. */
   readonly via: string | null;
   users: number;
   closed: boolean;
 }
 
-/** `bastion`: the connection that leads to it; null: it is reached directly. */
+/** Connects to a target through the `bastion` connection, or directly if that is null. */
 export type Connect<Kind extends Link> = (target: NodeTarget, bastion: Kind | null) => Promise<Kind | ConnectFailure>;
 
-/** One connection per node and login, opened when it is first needed (DESIGN §7). */
+/** Creates a pool with one connection per address and user, opened on first use. */
 export function connectionPool<Kind extends Link>(connect: Connect<Kind>): ConnectionPool {
   const opening = new Map<string, Promise<Entry<Kind> | ConnectFailure>>();
-  /** Open connections, the one used longest ago first. */
+  /** The open connections, least recently used first. */
   const open = new Map<string, Entry<Kind>>();
   const channels = new Map<string, number>();
   const waiting: (() => void)[] = [];
-  /** Bastions that did not answer, until when nobody behind them is tried. */
+  /** Bastions that recently failed. Nodes behind them fail immediately until the given time. */
   const dead = new Map<string, { readonly failure: ConnectFailure; readonly until: number }>();
   let shut = false;
 
@@ -70,7 +70,7 @@ export function connectionPool<Kind extends Link>(connect: Connect<Kind>): Conne
   const oldestIdle = (via?: string): Entry<Kind> | undefined =>
     [...open.values()].find((entry) => entry.users === 0 && (via === undefined || entry.via === via));
 
-  /** Takes one of the bastion's channels, when need be from a node that is idle. */
+  /** Reserves a channel on the bastion, closing an idle connection if all channels are in use. */
   const enterBastion = async (via: string): Promise<void> => {
     while ((channels.get(via) ?? 0) >= THROUGH_ONE_BASTION) {
       const idle = oldestIdle(via);
@@ -152,7 +152,7 @@ export function connectionPool<Kind extends Link>(connect: Connect<Kind>): Conne
     async close() {
       shut = true;
       const links = [...open.values()].map(({ link }) => link);
-      // Nodes before the bastions that carry them: those were opened first.
+      // Close in reverse order, so that node connections end before the bastions that carry them.
       for (const entry of [...open.values()].reverse()) drop(entry);
       await Promise.all(links.map(closed));
     },

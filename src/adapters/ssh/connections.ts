@@ -7,13 +7,13 @@ import { identityOf, type KnownHosts, parseKnownHosts } from "./known-hosts.ts";
 import { ssh2Connections } from "./ssh2/connect.ts";
 
 export interface ConnectionOptions {
-  /** `roster/known_hosts`; a file that is not there knows no host. */
+  /** The path of `roster/known_hosts`. A missing file is treated as empty. */
   readonly knownHostsFile: string;
-  /** Text that counts in its place. */
+  /** The known_hosts content to use instead of reading the file. */
   readonly knownHosts?: string;
-  /** ROLLCALL_SSH_KEY, ROLLCALL_SSH_KEY_FILE, ROLLCALL_SSH_CERT_FILE, ROLLCALL_SSH_SIGNER, ROLLCALL_SSH_CONFIG, SSH_AUTH_SOCK. */
+  /** The environment that provides SSH_AUTH_SOCK and the ROLLCALL_SSH_* variables. */
   readonly environment: NodeJS.ProcessEnv;
-  /** Default 5,000: a link counts as dead after about seven of them. */
+  /** The SSH keepalive interval, 5,000 ms by default. A connection counts as dead after about seven intervals. */
   readonly keepaliveIntervalMs?: number;
 }
 
@@ -23,7 +23,7 @@ export interface Connections {
   readonly knownHosts: KnownHosts;
 }
 
-/** Both ways to a node; which one it needs is told by its target, the keys and the known hosts. */
+/** Creates a connection pool that picks the ssh2 library or the OpenSSH client for each target. */
 export async function openConnections(options: ConnectionOptions): Promise<Connections | KeyTrouble> {
   const { environment, keepaliveIntervalMs = 5000 } = options;
   const keys = await readPrivateKeys(environment);
@@ -48,7 +48,10 @@ export async function openConnections(options: ConnectionOptions): Promise<Conne
   return { kind: "connections", pool, knownHosts };
 }
 
-/** ssh2 knows no certificates, of a key or of a host. All on the way to a node go the same way. */
+/**
+ * Returns true if the target or any of its jump hosts needs the OpenSSH client. ssh2 supports neither user nor host
+ * certificates.
+ */
 function needsProgram(target: NodeTarget, keys: PrivateKeys, knownHosts: KnownHosts): boolean {
   return (
     target.transport === "openssh" ||

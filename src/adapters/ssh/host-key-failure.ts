@@ -31,7 +31,7 @@ function howToReplace({ keys }: HostIdentity, presented: PublicKey | undefined):
   return `compare with its console, then: sed -i 's|${old.base64}|${presented.base64}|' roster/known_hosts`;
 }
 
-/** Said, never done: whoever adds the line has compared the key. */
+/** Returns the command that adds a host key. rollcall never runs it, because the user must verify the key first. */
 function howToAdd({ address, port }: NodeTarget, presented: PublicKey | undefined): string {
   if (presented === undefined) return "compare with its console, then add the line";
   const host = port === 22 ? address : `[${address}]:${port}`;

@@ -4,26 +4,29 @@ import { type KnownHostsLine, knownHostsLines, writtenLine } from "../../kit/ssh
 import type { PublicKey } from "../../kit/ssh/public-key.ts";
 
 /**
- * The one source of host identity (DESIGN §3): `roster/known_hosts`, read as OpenSSH reads it (sshd(8), SSH_KNOWN_HOSTS
- * FILE FORMAT). Nothing is ever learned.
+ * The parsed `roster/known_hosts` file in OpenSSH format. It is the only source of host keys, and none is ever added
+ * automatically.
  */
 export interface KnownHosts {
-  /** The same lines, for who reads them himself. */
+  /** The valid lines as text, for the OpenSSH client. */
   readonly text: string;
-  /** Lines of plain names, by each of their names in lower case, so that a large fleet costs no search. */
+  /** Lines with literal host names, indexed by lowercase name for fast lookup in large fleets. */
   readonly named: ReadonlyMap<string, readonly KnownHostsLine[]>;
   /** Lines with wildcards or negations. */
   readonly patterns: readonly KnownHostsLine[];
   readonly hashed: readonly KnownHostsLine[];
 }
 
-/** What is known of one host. */
+/** The known_hosts entries for one host. */
 export interface HostIdentity {
   readonly keys: readonly PublicKey[];
   readonly revoked: readonly PublicKey[];
-  /** Only a certificate authority is known for it, which this adapter cannot check. */
+  /** True if the host is known only through a certificate authority, which the ssh2 library cannot verify. */
   readonly authorityOnly: boolean;
-  /** Keys come from lines without the port, which OpenSSH accepts too; another key is then unknown rather than changed. */
+  /**
+   * True if the keys come from entries without the port. As in OpenSSH, a different key is then unknown rather than
+   * changed.
+   */
   readonly withoutPort: boolean;
 }
 
@@ -42,12 +45,12 @@ export function parseKnownHosts(text: string): KnownHosts {
   return { text: lines.map(writtenLine).join(""), named, patterns, hashed };
 }
 
-/** What is known of the host at `address` and `port`. */
+/** Looks up the known_hosts entries for an address and port. */
 export function identityOf(hosts: KnownHosts, address: string, port: number): HostIdentity {
   const plain = address.toLowerCase();
   const exact = hostName(address, port);
   const found = matching(hosts, exact);
-  // What is revoked names no key that the host has.
+  // A `@revoked` line does not count as an entry for the host.
   const isListed = found.some(({ marker }) => marker !== "revoked");
   const other = isListed || port === 22 ? [] : matching(hosts, plain);
   const lines = [...found, ...other];
@@ -68,7 +71,7 @@ export function verifyHostKey(identity: HostIdentity, presented: PublicKey): Hos
   return identity.keys.length === 0 || identity.withoutPort ? "unknown" : "changed";
 }
 
-/** One key is listed for both. */
+/** Returns true if the two hosts have a host key in common. */
 export function shareKey(one: HostIdentity, other: HostIdentity): boolean {
   return one.keys.some(({ base64 }) => other.keys.some((key) => key.base64 === base64));
 }
@@ -81,7 +84,10 @@ function matching(hosts: KnownHosts, name: string): readonly KnownHostsLine[] {
   ];
 }
 
-/** A negated pattern that matches rules the whole line out, wherever it stands. */
+/**
+ * Matches a name against comma-separated patterns. A matching negated pattern excludes the line regardless of its
+ * position.
+ */
 function matchesPatterns(patterns: string, name: string): boolean {
   let matches = false;
   for (const pattern of patterns.toLowerCase().split(",")) {
@@ -94,8 +100,8 @@ function matchesPatterns(patterns: string, name: string): boolean {
 }
 
 /**
- * `*` and `?` only, and never exponential, because patterns come from a repository. No `namePattern` of the kit: a bracket is itself
- * here, as in `[node]:2222`.
+ * Matches `*` and `?` wildcards without exponential backtracking, since patterns come from the repository. Brackets are
+ * literal, as in `[node]:2222`.
  */
 function matchesPattern(pattern: string, name: string): boolean {
   let star = -1;

@@ -1,35 +1,38 @@
 import type { Readable } from "node:stream";
 import type { Reply } from "../../shell/reply.ts";
 
-/** A login on a node, whatever program made it. `close` is told once, of whichever side ended it. */
+/** An authenticated SSH connection, through ssh2 or OpenSSH. It emits `close` once, whichever side ends it. */
 export interface Link {
-  /** Runs a command in the account's login shell; nothing was sent when it did not open within that time. */
+  /** Runs a command in the user's login shell. If the session does not open within `withinMs`, nothing was sent. */
   run(command: string, withinMs: number, output: Output): Promise<Session | Unopened>;
-  /** The same in front of the person at this process's terminal. Gives its exit status; 255 where it was cut off, as ssh(1) has it. */
+  /**
+   * Runs a command attached to this process's terminal. Returns its exit status, or 255 if the connection drops, as ssh
+   * does.
+   */
   attach(command: string): Promise<number>;
   end(): void;
   once(event: "close", listener: () => void): unknown;
   removeListener(event: "close", listener: () => void): unknown;
 }
 
-/** Hears both streams from their first byte. */
+/** Callbacks that receive a remote command's stdout and stderr. */
 export interface Output {
   readonly out: (piece: Buffer) => void;
   readonly err: (piece: Buffer) => void;
 }
 
 export interface Session {
-  /** `taken`: the node's side has room for more. */
+  /** Writes to the command's stdin, and calls `taken` when the connection can accept more. */
   write(piece: Buffer, taken: () => void): void;
   endInput(): void;
-  /** How the remote process ended, as far as it is known. */
+  /** Returns the exit status of the remote process, if it is known. */
   exit(): Reply["exit"];
-  /** It ended in order, and all its output was heard. */
+  /** Resolves when the session has ended normally and all its output has been received. */
   readonly ended: Promise<void>;
   close(): void;
 }
 
-/** The session never began: nothing was sent. */
+/** An SSH session that failed to open, so nothing was sent. */
 export interface Unopened {
   readonly kind: "unopened";
   readonly why: "no-answer" | "link-lost" | "refused";

@@ -5,27 +5,30 @@ import type { Reply } from "../../shell/reply.ts";
 import type { Link, Output, Session, Unopened } from "./link.ts";
 
 export interface Conversation {
-  /** For the login shell (reply.ts: loginCommand). */
+  /** The command for the login shell, as built by `loginCommand`. */
   readonly command: string;
   readonly script: string;
   /** Sent on stdin after the script, once the script has started. */
   readonly upload?: FileContent;
   readonly boundary: string;
   readonly openTimeoutMs: number;
-  /** Without a byte either way for so long, the node counts as silent; noise before the answer begins does not count. */
+  /**
+   * How long the node may be idle before it counts as unresponsive. Output before the reply begins does not reset the
+   * timer.
+   */
   readonly idleTimeoutMs: number;
-  /** All that the exchange may take: a node that goes on dripping bytes must not hold up the run. */
+  /** The limit for the whole exchange, so that a node that trickles output cannot stall the run. */
   readonly longestMs: number;
-  /** Bytes that the answer may have, noise included: a node that sends more is cut off, so that none exhausts the controller's memory. */
+  /** The maximum size of all output. A node that sends more is cut off, to protect the controller's memory. */
   readonly maxBytes: number;
   readonly onStep: (index: number) => void;
 }
 
-/** Bytes kept of each end of stderr. */
+/** The number of bytes to keep from the start and from the end of stderr. */
 const STDERR_KEPT = 8 * 1024;
-/** Longer timers fire at once. */
+/** The longest delay that `setTimeout` supports. Longer timers fire immediately. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
-/** Sends one script and takes its answer. Settles once; whatever comes later is ignored. */
+/** Sends a script to a node and collects its reply. Output that arrives after the result is ignored. */
 export async function runScript(link: Link, talk: Conversation): Promise<Reply | Unopened> {
   const answer = answerTo(talk);
   const session = await link.run(talk.command, talk.openTimeoutMs, answer);
@@ -61,7 +64,7 @@ function exchange(link: Link, session: Session, talk: Conversation, answer: Answ
         begin();
       }
     });
-    // Of a link that is lost its own event comes first.
+    // If the connection is lost, its `close` event fires before this and settles the result as `lost`.
     void session.ended.then(() => settle("exited"));
     const goOn = (): boolean => {
       if (waiting) timer.refresh();
@@ -99,7 +102,7 @@ type Progress = "noise" | "begun" | "complete" | "overflow";
 interface Answer extends Output {
   frame(): Frame;
   errors(): string;
-  /** Called after each piece, and at once for what came before; null: nothing more is taken. */
+  /** Sets the listener, which is called immediately and after each chunk. Passing null discards further output. */
   whenHeard(listener: ((progress: Progress) => void) | null): void;
 }
 
@@ -130,7 +133,7 @@ function answerTo(talk: Conversation): Answer {
   };
 }
 
-/** Keeps the beginning and the end. */
+/** Returns a buffer that keeps only the start and the end of stderr. */
 function stderrKeeper(): { push(text: string): void; text(): string } {
   let head = "";
   let tail = "";

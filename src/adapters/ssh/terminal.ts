@@ -5,7 +5,9 @@ import { isFailure } from "./connect-failure.ts";
 import { type ConnectionOptions, openConnections } from "./connections.ts";
 import type { Link } from "./link.ts";
 
-/** The same login, host keys and jump hosts as every run has; a connection for each call, closed with it. */
+/**
+ * Implements the `Terminal` port with the same SSH settings as a run. Each call opens and closes its own connection.
+ */
 export function sshTerminal(options: ConnectionOptions): Terminal {
   return {
     attach: (target, line) => withLink(options, target, (link) => link.attach(line)),

@@ -30,8 +30,8 @@ import type { Unopened } from "./link.ts";
 import { type Conversation, runScript } from "./run-script.ts";
 
 /**
- * Reaches nodes over SSH (DESIGN §7): one connection each, one script a call. Whatever keeps a node from answering is an
- * outcome. Without a key that can be used the run ends where it needs the first node: that is no news of any.
+ * Implements the `Transport` port over SSH, with one connection per node and one script per call. Node failures are
+ * returned as outcomes, but a missing or unusable key aborts the run on first use.
  */
 export async function sshTransport(options: ConnectionOptions): Promise<Transport> {
   const opened = await openConnections(options);
@@ -52,7 +52,10 @@ export async function sshTransport(options: ConnectionOptions): Promise<Transpor
   };
 }
 
-/** A node that was still answering when its time was over is left alone for the rest of the run: it holds one place once. */
+/**
+ * Returns a wrapper that skips a node for the rest of the run once it has exceeded its time limit, so that it delays
+ * the run only once.
+ */
 function untilLate() {
   const late = new Map<string, NodeFailure>();
   return async <Answer extends Observation | ChangeResult | Confirmation>(
@@ -95,7 +98,7 @@ async function askReadOnly(
 }
 
 const BOOT_MS = 600_000;
-/** Polls over an open connection cost nothing. */
+/** The polling interval while a connection is open, when polls are cheap. */
 const POLL_MS = 1000;
 /**
  * `ufw limit` rejects the sixth connection within 30 seconds, and each rejected attempt extends the ban. These pauses
@@ -104,7 +107,7 @@ const POLL_MS = 1000;
 const FIRST_RECONNECT_MS = 4000;
 const RECONNECT_MS = 10_000;
 const RATE_LIMIT = { connections: 5, windowMs: 31_000 };
-/** A machine that goes down in the middle of an answer says nothing more. */
+/** A short idle timeout for polls, because a rebooting machine can go silent in the middle of a reply. */
 const BOOT_SILENCE_MS = 5000;
 
 async function patiently(
@@ -125,7 +128,7 @@ async function patiently(
       if (isBack(observation.facts, patience)) return observeAfterBoot(pool, target, queries);
       pauseMs = POLL_MS;
     } else {
-      // Another machine answers there: that does not pass.
+      // A host key error means that a different machine is answering, so waiting will not help.
       if (observation.outcome.startsWith("host-key-")) return observation;
       pauseMs = failures.push(observation) === 1 ? FIRST_RECONNECT_MS : RECONNECT_MS;
     }
@@ -138,7 +141,10 @@ function isBack({ identity, undone }: NodeFacts, patience: Patience): boolean {
   return ![...undone.values()].some(({ state }) => state === "armed" || state === "undoing");
 }
 
-/** sshd drops clients whose logins keep failing, which would hide the cause. */
+/**
+ * Picks the failure to report after waiting. An earlier login failure wins, because sshd later drops such clients and
+ * hides the cause.
+ */
 function waitFailure(last: Observation, failures: readonly NodeFailure[], waitedMs: number): NodeFailure {
   if (last.kind === "observed")
     return {
@@ -150,7 +156,10 @@ function waitFailure(last: Observation, failures: readonly NodeFailure[], waited
   return failures.findLast(({ outcome }) => outcome === "auth-failed") ?? last;
 }
 
-/** sshd answers long before other services have started. A boot that never finishes is judged as it is. */
+/**
+ * Waits for the boot to finish before checking the node, since sshd starts before other services. After the timeout it
+ * checks anyway.
+ */
 async function observeAfterBoot(pool: ConnectionPool, target: NodeTarget, queries: NodeQueries): Promise<Observation> {
   const end = performance.now() + BOOT_SECONDS * 1000;
   while (performance.now() < end) {
@@ -161,7 +170,10 @@ async function observeAfterBoot(pool: ConnectionPool, target: NodeTarget, querie
   return observe(pool, target, queries);
 }
 
-/** Several confirmations in a row can trip a firewall's rate limit. That is no lockout, so the limit is waited out. */
+/**
+ * Returns a `confirm` function that waits out a firewall's rate limit, which repeated connections can trigger, instead
+ * of reporting a lockout.
+ */
 function pacedConfirmations(pool: ConnectionPool): Transport["confirm"] {
   const connected = new Map<string, readonly number[]>();
   return async (target, visit) => {
@@ -242,7 +254,9 @@ async function upload(pool: ConnectionPool, target: NodeTarget, content: FileCon
   return result === "received" ? null : stateDirectoryFailure(result === "full", lastWords(reply));
 }
 
-/** One round trip. A connection that had died while it was idle is replaced: nothing had been sent on it. `anew`: one of its own. */
+/**
+ * Sends one script, replacing a pooled connection that died while idle. If `anew` is true, it uses a new connection.
+ */
 async function ask(
   pool: ConnectionPool,
   target: NodeTarget,
@@ -283,12 +297,14 @@ function unopenedFailure(unopened: Unopened, target: NodeTarget): NodeFailure {
   }
 }
 
-/** A look takes a second or two. Checks and files that are shipped for them may take their time. */
+/** Returns the time limit for checking a node. Custom checks extend it, and payload uploads remove it. */
 function longestCheckMs({ checks, payloads }: NodeQueries): number {
   return payloads.length > 0 ? Number.POSITIVE_INFINITY : 60_000 + checks.length * 1000 * CHECK_SECONDS;
 }
 
-/** The longest a change can be quiet: a step of several slow programs, or an older run that has to stop first. */
+/**
+ * Returns how long a change may produce no output, allowing for slow steps and for an older run that must stop first.
+ */
 function longestSilenceMs(request: ChangeRequest): number {
   const operations = Math.max(1, ...request.steps.map((step) => step.operations.length));
   const rounds = Math.max(2, operations * stepsPerProgress(request));

@@ -5,7 +5,7 @@ import type { Download } from "../../ports/download.ts";
 const MAX_BYTES = 150 * 1024 * 1024;
 const WITHIN_MS = 10 * 60_000;
 
-/** Each program once a run, however many nodes want it. */
+/** Returns a downloader that fetches each artifact only once per run, however many nodes need it. */
 export function createDownloader(): Download {
   const known = new Map<string, ReturnType<Download>>();
   return (artifact) => {

@@ -1,18 +1,18 @@
 import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 
-/** What programs that are started here may know: how to find things, to reach an agent and to ask for a passphrase. */
+/** Matches the variables that child processes inherit, such as paths, locale, proxies and the SSH agent. */
 const FOR_CHILDREN =
   /^(PATH|HOME|USER|LOGNAME|SHELL|TMPDIR|TERM|TZ|LANG|LANGUAGE|LC_\w+|DISPLAY|XDG_\w+|SSH_(AUTH_SOCK|AGENT_PID|ASKPASS|ASKPASS_REQUIRE)|SSL_CERT_(FILE|DIR)|(HTTPS?|NO|ALL)_PROXY)$/i;
 
-/** What this process and its libraries read later besides. */
+/** Matches the additional variables that this process and its libraries read later. */
 const FOR_ITSELF =
   /^(CI|COLUMNS|LINES|COLORTERM|FORCE_COLOR|NO_COLOR|ROLLCALL_DEBUG|(NODE|GIT|RUNNER)_\w+|GITHUB_(?!TOKEN$)\w+)$/;
 
 let given: NodeJS.ProcessEnv | null = null;
 
 /**
- * Called once, before anything else: the fleet's key, tokens and secrets leave the environment of this process, so that no
- * program that it starts inherits them or finds them under /proc.
+ * Moves keys, tokens and secrets out of `process.env`, so that child processes can neither inherit them nor read them
+ * from /proc. Call it once at startup.
  */
 export function takeEnvironment(): void {
   given = { ...process.env };
@@ -21,7 +21,7 @@ export function takeEnvironment(): void {
   wipe(taken);
 }
 
-/** As the caller gave it, credentials included: for who reads a key or a secret. */
+/** Returns the original environment including credentials, for code that reads keys or secrets. */
 export function givenEnvironment(): NodeJS.ProcessEnv {
   return given ?? process.env;
 }
@@ -31,14 +31,14 @@ export function childEnvironment(environment: NodeJS.ProcessEnv): NodeJS.Process
 }
 
 /**
- * The kernel shows every process of the same account the environment as it was at the start. It is overwritten where it lies;
- * elsewhere than on Linux, or where the kernel forbids that, it stays.
+ * Erases the variables' values from /proc/self/environ, where other processes of the same user could read them. It does
+ * nothing if the system does not allow that.
  */
 function wipe(names: ReadonlySet<string>): void {
   try {
     const lines = readFileSync("/proc/self/environ", "latin1").split("\0");
     const status = readFileSync("/proc/self/stat", "latin1");
-    // proc(5): env_start is the 50th field, and the first two end with the last bracket.
+    // `env_start` is field 50 in proc(5), and field 3 follows the last parenthesis.
     let at = Number(status.slice(status.lastIndexOf(")") + 2).split(" ")[47]);
     const memory = openSync("/proc/self/mem", "r+");
     for (const line of lines) {
@@ -48,6 +48,6 @@ function wipe(names: ReadonlySet<string>): void {
     }
     closeSync(memory);
   } catch {
-    // Nothing rests on it alone: no text of the repository runs here.
+    // Wiping is only defense in depth, because no code from the repository runs on the controller.
   }
 }

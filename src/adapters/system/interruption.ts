@@ -12,7 +12,10 @@ export function onForcedStop(cleanup: () => Promise<void>): () => void {
   return () => void cleanups.delete(cleanup);
 }
 
-/** Tells `work` about the first signal, so that it can stop at a safe point. A second signal runs the cleanups and ends the process. */
+/**
+ * Runs `work` with a flag that the first SIGINT or SIGTERM sets, so that it can stop safely. A second signal runs the
+ * cleanups and exits.
+ */
 export async function untilInterrupted<Answer>(work: (interrupted: () => boolean) => Promise<Answer>): Promise<Answer> {
   let asked = false;
   let stopping = false;

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 
-/** Who holds the fleet's lock, for people: who started the workflow and its run, else who at which machine. One line. */
+/** Returns a one-line description of this lock holder: the user with the workflow run's URL, or `user@host`. */
 export function holderText(actor: string, environment: NodeJS.ProcessEnv): string {
   const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository, GITHUB_RUN_ID: run } = environment;
   const isWorkflow = server !== undefined && repository !== undefined && run !== undefined;

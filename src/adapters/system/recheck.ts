@@ -3,7 +3,7 @@ import type { Recheck } from "../../ports/recheck.ts";
 
 type Answer = Awaited<ReturnType<Recheck["run"]>>;
 
-/** Probes of down verdicts, sent from this machine (DESIGN §3). `timeLimit`: milliseconds for each. */
+/** Probes nodes that are marked down, over TCP or HTTP from this machine. `timeLimit` is in milliseconds per probe. */
 export function networkRecheck({ timeLimit = 10_000 }: { readonly timeLimit?: number } = {}): Recheck {
   return {
     run: (probe, address) =>
@@ -24,7 +24,7 @@ function connects(host: string, port: number, timeout: number): Promise<Answer> 
   });
 }
 
-/** Any answer but an error passes; a redirect is an answer, and is not followed. */
+/** Probes a URL. Any status below 400 passes, and redirects are not followed. */
 async function responds(url: string, timeLimit: number): Promise<Answer> {
   try {
     const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(timeLimit) });

@@ -1,6 +1,6 @@
 /**
- * The one way to stdout and stderr. GitHub's runner looks for commands in all that a step prints on either, and nodes and the
- * repository have written some of it. Colours stay; no other sequence reaches a terminal.
+ * Writes text that may come from nodes or the repository. It disables GitHub workflow commands and all terminal escapes
+ * except colours.
  */
 export function writeText(stream: NodeJS.WritableStream, text: string): void {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the character that begins a sequence is what is looked for

@@ -2,10 +2,13 @@ import type { ProgressEvent } from "../../model/progress-event.ts";
 import type { Progress } from "../../ports/progress.ts";
 import { writeText } from "./streams.ts";
 
-/** Lines of nodes at work that a terminal shows at one time. */
+/** The maximum number of active nodes to show in the live display. */
 const SHOWN = 8;
 
-/** Live lines on a terminal that can move its cursor, one plain line an event elsewhere. Both on stderr: stdout is for the answer. */
+/**
+ * Reports progress as a live display on a terminal, or as one line per event elsewhere. Callers pass stderr, since
+ * stdout has the result.
+ */
 export async function terminalProgress(stream: NodeJS.WriteStream): Promise<Progress> {
   const live = stream.isTTY && process.env.CI === undefined && process.env.TERM !== "dumb";
   return live ? liveProgress(stream) : plainProgress(stream);
@@ -25,7 +28,7 @@ function plainProgress(stream: NodeJS.WritableStream): Progress {
 }
 
 async function liveProgress(stream: NodeJS.WriteStream): Promise<Progress> {
-  // It measures letters, and takes as long to load as all the rest.
+  // log-update is imported on demand because it takes as long to load as the rest of the program.
   const { createLogUpdate } = await import("log-update");
   const show = createLogUpdate(stream);
   const tally = new Tally();
@@ -38,7 +41,7 @@ async function liveProgress(stream: NodeJS.WriteStream): Promise<Progress> {
   };
 }
 
-/** What is known of the run so far. */
+/** Accumulates progress events into the current status of the run. */
 class Tally {
   #total = 0;
   #finished = 0;
@@ -49,7 +52,7 @@ class Tally {
   add(event: ProgressEvent): void {
     switch (event.kind) {
       case "begin":
-        // An apply begins twice: with its waves, then with what else differs.
+        // The counters are reset because `apply` has two phases: its waves, and then the remaining drift.
         this.#finished = 0;
         this.#wave = "";
         this.#total = event.nodes.length;
@@ -70,7 +73,7 @@ class Tally {
       case "finished":
         this.#busy.delete(event.node);
         this.#finished++;
-        // A run may turn to a node again, for what else is due there.
+        // A run can visit a node more than once, so the finished count may exceed the initial total.
         this.#total = Math.max(this.#total, this.#finished);
     }
   }

@@ -2,7 +2,10 @@ import type { Webhook } from "../../ports/webhook.ts";
 
 const WAIT_MS = 10_000;
 
-/** One POST in the structured mode of CloudEvents over HTTP; null: it was taken. The address may be a secret and is in no message. */
+/**
+ * Posts a CloudEvent in structured mode. Returns null on success, or an error message that omits the possibly secret
+ * URL.
+ */
 export const postEvent: Webhook = async (url, event) => {
   try {
     const { ok, status } = await fetch(url, {

@@ -2,26 +2,29 @@ import { readFile } from "node:fs/promises";
 import { type Certificate, readCertificate } from "../../../kit/ssh/certificate.ts";
 import { type Signer, SignerError, signCertificate } from "./signer.ts";
 
-/** A certificate of the controller's key. */
+/** An SSH user certificate for the controller's key. */
 export interface KeyCertificate {
-  /** For messages. */
+  /** Where the certificate came from, for error messages. */
   readonly source: string;
-  /** `TYPE BASE64`, and what it says. */
+  /** The certificate in the text form `TYPE BASE64`. */
   readonly line: string;
   readonly value: Certificate;
 }
 
-/** Why there is none, in one line. */
+/** A one-line explanation of why no certificate is available. */
 interface NoCertificate {
   readonly message: string;
 }
 
 export interface Certificates {
-  /** The one to log in with, asked for each connection: a run may last longer than a certificate. */
+  /**
+   * Returns the certificate for logging in as `user`. It is called for each connection, because a certificate can
+   * expire during a run.
+   */
   for(user: string): Promise<KeyCertificate | NoCertificate>;
 }
 
-/** Read anew for each connection, since whoever renews it writes the same file. */
+/** Provides a certificate from a file. The file is reread for each connection, so that renewals are picked up. */
 export function certificateFile(file: string, source: string): Certificates {
   return {
     async for() {
@@ -34,7 +37,10 @@ export function certificateFile(file: string, source: string): Certificates {
   };
 }
 
-/** One for each account, and a new one when a quarter of its time is left. A signer that refuses is not asked again in this run. */
+/**
+ * Requests a certificate for each user and renews it when a quarter of its lifetime remains. A refusal is cached for
+ * the run.
+ */
 export function signedCertificates(signer: Signer, key: string): Certificates {
   const known = new Map<string, { answer: Promise<KeyCertificate | NoCertificate>; until: number }>();
   return {

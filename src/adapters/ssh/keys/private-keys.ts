@@ -3,29 +3,29 @@ import { readFile } from "node:fs/promises";
 import ssh2 from "ssh2";
 import { type Certificates, certificateFile, signedCertificates } from "./certificates.ts";
 
-/** What is offered to a node, in this order: what was named for rollcall first, then what an agent holds. */
+/** The SSH keys to offer to a node, in order: those configured for rollcall, then those in the agent. */
 export interface PrivateKeys {
   readonly kind: "keys";
   readonly offers: readonly Offer[];
-  /** Of one of them; null: there is none. */
+  /** The certificates for one of the keys, or null if there are none. */
   readonly certificates: Certificates | null;
 }
 
 export interface Offer {
-  /** For messages: which variable it comes from. */
+  /** The environment variable that provided the key, for error messages. */
   readonly source: string;
   readonly method:
     | { readonly type: "publickey"; readonly key: string }
     | { readonly type: "agent"; readonly agent: string };
 }
 
-/** Said before anything is connected. */
+/** A problem with the SSH keys, reported before any connection is made. */
 export interface KeyTrouble {
   readonly kind: "trouble";
   readonly message: string;
 }
 
-/** Reads the keys that the environment names (DESIGN §5); one that cannot be used is trouble even when another could. */
+/** Reads the SSH keys named by the environment. An unusable key is an error even if another one would work. */
 export async function readPrivateKeys(environment: NodeJS.ProcessEnv): Promise<PrivateKeys | KeyTrouble> {
   const offers: Offer[] = [];
   let signed: Certificates | null = null;
@@ -58,7 +58,7 @@ export async function readPrivateKeys(environment: NodeJS.ProcessEnv): Promise<P
   return trouble("no SSH key: set ROLLCALL_SSH_KEY_FILE or ROLLCALL_SSH_KEY, or start an ssh-agent");
 }
 
-/** The file that is named, or the one that ssh-keygen writes beside a key. */
+/** Finds the certificate in ROLLCALL_SSH_CERT_FILE, or else in the `-cert.pub` file next to the key. */
 async function certificatesFor({
   ROLLCALL_SSH_CERT_FILE: named,
   ROLLCALL_SSH_KEY_FILE: key,
@@ -71,8 +71,8 @@ async function certificatesFor({
 }
 
 /**
- * What lets the keys in that the environment names, as lines of authorized_keys: `TYPE BASE64` for each, or the authority of
- * their certificate.
+ * Returns the authorized_keys lines that admit the environment's keys, or a `cert-authority` line if they have a
+ * certificate.
  */
 export async function publicKeys(environment: NodeJS.ProcessEnv): Promise<readonly string[] | KeyTrouble> {
   const keys = await readPrivateKeys({ ...environment, SSH_AUTH_SOCK: "", ROLLCALL_SSH_SIGNER: "" });
@@ -91,7 +91,10 @@ export async function publicKeys(environment: NodeJS.ProcessEnv): Promise<readon
   });
 }
 
-/** A fresh ed25519 key. Now and then ssh2 writes one that nobody can read: a number that begins with a zero byte comes out short. */
+/**
+ * Generates an ed25519 key pair. It retries because ssh2 occasionally drops a leading zero byte and produces an invalid
+ * key.
+ */
 export function newKeyPair(comment = ""): { readonly private: string; readonly public: string } {
   for (;;) {
     const pair = ssh2.utils.generateKeyPairSync("ed25519", { comment });
@@ -104,7 +107,7 @@ function trouble(message: string): KeyTrouble {
   return { kind: "trouble", message };
 }
 
-/** Secrets lose their last newline and gain carriage returns on their way through forms and variables. */
+/** Normalizes a key's line endings. Web forms and variables often add carriage returns and drop the final newline. */
 function tidied(text: string): string {
   return `${text.replaceAll("\r", "").trim()}\n`;
 }

@@ -1,9 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { publicKey } from "../../../kit/ssh/public-key.ts";
 
-/** A certificate authority that signs the key of one run, because it knows the job by its identity token (docs/certificates.md). */
+/**
+ * An SSH certificate authority that signs a run's key in exchange for the job's identity token (see
+ * docs/certificates.md).
+ */
 export interface Signer {
-  /** `https://CA/1.0/ssh/sign` of step-ca, or `https://VAULT/v1/MOUNT/sign/ROLE` of Vault. */
+  /** The signing endpoint: `https://CA/1.0/ssh/sign` for step-ca, or `https://VAULT/v1/MOUNT/sign/ROLE` for Vault. */
   readonly url: string;
   readonly environment: NodeJS.ProcessEnv;
 }
@@ -11,7 +14,10 @@ export interface Signer {
 const WAIT_MS = 10_000;
 const TRIES = 3;
 
-/** `TYPE BASE64` of a certificate that lets this key in as `user`. Throws a {@link SignerError}. */
+/**
+ * Requests a certificate that lets `key` log in as `user`, and returns it as `TYPE BASE64`. Throws a {@link
+ * SignerError} on failure.
+ */
 export async function signCertificate({ url, environment }: Signer, key: string, user: string): Promise<string> {
   const address = addressOf(url);
   const token = (): Promise<string> => identityToken(address.origin, environment);
@@ -28,17 +34,17 @@ export async function signCertificate({ url, environment }: Signer, key: string,
   return textAt(await post(address, async () => request, textAt(login, "auth", "client_token")), "data", "signed_key");
 }
 
-/** One line that names no token. */
+/** A failure to obtain a certificate. The message is one line and never contains a token. */
 export class SignerError extends Error {}
 
-/** The token says who we are: it goes to nobody in the clear. */
+/** Parses the signer's URL. It must use HTTPS or loopback, so that the identity token is never sent in plaintext. */
 function addressOf(url: string): URL {
   const address = URL.canParse(url) ? new URL(url) : null;
   if (address?.protocol === "https:" || address?.hostname === "127.0.0.1") return address;
   throw new SignerError("ROLLCALL_SSH_SIGNER is no https:// address");
 }
 
-/** GitHub makes one for each question; other systems put one into the environment. It is for this signer alone. */
+/** Returns the job's OIDC token from ROLLCALL_ID_TOKEN, or requests a new one for `audience` from GitHub Actions. */
 async function identityToken(audience: string, environment: NodeJS.ProcessEnv): Promise<string> {
   const { ROLLCALL_ID_TOKEN, ACTIONS_ID_TOKEN_REQUEST_URL: url, ACTIONS_ID_TOKEN_REQUEST_TOKEN: secret } = environment;
   if (ROLLCALL_ID_TOKEN) return ROLLCALL_ID_TOKEN;
@@ -55,7 +61,7 @@ function post(address: URL, body: () => Promise<object>, token?: string): Promis
   return ask(address, async () => ({ method: "POST", headers, body: JSON.stringify(await body()) }));
 }
 
-/** Asked again while nobody answers or the server is in trouble: signing twice harms nobody. */
+/** Sends a request, retrying on network and server errors. Signing a key twice is harmless. */
 async function ask(address: URL, request: () => Promise<RequestInit>): Promise<unknown> {
   for (let attempt = 1; ; attempt++) {
     const answer = await fetch(address, {
@@ -73,7 +79,7 @@ async function ask(address: URL, request: () => Promise<RequestInit>): Promise<u
   }
 }
 
-/** step-ca and Vault say why, the one in `message`, the other in `errors`. */
+/** Extracts the error text from a response. step-ca puts it in `message`, and Vault in `errors`. */
 async function reasonIn(answer: Response): Promise<string> {
   const { message, errors } = ((await answer.json().catch(() => null)) ?? {}) as {
     message?: unknown;

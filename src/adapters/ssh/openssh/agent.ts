@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { start } from "./program.ts";
 
 /**
- * An agent of our own at `socket` that holds these keys, so that none is written to a disk. It ends some seconds after this
- * process at the latest, even a killed one: the program that it serves waits for the end of its input.
+ * Starts a private ssh-agent that holds the keys, so that they are never written to disk. Returns a function that stops
+ * it. The agent also exits a few seconds after this process dies.
  */
 export async function startAgent(socket: string, keys: readonly string[]): Promise<() => void> {
   const agent = start("ssh-agent", ["-a", socket, "/bin/sh", "-c", "echo $SSH_AGENT_PID; exec cat >/dev/null"]);

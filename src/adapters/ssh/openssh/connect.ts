@@ -18,13 +18,13 @@ export interface OpensshSetting {
   readonly knownHosts: KnownHosts;
   readonly keys: PrivateKeys;
   readonly keepaliveIntervalMs: number;
-  /** ROLLCALL_SSH_CONFIG; null: no ssh_config is read, not even the user's. */
+  /** The file named by ROLLCALL_SSH_CONFIG, or null to read no ssh_config at all, not even the user's. */
   readonly configFile: string | null;
 }
 
 /**
- * The same by the program `ssh`, for certificates, authorities of host keys, hardware keys and proxies of the controller.
- * One connection a node stands in the background, and each session goes through its socket.
+ * Creates a connection pool that uses the OpenSSH client, which supports certificates, hardware keys and proxies. Each
+ * node has one master connection that its sessions share.
  */
 export function opensshConnections(setting: OpensshSetting): ConnectionPool {
   let preparing: Promise<Workplace> | undefined;
@@ -63,7 +63,7 @@ interface Workplace {
   remove(): Promise<void>;
 }
 
-/** All that `ssh` may know: nothing of the user's own settings, and no host that `roster/known_hosts` does not list. */
+/** Creates the temporary files and options for `ssh`, which exclude the user's own settings and known hosts. */
 async function prepare({ knownHosts, keys, keepaliveIntervalMs, configFile }: OpensshSetting): Promise<Workplace> {
   await requireSsh();
   if (configFile !== null) await refuseCommitted(configFile);
@@ -105,7 +105,10 @@ async function prepare({ knownHosts, keys, keepaliveIntervalMs, configFile }: Op
   };
 }
 
-/** An ssh_config names programs that run here, where the key is: who writes the repository must not write it (DESIGN §8). */
+/**
+ * Rejects an ssh_config that is in a git repository. It can run programs on the controller, so committers must not
+ * control it.
+ */
 async function refuseCommitted(file: string): Promise<void> {
   const path = await realpath(file).catch((error: NodeJS.ErrnoException) => {
     const hint = "name a readable file, or unset ROLLCALL_SSH_CONFIG";
@@ -124,7 +127,9 @@ function wordsFor(target: NodeTarget, bastion: OpensshLink | null): string[] {
   return [...through, ...option("HostName", address), "-p", String(port), "-l", user, "--", address];
 }
 
-/** A channel of the bastion's connection. The address and its port are letters, digits and `.:_-%`, but a shell reads them. */
+/**
+ * Builds the ProxyCommand that tunnels through the bastion's connection. Each word is quoted because a shell runs it.
+ */
 function proxyCommand({ address, port }: NodeTarget, bastion: OpensshLink): string {
   return ["ssh", "-W", `[${address}]:${port}`, ...bastion.through].map(proxyWord).join(" ");
 }

@@ -8,27 +8,27 @@ import type { OpensshMaster } from "./login.ts";
 import { option, start } from "./program.ts";
 
 export interface OpensshLink extends Link {
-  /** Words for `ssh` that lead over this connection; without it they must not make one of their own. */
+  /** The `ssh` arguments that reuse this connection and never fall back to opening a new one. */
   readonly through: readonly string[];
 }
 
-/** What `ssh` ends with when it has no exit status of the node. */
+/** The exit code of `ssh` when it has no exit status from the remote command. */
 const NO_STATUS = 255;
-/** `ssh -v` says so when the node has opened a session. */
+/** Matches the line that `ssh -v` prints once the session is open. */
 const OPENED = /debug1: mux_client_request_session: master session id: \d+\r?\n/m;
 
 const LONGEST_LINE = 200;
-/** More than `ssh -v` says until then. */
+/** The maximum `ssh -v` output, in bytes, to accept before the session opens. */
 const LOG_KEPT = 64 * 1024;
 
-/** Sessions over a connection that stands behind `socket`. */
+/** Returns a `Link` that opens sessions through the OpenSSH control socket at `socket`. */
 export function opensshLink(stderr: OpensshMaster, socket: string): OpensshLink {
   const through = ["-F", "none", ...option("ControlPath", socket), "-o", "ProxyCommand=false", "--", "node"];
   return {
     through,
     run: (command, withinMs, output) => openSession({ through, command, socket }, withinMs, output),
     attach: async (command) => {
-      // In this process's own group, or the terminal would stop it.
+      // ssh must stay in the foreground process group, or the terminal would suspend it.
       const child = spawn("ssh", ["-tt", "-q", ...through, command], {
         stdio: "inherit",
         env: childEnvironment(process.env),
@@ -64,7 +64,8 @@ function openSession(
     const ended = new Promise<void>((end) => {
       child.on("close", async (code) => {
         clearTimeout(timer);
-        // Both a lost connection and a process that a signal ended are without a status: of the first the link tells itself.
+        // Exit code 255 means either a lost connection or a remote process killed by a signal. The control socket tells
+        // them apart.
         const lost = code === NO_STATUS && !(await tellMaster(socket));
         const why = lost ? "link-lost" : "refused";
         if (log !== null) resolve({ kind: "unopened", why, detail: "no session" });
@@ -86,7 +87,7 @@ function openSession(
     listenTo(child.stdout, output.out);
     listenTo(child.stderr, (piece) => {
       if (log === null) return output.err(piece);
-      // The node may write between its lines, and as much as it likes.
+      // Only the newest part of the log is searched, because the node can write any amount between ssh's lines.
       const from = Math.max(0, log.length - LONGEST_LINE);
       log += piece.toString("latin1");
       const line = OPENED.exec(log.slice(from));
@@ -98,11 +99,11 @@ function openSession(
   });
 }
 
-/** OpenSSH's PROTOCOL.mux: a greeting with its version, and the request that ends the connection. */
+/** The OpenSSH PROTOCOL.mux messages for the greeting and for closing the master connection. */
 const HELLO = [8, 0x00000001, 4];
 const TERMINATE = [8, 0x10000005, 0];
 
-/** Whether the connection still stands, told by its socket without a program. */
+/** Sends a request directly to the control socket. Returns false if the master connection is gone. */
 function tellMaster(socket: string, request: readonly number[] = []): Promise<boolean> {
   return new Promise((resolve) => {
     const master = connect(socket);

@@ -1,6 +1,9 @@
 import type { ConnectPhase } from "../connect-failure.ts";
 
-/** `ssh -v` says what it is doing in these words, which have not changed for twenty years. It has no other way to tell. */
+/**
+ * The `ssh -v` lines that mark each connection phase. ssh has no other way to report them, and they have been stable
+ * for decades.
+ */
 const PHASES: readonly (readonly [RegExp, ConnectPhase])[] = [
   [/^debug1: SSH2_MSG_SERVICE_ACCEPT received/m, "authentication"],
   [/^debug1: Remote protocol version/m, "key exchange"],
@@ -11,7 +14,7 @@ export function phaseOf(log: string): ConnectPhase {
   return PHASES.find(([words]) => words.test(log))?.[1] ?? "TCP connection";
 }
 
-/** Why a login failed. `gone`: something on the way there. */
+/** The cause of a failed login. `gone` covers any other loss of the connection. */
 export type LoginProblem = "host-key" | "keys-refused" | "algorithms" | "no-such-name" | "not-forwarded" | "gone";
 
 const PROBLEMS: readonly (readonly [RegExp, LoginProblem])[] = [
@@ -26,7 +29,7 @@ export function problemIn(log: string): LoginProblem {
   return PROBLEMS.find(([words]) => words.test(log))?.[1] ?? "gone";
 }
 
-/** What it says besides, in one line. */
+/** Returns the last line of the ssh log that is not debug output, for use in an error message. */
 export function lastLineOf(log: string): string {
   const lines = log.split(/\r?\n/).filter((line) => line !== "" && !/^(debug\d|OpenSSH_)/.test(line));
   return (lines.at(-1) ?? "no reason given")

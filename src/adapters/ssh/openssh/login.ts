@@ -12,24 +12,24 @@ import { lastLineOf, phaseOf, problemIn } from "./login-log.ts";
 import { endGroup, start } from "./program.ts";
 
 export interface LoginSetting {
-  /** Options and the host, as for every program that uses the connection. */
+  /** The `ssh` options and the destination. */
   readonly words: readonly string[];
   readonly identity: HostIdentity;
-  /** For the message of a node that refuses them. */
+  /** The offered keys, which the error message lists if the node rejects them. */
   readonly offers: readonly Offer[];
   readonly certificate: KeyCertificate | null;
   readonly timeoutMs: number;
 }
 
-/** Seconds that a connection stays without use, also after this process was killed. */
+/** How long an idle master connection stays open, even if this process is killed. */
 const KEPT_SECONDS = 60;
-/** Of what `ssh -v` says; a node can make it say much. */
+/** The maximum bytes of `ssh -v` output to keep, since a node can make it arbitrarily long. */
 const LOG_KEPT = 64 * 1024;
 
-/** The program holds its end of this open for as long as the connection stands. */
+/** The stderr pipe of an OpenSSH master process. It stays open for as long as the connection does. */
 export type OpensshMaster = NonNullable<ChildProcess["stderr"]>;
 
-/** A connection that stands in the background once the login has succeeded: then, and only then, `ssh -f` ends with 0. */
+/** Starts an OpenSSH master connection in the background. `ssh -f` exits with 0 only after a successful login. */
 export async function login(target: NodeTarget, setting: LoginSetting): Promise<OpensshMaster | ConnectFailure> {
   const master = ["-v", "-f", "-N", "-M", "-o", `ControlPersist=${KEPT_SECONDS}`];
   const { code, log, stderr } = await runLogin([...master, ...setting.words], setting.timeoutMs);
@@ -38,7 +38,7 @@ export async function login(target: NodeTarget, setting: LoginSetting): Promise<
   return loginFailure(target, log, setting);
 }
 
-/** `code`: null when its time was over. */
+/** Runs `ssh` until the login succeeds or fails. `code` is null if it timed out. */
 function runLogin(
   words: readonly string[],
   timeoutMs: number,
@@ -58,7 +58,7 @@ function runLogin(
       clearTimeout(timer);
       resolve({ code, log, stderr: child.stderr });
     };
-    // A login that failed closes its streams too; one that stands keeps them.
+    // After a successful login the background process keeps the streams open, so `exit` fires but `close` does not.
     child.on("exit", (code) => {
       if (code !== 0) return;
       child.stderr.removeAllListeners("data").resume();
@@ -77,7 +77,7 @@ async function loginFailure(target: NodeTarget, log: string, setting: LoginSetti
       const certificate = shown && readCertificate(`${shown.type} ${shown.base64}`);
       const presented = certificate?.key ?? shown;
       const verdicts = [presented, certificate?.authority].map((key) => key && verifyHostKey(setting.identity, key));
-      // A node can write these words itself, before it refuses the keys.
+      // The host key is valid, so the node itself printed this error before it rejected the login.
       if (verdicts[0] === "known" && !verdicts.includes("revoked"))
         return keysRefused(target, setting.offers, setting.certificate);
       const verdict = verdicts.includes("revoked") ? "revoked" : verdicts[0] === "changed" ? "changed" : "unknown";
@@ -101,7 +101,10 @@ async function loginFailure(target: NodeTarget, log: string, setting: LoginSetti
   }
 }
 
-/** Asks once more: `ssh` names the key of an unknown host only to a program that might know it. This one says what it heard. */
+/**
+ * Connects again to learn the host's key. `ssh` reveals an unknown key only to a KnownHostsCommand, so one is used to
+ * print it.
+ */
 async function presentedKey(setting: LoginSetting): Promise<PublicKey | undefined> {
   const listener = `KnownHostsCommand=/bin/sh -c "echo presented $0 >&2" %K`;
   const { log } = await runLogin(["-N", "-o", listener, ...setting.words], setting.timeoutMs);

@@ -2,30 +2,30 @@ import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "n
 import { Trouble } from "../../../kit/expected-error.ts";
 import { childEnvironment } from "../../system/environment.ts";
 
-/** OpenSSH's programs, found on the PATH. Their messages are read, so they speak English, and `sh` runs a ProxyCommand. */
+/** Starts an OpenSSH program. It forces English messages, which are parsed, and `/bin/sh` for any ProxyCommand. */
 export function start(
   program: "ssh" | "ssh-agent" | "ssh-add",
   words: readonly string[],
   more: NodeJS.ProcessEnv = {},
 ): ChildProcessWithoutNullStreams {
   const env = { ...childEnvironment(process.env), LC_ALL: "C", SHELL: "/bin/sh", ...more };
-  // In a process group of its own: Ctrl-C ends a run in order, and not the connections under it.
+  // A separate process group keeps Ctrl-C from killing the connections while the run shuts down gracefully.
   const child = spawn(program, words, { env, detached: true });
-  // One that ends early does not take all of its input; its exit status tells.
+  // The program may exit before it has read all input. The exit code reports any failure.
   child.stdin.on("error", () => {});
   return child;
 }
 
-/** With the proxy that it may have started. */
+/** Kills a child's whole process group, including any proxy that it started. */
 export function endGroup({ pid }: ChildProcess): void {
   try {
     if (pid !== undefined) process.kill(-pid, "SIGKILL");
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }
 
-/** Said before anything is connected. */
+/** Throws if the `ssh` program is not installed. */
 export async function requireSsh(): Promise<void> {
   const child = start("ssh", ["-V"]);
   const missing = await new Promise<Error | null>((resolve) => {
@@ -39,12 +39,12 @@ export async function requireSsh(): Promise<void> {
   throw new Trouble(message, { code: "openssh-missing", hint, cause: missing });
 }
 
-/** `KEY=value` for `-o`: no token in the value is expanded, and it may hold blanks. */
+/** Builds a `-o KEY="value"` option, escaping `%` so that ssh does not expand tokens in the value. */
 export function option(key: string, value: string): string[] {
   return ["-o", `${key}="${value.replaceAll("%", "%%")}"`];
 }
 
-/** A word for the shell that runs a ProxyCommand, which expands tokens first. */
+/** Quotes a word for a ProxyCommand, against both ssh's `%` expansion and the shell. */
 export function proxyWord(word: string): string {
   return `'${word.replaceAll("%", "%%").replaceAll("'", "'\\''")}'`;
 }

@@ -13,7 +13,7 @@ export interface ConnectSetting {
   readonly keepaliveIntervalMs: number;
 }
 
-/** SSH in this process, by the package ssh2: the cheapest way, for nodes that need nothing else. */
+/** Creates a connection pool that uses the ssh2 library in this process, which is cheaper than starting OpenSSH. */
 export function ssh2Connections({ knownHosts, keys, keepaliveIntervalMs }: ConnectSetting): ConnectionPool {
   const connectOnce: ConnectOnce<Ssh2Link> = async (target, bastion, timeoutMs) => {
     const deadline = performance.now() + timeoutMs;

@@ -4,10 +4,10 @@ import type { Client } from "ssh2";
 import type { NodeTarget } from "../../../model/node/node.ts";
 import { type ConnectFailure, connectFailure, connectTimedOut, place } from "../connect-failure.ts";
 
-/** How long a connection that was ended waits for the other side. */
+/** How long a closed socket waits for the peer before it is destroyed. */
 const FAREWELL_MS = 1000;
 
-/** A byte stream to the node's sshd, by TCP. */
+/** Opens a direct TCP connection to the node's sshd. */
 export function dialDirectly(target: NodeTarget, timeoutMs: number): Promise<Socket | ConnectFailure> {
   return new Promise((resolve) => {
     const socket = connect({ host: target.address, port: target.port });
@@ -17,9 +17,9 @@ export function dialDirectly(target: NodeTarget, timeoutMs: number): Promise<Soc
       resolve(result);
     };
     const timer = setTimeout(() => settle(connectTimedOut(target, "TCP connection")), timeoutMs);
-    // Stays for the socket's whole life: an error that nobody listens to would end the process.
+    // This listener is never removed, because an unhandled socket error would crash the process.
     socket.on("error", (error: NodeJS.ErrnoException) => settle(dialFailure(target, error.code ?? error.message)));
-    // A dead link never acknowledges its end, and would keep this process alive for a quarter of an hour.
+    // A dead peer never acknowledges the close, and the socket would keep this process alive for 15 minutes.
     socket.once("finish", () => setTimeout(() => socket.destroy(), FAREWELL_MS).unref());
     socket.once("connect", () => {
       socket.setNoDelay(true);
@@ -28,7 +28,7 @@ export function dialDirectly(target: NodeTarget, timeoutMs: number): Promise<Soc
   });
 }
 
-/** The same through a bastion: a channel of its connection that its sshd joins to the node's. */
+/** Opens a forwarded TCP channel to the node's sshd through a bastion. */
 export function dialThrough(bastion: Client, target: NodeTarget, timeoutMs: number): Promise<Duplex | ConnectFailure> {
   return new Promise((resolve) => {
     let waiting = true;
@@ -48,7 +48,7 @@ export function dialThrough(bastion: Client, target: NodeTarget, timeoutMs: numb
         settle(channel);
       });
     } catch {
-      lost(); // ssh2 throws when the connection is gone already
+      lost(); // ssh2 throws if the connection is already closed.
     }
   });
 }

@@ -22,10 +22,10 @@ export interface HandshakeSetting {
   readonly keepaliveIntervalMs: number;
 }
 
-/** Unanswered keepalives before a link counts as dead. */
+/** The number of unanswered keepalives after which a connection counts as dead. */
 const KEEPALIVE_COUNT = 6;
 
-/** SSH over a byte stream, up to the point where channels can be opened. The stream is the client's from then on. */
+/** Performs the SSH handshake and login over a stream. The returned client owns the stream. */
 export function handshake(
   stream: Duplex,
   target: NodeTarget,
@@ -45,9 +45,9 @@ export function handshake(
     };
     const timer = setTimeout(() => settle(connectTimedOut(target, phase)), setting.timeoutMs);
 
-    // The listeners stay for the client's whole life; after the handshake they hear and say nothing.
+    // These listeners stay attached to prevent unhandled errors. They have no effect after the handshake.
     client.on("error", (error: SshError) => {
-      // A broken agent is passed over by ssh2, which then tries what is left.
+      // An agent error is not fatal, because ssh2 goes on to try the remaining keys.
       if (error.level !== "agent") settle(refused ?? handshakeFailure(target, phase, error, setting.keys));
     });
     client.on("close", () => settle(refused ?? handshakeFailure(target, phase, new Error("closed"), setting.keys)));
@@ -78,10 +78,12 @@ export function handshake(
   });
 }
 
-/** `code` is a number when the server said why it ended the connection (RFC 4253 §11.1). */
+/** An ssh2 error. `code` is a number if the server sent a disconnect reason (RFC 4253, section 11.1). */
 type SshError = Error & { level?: string; code?: string | number };
 
-/** What costs least among what is safe: OpenSSH's own first choice costs 70 ms of CPU a connection (not in ssh2 anyway). */
+/**
+ * Secure SSH algorithms, cheapest first. OpenSSH's preferred key exchange costs 70 ms of CPU, and ssh2 lacks it anyway.
+ */
 const ALGORITHMS: Algorithms = {
   kex: [
     "curve25519-sha256",
@@ -111,8 +113,8 @@ const HOST_KEY_ALGORITHMS: Readonly<Record<string, readonly ServerHostKeyAlgorit
 };
 
 /**
- * Those of the known keys first, so that a node with several keys shows the one that is known; then the others, so that
- * the key of a node that has lost the known one can still be named.
+ * Orders host key algorithms so that the node presents a known key if it has one. The others follow, so that an error
+ * can show an unknown key.
  */
 function hostKeyAlgorithms(identity: HostIdentity): ServerHostKeyAlgorithm[] {
   const types = [...identity.keys.map((key) => key.type), ...Object.keys(HOST_KEY_ALGORITHMS)];

@@ -3,7 +3,7 @@ import type { Reply } from "../../../shell/reply.ts";
 import { type Link, listenTo, type Output, type Session, type Unopened } from "../link.ts";
 
 export interface Ssh2Link extends Link {
-  /** For the nodes behind it. */
+  /** The underlying ssh2 client, used to tunnel to nodes behind this one. */
   readonly client: Client;
 }
 
@@ -30,7 +30,7 @@ function openSession(client: Client, command: string, withinMs: number, output: 
     };
     const unopened = (why: Unopened["why"], detail: string) => settle({ kind: "unopened", why, detail });
     const lost = () => unopened("link-lost", "the connection was closed");
-    // On a half-open link the callback never comes.
+    // On a half-open connection, ssh2 never calls back.
     const timer = setTimeout(() => unopened("no-answer", "no answer"), withinMs);
     client.once("close", lost);
     try {
@@ -40,12 +40,15 @@ function openSession(client: Client, command: string, withinMs: number, output: 
         settle(sessionOf(channel, output));
       });
     } catch {
-      lost(); // ssh2 throws when the connection is gone already
+      lost(); // ssh2 throws if the connection is already closed.
     }
   });
 }
 
-/** Listens before anything else happens: an exit status can come in the same packet as the channel's opening. */
+/**
+ * Wraps an ssh2 channel. Listeners are attached synchronously, because the exit status can arrive together with the
+ * channel's opening.
+ */
 function sessionOf(channel: ClientChannel, output: Output): Session {
   let exit: Reply["exit"] = null;
   channel.on("exit", (code: number | null, signal?: string) => {
@@ -62,7 +65,7 @@ function sessionOf(channel: ClientChannel, output: Output): Session {
   };
 }
 
-/** ssh2 hands data to the socket without looking whether it takes any more. */
+/** Calls `then` once the socket has drained, because ssh2 ignores backpressure. */
 function whenDrained(channel: ClientChannel, then: () => void): void {
   const socket = socketOf(channel);
   if (socket?.writableNeedDrain === true) socket.once("drain", then);
@@ -74,13 +77,13 @@ interface SocketLike {
   once(event: "drain", listener: () => void): unknown;
 }
 
-/** ssh2 has no public way to its socket. */
+/** Finds the socket through ssh2's private fields, because it has no public accessor. */
 function socketOf(owner: object): SocketLike | undefined {
   const { _client, _sock } = owner as { _client?: object; _sock?: SocketLike };
   return _client === undefined ? _sock : socketOf(_client);
 }
 
-/** A channel that ends without a status was cut off. */
+/** Runs a command in a remote terminal. Returns 255 if the channel closes without an exit status. */
 async function attach(client: Client, command: string): Promise<number> {
   const { columns, rows } = process.stdout;
   const pty: PseudoTtyOptions = { term: process.env.TERM ?? "xterm", cols: columns, rows };
