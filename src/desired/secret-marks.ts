@@ -1,7 +1,10 @@
 import type { Declared } from "../resources/contract.ts";
 import { secretReferences, shownSecrets } from "../templates/jinja/secret-marks.ts";
 
-/** Notes the secrets in a resource's fields or in its rendered `text`. A file with one is private unless it states a mode. */
+/**
+ * Records the secrets used in a resource's fields or rendered `text`. A file with a secret gets mode 0600 unless it
+ * declares a mode.
+ */
 export function withSecretMarks(declared: Declared, text: string, statesMode: boolean): Declared {
   const marked = secretReferences(JSON.stringify(declared.spec) + text);
   if (marked.length === 0) return declared;

@@ -1,12 +1,12 @@
 import type { Node } from "./desired-state.ts";
 import { roleNamesOf } from "./roles/roles-of.ts";
 
-/** What a selector looks at. */
+/** The fields of a node that selectors can match. */
 export type Selectable = Pick<Node, "name" | "aliases" | "class" | "labels" | "os" | "roles" | "profiles" | "groups">;
 
 /**
- * Whether `all`, a name or alias, `class:NAME`, `role:NAME`, `profile:NAME` or `label:KEY=VALUE` stands for a node: in a parcel's `targets:` and a
- * resource's `only:`. `roles`: those that exist.
+ * Returns whether a selector matches a node. A selector is `all`, a name, an alias, or a `class:`, `role:`, `group:`,
+ * `profile:` or `label:` term. `roles` holds the roles that exist.
  */
 export function selects(written: string, node: Selectable, roles: { has(name: string): boolean }): boolean {
   if (written === "all") return true;
@@ -21,7 +21,7 @@ export function selects(written: string, node: Selectable, roles: { has(name: st
   return kind === "label" && at > 0 && Object.hasOwn(node.labels, key) && node.labels[key] === value.slice(at + 1);
 }
 
-/** Whether a role that has this resource asks this node for it. */
+/** Returns whether a resource applies to a node, according to the resource's `only` selectors. */
 export function isAskedOf(
   { only }: { readonly only?: readonly string[] },
   node: Selectable,

@@ -8,13 +8,13 @@ import type { ProblemText } from "./problem-at.ts";
 
 export interface Shipped {
   readonly content: FileContent | null;
-  /** About the key `source`. */
+  /** A problem with the resource's `source` key, or null if there is none. */
   readonly problem: ProblemText | null;
 }
 
 /**
- * The bytes that a resource ships, whatever its type (host-state §2): its `content`, or the file that its `source` names
- * under the role's own folder. Whether it must have one of the two is for its type to say.
+ * Returns a resource's content: its inline `content`, or the role file that `source` names. The resource type decides
+ * whether content is required.
  */
 export function shippedContent(spec: ResourceSpec, role: string, files: DesiredFiles): Shipped {
   const { state, line, content = line, source }: ShippingKeys = spec;

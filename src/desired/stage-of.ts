@@ -2,7 +2,10 @@ import type { Stage } from "./desired-state.ts";
 import type { Selectable } from "./selectors.ts";
 import { selects } from "./selectors.ts";
 
-/** The index of a node's stage: the first that fits, or the last. A fleet without stages is one stage. */
+/**
+ * Returns the index of the first stage that matches a node, or of the last stage if none does. Returns 0 if the fleet
+ * has no stages.
+ */
 export function stageOf(node: Selectable, stages: readonly Stage[], roles: { has(name: string): boolean }): number {
   return Math.max(
     0,

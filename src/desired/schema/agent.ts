@@ -4,13 +4,13 @@ import { account, boolean, text } from "../../model/scalar.ts";
 import { secretRef, secretRefText } from "../../model/secret/secret-ref.ts";
 import type { Agent } from "../desired-state.ts";
 
-/** Also the name of its tmux session and of its service. */
+/** The schema of an agent's name, which also names its tmux session and its service. */
 const agentName = z
   .string()
   .regex(/^[A-Za-z0-9_-]{1,64}$/, "must hold only letters, digits, _ and -, at most 64")
   .refine((name) => name !== HOLDER, `must not be ${HOLDER}, which is the tmux server's own session`);
 
-/** One word, as a program reads it from its environment. */
+/** The schema of a single-word setting that is passed to the agent as an environment variable. */
 const choice = z
   .string()
   .regex(/^[^\s\p{Cc}]{1,200}$/u, "must be one word")
@@ -45,7 +45,7 @@ const agentKeys = z.strictObject({
     .describe("Its environment: name → value, or `{ secret_ref: … }`."),
 });
 
-/** An agent in `agents:` of a node (DESIGN §3.6). */
+/** The schema of one entry in a node's `agents` list. */
 export const agentSchema = agentKeys.transform(
   ({ desired_state, ...keys }): Agent => ({
     ...keys,

@@ -11,7 +11,10 @@ export interface Checked<Value> {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** What zod says of a value, as diagnostics at the lines that people wrote. `at` is the value's path in the file. */
+/**
+ * Validates a value against a zod schema and converts the issues to diagnostics with line numbers. `at` is the value's
+ * path in the file.
+ */
 export function checkAgainst<Value>(
   schema: z.ZodType<Value>,
   value: YamlValue,
@@ -28,7 +31,7 @@ export function checkAgainst<Value>(
 
 interface Finding {
   readonly code: string;
-  /** Relative to the checked value. */
+  /** The path of the problem, relative to the validated value. */
   readonly path: YamlPath;
   readonly part: "key" | "value";
   readonly message: string;
@@ -51,7 +54,7 @@ function findings(issue: z.core.$ZodIssue, schema: z.ZodType, root: YamlValue): 
   if (issue.code === "invalid_type") return [wrongType(issue.expected, written, path)];
   if (issue.code === "invalid_union") return [unionFinding(issue, schema, root, path, written)];
   if (issue.code === "invalid_value") return [invalidValue(issue, written, path)];
-  // Refinements and formats: the scalars of model/ say it in words. What may be a secret by mistake is not repeated.
+  // Refinements and formats supply their own message. A value that might be a secret is not echoed.
   return [
     {
       code: "invalid-value",
@@ -104,7 +107,7 @@ function invalidValue(issue: z.core.$ZodIssueInvalidValue, written: YamlValue, p
   return { code: "invalid-value", path, part: "value", message: `${quoted(written)} ${only}`, hint };
 }
 
-/** Of a union the branch that went furthest speaks: the one that takes a value of this kind at all. */
+/** Reports a failed union through the first branch that accepts the value's type. */
 function unionFinding(
   issue: z.core.$ZodIssueInvalidUnion,
   schema: z.ZodType,
@@ -125,7 +128,7 @@ function unionFinding(
   return finding ?? { code: "invalid-value", path, part: "value", message: inner.message, hint: MEND };
 }
 
-/** The keys that a schema knows at a path; empty where any key may stand. */
+/** Returns the keys that a schema allows at a path, or an empty list if it allows any key there. */
 function knownKeys(schema: unknown, path: YamlPath): readonly string[] {
   const inner = unwrap(schema);
   if (inner instanceof z.ZodUnion) return inner.options.flatMap((option) => knownKeys(option, path));

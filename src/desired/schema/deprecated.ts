@@ -44,7 +44,7 @@ export function withNodeDeprecations<Value>(checked: Checked<Value>, source: Yam
   return withWarnings(checked, warnings);
 }
 
-/** The value as it is written in the file, or undefined. */
+/** Returns the raw YAML value at a path, or undefined if there is none. */
 export function valueAt({ value }: Pick<YamlSource, "value">, path: Path): unknown {
   return path.reduce<unknown>((inner, step) => (inner as Record<string | number, unknown> | undefined)?.[step], value);
 }

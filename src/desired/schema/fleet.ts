@@ -20,7 +20,7 @@ import { fleetRollout } from "./rollout.ts";
 import { stagesSchema } from "./stages.ts";
 import { variables } from "./variables.ts";
 
-/** A git branch name, as far as `git check-ref-format` can be told from the text. */
+/** The schema of a git branch name, following the rules of `git check-ref-format`. */
 const branch = z
   .string()
   .regex(
@@ -163,7 +163,7 @@ const fleetKeys = z.strictObject({
     .describe("Parcels that are no longer rolled out: `rollcall parcel withdraw`."),
 });
 
-/** `roster/fleet.yaml` (DESIGN §3); every key but `version` and `generation` has a default. */
+/** The schema of `roster/fleet.yaml`. Only `version` and `generation` are required. */
 export const fleetSchema = fleetKeys.transform(toFleet);
 
 function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
@@ -201,7 +201,7 @@ function toFleet(keys: z.output<typeof fleetKeys>): Fleet {
   };
 }
 
-/** Milliseconds, from a second to `most`: a time-out of nothing fails everything, one of weeks is none. */
+/** Returns the schema of a timeout between one second and `most`, parsed to milliseconds. */
 function durationWithin(most: string) {
   const limit = parseDuration(most) ?? Number.POSITIVE_INFINITY;
   return duration.refine((milliseconds) => milliseconds >= 1000 && milliseconds <= limit, `must be from 1s to ${most}`);

@@ -6,7 +6,10 @@ type JsonSchema = z.core.JSONSchema.JSONSchema;
 const EXPRESSION: JsonSchema = { type: "string", pattern: "\\{[{%]" };
 const SECRET: JsonSchema = { type: "object", properties: { secret_ref: { type: "string" } }, required: ["secret_ref"] };
 
-/** The editor schema of a role, in which any field may be an expression and resources take the keys of `expansion`. */
+/**
+ * Extends the JSON Schema of a role for Jinja: any field may be an expression, and resources accept the keys in
+ * `expansion`.
+ */
 export function withJinjaForms(role: JsonSchema, expansion: JsonSchema): JsonSchema {
   const { resources, health } = role.properties as { resources: JsonSchema; health: JsonSchema };
   const { oneOf = [] } = resources.items as JsonSchema;

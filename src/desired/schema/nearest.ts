@@ -1,4 +1,6 @@
-/** The candidate that a person most likely meant: at most a third of its letters differ; undefined when none is near. */
+/**
+ * Returns the candidate closest to a misspelled name, or undefined if each differs in more than a third of its letters.
+ */
 export function nearest(written: string, candidates: readonly string[]): string | undefined {
   let best: string | undefined;
   let bestDistance = Number.POSITIVE_INFINITY;
@@ -13,13 +15,16 @@ export function nearest(written: string, candidates: readonly string[]): string 
   return best;
 }
 
-/** Asks whether the nearest name was meant; where none is near: what else helps. */
+/** Returns a "Did you mean …?" hint, or `otherwise` if no candidate is close. */
 export function didYouMean(written: string, candidates: readonly string[], otherwise: string): string {
   const near = nearest(written, candidates);
   return near === undefined ? otherwise : `Did you mean ${near}?`;
 }
 
-/** Optimal string alignment: insertions, deletions, changes and swaps of neighbours. Long inputs are never near. */
+/**
+ * Computes the edit distance, counting insertions, deletions, substitutions and adjacent swaps. Returns infinity if the
+ * lengths differ greatly.
+ */
 function editDistance(a: string, b: string): number {
   if (Math.abs(a.length - b.length) > 20) return Number.POSITIVE_INFINITY;
   let before: number[] = [];

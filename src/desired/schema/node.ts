@@ -16,7 +16,7 @@ import type { Fleet, Node } from "../desired-state.ts";
 import { agentSchema } from "./agent.ts";
 import { declaredFacts, variables } from "./variables.ts";
 
-/** Of what is claimed to be in place: a claim says nothing of a later version. */
+/** The schema of the digest prefix that ties a claim to one version of a unit. */
 const unitDigest = z.string().regex(/^[0-9a-f]{12,64}$/, "must be at least the first 12 digits of the unit's digest");
 
 const nodeKeys = z.strictObject({
@@ -62,7 +62,7 @@ const nodeKeys = z.strictObject({
     .describe("Runs skip it until its recheck passes: `rollcall node down`."),
 });
 
-/** A node as its file has it: the fleet's defaults are not filled in yet. */
+/** A parsed node file, before the fleet's defaults are applied. */
 export type NodeFile = Omit<Node, "port" | "user" | "become" | "transport"> & {
   readonly port: number | null;
   readonly user: string | null;
@@ -70,7 +70,7 @@ export type NodeFile = Omit<Node, "port" | "user" | "become" | "transport"> & {
   readonly transport: Node["transport"] | null;
 };
 
-/** `roster/nodes/<name>.yaml` (DESIGN §3). */
+/** The schema of `roster/nodes/<name>.yaml`. */
 export const nodeSchema = nodeKeys.transform(toNodeFile);
 
 export function withDefaults(node: NodeFile, defaults: Fleet["defaults"]): Node {
@@ -83,7 +83,10 @@ export function withDefaults(node: NodeFile, defaults: Fleet["defaults"]): Node 
   };
 }
 
-/** Named key by key: to take one out of a copied object costs more than the rest of the check. */
+/**
+ * Converts parsed keys to a `NodeFile`. Fields are copied individually, because a rest pattern is slower than the
+ * validation itself.
+ */
 function toNodeFile(keys: z.output<typeof nodeKeys>): NodeFile {
   return {
     name: keys.name,

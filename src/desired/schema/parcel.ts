@@ -21,12 +21,12 @@ const count = z
   .transform(Number)
   .meta({ type: "integer" });
 
-/** A folder under `parcels/`, and what `parcel:<id>` names. */
+/** The schema of a parcel's id, which is also its directory name under `parcels/`. */
 export const parcelId = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{1,63}$/, "must be 2 to 64 letters, digits, dots, dashes or underscores");
 
-/** A path under `payload/` or `templates/`, from the parcel's folder. */
+/** The schema of a relative path within a parcel's `payload/` or `templates/` directory. */
 const payloadPath = z
   .string()
   .max(1000)
@@ -34,7 +34,7 @@ const payloadPath = z
 
 const id = parcelId.describe("Must equal the directory name.");
 
-/** What parcels of every kind have. */
+/** The keys common to all kinds of parcel. */
 const shared = {
   start: z
     .enum(["on-merge", "manual"])
@@ -49,10 +49,10 @@ const shared = {
     ),
 };
 
-/** The list is `register`'s own, and stands last. */
+/** The schema of the map from file names to hashes that `register` appends to a manifest. */
 const payload = z.record(payloadPath, z.string().regex(/^sha256:[0-9a-f]{64}$/, "must be sha256: and 64 hex digits"));
 
-/** `parcels/<id>/parcel.yaml` (DESIGN §3.3). Its bytes are what is signed. */
+/** The schema of `parcels/<id>/parcel.yaml` for `kind: command`. */
 export const commandSchema = z.strictObject({
   id,
   title: text.describe("One line for reviewers and for the board."),
@@ -103,7 +103,7 @@ export const commandSchema = z.strictObject({
 
 export type CommandKeys = z.output<typeof commandSchema>;
 
-/** `kind: patch`. */
+/** The schema of a parcel manifest with `kind: patch`. */
 export const patchSchema = z.strictObject({
   id,
   title: text.optional().describe("One line for reviewers and for the board."),
@@ -158,7 +158,7 @@ const strategy = z.strictObject({
     .describe("For all_at_once: skip the health checks. The service must still be running."),
 });
 
-/** `kind: upgrade` (DESIGN §3.5). */
+/** The schema of a parcel manifest with `kind: upgrade`. */
 export const upgradeSchema = z.strictObject({
   id,
   title: text.optional().describe("One line for reviewers; `NAME VERSION` when left out."),
@@ -219,7 +219,7 @@ export const upgradeSchema = z.strictObject({
 
 export type UpgradeKeys = z.output<typeof upgradeSchema>;
 
-/** `kind: group` (DESIGN §3.5): upgrades that belong together, one after the other. */
+/** The schema of a parcel manifest with `kind: group`, which runs related upgrades in sequence. */
 export const groupSchema = z.strictObject({
   id,
   title: text.optional().describe("One line for reviewers; its components when left out."),
@@ -253,10 +253,10 @@ export type StrategyKeys = z.output<typeof strategy>;
 export type ParcelKeys = CommandKeys | z.output<typeof patchSchema> | UpgradeKeys | GroupKeys;
 export const PARCEL_KINDS = ["command", "upgrade", "group", "patch"] as const satisfies readonly ParcelKeys["kind"][];
 
-/** For editors: whatever kind a parcel is of. */
+/** The union of all parcel schemas, used to generate the JSON Schema for editors. */
 export const parcelSchema = z.union([commandSchema, upgradeSchema, groupSchema, patchSchema]);
 
-/** `parcels/<id>/registration.yaml`, written by `register`, outside the signed bytes. */
+/** The schema of `parcels/<id>/registration.yaml`, which `register` writes and the signature does not cover. */
 export const registrationSchema = z.strictObject({
   generation: positiveInteger.describe("When it was registered. For information only."),
   by: text.describe("Who registered it."),

@@ -4,18 +4,18 @@ import { stepText } from "../../resources/procedure/verify.ts";
 import { RUNTIMES, runtimeOf } from "../../resources/upgrade/runtimes/index.ts";
 import { ACTION_NAMES } from "../../resources/upgrade/upgrade-spec.ts";
 
-/** Of each runtime its own keys; the first is there to tell the compiler that there is one. */
+/** The first runtime is split off so that TypeScript knows that the list of schemas is not empty. */
 const [first, ...others] = RUNTIMES;
 const runtimes = [first.schema, ...others.map(({ schema }) => schema)] as const;
 
-/** Names of variables that templates may use. */
+/** The schema of a map of template variables with string values. */
 export const variableNamesSchema = z
   .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "must hold only letters, digits and _"), z.string())
   .default({});
 
 const command = z.strictObject({ command: stepText });
 
-/** `roster/profiles/<id>.yaml` (DESIGN §3.5): what an upgrade must know of a kind of service. */
+/** The schema of `roster/profiles/<id>.yaml`, which describes how to upgrade one kind of service. */
 export const profileSchema = z
   .strictObject({
     profile: name.describe("Must equal the file name without its extension. Nodes list it in `profiles:`."),
@@ -67,7 +67,7 @@ export const profileSchema = z
 
 export type Profile = z.output<typeof profileSchema>;
 
-/** What an upgrade replaces: the path of a file, or the name of a container. */
+/** Returns the binary's path or the container's name that upgrades of this profile replace. */
 export function programOf({ runtime, install_target }: Pick<Profile, "runtime" | "install_target">): string {
   return runtimeOf(runtime).programOf(runtime) ?? install_target ?? "";
 }

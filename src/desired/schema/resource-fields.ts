@@ -3,12 +3,12 @@ import { duration } from "../../model/scalar.ts";
 import type { ResourceType } from "../../resources/contract.ts";
 import { forEditors } from "./json-schemas.ts";
 
-/** A key of a resource, as a person needs to know it. */
+/** The documentation of one key of a resource or fleet file. */
 export interface ResourceField {
   readonly key: string;
-  /** In words: `text`, `true or false`, `present or absent`, `list of text`. */
+  /** A human-readable type, such as `text`, `true or false` or `list of text`. */
   readonly kind: string;
-  /** As it would be written; null: none. */
+  /** The default value as YAML text, or null if there is no default. */
   readonly fallback: string | null;
   readonly required: boolean;
   readonly meaning: string;
@@ -32,7 +32,7 @@ interface Property {
 
 const OPTIONS = { io: "input", target: "draft-7", override: forEditors } as const;
 
-/** The keys of a type, `type` itself apart, in the order of its schema. The same source as schemas/role.json. */
+/** Lists the keys of a resource type for documentation, in schema order and without `type`. */
 export function resourceFields(type: Pick<ResourceType, "schema">): readonly ResourceField[] {
   const { properties = {}, required = [] } = z.toJSONSchema(type.schema, OPTIONS);
   return Object.entries(properties as Record<string, Property>)
@@ -40,7 +40,7 @@ export function resourceFields(type: Pick<ResourceType, "schema">): readonly Res
     .map(([key, property]) => fieldOf(key, property, required.includes(key)));
 }
 
-/** The keys of a whole file, with those of the maps in it that need words of their own: `waves.canary`. */
+/** Lists the keys of a fleet file for documentation, including documented nested keys such as `waves.canary`. */
 export function fileFields(schema: z.ZodType): readonly ResourceField[] {
   const { properties = {}, required = [] } = z.toJSONSchema(schema, OPTIONS) as Property;
   return Object.entries(properties).flatMap(([key, property]) => {

@@ -51,12 +51,14 @@ const ROLE_KEYS = {
 };
 
 /**
- * The top of `host-roles/<role>.yaml` (host-state §2, DESIGN §3.2). Resources are read one by one with the schema of
- * their type, so that a wrong one is a finding about itself and not about six alternatives.
+ * The schema of the top level of `host-roles/<role>.yaml`. Each resource is validated separately against its own type,
+ * which gives clearer errors than a union.
  */
 export const roleSchema = z.strictObject({ ...ROLE_KEYS, resources: z.array(z.unknown()) });
 
-/** The keys of a resource that decide whether, how often and how it is rendered. */
+/**
+ * The schema of the keys that control a resource's Jinja expansion: conditions, loops, templating and node selectors.
+ */
 export const expansionKeys = z.looseObject({
   when: z
     .union([text, z.array(text)])
@@ -74,10 +76,10 @@ export type RoleKeys = z.output<typeof roleSchema>;
 
 type Records = readonly [z.core.$ZodTypeDiscriminable, ...z.core.$ZodTypeDiscriminable[]];
 
-/** The same file in one schema, for JSON Schema: resources are the catalogue's types, told apart by `type`. */
+/** The complete role schema, including all resource types, used to generate the JSON Schema. */
 export const wholeRoleSchema = z.strictObject({
   ...ROLE_KEYS,
-  // Every type's schema is an object with a literal `type`; the catalogue's common type cannot say so.
+  // The cast is safe because every resource schema has a literal `type`, which the catalogue's type cannot express.
   resources: z
     .array(z.discriminatedUnion("type", RESOURCE_CATALOGUE.map((type) => type.schema) as unknown as Records))
     .describe(

@@ -33,7 +33,7 @@ const MEANING = {
   health_timeout: "How long a role's `health` checks are retried after a change.",
 };
 
-/** The fleet's `rollout:`, every key with its default. */
+/** The schema of `rollout` in fleet.yaml, with the default values. */
 export const fleetRollout = z
   .strictObject({
     parallel: positiveInteger.prefault("50").describe(MEANING.parallel),
@@ -60,7 +60,7 @@ export const fleetRollout = z
   )
   .prefault({});
 
-/** A role's `rollout:`: what it wants otherwise than the fleet. */
+/** The schema of a role's `rollout`, which overrides the fleet's settings. */
 export const rolloutOverrides = z
   .strictObject({
     parallel: positiveInteger.optional().describe(MEANING.parallel),

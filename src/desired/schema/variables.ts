@@ -9,7 +9,7 @@ import type { Checked } from "./check.ts";
 
 const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, "must hold only letters, digits and _");
 
-/** The `vars` of a role, the fleet, a group or a node. */
+/** The schema of `vars` in a role, fleet.yaml, a group or a node. */
 export const variables = z
   .record(variableName, z.unknown())
   .transform((written) => written as ValueMap)
@@ -34,7 +34,7 @@ export const declaredFacts = z
   .prefault({})
   .describe("What templates may know about the machine. `rollcall node facts --write` fills them in.");
 
-/** Unquoted `true`, `false` and plain decimal integers get their type. Everything else stays text as written. */
+/** Converts unquoted `true`, `false` and decimal integers to booleans and numbers. All other scalars stay strings. */
 export function typed(value: Value, source: YamlSource, path: YamlPath): Value {
   if (isList(value)) return value.map((item, index) => typed(item, source, [...path, index]));
   if (isMap(value)) return mapValues(value, (item, key) => typed(item, source, [...path, key]));
@@ -43,7 +43,7 @@ export function typed(value: Value, source: YamlSource, path: YamlPath): Value {
 }
 
 function isQuoted(value: string, source: YamlSource, path: YamlPath): boolean {
-  // Finding a place parses the file again, which most files can be spared.
+  // Locating a value parses the file again, so first rule out quoting with a cheap text search.
   if (![`"${value}"`, `'${value}'`, "|-", ">-"].some((mark) => source.text.includes(mark))) return false;
   const { line, column } = source.locate(path, "value");
   return /["'|>]/.test(source.text.split("\n", line).at(-1)?.[column - 1] ?? "");

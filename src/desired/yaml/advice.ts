@@ -1,7 +1,7 @@
 import type { LexicalFinding } from "./tokens.ts";
 import type { ValueFinding } from "./values.ts";
 
-/** What is said about syntax that our files do not use: message and what to do instead. */
+/** The diagnostic for a piece of YAML syntax that fleet files do not support. */
 interface Advice {
   readonly code: string;
   readonly severity: "error" | "warning";
@@ -78,7 +78,7 @@ export const VALUE_ADVICE: Readonly<Record<ValueFinding["code"], Advice>> = {
   },
 };
 
-/** What to do about a syntax error, from the line it stands on: mostly it is shell text that YAML took for its own. */
+/** Returns a hint for a YAML syntax error, based on the offending line. The usual cause is unquoted shell text. */
 export function syntaxHint(code: string, line: string): string {
   const space = /[\u00a0\u2000-\u200b\u202f\u3000\ufeff]/.exec(line)?.[0].charCodeAt(0);
   if (space !== undefined)

@@ -12,11 +12,11 @@ interface Expanded {
 }
 
 export interface AliasFindings {
-  /** Offsets of the aliases that have no complete anchor above them. */
+  /** The offsets of aliases that are not preceded by a matching anchor. */
   readonly unresolved: Set<number>;
-  /** Anchors that an alias uses, or that cannot be the first word of an unquoted text. */
+  /** The anchors that are clearly deliberate: an alias uses them, or they cannot be the start of an unquoted string. */
   readonly intended: Set<string>;
-  /** Offset of the first alias that exceeded the bounds. */
+  /** The offset of the first alias that exceeded the size or depth limit, or null if none did. */
   excessAt: number | null;
 }
 
@@ -63,7 +63,10 @@ function isPlain(node: unknown): node is Scalar {
   return isScalar(node) && node.type === Scalar.PLAIN;
 }
 
-/** The map's own keys win over merged ones, and an earlier source wins over a later one. */
+/**
+ * Resolves the `<<` merge keys of a map. The map's own keys override merged keys, and earlier sources override later
+ * sources.
+ */
 function merge(map: YAMLMap, expand: (node: unknown) => unknown): void {
   for (const pair of map.items) {
     pair.key = expand(pair.key);

@@ -1,8 +1,8 @@
 import type { DocumentOptions, ParseOptions, SchemaOptions } from "yaml";
 
 /**
- * How every file is read (DESIGN §3): the failsafe schema leaves each scalar a string exactly as written. Uniqueness of
- * keys is ours to check, because the library compares each key with all before it (20,000 keys took 18 s).
+ * The parser options for all fleet files. The failsafe schema keeps every scalar a string. Duplicate keys are checked
+ * separately, because the library's check is quadratic (18 s for 20,000 keys).
  */
 export const COMPOSE_OPTIONS = {
   schema: "failsafe",

@@ -3,7 +3,10 @@ import { utf8 } from "../../kit/text.ts";
 import type { FileContent } from "../../model/file-content.ts";
 import { placeFinder } from "./place.ts";
 
-/** UTF-8 bytes → text, with what an editor of another system may have left in them (pitfalls 38, 52). */
+/**
+ * Decodes a fleet file as UTF-8, strips a byte order mark, and reports oversized files, invalid encoding and CR line
+ * endings.
+ */
 export function decodeText(
   file: string,
   content: FileContent,
@@ -28,7 +31,7 @@ export function decodeText(
   return { text, diagnostics: carriageReturn(file, text) };
 }
 
-/** A warning at the first carriage return of a text. */
+/** Returns a warning at the first carriage return in a text, if there is one. */
 function carriageReturn(file: string, text: string): readonly Diagnostic[] {
   const at = text.indexOf("\r");
   if (at === -1) return [];

@@ -4,13 +4,16 @@ import { COMPOSE_OPTIONS } from "./compose.ts";
 
 export type YamlPath = readonly (string | number)[];
 
-/** 1-based; columns count UTF-16 units, as editors and GitHub annotations do. */
+/** A 1-based position in a file. Columns count UTF-16 code units, as editors and GitHub annotations do. */
 export interface Place {
   readonly line: number;
   readonly column: number;
 }
 
-/** Finds lines and columns of offsets. The line table is built at the first question: most files are never asked. */
+/**
+ * Returns a function that converts offsets to lines and columns. The line table is built lazily, because most files
+ * never need it.
+ */
 export function placeFinder(text: string): (offset: number) => Place {
   let starts: readonly number[] | undefined;
   return (offset) => {
@@ -33,8 +36,8 @@ function lineStarts(text: string): number[] {
 }
 
 /**
- * Finds the offset of a key or a value by its path; of what is not there, the nearest thing above it. The text is parsed
- * again at the first question, so that files without findings keep no tree.
+ * Returns a function that finds the offset of a key or value by its path, falling back to the nearest ancestor. The
+ * text is parsed lazily, so valid files keep no syntax tree in memory.
  */
 export function offsetFinder(text: string): (path: YamlPath, part: "key" | "value") => number {
   let root: Node | null | undefined;
@@ -73,8 +76,8 @@ function startOf(node: unknown): number | undefined {
 }
 
 /**
- * The path of the innermost pair or item around an offset. What begins exactly there is inside when `beginning` says so:
- * an alias is its own item, but a syntax error at the start of a value is about the key before it.
+ * Returns the path of the innermost pair or item that contains an offset. `beginning` decides whether a node that
+ * starts exactly there counts: an alias does, but a syntax error belongs to the preceding key.
  */
 export function pathAt(root: unknown, offset: number, beginning: "inside" | "outside"): YamlPath {
   const path: (string | number)[] = [];

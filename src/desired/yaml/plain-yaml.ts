@@ -1,16 +1,19 @@
 import { SHELL_KEYS, type YamlValue } from "./values.ts";
 
-/** A simple scalar on its own line goes on to `: `, ` #` or the end. */
+/** Matches one word of an unquoted YAML scalar. The scalar ends at `: `, ` #` or the end of the line. */
 const WORD = "(?:[^ :]|:(?=[^ ]))*";
 const SCALAR = `[A-Za-z0-9_./]${WORD}(?: +(?=[^ #])${WORD})*`;
-/** Between brackets: characters that mean nothing to YAML in any place, so that no rule about their neighbours is needed. */
+/** Matches an unquoted scalar inside brackets, restricted to characters that never have a special meaning in YAML. */
 const FLOW_SCALAR = "[A-Za-z0-9_./][A-Za-z0-9_./@+=~$%()-]*(?: [A-Za-z0-9_./@+=~$%()-]+)*";
 const QUOTED = `"([^"\\\\]*)"|'([^']*)'`;
 const KEY = /^([A-Za-z_][A-Za-z0-9_.-]{0,99}):(?: (.*))?$/;
 const VALUE = new RegExp(`^(?:${QUOTED}|(${SCALAR}))( +#.*)?$`);
 const FLOW = new RegExp(`[ ]*(?:([[\\]{},])|(?:${QUOTED}|(${FLOW_SCALAR}))(:(?= ))?)`, "y");
 const FLOW_END = /^ *(?: #.*)?$/;
-/** Comments and texts may also have the letters and signs of Western Europe. */
+/**
+ * Matches text that the fast parser leaves to the library: document markers, directives, and characters other than
+ * ASCII and Western European text.
+ */
 const UNUSUAL = /[^\n\x20-\x7e\u00a1-\u00ff\u2010-\u2027]|^(?:---|\.\.\.|%)/m;
 const MAX_LEVELS = 16;
 
@@ -19,9 +22,9 @@ const NOT_PLAIN = new Error("not plain");
 type Items = { [key: string]: YamlValue };
 
 /**
- * Reads the shape that nearly all fleet files have, many times faster than the yaml package: block maps and lists, lists and maps on one
- * line, simple scalars and `|` texts. undefined: the text is not surely one of these, or something in it is to be reported;
- * the package decides. Whatever is read here has the value that the package gives.
+ * Parses the common subset of YAML much faster than the `yaml` package: block maps and lists, single-line flow
+ * collections, simple scalars and `|` blocks. Returns undefined for anything else, or anything that needs a diagnostic,
+ * so that the package handles it.
  */
 export function readPlain(text: string): { readonly [key: string]: YamlValue } | undefined {
   if (UNUSUAL.test(text) || !text.endsWith("\n")) return undefined;
@@ -40,9 +43,9 @@ function notPlain(): never {
 class Lines {
   readonly #lines: readonly string[];
   #at = 0;
-  /** Of the current line, once `#skip` has found it; -1 at the end. */
+  /** The indentation of the current line, or -1 at the end of the file. */
   #indent = -1;
-  /** Of the deepest comment above the current line that `#skip` went past; -1: there is none. */
+  /** The greatest indentation among the comments directly above the current line, or -1 if there are none. */
   #comment = -1;
   #levels = 0;
 
@@ -57,7 +60,7 @@ class Lines {
     return this.#at < this.#lines.length ? notPlain() : value;
   }
 
-  /** To the next line that is neither empty nor a comment. */
+  /** Advances to the next line that is neither empty nor a comment. */
   #skip(): void {
     this.#comment = -1;
     for (; this.#at < this.#lines.length; this.#at++) {
@@ -76,7 +79,7 @@ class Lines {
     this.#skip();
   }
 
-  /** `first`: what follows `- ` where a map is an item of a list. */
+  /** Parses a block map. `first` is the text after `- ` if the map is a list item. */
   #map(indent: number, first?: string): Items {
     if (++this.#levels > MAX_LEVELS) notPlain();
     const value: Items = Object.create(null);
@@ -85,7 +88,7 @@ class Lines {
       const [, key = notPlain(), rest = ""] = KEY.exec(line) ?? notPlain();
       if (key in value || key === "__proto__") notPlain();
       value[key] = this.#after(rest, indent, key);
-      // It would go on with the scalar.
+      // A deeper line would continue the scalar, which this parser does not support.
       if (this.#indent > indent) notPlain();
       line = this.#line(indent);
     } while (this.#indent === indent);
@@ -111,20 +114,21 @@ class Lines {
     return this.#lines[this.#at]?.slice(indent) ?? "";
   }
 
-  /** The value that begins behind `key:` or `- ` on the current line; afterwards the current line is the one behind it. */
+  /** Parses the value after `key:` or `- ` on the current line, and advances to the line after the value. */
   #after(rest: string, indent: number, key: string): YamlValue {
     if (rest === "|") return this.#text(indent);
     this.#next();
     if (rest === "") {
       if (this.#indent > indent) return this.#block(this.#indent);
-      // A list may stand below its key without an indent, and an empty shell line is seldom meant.
+      // Leave unindented lists and empty shell commands to the full parser.
       const isLeft = SHELL_KEYS.has(key) || (this.#indent === indent && this.#line(indent).startsWith("-"));
       return isLeft ? notPlain() : "";
     }
     if (rest[0] === "[" || rest[0] === "{") return new Flow(rest).whole();
     const [, double, single, plain, comment] = VALUE.exec(rest) ?? notPlain();
     if (plain !== undefined && key === "mode") notPlain();
-    // The package takes a deeper comment below for the scalar's own.
+    // The `yaml` package attaches a following indented comment to the scalar, which leads to a warning for shell
+    // commands.
     if (plain !== undefined && SHELL_KEYS.has(key) && (comment !== undefined || this.#comment > indent)) notPlain();
     return double ?? single ?? plain ?? notPlain();
   }
@@ -133,7 +137,7 @@ class Lines {
     return this.#line(indent).startsWith("-") ? this.#list(indent) : this.#map(indent);
   }
 
-  /** What follows `|`. */
+  /** Parses a `|` block scalar. */
   #text(indent: number): string {
     const from = ++this.#at;
     const own = indentOf(this.#lines[from] ?? "");
@@ -144,7 +148,7 @@ class Lines {
       if (line !== "" && indentOf(line) < own) break;
       found.push(line.slice(own));
     }
-    // Blanks alone, or a line between both indents, follow rules of their own.
+    // Whitespace-only lines and partly indented lines have special rules, so leave them to the full parser.
     const after = this.#lines[this.#at];
     if (after !== undefined && (indentOf(after) === after.length || indentOf(after) > indent)) notPlain();
     this.#skip();
@@ -153,7 +157,7 @@ class Lines {
   }
 }
 
-/** `[a, b]` or `{ a: b }`, whole on its line. */
+/** Parses a flow collection, such as `[a, b]` or `{ a: b }`, that fits on one line. */
 class Flow {
   readonly #text: string;
   #levels = 0;

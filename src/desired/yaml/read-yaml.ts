@@ -10,42 +10,42 @@ import { readPlain } from "./plain-yaml.ts";
 import { type LexicalFinding, MAX_DEPTH, tokenize, type YamlTokens } from "./tokens.ts";
 import { toValue, type YamlValue } from "./values.ts";
 
-/** A YAML file that was read: its value, and where things stand in it. */
+/** A parsed YAML file that can map key paths back to positions. */
 export interface YamlSource {
   readonly file: string;
   readonly text: string;
-  /** The root is a map. */
+  /** The parsed content, whose root is always a map. */
   readonly value: { readonly [key: string]: YamlValue };
-  /** Where a key or a value stands; of what is missing, the nearest thing above it. */
+  /** Returns the position of a key or value, or of its nearest ancestor if it is missing. */
   locate(path: YamlPath, part: "key" | "value"): Place;
 }
 
 export interface YamlReading {
-  /** null when the value is not known: then its schema must not be asked either. */
+  /** The parsed file, or null if parsing failed and schema validation must be skipped. */
   readonly source: YamlSource | null;
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Bytes. Far above any real file; it bounds what a hostile one can cost. */
+/** The size limit of a YAML file in bytes. It far exceeds real files and bounds the cost of malicious input. */
 const MAX_YAML_SIZE = 1024 * 1024;
 
-/** One line each; what follows the first errors of a broken file is mostly their echo. */
+/** The most syntax errors reported for one file. Later errors are usually consequences of the first few. */
 const MAX_SYNTAX_ERRORS = 10;
 
-/** A hostile file can hold a finding in every few bytes; nobody reads more than this of one file. */
+/** The most diagnostics reported for one file, since malicious input could cause one every few bytes. */
 const MAX_FINDINGS = 50;
 
 type Problem = Pick<Diagnostic, "code" | "message" | "hint"> & Partial<Pick<Diagnostic, "severity">>;
 
-/** Collects findings; the path is worked out only for those that will be shown. */
+/** Records a diagnostic. `path` is a function so that it is computed only for diagnostics that are shown. */
 type Report = (problem: Problem, offset: number, path: () => YamlPath) => void;
 
-/** Commits and the working tree share the content of equal files, so that each is read once. */
+/** Caches parse results by content, so that a file shared by several commits and the working tree is parsed once. */
 const readings = new WeakMap<FileContent, { readonly file: string; readonly reading: YamlReading }>();
 
 /**
- * Reads one YAML file of the fleet repository by the rules of DESIGN §3: every scalar a string as written, no tags,
- * directives or second documents, bounded in size and depth. All findings at once.
+ * Parses a fleet YAML file and returns all its diagnostics. Every scalar stays a string, size and depth are limited,
+ * and tags, directives and multiple documents are rejected.
  */
 export function readYaml(file: string, content: FileContent): YamlReading {
   const known = readings.get(content);
@@ -55,7 +55,9 @@ export function readYaml(file: string, content: FileContent): YamlReading {
   return reading;
 }
 
-/** Of a file that was read without a finding: it is read again when a place in it is asked for, so that nothing is kept of the others. */
+/**
+ * A `YamlSource` for a valid file that parses the file again on demand, so that no parse result has to stay in memory.
+ */
 export class LaterSource implements YamlSource {
   readonly file: string;
   readonly content: FileContent;
@@ -84,7 +86,7 @@ export class LaterSource implements YamlSource {
   }
 }
 
-/** The same without remembering it. */
+/** Parses a fleet YAML file like `readYaml`, but without caching the result. */
 export function readUncached(file: string, content: FileContent): YamlReading {
   const diagnostics: Diagnostic[] = [];
   const decoded = decodeText(file, content, MAX_YAML_SIZE);
@@ -171,12 +173,12 @@ function rootValue(document: Document, lexical: readonly LexicalFinding[], repor
     report(problem, document.contents?.range?.[0] ?? 0, ROOT);
     return null;
   }
-  // What an alias or a dropped key would have said is not known, so complaints about it would be guesses.
+  // An unresolved alias or a dropped key leaves the value incomplete, so schema errors would be misleading.
   if (lexical.some(({ kind }) => kind === "alias") || findings.some(({ code }) => code === "complex-key")) return null;
   return value as YamlSource["value"];
 }
 
-/** Offsets of what was reported. */
+/** Reports the parser's errors and warnings, and returns the offsets of the errors. */
 function reportSyntax(
   text: string,
   place: (offset: number) => Place,
@@ -186,7 +188,7 @@ function reportSyntax(
   const broken = new Set<number>();
   const lines = new Set<number>();
   for (const { code, message, pos } of document.errors) {
-    // The same things are found, with their exact place, among the tokens.
+    // The token scan reports these problems with more exact positions.
     if (["BAD_ALIAS", "TAG_RESOLVE_FAILED", "MULTIPLE_TAGS"].includes(code)) continue;
     broken.add(pos[0]);
     if (lines.size >= MAX_SYNTAX_ERRORS) continue;

@@ -1,13 +1,16 @@
 import { CST, Lexer, Parser } from "yaml";
 
-/** Levels of lists and maps. Real files have about eight; what parses them is recursive and must not overflow. */
+/**
+ * The maximum nesting depth of lists and maps, which protects recursive code from stack overflow. Real files have about
+ * eight levels.
+ */
 export const MAX_DEPTH = 64;
 
-/** A file with more of either is not read on: each costs the library an exception, and only the first are shown. */
+/** Tokenizing stops after this many errors or findings, because each is costly and only the first few are shown. */
 const MAX_ERROR_TOKENS = 100;
 const MAX_FINDINGS = 1000;
 
-/** Syntax that our files do not use, found where it is written. */
+/** The occurrence of a YAML tag, anchor, alias or directive, with its position. */
 export interface LexicalFinding {
   readonly kind: "tag" | "anchor" | "alias" | "directive";
   readonly source: string;
@@ -17,13 +20,13 @@ export interface LexicalFinding {
 export interface YamlTokens {
   readonly tokens: readonly CST.Token[];
   readonly findings: readonly LexicalFinding[];
-  /** False: the rest of the text was not looked at, and the value is not known. */
+  /** False if tokenizing stopped before the end of the text. */
   readonly whole: boolean;
-  /** Where the nesting went over {@link MAX_CALL_DEPTH}; null when it did not. */
+  /** The offset at which nesting exceeded `MAX_DEPTH`, or null if it did not. */
   readonly tooDeepAt: number | null;
 }
 
-/** By the first character of a lexeme. Asked for every lexeme of every file, hence numbers and no texts. */
+/** Maps the character code that starts a lexeme to its kind. Numeric keys keep this frequent lookup fast. */
 const KINDS = new Map<number, LexicalFinding["kind"]>([
   [33, "tag"],
   [37, "directive"],
@@ -33,14 +36,15 @@ const KINDS = new Map<number, LexicalFinding["kind"]>([
 const { SCALAR } = CST;
 
 /**
- * Text → syntax tokens. The parser is fed one lexeme at a time and its stack watched, so that a nest of thousands of
- * brackets ends here instead of overflowing whatever walks the tree (pitfall 51).
+ * Splits YAML text into syntax tokens. The parser's stack depth is checked after each lexeme, so that deeply nested
+ * input cannot overflow the call stack later.
  */
 export function tokenize(text: string): YamlTokens {
   const parser = new Parser();
   const tokens: CST.Token[] = [];
   const findings: LexicalFinding[] = [];
-  // The lexer announces a scalar with a mark; what follows the mark is content, whatever it looks like.
+  // The lexer emits a `SCALAR` marker before each scalar, so the next lexeme is content regardless of its first
+  // character.
   let content = false;
   let errors = 0;
   for (const lexeme of new Lexer().lex(text)) {

@@ -1,7 +1,7 @@
 import { isAlias, isMap, isScalar, isSeq, Scalar, type YAMLMap } from "yaml";
 import type { YamlPath } from "./place.ts";
 
-/** Text exactly as written, lists, and maps without prototype. */
+/** A parsed YAML value. Every scalar is a string, and maps have no prototype. */
 export type YamlValue = string | readonly YamlValue[] | { readonly [key: string]: YamlValue };
 
 export interface ValueFinding {
@@ -16,10 +16,12 @@ export interface ValueFinding {
   readonly offset: number;
 }
 
-/** Keys whose values are shell lines: there YAML's own meaning of characters does damage without a word (pitfall 53). */
+/** The keys whose values are shell commands, where YAML syntax such as ` #` can silently change the command. */
 export const SHELL_KEYS = new Set(["apply", "command", "rollback", "run", "verify"]);
 
-/** A composed tree → plain values, with what the library lets pass and we do not. */
+/**
+ * Converts a YAML syntax tree to plain values, and reports constructs that the library accepts but fleet files forbid.
+ */
 export function toValue(root: unknown): { value: YamlValue; findings: readonly ValueFinding[] } {
   const findings: ValueFinding[] = [];
   const value = convert(root, [], findings);
@@ -30,7 +32,7 @@ function convert(node: unknown, path: YamlPath, findings: ValueFinding[]): YamlV
   if (isScalar(node)) return convertScalar(node, path, findings);
   if (isSeq(node)) return node.items.map((item, index) => convert(item, [...path, index], findings));
   if (isMap(node)) return convertMap(node, path, findings);
-  // `{ a }` has a key without a value; what an alias stands for is not read, and the alias itself is a finding.
+  // A null node is a key without a value, as in `{ a }`. An unresolved alias is reported separately.
   if (node === null || isAlias(node)) return "";
   throw new Error("a YAML tree held neither scalar, list, map nor alias");
 }

@@ -36,14 +36,16 @@ function withAliases({ contents: root }: Document, lineAt: AnsibleYaml["lineAt"]
   return offset === null ? { root, lineAt } : { line: lineAt(offset) };
 }
 
-/** The entries of a map. Of two equal keys the later one wins. */
+/** Returns the entries of a YAML map. If a key is repeated, the last value wins. */
 export function mapEntries(node: unknown): ReadonlyMap<string, unknown> {
   return new Map(
     isMap(node) ? node.items.map(({ key, value }) => [isScalar(key) ? String(key.value) : "", value]) : [],
   );
 }
 
-/** A value with the types of YAML 1.1. `onMap` is told the offset of each map. */
+/**
+ * Converts a YAML node to a value with YAML 1.1 types, as Ansible does. `onMap` is called with each map and its offset.
+ */
 export function typedValue(node: unknown, onMap?: (map: object, offset: number) => void): Value {
   if (isSeq(node)) return node.items.map((item) => typedValue(item, onMap));
   if (isScalar(node)) return scalarValue(node);
@@ -55,12 +57,15 @@ export function typedValue(node: unknown, onMap?: (map: object, offset: number) 
   return map;
 }
 
-/** Escapes what Jinja would read as the start of a tag. */
+/** Escapes the character sequences that would start a Jinja tag. */
 export function literalText(text: string): string {
   return text.replace(/\{[{%#]/g, "{{ '$&' }}");
 }
 
-/** An octal number stays text, because it is nearly always a file mode. So does `2.0`, which JavaScript would print as `2`. */
+/**
+ * Converts a scalar to its YAML 1.1 type. Octal numbers stay strings because they are usually file modes, and so does
+ * `2.0`, which JavaScript would print as `2`.
+ */
 function scalarValue({ value, tag, type }: Scalar): Value {
   const text = String(value ?? "");
   if (tag === "!vault" || isEncrypted(text)) return VAULTED;

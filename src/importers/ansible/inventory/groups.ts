@@ -5,27 +5,27 @@ export type VariableFile = InventoryFile & { readonly variables: AnsibleVariable
 
 export interface Inventory {
   readonly hosts: readonly InventoryHost[];
-  /** The variables of each group, `all` first, in rising precedence. */
+  /** The variables of each group, in order of increasing precedence, starting with `all`. */
   readonly groups: ReadonlyMap<string, AnsibleVariables>;
 }
 
 export interface InventoryHost {
   readonly name: string;
-  /** That list it themselves, in the order of the inventory; `all` and `ungrouped` apart. */
+  /** The groups that list the host directly, in inventory order, except `all` and `ungrouped`. */
   readonly listedIn: readonly string[];
-  /** Those, and the groups that these are in. */
+  /** All groups of the host, including the ancestors of the groups that list it. */
   readonly groups: readonly string[];
-  /** All that is said of it, the nearest word last. */
+  /** The host's variables, merged according to Ansible's precedence. */
   readonly variables: AnsibleVariables;
 }
 
 type Named = ReadonlyMap<string, readonly AnsibleVariables[]>;
 
-/** Groups that every inventory has, whatever it says. */
+/** The name of the implicit Ansible group that contains every host. */
 const EVERYBODY = "all";
 const BUILT_IN: ReadonlySet<string> = new Set([EVERYBODY, "ungrouped"]);
 
-/** The hosts of an inventory with what Ansible would tell each of them, in the order of the inventory. */
+/** Resolves each host's groups and variables as Ansible would. Hosts keep their inventory order. */
 export function resolveInventory(sections: readonly InventorySection[], files: readonly VariableFile[]): Inventory {
   const names = new Set(sections.flatMap(({ hosts }) => hosts.map(({ name }) => name)));
   const parents = parentsOf(sections);
@@ -86,12 +86,14 @@ function parentsOf(sections: readonly InventorySection[]): Parents {
 
 function withParents(groups: readonly string[], parents: Parents): string[] {
   const found = new Set(groups);
-  // A set is walked on to what was added meanwhile; a circle ends, since each is in it once.
+  // Iterating a `Set` also visits items added during the loop, and cycles end because each group is added once.
   for (const group of found) for (const parent of parents.get(group) ?? []) found.add(parent);
   return [...found];
 }
 
-/** As Ansible merges them: those that hold others first, then by `ansible_group_priority`, then by name. */
+/**
+ * Returns a comparator for Ansible's group merge order: parents first, then by `ansible_group_priority`, then by name.
+ */
 function groupOrder(parents: Parents, variables: Named): (one: string, other: string) => number {
   const depths = new Map<string, number>();
   const depth = (group: string, below: ReadonlySet<string> = new Set()): number => {

@@ -5,7 +5,7 @@ import { type ImportedNode, nameFrom } from "../../machine/node-text.ts";
 import type { InventoryHost } from "./groups.ts";
 import { hostText, type NoTextReason } from "./host-text.ts";
 
-/** Why something of an inventory is not in the repository: stable codes. */
+/** A stable code for why a host or variable of an inventory was not imported. */
 export type LeftOutReason =
   | NoTextReason
   | "setting"
@@ -16,26 +16,28 @@ export type LeftOutReason =
   | "not-over-ssh"
   | "exists";
 
-/** A variable or a host that has no place here. */
+/** A variable or host that could not be imported. */
 export interface OmittedSetting {
   readonly what: string;
   readonly reason: LeftOutReason;
-  /** As the inventory calls it. */
+  /** The host's name in the Ansible inventory. */
   readonly host: string;
 }
 
 export interface ImportContext {
   readonly defaults: Fleet["defaults"];
-  /** Groups that are classes, the first that fits; else it is the first group that lists the host. */
+  /**
+   * The groups to use as node classes. The first match wins, and the fallback is the first group that lists the host.
+   */
   readonly classes: readonly string[];
-  /** By name and address, as the inventory has them. */
+  /** Maps each host's inventory name and address to its node name. */
   readonly nodeNames: ReadonlyMap<string, string>;
 }
 
-/** A class for hosts that are in no group. */
+/** The node class for hosts that are in no group. */
 const NO_GROUP = "server";
 
-/** What says how Ansible gets to a host, under its old names too. The last one that is set wins, in whichever layer. */
+/** Ansible's connection variables with their legacy names. If several names are set, the last in each list wins. */
 const WAYS_IN = {
   address: ["ansible_host", "ansible_ssh_host"],
   port: ["ansible_port", "ansible_ssh_port"],
@@ -44,10 +46,13 @@ const WAYS_IN = {
   jump: ["ansible_ssh_args", "ansible_ssh_extra_args", "ansible_ssh_common_args"],
 } as const;
 
-/** Say what is so here anyway. */
+/** Ansible variables that are dropped silently, because the import already accounts for them. */
 const SAID_HERE: ReadonlySet<string> = new Set(["ansible_become", "ansible_group_priority"]);
 
-/** One host as a node, or null where rollcall cannot reach it; and what of it is left out. */
+/**
+ * Converts an inventory host to a node, and lists the settings that were omitted. `node` is null if rollcall cannot
+ * connect to the host.
+ */
 export function hostNode(
   host: InventoryHost,
   { defaults, classes, nodeNames }: ImportContext,
@@ -115,7 +120,10 @@ function varsOf(
   return vars;
 }
 
-/** `-J bastion`, `-o ProxyJump=me@bastion:22`, `-o ProxyCommand="ssh -W %h:%p bastion"`: where that host is a node too. */
+/**
+ * Returns the node that SSH arguments name as jump host through `-J`, `ProxyJump` or `ProxyCommand`, or null if there
+ * is none.
+ */
 function jumpOf(
   said: { readonly name: string; readonly text: string } | null,
   node: string,
@@ -130,7 +138,7 @@ function jumpOf(
   if (through.includes(",")) return leave(`${said.name} (${through})`, "jump-chain");
   const host = through.replace(/^.*@/, "").replace(/:\d+$/, "");
   const jump = nodeNames.get(host);
-  // Ansible tells the jump host too to go through itself.
+  // Group variables often give the jump host itself as its own jump host, so ignore that.
   if (jump === node) return null;
   return jump ?? leave(`${said.name} (${host})`, "jump");
 }

@@ -1,7 +1,7 @@
-/** More hosts than this in one pattern are no fleet, but a slip. */
+/** A host pattern that expands to more hosts than this is assumed to be a mistake. */
 const MAX_HOSTS = 10_000;
 
-/** `web[01:03].example.org` → `web01…`, `web02…`, `web03…`; `[a:c]` and a step, `[1:9:2]`, as well. Others stay as they are. */
+/** Expands Ansible host ranges such as `web[01:03]`, `[a:c]` and `[1:9:2]`. Any other pattern is returned unchanged. */
 export function expandHosts(pattern: string): readonly string[] {
   const match = /^(.*?)\[(\d*|[A-Za-z]):(\d+|[A-Za-z])(?::(\d+))?\](.*)$/.exec(pattern);
   if (match === null) return [pattern];
@@ -19,7 +19,7 @@ function membersOf(first: string, last: string, step: number): readonly string[]
   const [from, to] = isNumber ? [Number(first), Number(last)] : [first.charCodeAt(0), last.charCodeAt(0)];
   const count = Math.floor((to - from) / step) + 1;
   if (count < 1 || count > MAX_HOSTS) return null;
-  // A leading zero says how wide the numbers are.
+  // A leading zero sets the width to which the numbers are padded.
   const width = first.startsWith("0") ? first.length : 0;
   return Array.from({ length: count }, (_, index) => {
     const member = from + index * step;
@@ -27,7 +27,7 @@ function membersOf(first: string, last: string, step: number): readonly string[]
   });
 }
 
-/** `badwolf.example.org:5309`: an inventory may give the port so. An IPv6 address has more colons. */
+/** Splits the port off a host pattern such as `badwolf.example.org:5309`. A bare IPv6 address is left intact. */
 export function splitPort(pattern: string): { readonly pattern: string; readonly port: string | null } {
   const [, address, number] = /^\[([^\]]*(?:::|\.|(?::\w+){3})[^\]]*)\]:(\d+)$/.exec(pattern) ?? [];
   if (address !== undefined) return { pattern: address, port: number ?? null };

@@ -2,17 +2,17 @@ import { secretInText } from "../../../model/secret/secret-in-text.ts";
 import { isSuspectedSecret } from "../../machine/suspected-secrets.ts";
 import type { AnsibleVariables } from "./inventory.ts";
 
-/** Why a variable does not become text in a node's file: stable codes. */
+/** A stable code for why an Ansible variable cannot be imported as a string. */
 export type NoTextReason = "secret" | "list" | "map" | "expression";
 
 export type HostText = { readonly text: string } | { readonly reason: NoTextReason };
 
-/** How far one variable may lead to another. */
+/** The maximum depth of references from one variable to another. */
 const MAX_STEPS = 10;
 
 /**
- * What a variable is for one host. `{{ other }}` is filled in as Ansible would; a filter or a condition is not carried out. What
- * a secret went into is one too.
+ * Resolves a host's variable to a string, substituting plain `{{ name }}` references. Filters and conditions are not
+ * evaluated, and a value built from a secret counts as a secret.
  */
 export function hostText(name: string, host: string, variables: AnsibleVariables, steps = 0): HostText {
   if (name === "inventory_hostname") return { text: host };
@@ -23,7 +23,7 @@ export function hostText(name: string, host: string, variables: AnsibleVariables
   if (value.kind !== "text") return { reason: value.kind };
   if (isSuspectedSecret(name, value.text)) return { reason: "secret" };
   const parts = value.text.split(/\{\{\s*([A-Za-z_]\w*)\s*\}\}/);
-  // At odd places stand the names that were found.
+  // `split` puts the captured variable names at the odd indexes.
   const filled = parts.map((part, index) =>
     index % 2 === 0 ? { text: part } : hostText(part, host, variables, steps + 1),
   );

@@ -7,21 +7,23 @@ import { readIniInventory } from "./ini-inventory.ts";
 import { type InventoryFile, type InventorySection, isEncrypted, type UnreadFile } from "./inventory.ts";
 import { readVariables, readYamlInventory } from "./yaml-inventory.ts";
 
-/** What an inventory becomes: nodes, and all that has no place here (host by host). */
+/** The result of importing an Ansible inventory: the nodes, and everything that was omitted. */
 export interface ImportedInventory extends Inventory {
   /** Node names by the names and addresses of their hosts. */
   readonly nodeNames: ReadonlyMap<string, string>;
   readonly nodes: readonly ImportedNode[];
-  /** What a node has where its file says nothing. */
+  /** The fleet's defaults for settings that a node file omits. */
   readonly defaults: Fleet["defaults"];
   readonly leftOut: readonly OmittedSetting[];
   /** Files that were not read. */
   readonly unread: readonly UnreadFile[];
-  /** Groups of the inventory in which nobody is. */
+  /** The inventory groups that have no hosts. */
   readonly emptyGroups: readonly string[];
 }
 
-/** Pure: the same files give the same nodes. `classes`: groups that are classes. */
+/**
+ * Converts Ansible inventory files to nodes, without side effects. `classes` lists the groups to use as node classes.
+ */
 export function importInventory(
   files: readonly InventoryFile[],
   defaults: Fleet["defaults"],
@@ -70,7 +72,7 @@ function readInventoryFile({ path, text, about }: InventoryFile): Said {
   return { reason: "syntax", ...(/\.(ya?ml|json)$/.test(path) || /^\w+:\s*$/m.test(text) ? yaml : ini) };
 }
 
-/** Names of nodes by the names and addresses of their hosts; two that would be called the same are told apart. */
+/** Maps each host's name and address to a node name. Names that would collide get a numeric suffix. */
 function nodeNames(hosts: readonly InventoryHost[]): ReadonlyMap<string, string> {
   const taken = new Set<string>();
   const names = new Map<string, string>();

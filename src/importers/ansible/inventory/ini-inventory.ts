@@ -3,7 +3,7 @@ import type { Value } from "../../../templates/jinja/value.ts";
 import { expandHosts, splitPort } from "./host-range.ts";
 import type { AnsibleValue, InventorySection, SyntaxProblem } from "./inventory.ts";
 
-/** An inventory in Ansible's INI form: `[group]`, `[group:vars]`, `[group:children]`, hosts with their variables. */
+/** Parses an inventory in Ansible's INI format, with `[group]`, `[group:vars]` and `[group:children]` sections. */
 export function readIniInventory(text: string): readonly InventorySection[] | SyntaxProblem {
   const sections: InventorySection[] = [];
   let [group, kind] = ["ungrouped", "hosts"];
@@ -48,7 +48,7 @@ function pair(word: string): [string, AnsibleValue][] {
   return at < 1 ? [] : [[word.slice(0, at), value(word.slice(at + 1))]];
 }
 
-/** A host's line as a shell would split it, up to a comment: `a b="c d" # e` → `a`, `b=c d`. */
+/** Splits a host line into words like a shell and drops the comment: `a b="c d" # e` gives `a` and `b=c d`. */
 function words(line: string): readonly string[] {
   const found: string[] = [];
   for (const [whole] of line.matchAll(/#.*|(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\#])+/g)) {
@@ -62,7 +62,7 @@ function words(line: string): readonly string[] {
   return found;
 }
 
-/** Ansible reads a value as Python would where it can, and takes it as text otherwise. */
+/** Parses an INI value as Ansible does: as a Python literal if possible, and otherwise as a string. */
 function value(written: string): AnsibleValue {
   const literal = pythonLiteral(written);
   if (literal === undefined) return { kind: "text", text: written, value: written };

@@ -1,10 +1,10 @@
 import type { Value } from "../../../templates/jinja/value.ts";
-/** A value of Ansible's as text, just as it stands; or what it is instead. */
+/** The value of an Ansible variable. Scalars also keep their original text. */
 export type AnsibleValue =
   | { readonly kind: "text"; readonly text: string; readonly value: Value }
   | { readonly kind: "list" | "map" | "encrypted"; readonly value: Value };
 
-/** Stands for a value that `ansible-vault` encrypted. */
+/** The placeholder for a value that `ansible-vault` encrypted. */
 export const VAULTED: Value = Object.freeze({ secret_ref: "age:vault" });
 
 export interface SyntaxProblem {
@@ -13,7 +13,7 @@ export interface SyntaxProblem {
 
 export type AnsibleVariables = ReadonlyMap<string, AnsibleValue>;
 
-/** What one place of an inventory says of a group; several may speak of the same one. */
+/** One section of an inventory that describes a group. Several sections may describe the same group. */
 export interface InventorySection {
   readonly group: string;
   readonly hosts: readonly {
@@ -27,16 +27,19 @@ export interface InventorySection {
 
 /** A file that belongs to an inventory. */
 export interface InventoryFile {
-  /** As the caller would type it. */
+  /** The file's path as the user would type it. */
   readonly path: string;
   readonly text: string;
-  /** `group_vars/web/ports.yml` speaks of the group `web`; null: it lists hosts. */
+  /**
+   * The group or host whose variables the file holds, as in `group_vars/web/ports.yml`, or null if the file lists
+   * hosts.
+   */
   readonly about: { readonly kind: "group" | "host"; readonly name: string } | null;
-  /** Such variables win over those beside the inventory. */
+  /** True if the file is next to the playbook. Its variables then override those next to the inventory. */
   readonly isBesidePlaybook?: boolean;
 }
 
-/** Why a file was not read: stable codes. */
+/** A stable code for why an inventory file was not read. */
 export type UnreadReason = "program" | "plugin" | "encrypted" | "syntax" | "ignored-by-ansible" | "playbook-variables";
 
 export interface UnreadFile {
@@ -47,7 +50,7 @@ export interface UnreadFile {
 
 const VAULT = "$ANSIBLE_VAULT;";
 
-/** A whole file, or one value, that `ansible-vault` encrypted. */
+/** Returns whether a file or value was encrypted with `ansible-vault`. */
 export function isEncrypted(text: string): boolean {
   return text.trimStart().startsWith(VAULT);
 }

@@ -3,7 +3,7 @@ import type { VaultReader } from "../../../ports/ansible-source.ts";
 import { mapEntries, parseAnsibleYaml, typedValue } from "./ansible-yaml.ts";
 import { type InventoryFile, isEncrypted } from "./inventory.ts";
 
-/** The names that a file defines, or null if it is not a file of variables. */
+/** Returns the variable names that a YAML file defines, or null if it is not a variables file. */
 export function variableNames(text: string): readonly string[] | null {
   const parsed = parseAnsibleYaml(text);
   if ("line" in parsed || !(isMap(parsed.root) || typedValue(parsed.root) === null)) return null;
@@ -16,7 +16,7 @@ export function withVaultNames(path: string, text: string, readVault: VaultReade
   return names ? JSON.stringify(Object.fromEntries(names.map((name) => [name, { __ansible_vault: "" }]))) : text;
 }
 
-/** The same for the `group_vars` and `host_vars` of an inventory. */
+/** Applies `withVaultNames` to the `group_vars` and `host_vars` files of an inventory. */
 export function inventoryWithVaultNames(
   files: readonly InventoryFile[],
   readVault: VaultReader | undefined,

@@ -9,7 +9,10 @@ import {
   VAULTED,
 } from "./inventory.ts";
 
-/** A YAML inventory, or the JSON of `ansible-inventory --list`. `plugin`: it only names the program that would list the hosts. */
+/**
+ * Parses a YAML inventory or the JSON from `ansible-inventory --list`. Returns `"plugin"` for the configuration of a
+ * dynamic inventory.
+ */
 export function readYamlInventory(text: string): readonly InventorySection[] | "plugin" | SyntaxProblem {
   const parsed = parseAnsibleYaml(text);
   if ("line" in parsed) return parsed;
@@ -27,7 +30,7 @@ export function readYamlInventory(text: string): readonly InventorySection[] | "
   ];
 }
 
-/** A file of group_vars or host_vars. */
+/** Parses a file in `group_vars` or `host_vars`. */
 export function readVariables(text: string): AnsibleVariables | SyntaxProblem {
   const parsed = parseAnsibleYaml(text);
   if ("line" in parsed) return parsed;

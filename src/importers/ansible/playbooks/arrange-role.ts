@@ -5,7 +5,10 @@ import type { TranslatedRole } from "./translate-role.ts";
 import type { Translation } from "./translate-step.ts";
 import { allOf, ansibleList, availableName, expressionOf, grouped, isComputed, isSame, slug } from "./values.ts";
 
-/** One resource of the manifest with the tasks that it comes from, or without fields a task that stays a comment. */
+/**
+ * One entry of an imported role, with the tasks that produced it. `fields` is null for a task that is kept as a
+ * comment.
+ */
 export interface Item {
   readonly from: Translation[];
   fields: Fields | null;
@@ -13,7 +16,10 @@ export interface Item {
 
 type Resource = Item & { fields: Fields };
 
-/** Turns a sequence of tasks into declarations: each thing once, with its triggers, and units after what they read. */
+/**
+ * Turns translated tasks into an ordered list of resources: merges duplicates, connects handlers, and moves systemd
+ * units after their triggers.
+ */
 export function arrangeRole(role: TranslatedRole): readonly Item[] {
   const items: Item[] = [];
   for (const translation of role.translations) {
@@ -51,7 +57,10 @@ function identity({ type, path, name, names, run, match, line, for_each, cwd, us
   return JSON.stringify([type, path, name, names, run, match ?? line, for_each, cwd, user]);
 }
 
-/** A later task about the same thing under the same condition adds to the earlier one. Contradictions are left to validation. */
+/**
+ * Adds a resource, or merges it into an earlier resource with the same identity and condition. Validation reports
+ * contradictions later.
+ */
 function add(items: Item[], fields: Fields, translation: Translation): void {
   const stated = Object.entries(fields).filter(([key, value]) => value !== undefined && key !== "when");
   const isAdded = (key: string, earlier: Fields): boolean =>
@@ -92,7 +101,7 @@ function joined(one: Value, other: Value): Value {
     : `{{ ${expressionOf(one)} + ${expressionOf(other)} }}`;
 }
 
-/** Makes the triggers cause a handler's action, and returns the resource that the handler itself becomes. */
+/** Links a handler to the resources that notify it, and returns the resource that replaces the handler. */
 function connect(fields: Fields, triggers: readonly Resource[], items: readonly Item[]): Fields {
   const own = ansibleList(fields.when).map(String);
   const when = [...new Set([...anyDeclared(triggers), ...own])];
@@ -138,7 +147,7 @@ function idOf({ fields, from }: Resource, items: readonly Item[]): string {
   return String(fields.id);
 }
 
-/** A command is identified by the start of its text, which several may share. */
+/** Gives commands explicit ids, because the default id is the start of the command's text and may not be unique. */
 function nameCommands(items: readonly Item[]): void {
   const commands = resourcesIn(items).filter(({ fields }) => fields.type === "command" && fields.creates === undefined);
   for (const command of commands) idOf(command, items);

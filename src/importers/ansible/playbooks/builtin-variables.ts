@@ -2,7 +2,7 @@ import { untranslatable } from "./findings.ts";
 import { firstKey } from "./rewrite-names.ts";
 import { escapePattern } from "./values.ts";
 
-/** Ansible's facts as expressions, in which `@` stands for the facts of a node. */
+/** Maps Ansible's facts to equivalent Jinja expressions, in which `@` is a placeholder for the node's facts. */
 const FACTS: ReadonlyMap<string, string> = new Map([
   ["os_family", "(@os_family | capitalize | replace('hat', 'Hat'))"],
   [
@@ -34,7 +34,10 @@ const FACTS: ReadonlyMap<string, string> = new Map([
 const OF_THE_RUN =
   /^(lookup|query|q|now|vars|role_path|role_names|playbook_dir|inventory_dir|inventory_file|play_hosts|getent_\w+|template_(host|uid|path|fullpath|destpath|run_date))$/;
 
-/** The equivalent of a variable that Ansible defines itself, for `node` or an expression that gives another node. */
+/**
+ * Returns the expression equivalent to a built-in Ansible variable, or undefined if the name is not built in. `node` is
+ * the expression for the node.
+ */
 export function builtinVariable(name: string, keys: string, node = "node"): string | undefined {
   if (name === "omit") return "none";
   if (name === "inventory_hostname") return `${node}.name${keys}`;
@@ -57,7 +60,10 @@ export function builtinVariable(name: string, keys: string, node = "node"): stri
   );
 }
 
-/** Shortens the usual uses of the two facts that Ansible spells differently. */
+/**
+ * Simplifies comparisons with `ansible_os_family` and `ansible_distribution`, whose values rollcall spells in lower
+ * case.
+ */
 export function simplifyFacts(text: string): string {
   return ["os_family", "distribution"].reduce((result, fact) => {
     const long = escapePattern(builtinVariable(`ansible_${fact}`, "") ?? "");

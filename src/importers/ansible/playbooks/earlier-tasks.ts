@@ -3,7 +3,10 @@ import type { Value } from "../../../templates/jinja/value.ts";
 export const STANDARD_DIRECTORY =
   /^(|\/(etc|opt|srv|home|root|mnt|media|tmp|run|boot)|\/var(\/(lib|log|cache|spool|tmp|opt|run|local|backups))?|\/usr(\/local)?(\/(s?bin|lib|share|src|etc))?|\/etc\/(default|ssh|apt|ssl(\/(certs|private))?|systemd(\/(system|network))?|cron\.\w+ly|(cron|profile|sudoers|sysctl)\.d)|(\/usr)?\/lib\/systemd\/system)$/;
 
-/** Ansible asks the node what a path is and which group a user has. The import can only tell from the play's earlier tasks. */
+/**
+ * Tracks the directories and users that earlier tasks of a play created. Ansible would query the node for these, which
+ * the import cannot do.
+ */
 export class EarlierTasks {
   /** Primary groups by user name. */
   readonly groups = new Map<string, Value>();
@@ -29,7 +32,10 @@ export class EarlierTasks {
     );
   }
 
-  /** Other roles do not count, so that a role translates alike in every play. */
+  /**
+   * Returns whether a directory is standard or created by the current role. Other roles are ignored, so that a role
+   * translates identically in every play.
+   */
   providesDirectory(path: string): boolean {
     return STANDARD_DIRECTORY.test(path) || this.#ofRole.has(path);
   }

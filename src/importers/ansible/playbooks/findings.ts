@@ -5,13 +5,13 @@ export interface SourcePlace {
 
 export interface Obstacle {
   readonly reason: string;
-  /** What to write or do instead. */
+  /** Advice on what the user can write or do instead. */
   readonly instead: string;
 }
 
 export type Note = SourcePlace & Obstacle;
 
-/** Ends the translation of one task, which then stays as a comment. */
+/** Thrown when a task cannot be translated. The task is then kept as a comment. */
 export class Untranslatable extends Error implements Obstacle {
   readonly reason: string;
   readonly instead: string;
@@ -38,7 +38,10 @@ export function tryTo<Result>(translate: () => Result): Result | Untranslatable 
   }
 }
 
-/** From best to worst. A task that is used several times is reported with its worst result. */
+/**
+ * The outcomes of translating a task, from best to worst. A task that is used several times is reported with its worst
+ * outcome.
+ */
 export const TASK_STATUSES = ["not-needed", "translated", "command", "partial", "untranslated"] as const;
 
 export interface TaskReport extends Note {
@@ -54,7 +57,7 @@ export interface TemplateReport {
 }
 
 export interface SecretReport {
-  /** As `rollcall secret set` takes it. */
+  /** The secret's name, as passed to `rollcall secret set`. */
   readonly name: string;
   readonly source: string;
 }

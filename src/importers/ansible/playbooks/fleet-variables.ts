@@ -11,15 +11,15 @@ import { ansibleMap, isSame } from "./values.ts";
 const CONNECTION =
   /^ansible_(host|port|user|connection|group_priority|pass|password|private_key_file|(ssh|become|sudo|winrm)\w*|\w+_interpreter)$/;
 
-/** The variables that belong to groups and nodes, still in Ansible's terms but without secrets. */
+/** The untranslated Ansible variables of groups and hosts, with secrets replaced by references. */
 export class FleetVariables {
   readonly inventory: ImportedInventory;
   readonly groups: Map<string, ValueMap>;
   readonly hosts: Map<InventoryHost, ValueMap>;
-  /** Those variables of each play that can go into its group, because no other play on its hosts would notice. */
+  /** The variables of each play that can move to the play's group without affecting other plays on the same hosts. */
   readonly plays = new Map<Play, ValueMap>();
   readonly names = new Set<string>();
-  /** Ansible's own variables are written only if something reads them. */
+  /** The variables that imported roles read. Ansible's built-in variables are written only if they are in this set. */
   readonly used = new Set<string>();
 
   constructor(project: Project, inventory: ImportedInventory, plays: readonly Play[]) {
@@ -101,7 +101,7 @@ export class FleetVariables {
   }
 }
 
-/** Ansible shows the defaults and vars of every role to the whole play. */
+/** Returns the merged `defaults` or `vars` of a play's roles, which Ansible makes visible to the whole play. */
 export function roleVariables(project: Project, play: Play, kind: "defaults" | "vars"): ValueMap {
   return ansibleMap(play.roles.map(({ directory }) => project.variables(project.roleFile(directory, `${kind}/main`))));
 }

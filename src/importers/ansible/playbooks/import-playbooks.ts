@@ -44,7 +44,7 @@ export interface PlaybookReport {
   readonly tasks: readonly TaskReport[];
   readonly templates: readonly TemplateReport[];
   readonly secrets: readonly SecretReport[];
-  /** What was left out apart from tasks. */
+  /** Notes about everything other than tasks that was not imported. */
   readonly notes: readonly Note[];
 }
 
@@ -134,7 +134,9 @@ function translatePlays(
   return { roles: [...roles.values()], byPlay };
 }
 
-/** What `set_fact` and `register` left on the hosts in earlier plays of the same playbook. */
+/**
+ * Returns the variables that `set_fact` and `register` assigned to this play's hosts in earlier plays of the playbook.
+ */
 function carriedOver(play: Play, assignments: ReadonlyMap<Play, Environment["assigned"]>): Environment["assigned"] {
   return new Map(
     [...assignments].flatMap(([earlier, assigned]): (readonly [string, VariableAssignment | Untranslatable])[] => {
@@ -164,7 +166,10 @@ function noteSettings(project: Project): void {
       project.note({ file: "ansible.cfg", line: 1 }, { reason: `${name} is not applied`, instead });
 }
 
-/** Uses of a role that translate alike share one role. Any other gets a numbered name. */
+/**
+ * Adds a translated role to `roles`. Identical translations share one role, and a different translation gets a numbered
+ * name.
+ */
 function register(roles: Map<string, TranslatedRole>, role: TranslatedRole): TranslatedRole {
   const shape = ({ translations }: TranslatedRole): unknown =>
     translations.map(({ task, resources, files, obstacle }) => [

@@ -11,12 +11,12 @@ type Setting = "user" | "port";
 const SCHEMAS = { user: account, port };
 const CONFIGURATION = { file: "ansible.cfg", line: 1 };
 
-/** The login user of a play on hosts where no variable names one. */
+/** Returns the user that a play logs in as when no variable overrides it. */
 export function remoteUser({ source }: Project, play: Play | undefined): Value | undefined {
   return play?.written.remote_user ?? play?.written.user ?? source.settings.get("remote_user");
 }
 
-/** A variable of any layer beats the play's keyword, which beats ansible.cfg. */
+/** Resolves the SSH user or port. A variable overrides the play's keyword, which overrides ansible.cfg. */
 function settingOf(key: Setting, project: Project, play: Play | undefined, variables: ValueMap): string | undefined {
   const keyword =
     key === "user" ? remoteUser(project, play) : (play?.written.port ?? project.source.settings.get("remote_port"));
@@ -65,7 +65,10 @@ export function nodesWithLogins(
   });
 }
 
-/** The last play decides, because a first play often logs in as root only to create the account that the others use. */
+/**
+ * Returns the SSH user or port of a host's last play, because the first play often logs in as root only to create that
+ * account.
+ */
 function lastSetting(
   key: Setting,
   project: Project,
@@ -85,7 +88,10 @@ function lastSetting(
   return chosen;
 }
 
-/** Such a play may be meant for `ansible-playbook --become`, so its tasks are not given to the login user. */
+/**
+ * Adds a note if a play does not become root. It may rely on `ansible-playbook --become`, so its tasks are still
+ * imported as root's.
+ */
 function noteMissingBecome(project: Project, play: Play, variables: ValueMap): void {
   const become = variables.ansible_become ?? play.written.become ?? project.source.settings.get("become");
   if (isAnsibleTrue(become) || play.written.become === false || settingOf("user", project, play, variables) === "root")

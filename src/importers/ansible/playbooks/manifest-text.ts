@@ -7,7 +7,10 @@ import { isConfidential, replaceSecrets } from "./secrets.ts";
 import type { Translation } from "./translate-step.ts";
 import { ansibleList } from "./values.ts";
 
-/** YAML with short lists on one line, and with quotes wherever some reader would not see text. */
+/**
+ * Serializes a value as YAML, with short lists on one line and quotes on strings that a parser could read as another
+ * type.
+ */
 export function yamlText(value: unknown): string {
   const document = new Document(value, { aliasDuplicateObjects: false, compat: "yaml-1.1" });
   visit(document, {
@@ -28,7 +31,10 @@ export function yamlText(value: unknown): string {
   });
 }
 
-/** rollcall reads `null` and `1.5` as text, and refuses an unquoted number as a mode. */
+/**
+ * Writes null, fractions and numeric modes as Jinja expressions, because rollcall would read them as strings or reject
+ * them.
+ */
 export function typedForm(value: Value, key = ""): Value {
   if (isList(value)) return value.map((item) => typedForm(item));
   if (isMap(value)) return mapValues(value, typedForm);
@@ -44,7 +50,7 @@ function comment(text: string): string {
     .join("\n");
 }
 
-/** The text without the lines that look like secrets. */
+/** Replaces the lines of a text that look like secrets with a notice. */
 export function redacted(text: string): string {
   return text.replace(/\S.*/g, (line) => (suspectedLine(line) === null ? line : "(withheld: it looks like a secret)"));
 }

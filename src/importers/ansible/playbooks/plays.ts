@@ -8,11 +8,11 @@ import type { Project } from "./project.ts";
 import { conditionsOf, KEYWORDS } from "./task.ts";
 import { ansibleList, ansibleMap, baseName, isComputed, isSame, OUTPUT_TAG, parentOf, slug } from "./values.ts";
 
-/** One use of a role. */
+/** One use of an Ansible role in a play, with its parameters. */
 export interface RoleUse {
   readonly directory: string;
   readonly parameters: ValueMap;
-  /** Such as `when` and `become_user`. */
+  /** The task keywords applied to the role, such as `when` and `become_user`. */
   readonly keywords: ValueMap;
 }
 
@@ -23,16 +23,16 @@ export interface Play extends SourcePlace {
   /** The playbook that was named on the command line. */
   readonly playbook: string;
   readonly hosts: readonly InventoryHost[];
-  /** Its `vars` and `vars_files`. */
+  /** The variables from the play's `vars` and `vars_files`. */
   readonly variables: ValueMap;
-  /** Names in `vars_files` that differ from host to host. */
+  /** The entries of `vars_files` whose names depend on the host. */
   readonly computedFiles: readonly string[];
-  /** With their dependencies, in the order in which they run. */
+  /** The play's roles and their dependencies, in execution order. */
   readonly roles: readonly RoleUse[];
   readonly written: ValueMap;
 }
 
-/** Fills in each `{{ … }}` that the given values decide. */
+/** Substitutes each `{{ … }}` that can be evaluated with the given values, and leaves the others unchanged. */
 export function fillIn(text: string, values: ValueMap): string {
   return text.replace(OUTPUT_TAG, (tag) => {
     try {
@@ -45,7 +45,7 @@ export function fillIn(text: string, values: ValueMap): string {
   });
 }
 
-/** A role after its dependencies. A role that cannot be read is noted at `place`. */
+/** Returns a role's dependencies followed by the role itself. A role that cannot be read is reported at `place`. */
 export function roleUses(
   project: Project,
   written: Value,
@@ -92,7 +92,7 @@ export function roleUses(
   return [];
 }
 
-/** Reads playbooks, and those that they import. */
+/** Reads Ansible playbooks, following `import_playbook`. */
 export class PlaybookReader {
   readonly #project: Project;
   readonly #hosts: readonly InventoryHost[];
@@ -125,7 +125,7 @@ export class PlaybookReader {
     });
   }
 
-  /** A play without hosts, for a role that is imported alone. */
+  /** Creates a synthetic play without hosts, for a role that is imported on its own. */
   forRole(directory: string): Play {
     const { root } = this.#project.source;
     return this.#play(

@@ -9,17 +9,17 @@ import { SecretNames } from "./secrets.ts";
 import { ansibleMap, escapePattern, isComputed, parentOf } from "./values.ts";
 
 export interface FoundFile {
-  /** As a task would name it. */
+  /** The file's name as a task would refer to it. */
   readonly name: string;
   readonly path: string;
 }
 
-/** The files of an Ansible project, each parsed once, and what the import has to say about them. */
+/** Gives cached access to the files of an Ansible project, and collects the import's notes about them. */
 export class Project {
   readonly source: AnsibleSource;
   readonly secrets = new SecretNames();
   readonly notes = new Map<string, Note>();
-  /** An encrypted file may define any variable that is found nowhere else. */
+  /** True if some files are encrypted, in which case a variable that seems undefined may be defined there. */
   hasVaultFiles = false;
   readonly #documents = new Map<string, Value>();
   readonly #variables = new Map<string, ValueMap>();
@@ -68,7 +68,7 @@ export class Project {
     });
   }
 
-  /** The variables of a file or a directory of files, without secrets. */
+  /** Reads the variables of a file or directory, replacing secrets with references. */
   variables(path: string | undefined): ValueMap {
     if (path === undefined) return {};
     return cached(this.#variables, path, () =>
@@ -83,7 +83,7 @@ export class Project {
     );
   }
 
-  /** The same for variables that are written in a play or a task. */
+  /** Returns the variables defined inline in a play or task, replacing secrets with references. */
   inlineVariables(variables: Value | undefined, { file, line }: SourcePlace): ValueMap {
     return this.secrets.mask(ansibleMap(variables), `${file}:${line}`);
   }
@@ -94,7 +94,7 @@ export class Project {
       .find((path) => this.source.kind(path) !== null);
   }
 
-  /** Such as `tasks/main` of a role, with any of its extensions. */
+  /** Finds a file of a role, such as `tasks/main`, trying each extension that Ansible accepts. */
   roleFile(role: string, name: string): string | undefined {
     return [".yml", ".yaml", ".json", ""]
       .map((extension) => `${role}/${name}${extension}`)
@@ -117,7 +117,7 @@ export class Project {
     );
   }
 
-  /** Every file that a name with variables in it can stand for, in the first directory that has any. */
+  /** Returns the files that a name containing variables could match, from the first directory that has any. */
   candidates(directories: readonly string[], name: string): readonly FoundFile[] {
     if (!isComputed(name)) return [this.find(directories, name) ?? []].flat().map((path) => ({ name, path }));
     const fixed = name.split(/\{\{.*?\}\}/s);

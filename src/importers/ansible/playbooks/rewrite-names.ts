@@ -1,4 +1,4 @@
-/** Gives the replacement for a name and the keys after it, such as `.a['b']`. */
+/** Returns the replacement for a variable name and the key accesses after it, such as `.a['b']`. */
 export type Rename = (name: string, keys: string, isGuarded: boolean) => string;
 
 const STRING = String.raw`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`;
@@ -13,10 +13,10 @@ const DECLARATION =
 const SYNTAX =
   /^(and|or|not|in|is|if|else|true|false|none|True|False|None|loop|recursive|range|dict|namespace|super|caller|self|varargs|kwargs)$/;
 
-/** Names that mean something else in rollcall's templates. */
+/** Variable names that have a built-in meaning in rollcall's templates. */
 export const RESERVED: ReadonlySet<string> = new Set(["node", "nodes", "facts", "vars"]);
 
-/** The first of some keys: its text if it is fixed, its expression, and the keys after it. */
+/** Splits the first key access off a chain such as `.a[b]`. `key` is undefined if the key is computed. */
 export function firstKey(keys: string): {
   readonly key: string | undefined;
   readonly expression: string;
@@ -27,7 +27,7 @@ export function firstKey(keys: string): {
   return { key: /^["']([^"']*)["']$/.exec(expression)?.[1], expression, rest: keys.slice(written.length) };
 }
 
-/** The names that a template sets itself. */
+/** Returns the names that a template defines itself, such as loop variables and `set` targets. */
 export function localNames(text: string): readonly string[] {
   return [...text.matchAll(DECLARATION)].flatMap(
     (match) =>
@@ -39,7 +39,7 @@ export function localNames(text: string): readonly string[] {
   );
 }
 
-/** Replaces the variables that a template reads, and keeps its layout. */
+/** Renames the variables that a template reads, and preserves its formatting. */
 export function rewriteNames(text: string, rename: Rename, prepare: (tag: string) => string): string {
   const rewrite = (code: string): string =>
     code.replace(NAME, (whole, name: string | undefined, written: string, offset: number) => {

@@ -11,10 +11,10 @@ import type { Project } from "./project.ts";
 import { NO_VARIABLES, TaskScope, variableName } from "./task-scope.ts";
 import { ansibleMap, availableName, isSame } from "./values.ts";
 
-/** Plays come after all groups of the inventory, and in their own order. */
+/** The base priority of the groups created for plays, so that they override all inventory groups. */
 const PLAY_PRIORITY = 1000;
 
-/** A file for each group and play that has nodes, and for each node. */
+/** Returns the roster files of an import: one for each node, and one for each non-empty group and play. */
 export function rosterFiles(
   project: Project,
   fleet: FleetVariables,
@@ -55,7 +55,8 @@ export function rosterFiles(
   const nodeFiles = [...fleet.hosts].flatMap(([host, variables]) => {
     const node = byName.get(nodeNames.get(host.name) ?? "");
     if (node === undefined) return [];
-    // Ansible has more layers than rollcall, so the node states each value that its groups would get wrong.
+    // Ansible has more precedence levels than rollcall, so the node sets each variable that its groups would resolve
+    // differently.
     const inherited = ansibleMap(["all", ...host.groups].map((group) => fleet.groups.get(group) ?? {}));
     const ofPlays = ansibleMap(plays.filter(([play]) => play.hosts.includes(host)).map(([, own]) => own));
     const own = Object.entries(variables).filter(

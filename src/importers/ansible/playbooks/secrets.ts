@@ -9,7 +9,10 @@ import { availableName, baseName, isAnsibleTrue } from "./values.ts";
 const SECRET_LOOKUP =
   /^\s*\{\{\s*lookup\(\s*["'][\w.]*(password|passwordstore|ssm|secret|vault|onepassword|bitwarden)["']/;
 
-/** Replaces whatever may be a secret. `path` leads to the value, and its last key is the value's name. */
+/**
+ * Recursively replaces values that may be secrets. `path` is the value's key path, and its last key is the value's
+ * name.
+ */
 export function replaceSecrets(
   value: Value,
   path: readonly string[],
@@ -32,7 +35,10 @@ export function replaceSecrets(
     : value;
 }
 
-/** Whether a task's own text or file must count as a secret, although nothing in it is named like one. */
+/**
+ * Returns whether a task's content must be treated as a secret, based on `no_log`, a private mode or the destination's
+ * name.
+ */
 export function isConfidential({ written, args }: Task): boolean {
   const isPrivate = /^0?[46][04]0$/.test(String(args.mode)) && /^\S*\s*$/.test(String(args.content ?? ""));
   const isNamed = isSecretName(baseName(String(args.dest))) || /\.key$/.test(String(args.dest));
@@ -41,7 +47,7 @@ export function isConfidential({ written, args }: Task): boolean {
   );
 }
 
-/** The secrets that an import leaves to be filled in. Each definition gets a name of its own. */
+/** Assigns a unique name to each secret that the user must set after the import. */
 export class SecretNames {
   readonly #bySource = new Map<string, SecretReport>();
   readonly #names = new Set<string>();

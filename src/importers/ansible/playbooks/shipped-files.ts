@@ -44,7 +44,7 @@ export class ShippedFiles {
     return this.find(name, "files").some(({ path }) => this.#project.source.kind(path) === "directory");
   }
 
-  /** The keys that give a resource this content. */
+  /** Adds a file, directory or template to the role, and returns the resource keys that refer to it. */
   ship(name: string, kind: "files" | "templates", isPrivate = false): Readonly<Record<string, Value | undefined>> {
     const found = this.find(name, kind);
     const { path } =

@@ -23,11 +23,11 @@ interface Inherited {
   readonly environment: Environment;
   readonly when: readonly string[];
   readonly keywords: ValueMap;
-  /** The loop of an include. */
+  /** The loop of the enclosing include, if any. */
   readonly loop?: Value;
-  /** The roles that it lies in, innermost first, and the playbook's directory. */
+  /** The directories of the enclosing roles, innermost first, followed by the playbook's directory. */
   readonly directories: readonly string[];
-  /** The task files that it lies in, outermost first. */
+  /** The task files that enclose the task, outermost first. */
   readonly files: readonly string[];
   readonly obstacle?: Untranslatable;
 }
@@ -37,7 +37,7 @@ export interface PlayStep extends Inherited {
   readonly task: Task;
 }
 
-/** What becomes one role: a role of the play, or one of its lists of tasks. */
+/** A part of a play that becomes one rollcall role: an Ansible role, or one of the play's task lists. */
 export interface Section {
   readonly name: string;
   readonly origin: string;
@@ -250,7 +250,7 @@ export class PlaySteps {
     );
   }
 
-  /** An include over a fixed list is repeated. Any other loop is passed on to the included tasks. */
+  /** Unrolls an include that loops over a fixed list. Any other loop is passed on to the included tasks. */
   #iterations(step: PlayStep): readonly Inherited[] {
     const { task } = step;
     const inner = this.#withParameters(
@@ -266,7 +266,7 @@ export class PlaySteps {
     return [{ ...inner, loop: items, environment: { ...inner.environment, loopVariable } }];
   }
 
-  /** The files that an include can name, each with the condition under which it does. */
+  /** Returns the files that an include may load, each with the condition that selects it. */
   #choices(
     { task, directories, files }: PlayStep,
     kind: "tasks" | "vars",
@@ -339,7 +339,7 @@ export function loopVariableOf({ written }: Task): string {
   return String(ansibleMap(written.loop_control).loop_var ?? "item");
 }
 
-/** Fills in the controller's directories in the arguments that name files there. */
+/** Substitutes `role_path` and `playbook_dir` in the arguments that name files on the controller. */
 function withKnownDirectories(task: Task, directories: readonly string[]): Task {
   if (!/^(copy|template|include|import)/.test(task.module)) return task;
   const fill = (text: string): string =>

@@ -12,7 +12,10 @@ import {
   shellWord,
 } from "./module.ts";
 
-/** A `user` would give a new system account no login shell, and stating Ansible's default would change an existing account. */
+/**
+ * Returns a `useradd` command for a system account without `shell`. A `user` resource would give it no login shell, and
+ * declaring Ansible's default would change existing accounts.
+ */
 function creation(args: ModuleArguments, name: string): readonly Fields[] {
   if (!args.flag("system") || args.raw("shell") !== undefined) return [];
   const group = args.value("group");
@@ -81,7 +84,7 @@ function user(args: ModuleArguments): readonly Fields[] {
 
 const KEY_LINES = "regex_findall('(?m)^[^#\\s].*')";
 
-/** Prints the lines that a task wants in the file, with its options and comment in place of the keys' own. */
+/** Returns a shell command that prints the task's authorized_keys lines, with `key_options` and `comment` applied. */
 function printKeys(args: ModuleArguments, key: string): string {
   const [options, comment] = [args.valueOr("", "key_options"), args.valueOr("", "comment")];
   const print = sh`printf '%s\\n' ${key} | sed -n 's/[[:space:]]*$//; /^[^#]/p'`;
@@ -90,7 +93,10 @@ function printKeys(args: ModuleArguments, key: string): string {
   return print + sh` | OPTIONS=${options} COMMENT=${comment} perl -pe ${program}`;
 }
 
-/** A user's `authorized_keys` is the complete list, so a task that keeps other keys becomes a command. */
+/**
+ * Translates `authorized_key`. A task that is not exclusive becomes a command, because a `user` resource replaces the
+ * whole list of keys.
+ */
 function authorizedKey(args: ModuleArguments): readonly Fields[] {
   args.allow({ manage_dir: true });
   const isAbsent = args.choice("state", ["present", "absent"]) === "absent";

@@ -2,7 +2,10 @@ import type { Value } from "../../../../templates/jinja/value.ts";
 import { untranslatable } from "../findings.ts";
 import { checkedCommand, type Fields, type ModuleArguments, mayBeOmitted, sh } from "./module.ts";
 
-/** Awk programs that print a table as it should be. As in Ansible, a job keeps its place and a new variable comes first. */
+/**
+ * Awk programs that print the edited crontab. As in Ansible, a job keeps its position and a new variable is inserted
+ * first.
+ */
 const EDITS = {
   job: {
     present: `$0 == ENVIRON["NAME"] || (!named && $0 == ENVIRON["LINE"]) {
@@ -33,7 +36,7 @@ function jobLine(args: ModuleArguments, user: Value | undefined): string {
   return (args.isOn("disabled") ? "#" : "") + [...schedule, ...(user === undefined ? [] : [user]), job].join(" ");
 }
 
-/** Commands that print the table, and that replace it with `$table`. */
+/** Returns the shell commands that print the crontab and that replace it with `$table`. */
 function tableCommands(args: ModuleArguments, user: Value): { readonly read: string; readonly write: string } {
   const print = `printf "\${table:+%s\\\\n}" "$table"`;
   if (args.raw("cron_file") === undefined)
@@ -42,7 +45,10 @@ function tableCommands(args: ModuleArguments, user: Value): { readonly read: str
   return { read: sh`cat ${path}`, write: print + sh` >${path}\ntest -n "$table" || rm ${path}` };
 }
 
-/** The job stays where Ansible put it. A `cron` resource has a file of its own, so the job would run twice. */
+/**
+ * Translates `cron` to a command that edits the same crontab as Ansible. A `cron` resource uses its own file, so the
+ * job would run twice.
+ */
 export function cronModule(args: ModuleArguments): readonly Fields[] {
   args.ignore("backup", "job", "value", "disabled", ...TIME_FIELDS.flat());
   for (const key of ["special_time", "cron_file"])

@@ -40,7 +40,7 @@ function getUrl(args: ModuleArguments): readonly Fields[] {
 
 const UNPACK_INSTEAD = "Write a download with sha256 and unpack: true.";
 
-/** Gives the task's owner, group and mode to each path that `list` prints. */
+/** Returns shell lines that apply the task's owner, group and mode to each path that the command `list` prints. */
 function attributeCommands(args: ModuleArguments, list: string): readonly string[] {
   const { owner, group, mode } = attributes(args);
   if ([owner, group, mode].some(mayBeOmitted)) untranslatable("an attribute may be omitted", UNPACK_INSTEAD);
@@ -50,7 +50,10 @@ function attributeCommands(args: ModuleArguments, list: string): readonly string
   return changes.length === 0 ? [] : [`${list} | grep . | while IFS= read -r name; do`, ...changes, "done"];
 }
 
-/** A `download` would not recognize the files that Ansible unpacked, so this runs the same programs as Ansible. */
+/**
+ * Translates `unarchive` to the commands that Ansible runs, because a `download` resource would not recognize the files
+ * that Ansible unpacked.
+ */
 function unarchive(args: ModuleArguments): readonly Fields[] {
   const settled = args.settled("src") ?? "";
   const [isUrl, isZip] = [settled.includes("://"), settled.endsWith(".zip")];

@@ -5,7 +5,7 @@ import { inlineContent } from "./files.ts";
 import { checkedCommand, type Fields, type ModuleArguments, type Modules, sh } from "./module.ts";
 import { attributesOnly, createdParent, PATH } from "./paths.ts";
 
-/** A Python pattern for use between slashes in Perl, where `$` and `@` would start variables. */
+/** Converts a Python regular expression for use between slashes in Perl, where `$` and `@` would start variables. */
 function perlPattern(args: ModuleArguments, ...names: readonly string[]): string {
   const text = args.text(...names);
   if (isComputed(text)) untranslatable("the pattern is computed", "Write a line with match.");
@@ -16,7 +16,10 @@ function perlPattern(args: ModuleArguments, ...names: readonly string[]): string
   });
 }
 
-/** A Python replacement for use between slashes in Perl. Python keeps the backslash of an unknown escape. */
+/**
+ * Converts a Python replacement string for use between slashes in Perl. As in Python, unknown escapes keep their
+ * backslash.
+ */
 function perlReplacement(text: string): string {
   const escapes = String.raw`string | replace('\\', '\x5c') | regex_replace('([$@/]|\\(?![1-9nrt]|x5c))', '\\\1') | regex_replace('\\([1-9])', '$' ~ '{\1}')`;
   return text.replace(/\{\{.*?\}\}|\\g<(\w+)>|\\([1-9]\d?)|\\[0afnrt\\]|[\\$@/]/g, (part, name, number) => {
@@ -28,7 +31,10 @@ function perlReplacement(text: string): string {
   });
 }
 
-/** Perl's regular expressions are nearly Python's, and every Debian system has Perl. */
+/**
+ * Returns a command that edits a file with Perl, whose regular expressions are close to Python's and which every Debian
+ * system has.
+ */
 function perlEdit(args: ModuleArguments, program: string): readonly Fields[] {
   args.ignore("backup");
   const path = args.path(...PATH);
@@ -50,7 +56,10 @@ function replace(args: ModuleArguments): readonly Fields[] {
   return perlEdit(args, `/${section}/s and substr($_, $-[0], length $&) =~ ${substitution}`);
 }
 
-/** With `backrefs`, one matching line is replaced, and a file without a match stays as it is. */
+/**
+ * Translates `lineinfile` with `backrefs`, which replaces one matching line and leaves a file without a match
+ * unchanged.
+ */
 function lineWithBackrefs(args: ModuleArguments): readonly Fields[] {
   args.choice("state", ["present"]);
   args.allow({ create: false });
@@ -102,7 +111,10 @@ function edit(args: ModuleArguments, type: string, fields: Fields): readonly Fie
   ];
 }
 
-/** `create` makes no directory, and gives the file to root. */
+/**
+ * Returns the commands that `create: true` needs, because a `line` resource creates no parent directory and makes root
+ * the owner.
+ */
 function createdFile(args: ModuleArguments, path: string): readonly Fields[] {
   const touch = { type: "command", run: sh`touch ${path}`, creates: path, user: args.user };
   return [...createdParent(args, ...PATH), ...(args.user === undefined ? [] : [touch])];

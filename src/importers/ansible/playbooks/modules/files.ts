@@ -5,7 +5,7 @@ import { baseName, expressionOf, isComputed } from "../values.ts";
 import { checkedCommand, type Fields, type ModuleArguments, type Modules, sh, shellOptions } from "./module.ts";
 import { attributes, attributesOnly, destination, directoryCheck, fileModeOf, newAttributes, PATH } from "./paths.ts";
 
-/** A list, a map, or a single expression that may build one. */
+/** Returns whether a value is a list, a map, or an expression that may evaluate to either. */
 function mayBeCollection(value: Value): boolean {
   if (typeof value !== "string") return isList(value) || (isMap(value) && !("secret_ref" in value));
   return /^\{\{(?!.*\{\{).*\|\s*(combine|items2dict|dict2items|from_json|list)(\([^|]*\))?\s*\}\}$/s.test(value);
@@ -17,7 +17,10 @@ export function inlineContent(content: Value): Fields {
   return { content, template: isComputed(content) || undefined };
 }
 
-/** Ansible creates a `dest` that ends in a slash. A `directory` resource would also change one that exists. */
+/**
+ * Returns a command that creates a `dest` ending in a slash, as Ansible does. A `directory` resource would also change
+ * an existing directory.
+ */
 function createdDestination(args: ModuleArguments): readonly Fields[] {
   args.ignore("directory_mode");
   if (
@@ -94,11 +97,11 @@ function copy(args: ModuleArguments): readonly Fields[] {
   ];
 }
 
-/** Any other name may be a directory, such as `example.org` or `conf.d`. */
+/** Matches extensions that clearly denote files. Other names, such as `example.org` or `conf.d`, may be directories. */
 const FILE_EXTENSION =
   /\.(conf|cfg|cnf|ini|json|ya?ml|list|repo|service|socket|timer|txt|html|log|sh|t?gz|zip|deb|pem|crt)$/;
 
-/** A directory without an owner would be given to root, which must not happen to a home directory. */
+/** Returns the owner and group for a home directory, which would otherwise default to root. */
 function homeOwners(args: ModuleArguments): Fields {
   const name = /^\/home\/([^/]+)$/.exec(args.path(...PATH))?.[1];
   const groups = args.everyPath(...PATH).map((path) => args.earlier.groups.get(baseName(path)));

@@ -18,7 +18,7 @@ const MODULES: ReadonlyMap<string, Module> = new Map(
   }),
 );
 
-/** Modules that only print or read. A task that uses their result is reported itself. */
+/** Matches the modules that change nothing. They are dropped, and any task that uses their result is reported. */
 export const READ_ONLY =
   /^(debug|ping|setup|stat|slurp|find|getent|wait_for_connection|(gather|package|service)_facts)$/;
 

@@ -7,10 +7,10 @@ import type { ShippedFiles } from "../shipped-files.ts";
 import type { TaskScope } from "../task-scope.ts";
 import { ansibleList, expressionOf, filtered, isAnsibleTrue, isComputed } from "../values.ts";
 
-/** A resource as it is written. Undefined keys are left out. */
+/** The keys of a resource to write into a role manifest. Undefined values are omitted. */
 export type Fields = Record<string, Value | undefined>;
 
-/** Translates one module. No resources means that the task is not needed. */
+/** Translates a task of one Ansible module into resources. An empty result means that the task is not needed. */
 export type Module = (args: ModuleArguments) => readonly Fields[];
 
 export type Modules = Readonly<Record<string, Module>>;
@@ -19,7 +19,7 @@ interface TaskContext {
   readonly scope: TaskScope;
   readonly files: ShippedFiles;
   readonly earlier: EarlierTasks;
-  /** Not yet translated. */
+  /** The untranslated name of the user who runs the task, or undefined for root. */
   readonly user: Value | undefined;
   /** The loop variable with each value that it is known to take. */
   readonly iterations: readonly ValueMap[];
@@ -28,12 +28,12 @@ interface TaskContext {
 /** The arguments of a task, translated when they are read. An argument that the module does not read stops the translation. */
 export class ModuleArguments {
   readonly files: ShippedFiles;
-  /** Who runs the task, unless that is root. */
+  /** The user who runs the task, or undefined for root. */
   readonly user: Value | undefined;
-  /** The primary group of that user. */
+  /** The primary group of the user who runs the task. */
   readonly group: Value | undefined;
   readonly earlier: EarlierTasks;
-  /** Where the result differs from the task. */
+  /** The ways in which the translation behaves differently from the task. */
   readonly caveats: Obstacle[] = [];
   readonly #written: ValueMap;
   readonly #scope: TaskScope;
@@ -57,12 +57,12 @@ export class ModuleArguments {
     return [...this.#unread];
   }
 
-  /** For arguments that do not affect the resulting state. */
+  /** Marks arguments as handled because they do not affect the resulting state. */
   ignore(...names: readonly string[]): void {
     for (const name of names) this.#unread.delete(name);
   }
 
-  /** Accepts switches that have the given value. */
+  /** Marks boolean arguments as handled if they have the given values. */
   allow(switches: Readonly<Record<string, boolean>>): void {
     for (const [name, value] of Object.entries(switches))
       if (!isComputed(this.#written[name]) && isAnsibleTrue(this.#written[name]) === value) this.ignore(name);
@@ -79,13 +79,15 @@ export class ModuleArguments {
     return value === undefined ? undefined : this.#scope.value(value);
   }
 
-  /** The untranslated text of an argument that decides what is written, with its constant variables filled in. */
+  /**
+   * Returns an argument's untranslated text with constant variables substituted, for choosing which resources to write.
+   */
   settled(...names: readonly string[]): string | undefined {
     const value = this.raw(...names);
     return value === undefined ? undefined : this.#scope.settled(String(value));
   }
 
-  /** The settled text of an argument in each known iteration of the loop. */
+  /** Returns an argument's text for each known loop iteration, with constant variables substituted. */
   everyText(...names: readonly string[]): readonly string[] {
     const text = this.settled(...names) ?? "";
     return this.#iterations.length === 0
@@ -97,7 +99,7 @@ export class ModuleArguments {
     return this.everyText(...names).map((path) => path.replace(/\/+(?=\/|$)/g, ""));
   }
 
-  /** The value of an argument, or its default where it is missing or a variable omits it. */
+  /** Returns an argument's value, or `fallback` if it is missing or evaluates to `omit`. */
   valueOr(fallback: Value, ...names: readonly string[]): Value {
     const value = this.value(...names) ?? fallback;
     if (!mayBeOmitted(value)) return value;
@@ -121,7 +123,10 @@ export class ModuleArguments {
     return path.replace(/\/+(?=\/)|(?<=.)\/$/g, "");
   }
 
-  /** A list, comma-separated text, or an expression that gives either. */
+  /**
+   * Returns an argument as a list. The argument may be a list, comma-separated text, or an expression that yields
+   * either.
+   */
   list(...names: readonly string[]): Value | undefined {
     const value = this.value(...names);
     if (value === undefined || (isList(value) && !value.some((item) => /^\{\{[^}]*\}\}$/.test(String(item)))))
@@ -132,7 +137,7 @@ export class ModuleArguments {
       const flat = this.#scope.flatList(ansibleList(this.raw(...names)));
       if (flat !== undefined) return this.#scope.value(flat);
       const flattened = `${expressionOf(ansibleList(value))} | flatten`;
-      // An omitted list leaves things as they are, and an empty one does not.
+      // Preserve `none`, because an omitted list leaves the current state alone while an empty list clears it.
       return /\bnone\b/.test(String(value))
         ? `{{ none if ${expressionOf(value)} is none else ${flattened} }}`
         : `{{ ${flattened} }}`;
@@ -152,7 +157,10 @@ export class ModuleArguments {
     return this.#scope.possibleValues(this.raw(...names) ?? null);
   }
 
-  /** A switch that decides which resources are written. */
+  /**
+   * Returns a boolean argument that must be known at import time. The task is untranslatable if it depends on a
+   * variable.
+   */
   isOn(name: string, fallback = false): boolean {
     const value = this.settled(name) ?? fallback;
     return !isComputed(value)
@@ -160,7 +168,7 @@ export class ModuleArguments {
       : untranslatable(`${name} depends on a variable`, "Write one resource for each case, with when.");
   }
 
-  /** One of the given words, of which the first is the default. */
+  /** Returns an argument that must be one of `words`. The first word is the default. */
   choice<const Word extends string>(name: string, words: readonly Word[]): Word {
     const value = this.settled(name) ?? words[0];
     return (
@@ -172,7 +180,7 @@ export class ModuleArguments {
     );
   }
 
-  /** `state`, left out where it is the default. */
+  /** Returns the `state` argument, or undefined if it is the default, `present`. */
   presence(): Value | undefined {
     const state = this.value("state");
     return state === "present" ? undefined : state;
@@ -183,12 +191,15 @@ export class ModuleArguments {
   }
 }
 
-/** Ansible's `omit` is translated to `none`. */
+/** Returns whether an expression may evaluate to Ansible's `omit`, which is translated to `none`. */
 export function mayBeOmitted(value: Value | undefined): boolean {
   return isComputed(value) && /\bnone\b/.test(String(value));
 }
 
-/** The options that have a value, each with a leading space. A switch has the value true. */
+/**
+ * Formats command-line options, each with a leading space. `true` gives a bare flag, and `false` or undefined omits the
+ * option.
+ */
 export function shellOptions(options: Fields): string {
   const words = Object.entries(options).map(([flag, value]) => {
     if (value === undefined || value === false) return "";
@@ -205,7 +216,7 @@ export function shellWord(value: Value): string {
   return /^[\w@%+=:,./-]+$/.test(String(value)) ? String(value) : quote(String(value));
 }
 
-/** A shell line in which each inserted value is quoted. A list gives one word for each item. */
+/** A template tag that builds a shell command and quotes each interpolated value. A list gives one word per item. */
 export function sh(parts: TemplateStringsArray, ...values: readonly Value[]): string {
   return parts.map((part, index) => (index === 0 ? part : shellWord(values[index - 1] ?? "") + part)).join("");
 }

@@ -62,7 +62,7 @@ function packages(args: ModuleArguments): readonly Fields[] {
   });
 }
 
-/** Ansible names the file after the words of the repository's address. */
+/** Derives the name of an apt source list from the repository's URL, as Ansible does. */
 function sourceListName(line: string, settled: string): string | undefined {
   const pattern = "^deb[^ ]* (?:\\[.*?\\] )?(?:[a-z]+://)?(?:[^@ ]*@)?([^ ]+)";
   const address = new RegExp(pattern).exec(settled)?.[1];
@@ -80,7 +80,10 @@ function printKey(args: ModuleArguments): string {
   );
 }
 
-/** The key stays in the keyring that Ansible used. As in Ansible, the check fetches the key unless its id is given. */
+/**
+ * Translates `apt_key` to commands that use the same keyring. As in Ansible, the check fetches the key unless its id is
+ * given.
+ */
 function aptKey(args: ModuleArguments): readonly Fields[] {
   args.allow({ validate_certs: true });
   const keyring = args.raw("keyring") === undefined ? undefined : args.path("keyring");
@@ -97,7 +100,9 @@ function aptKey(args: ModuleArguments): readonly Fields[] {
   return [checkedCommand(`${findId} && ${program} del "$id"`, `${findId} && ! { ${isListed}; }`)];
 }
 
-/** Ansible removes a repository from whichever lists have it, and deletes a list that becomes empty. */
+/**
+ * Returns a command that removes a repository from every apt source list and deletes emptied lists, as Ansible does.
+ */
 function repositoryRemoval(line: string): Fields {
   const isSource = 'join(" ", split " ", s/#.*//r) eq $ENV{SOURCE}';
   const forEachList = (action: string): string => `export SOURCE=${shellWord(line)}
@@ -111,7 +116,10 @@ done
   );
 }
 
-/** The line stays in the file that Ansible chose, because a second definition of the repository would conflict with it. */
+/**
+ * Translates `apt_repository` to a line in the file that Ansible uses, because a second definition of the repository
+ * would conflict.
+ */
 function aptRepository(args: ModuleArguments): readonly Fields[] {
   args.ignore("update_cache", "validate_certs");
   if (/^0?644$/.test(String(args.raw("mode") ?? "644")) === false)
@@ -137,7 +145,7 @@ function aptRepository(args: ModuleArguments): readonly Fields[] {
   ];
 }
 
-/** The names as shell words, each with its version if it has one. */
+/** Returns the pip requirements as shell words, each with its version if it has one. */
 function pipRequirements(args: ModuleArguments): string {
   const names = args.list("name");
   const known = isComputed(args.settled("name")) ? args.possibleValues("name").flat() : [args.settled("name")];

@@ -35,7 +35,9 @@ export function attributes(args: ModuleArguments, isDirectory = false): Fields {
   return { owner: args.value("owner"), group: args.value("group"), mode: fileModeOf(args, "mode", isDirectory) };
 }
 
-/** What a task creates belongs to the user who runs it. */
+/**
+ * Returns the owner, group and mode of a path that a task creates. Ownership defaults to the user who runs the task.
+ */
 export function newAttributes(args: ModuleArguments, isDirectory = false): Fields {
   const { owner = args.user, group = args.group, mode } = attributes(args, isDirectory);
   return { owner: owner === "root" ? undefined : owner, group: group === "root" ? undefined : group, mode };
@@ -46,7 +48,7 @@ export function attributesOnly(args: ModuleArguments, path: string): readonly Fi
   return Object.values(stated).some((value) => value !== undefined) ? [{ type: "file", path, ...stated }] : [];
 }
 
-/** The file that a task writes, where `dest` may name its directory. */
+/** Returns the path of the file that a task writes, appending the source's name if `dest` is a directory. */
 export function destination(args: ModuleArguments, sourceKey: "src" | "url"): string {
   const path = args.path("dest");
   const isDirectory = (one: string): boolean => /(\/|\.d|\/sites-\w+)$/.test(one) || args.earlier.isDirectory(one);
@@ -63,7 +65,10 @@ function mayLackParent(args: ModuleArguments, ...names: readonly string[]): bool
     .every((path) => path.includes("/") && args.earlier.providesDirectory(parentOf(path)));
 }
 
-/** For modules that create the directory of their path. A `directory` resource would also change one that exists. */
+/**
+ * Returns a command that creates a path's parent directory, as some modules do. A `directory` resource would also
+ * change an existing directory.
+ */
 export function createdParent(args: ModuleArguments, ...names: readonly string[]): readonly Fields[] {
   if (!mayLackParent(args, ...names)) return [];
   const path = args.path(...names);
@@ -71,7 +76,10 @@ export function createdParent(args: ModuleArguments, ...names: readonly string[]
   return [checkedCommand(sh`mkdir -p ${parent}`, directoryCheck(parent), args.user)];
 }
 
-/** Only one command may name a path in `creates`, and `test -d` is not a valid check of a directory that every node has. */
+/**
+ * Returns a shell check that a directory exists. `creates` must be unique per path, and validation rejects `test -d` on
+ * standard directories.
+ */
 export function directoryCheck(path: string): string {
   return sh`stat -Lc %A ${path} | grep -q ^d`;
 }

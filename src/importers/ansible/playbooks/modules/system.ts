@@ -21,7 +21,10 @@ function unitName(name: string, settled: string): string {
     : `${name}.service`;
 }
 
-/** The states `restarted` and `reloaded` are passed on, and become triggers when the task is a handler. */
+/**
+ * Translates `service` and `systemd`. The states `restarted` and `reloaded` are kept, and later become triggers if the
+ * task is a handler.
+ */
 function service(args: ModuleArguments): readonly Fields[] {
   args.ignore("no_block", "sleep", "use");
   args.allow({ masked: false });
@@ -62,7 +65,7 @@ function command(args: ModuleArguments, run: string): readonly Fields[] {
   ];
 }
 
-/** The `command` module uses no shell, so operators and wildcards are plain text. */
+/** Escapes the text of a `command` task for the shell, because that module treats operators and wildcards literally. */
 function withoutShell(args: ModuleArguments): string {
   const line = args.text("cmd", "_raw");
   const operators = (text: string): number => text.replace(/\{\{.*?\}\}/gs, "").match(/[|&;<>()*?`#[\n]/g)?.length ?? 0;
@@ -87,7 +90,7 @@ function shell(args: ModuleArguments): readonly Fields[] {
   return command(args, program === "/bin/sh" ? script : sh`${program} -c ${script}`);
 }
 
-/** Ansible writes every spelling of a boolean as 1 or 0. */
+/** Normalizes boolean sysctl values to 1 or 0, as Ansible does. */
 function sysctlValue(text: string): string {
   if (isComputed(text))
     return filtered(
@@ -100,7 +103,9 @@ function sysctlValue(text: string): string {
     .replace(/^(false|no|off)$/i, "0");
 }
 
-/** The setting stays in Ansible's file, so that a configured machine has no drift. */
+/**
+ * Translates `sysctl` to a line in the file that Ansible uses, so that an already configured machine shows no drift.
+ */
 function sysctl(args: ModuleArguments): readonly Fields[] {
   const name = args.text("name", "key");
   const path = args.valueOr("/etc/sysctl.conf", "sysctl_file");
@@ -117,7 +122,7 @@ function sysctl(args: ModuleArguments): readonly Fields[] {
   return [{ type: "line", path, match, line, occurrence: "last", create: true }, ...(isLive ? [live] : [])];
 }
 
-/** A module that makes one named thing present, as a command and its check. */
+/** Builds the translator for a module that takes only a name and becomes a command with an `unless` check. */
 function named(write: (name: string, args: ModuleArguments) => readonly [run: string, unless: string]): Module {
   return (args) => {
     args.choice("state", ["present"]);
