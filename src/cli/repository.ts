@@ -73,7 +73,7 @@ export function addValidate(program: Command, run: Run): void {
     );
 }
 
-/** The verbs that write what follows from the code (DESIGN §3, §3.2). */
+/** Adds the `schemas` and `docs` commands, which generate files from the code. */
 export function addGeneratedCommands(program: Command, run: Run): void {
   program
     .command("schemas")
@@ -120,7 +120,7 @@ export function addExplain(program: Command, run: Run): void {
     );
 }
 
-/** `doctor --repo` (DESIGN §5): reads GITHUB_TOKEN, and GITHUB_REPOSITORY where `origin` is not the one that is meant. */
+/** Runs `doctor --repo` with GITHUB_TOKEN. The repository is GITHUB_REPOSITORY if set, and otherwise `origin`. */
 export async function doctorRepo({ directory, repository }: FleetContext): Promise<CommandResult> {
   const { runDoctorRepo } = await import("../commands/repository/doctor-repo.ts");
   const { forgeFromEnvironment } = await import("../adapters/github/forge.ts");

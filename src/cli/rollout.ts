@@ -4,7 +4,7 @@ import type { MetricsFormat } from "../render/telemetry/metrics.ts";
 import { BUDGET, parseDurationOption, parseWholeNumber } from "./options.ts";
 import type { Run } from "./output.ts";
 
-/** The merge run, its rollouts and their record (DESIGN §3.4, §4, §5). */
+/** Adds the commands that run, inspect and control rollouts. */
 export function addRolloutCommands(program: Command, run: Run): void {
   addReconcile(program, run);
   const rollout = program.command("rollout").description("show and control rollouts");

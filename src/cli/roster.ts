@@ -14,7 +14,7 @@ interface Guard {
   readonly generation?: number | null;
 }
 
-/** The verbs that change the repository, each guarded by the generation (DESIGN §3.1). */
+/** Adds the commands that edit the roster and the generation. */
 export function addRosterCommands(program: Command, run: Run): void {
   const node = program.command("node").description("list, show and edit the nodes of the roster");
   addReaders(node, run);
@@ -144,7 +144,7 @@ function addWriter(node: Command, run: Run, verb: "add" | "set", description: st
   addDeprecatedNodeFlags(command);
 }
 
-/** What people say of a node or of one unit on it (DESIGN §3, §5). */
+/** Adds the commands that record an operator's statement about a node: `decline`, `claim`, `down` and `up`. */
 function addStatements(node: Command, run: Run): void {
   addUnitStatement(node, run, "decline", "exclude this node from a unit")
     .option("--reason <text>", "reason, shown on the board")
@@ -219,12 +219,12 @@ function addUnitStatement(node: Command, run: Run, verb: "decline" | "claim", de
     );
 }
 
-/** Who says something that is written down, and when. */
+/** Returns the author and timestamp to record with an operator's statement. */
 export async function speaker(
   { clock, caller }: FleetContext,
   by: string | undefined,
 ): Promise<{ by: string; at: string }> {
-  // Whole seconds: the milliseconds of a person's word are noise in a file that people read.
+  // Milliseconds are dropped because the timestamp goes into a file that people read.
   const at = clock
     .now()
     .toISOString()

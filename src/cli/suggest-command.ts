@@ -1,4 +1,4 @@
-/** Words that people know from other tools, and what does it here. */
+/** Maps command names from other tools to a hint about the rollcall equivalent. */
 const OTHER_WORDS: Readonly<Record<string, string>> = {
   rollback: "to roll back: rollcall revert UNIT; for an upgrade: rollcall rollout rollback UNIT",
   undo: "to roll back: rollcall revert UNIT, or rollcall revert COMMIT",
@@ -33,7 +33,7 @@ const OTHER_WORDS: Readonly<Record<string, string>> = {
   test: "rollcall validate; what a merge would do: rollcall plan",
 };
 
-/** `words`: as they were typed, without options. */
+/** Returns a hint for an unknown command, given the typed words without options. */
 export function suggestCommand([verb = "", under = ""]: readonly string[]): string | undefined {
   return [`${verb} ${under}`, verb].flatMap((word) => (Object.hasOwn(OTHER_WORDS, word) ? OTHER_WORDS[word] : []))[0];
 }

@@ -4,12 +4,12 @@ import { PLAIN } from "../render/text/colour.ts";
 
 const EVERY_MS = 5_000;
 
-/** Standings with which the next moment may bring something new by itself. */
+/** The rollout statuses that can change without an operator's action. */
 const MOVING: ReadonlySet<unknown> = new Set(["due", "waiting"]);
 
 /**
- * Reads again and again, and writes each new text to stderr as it changes; the last one is the verb's answer. Ends when the
- * rollout has ended or stopped, or could not be read.
+ * Polls a rollout's status and prints each change to stderr. Returns the final result once the rollout has ended or
+ * stopped.
  */
 export async function showChanges(read: () => Promise<CommandResult>, everyMs = EVERY_MS): Promise<CommandResult> {
   for (let shown = ""; ; await sleep(everyMs)) {

@@ -14,12 +14,12 @@ import type { Repository } from "../ports/repository.ts";
 import { allowingSharedGeneration } from "./incremented.ts";
 import { newRegistrations } from "./parcels/new-registrations.ts";
 
-/** What is wrong with a change, held against what it is to be merged into (DESIGN §3.1, §3.2, §3.3). */
+/** Returns the problems found by comparing a change with the base that it will be merged into. */
 export async function againstBase(
   repository: Pick<Repository, "fleetFileEdits" | "status">,
   base: DesiredFiles,
   { draft, state }: { readonly draft: Draft; readonly state: DesiredState | null },
-  /** null: signatures are not asked for. */
+  /** The signature verifier, or null to skip the signature checks. */
   verifier: SignatureVerifier | null,
 ): Promise<readonly Diagnostic[]> {
   const { files } = draft;
@@ -34,14 +34,14 @@ export async function againstBase(
     : [...fences, ...(await signatures(base, { files, state }, verifier))];
 }
 
-/** Of parcels that the change brings or signs again; the others were verified when they came. */
+/** Verifies the signatures of added or changed parcels. The others were verified when they were added. */
 async function signatures(
   base: DesiredFiles,
   { files, state }: { readonly files: DesiredFiles; readonly state: DesiredState },
   verifier: SignatureVerifier,
 ): Promise<readonly Diagnostic[]> {
   const changed = changedPaths(base, files, "parcels/");
-  // A signature counts for one fleet alone.
+  // A signature is valid for only one fleet, so a new fleet ID requires checking every parcel.
   const isRenamed = state.fleet.identity?.id !== readFleet(base).value?.value.identity?.id;
   if (changed.length === 0 && !isRenamed) return [];
   const faults = await signatureProblems(

@@ -10,7 +10,7 @@ import type { Lineage, Repository } from "../ports/repository.ts";
 import { isIncremented } from "./incremented.ts";
 import type { Refusal } from "./result.ts";
 
-/** Looks for increments of the generation that a squash or rebase dropped. */
+/** Looks for generation increments that a squash or rebase dropped. */
 type IncrementLookup = (since: string) => Promise<boolean>;
 
 interface Merged {
@@ -18,13 +18,16 @@ interface Merged {
   readonly commit: string;
 }
 
-/** What keeps this commit of main from being carried out (DESIGN §3.1); null: nothing. */
+/** The result of checking a commit of main. `refusal` is null if the commit may be applied. */
 export interface FenceResult<Reason = Refusal> {
   readonly refusal: Reason | null;
   readonly lineage: Lineage;
 }
 
-/** By its number and its history, and by what it changed that must not change. */
+/**
+ * Checks that a commit of main may be applied: its generation and history must be valid, and immutable content
+ * unchanged.
+ */
 export async function checkMergeFence(
   repository: Pick<Repository, "lineage" | "at" | "fleetFileEdits">,
   merged: Merged & { readonly files: DesiredFiles },
@@ -41,7 +44,10 @@ function refusalOf({ code, message, hint }: Diagnostic): Refusal {
   return { code, message, hint };
 }
 
-/** An absent number is no fence: one that is merely illegible must not be taken for absent, so damage is looked for first. */
+/**
+ * Checks the generation against the last reconciled one. Damaged state is checked first, so that an unreadable
+ * generation is not mistaken for none.
+ */
 export async function checkGenerationFence(
   repository: Pick<Repository, "lineage" | "fleetFileEdits">,
   { state, commit }: Merged,
@@ -60,9 +66,9 @@ export async function checkGenerationFence(
 }
 
 /**
- * A version of a role, and a registered parcel, are one content for ever: held against what was last carried out, so that it does not
- * matter in how many commits, and past which checks, main came to be as it is (decision 037). `found`: against another base, which may
- * have changed a parcel itself; one that is as it was carried out is right.
+ * Checks that no role version or registered parcel has changed since the last reconciled commit, however main got there
+ * (decision 037). The result is merged with `found`, the diagnostics against another base, except for parcels that were
+ * restored.
  */
 export async function contentFence(
   repository: Pick<Repository, "at">,

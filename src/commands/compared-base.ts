@@ -8,8 +8,8 @@ import { EXIT, type Refusal } from "./result.ts";
 import { commitCommand } from "./way-to-main.ts";
 
 /**
- * What a change is compared with (DESIGN §3.1): the commit asked for, else the main branch as far as it was fetched, or where HEAD left it:
- * what others have merged since is no change of this one. undefined: nothing is to be merged, or there is no main branch.
+ * Returns the files to compare a change with: the requested commit, or else main, or the merge base if HEAD is behind.
+ * Returns undefined if there is nothing to merge or no main branch.
  */
 export async function comparedBase(
   repository: Pick<Repository, "at">,
@@ -20,13 +20,13 @@ export async function comparedBase(
     const { mainBranch, merged, dirty, behind } = await readStatus();
     return mainBranch === null || (merged && dirty.length === 0) ? undefined : repository.at(behind ?? mainBranch);
   }
-  // A shallow clone must fail here, not find that nothing changed.
+  // A missing base must be an error, or a shallow clone would appear to have no changes.
   const message = `commit ${asked} is not in this clone`;
   const hint = "fetch it first; a shallow clone has only the newest commits";
   return (await repository.at(asked)) ?? { refusal: { code: "unknown-base", message, hint }, exitCode: EXIT.usage };
 }
 
-/** What a merge does is only known where main's newer changes are in it. Nothing is said of what is not to be merged. */
+/** Reports an unmerged branch that lacks newer changes from main, because the result of its merge is then unknown. */
 export function behindMain({ behind, merged, mainBranch, dirty }: RepositoryStatus): readonly Diagnostic[] {
   if (behind === null || (merged && dirty.length === 0)) return [];
   const commit = dirty.length === 0 ? "" : `${commitCommand({ dirty })} && `;
@@ -34,7 +34,7 @@ export function behindMain({ behind, merged, mainBranch, dirty }: RepositoryStat
   return [problemOf(FLEET_FILE, { code: "behind-main", message, hint: `Run: ${commit}git merge ${mainBranch}` })];
 }
 
-/** On main, the files of the last reconciled commit, with which the next run will compare. Undefined if there is nothing to compare. */
+/** On main, returns the files of the last reconciled commit, or undefined if there is nothing to compare. */
 export async function lastReconciledFiles(
   repository: Pick<Repository, "at" | "lineage" | "lastReconciled">,
   { merged, head }: RepositoryStatus,

@@ -4,8 +4,8 @@ import type { Repository } from "../ports/repository.ts";
 import type { Refusal } from "./result.ts";
 
 /**
- * A copy or a fork has the same files, and would turn to the same machines (DESIGN §3.7): why a run of it must not contact any node;
- * null: it may. Without a `home` or a remote nobody can tell.
+ * Refuses to run if the remote differs from `fleet.home`, because a copy or fork would manage the same machines.
+ * Returns null if they match or either is missing.
  */
 export async function copiedFleet(
   { identity }: Fleet,

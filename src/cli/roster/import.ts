@@ -16,7 +16,7 @@ interface ImportFlags {
   readonly generation?: number | null;
 }
 
-/** `node import`: takes in what exists (DESIGN §5). */
+/** Adds the `node import` command, which imports a running machine or an Ansible inventory. */
 export function addImport(node: Command, run: Run): void {
   node
     .command("import")

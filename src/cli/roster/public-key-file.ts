@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 
-/** Lines `TYPE BASE64 COMMENT` of a file that ssh-keygen wrote. */
+/** Reads the `TYPE BASE64 COMMENT` lines of an OpenSSH public key file. */
 export async function readPublicKeyFile(file: string): Promise<readonly string[] | { readonly message: string }> {
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => error);
   if (text instanceof Error) return { message: `${file} cannot be read: ${text.code ?? text.message}` };

@@ -12,8 +12,8 @@ import { type CommandResult, EXIT } from "../result.ts";
 export type AgentCommand = "status" | "doctor" | "verify";
 
 /**
- * `status`, `doctor` and `verify`: the agents as they are now, read-only (DESIGN §3.6, §5). The first two end with 0 whatever they find;
- * `verify` with 1 when anything differs, is unmanaged or could not be read.
+ * Runs `status`, `doctor` or `verify`, which report the current state of terminal agents. Only `verify` exits with 1 if
+ * an agent has a finding or a node is unreachable.
  */
 export function runAgentStatus(ports: NodePorts, selection: Selection, verb: AgentCommand): Promise<CommandResult> {
   return runOverNodes(ports, selection, EXIT.failed, async ({ works, run }) => {

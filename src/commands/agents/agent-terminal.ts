@@ -10,11 +10,11 @@ import { type CommandResult, EXIT, meant, type Refusal, refused } from "../resul
 
 interface TerminalPorts extends Pick<Ports, "repository"> {
   readonly terminal: Terminal;
-  /** Somebody sits in front of this process. */
+  /** True if both stdin and stdout are terminals. */
   readonly isInteractive: boolean;
 }
 
-/** `agent attach NODE/NAME [--watch]`: the agent's terminal, until one detaches (DESIGN §5). */
+/** Runs `agent attach`, which connects to an agent's terminal until the user detaches. */
 export async function runAgentAttach(ports: TerminalPorts, which: string, watch: boolean): Promise<CommandResult> {
   if (!ports.isInteractive) {
     const hint = `run it in a terminal; what it printed: rollcall agent logs ${which}`;
@@ -22,7 +22,7 @@ export async function runAgentAttach(ports: TerminalPorts, which: string, watch:
   }
   const found = await findAgent(ports, which);
   if ("exitCode" in found) return found;
-  // By the server's own binary: that of an upgraded package may not speak to it.
+  // Use the running tmux server's own binary, because a client from an upgraded package may be incompatible with it.
   const server = `/proc/$(systemctl show -p MainPID --value ${TERMINALS_SERVICE})/exe`;
   const attach = `attach-session ${watch ? "-r " : ""}-t =${found.agent}`;
   const line = asRoot(
@@ -36,7 +36,7 @@ export async function runAgentAttach(ports: TerminalPorts, which: string, watch:
   return refused({ code: "not-attached", message, hint: `rollcall doctor ${found.target.name}` }, EXIT.failed);
 }
 
-/** `agent logs NODE/NAME`: what systemd says of it, and the last lines of runs that failed. */
+/** Runs `agent logs`, which shows the systemd journal of a terminal agent. */
 export async function runAgentLogs(ports: TerminalPorts, which: string, lines: number): Promise<CommandResult> {
   const found = await findAgent(ports, which);
   if ("exitCode" in found) return found;
@@ -51,7 +51,7 @@ export async function runAgentLogs(ports: TerminalPorts, which: string, lines: n
   };
 }
 
-/** For any login's shell: one pair of quotes, and in it nothing but names that hold none. */
+/** Wraps a command to run as root under any login shell. `line` must not contain single quotes. */
 function asRoot({ become }: NodeTarget, line: string): string {
   return `exec ${become === "sudo" ? "sudo -n -- " : ""}/bin/sh -c '${line}'`;
 }

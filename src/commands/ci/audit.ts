@@ -17,8 +17,8 @@ import { AUDIT_ISSUE, IssueSync } from "./issue-sync.ts";
 type CiAuditPorts = AuditPorts & Pick<Ports, "run" | "forge" | "forgeProblem" | "clock">;
 
 /**
- * `ci audit`: the audit in a workflow (DESIGN §6): one issue says what it found, and is closed when that is gone. Exit codes
- * are those of `audit`; 3 means that neither the record nor the issue could say what was found.
+ * Runs `ci audit`, which keeps one GitHub issue open while the audit has findings. Exit codes are those of `audit`, and
+ * 3 means that neither the observed state nor the issue could be written.
  */
 export async function runCiAudit(ports: CiAuditPorts): Promise<CommandResult> {
   const { run } = ports;
@@ -37,7 +37,7 @@ async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited)
   const { view, answer, ofMain, run: context } = audited;
   const redact = context.secrets.redactAnswer;
   const frame = { run: run.url, at: clock.now(), exitCode: answer.exitCode };
-  // Before anything is told: what was found must be there whatever becomes of the telling.
+  // Artifacts are written first, so that the findings survive a failure to report them on GitHub.
   await run.document("audit.json", withoutSecrets(answer.document, redact));
   await keepPage(ports, context);
   await run.summary(redact(auditIssue(view, frame, SUMMARY_LIMIT / 4)));
@@ -60,7 +60,7 @@ async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited)
 
   async function toldOnGitHub(): Promise<boolean> {
     const issue = alert
-      ? // Masking may make a text longer.
+      ? // Redaction can make the text longer, so leave room below GitHub's limits.
         { title: redact(auditTitle(view)).slice(0, 250), body: auditIssue(view, frame, FORGE_BODY_LIMIT - 4096) }
       : { title: null, body: auditOver(view, frame) };
     const body =
@@ -72,7 +72,7 @@ async function toldOf(ports: CiAuditPorts, reporter: Reporter, audited: Audited)
   }
 }
 
-/** The board as it is after this audit, for the run's artifact. */
+/** Saves the board as an HTML artifact of the workflow run. */
 async function keepPage(ports: CiAuditPorts, { secrets }: RunContext): Promise<void> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return;
@@ -80,7 +80,7 @@ async function keepPage(ports: CiAuditPorts, { secrets }: RunContext): Promise<v
   await ports.run.document("board.html", page(withoutSecrets(view, secrets.redactAnswer)));
 }
 
-/** What the refs could not say, the issue did: then somebody knows, and only the record is broken. */
+/** Lowers the exit code if the observed state could not be written but the GitHub issue did report the findings. */
 function exitOf(exitCode: number, recorded: boolean | null, told: boolean): number {
   return exitCode === EXIT.unreported && recorded === false && told ? EXIT.notObserved : exitCode;
 }

@@ -3,13 +3,13 @@ import type { Forge } from "../../ports/forge.ts";
 import type { ReportProblem } from "../../render/github/merge-summary.ts";
 import type { Paint } from "../../render/text/colour.ts";
 
-/** So many failures in a row, and nothing more is tried until the last words: each may have waited for minutes. */
+/**
+ * The number of consecutive failures after which updates are skipped until the final report. Each failure can take
+ * minutes.
+ */
 const PATIENCE = 3;
 
-/**
- * Tells people where they look, and never fails or hides what it tells of (DESIGN §6): a failure is kept, and is to be said
- * at the end.
- */
+/** Sends updates to GitHub without ever failing the run. Failures are collected and reported at the end. */
 export class Reporter {
   readonly #forge: Forge | null;
   readonly #problems = new Map<string, ReportProblem>();
@@ -17,7 +17,7 @@ export class Reporter {
   #failed = 0;
   #left = 0;
 
-  /** `problem`: why there is no forge, in one line. */
+  /** `problem` is a one-line explanation for when `forge` is null. */
   constructor(forge: Forge | null, problem: string) {
     this.#forge = forge;
     if (forge === null) {
@@ -26,7 +26,7 @@ export class Reporter {
     }
   }
 
-  /** null: it could not be told. */
+  /** Sends one update. Returns its result, or null if it failed or was skipped. */
   async report<T>(what: string, ask: (forge: Forge) => Answered<T>): Promise<T | null> {
     if (this.#forge === null) return null;
     if (this.#failed >= this.#patience) {
@@ -45,7 +45,7 @@ export class Reporter {
     return null;
   }
 
-  /** What follows is said last: it is tried whatever failed before, and given up at the first failure. */
+  /** Starts the final report. Updates are tried again despite earlier failures, and stop at the first new one. */
   lastWords(): void {
     this.#failed = 0;
     this.#patience = 1;

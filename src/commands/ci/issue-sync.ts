@@ -3,45 +3,45 @@ import type { ForgeIssue, NewLabel } from "../../model/github/forge.ts";
 import type { Clock } from "../../ports/clock.ts";
 import type { Reporter } from "./github-reporter.ts";
 
-/** An issue that is to say how things stand: there is one of each mark, as long as it is open. */
+/** The desired content of a GitHub issue that rollcall maintains. At most one issue per marker is open. */
 export interface KeptIssue {
-  /** The first line of its body, hidden. */
+  /** The hidden marker that identifies the issue, on the first line of its body. */
   readonly mark: string;
-  /** null: as it is; then it is only changed, never made. */
+  /** The title, or null to keep the existing one. An issue without a title is updated but never created. */
   readonly title: string | null;
-  /** Begins with the mark. */
+  /** The body of the issue, which must start with the marker. */
   readonly body: string;
   readonly state: "open" | "closed";
-  /** For the report of what could not be told. */
+  /** A description of the issue for error messages. */
   readonly what: string;
 }
 
 export interface IssueKind {
-  /** They are found by it, which keeps the search short however many issues there are. */
+  /** The label by which these issues are found, which keeps the search small. */
   readonly label: NewLabel;
-  /** A closed one is opened again. Otherwise its story is over, and what is new goes into another one. */
+  /** True to reopen a closed issue instead of creating a new one. */
   readonly reopens: boolean;
 }
 
 const ROLLCALL_LABEL = { name: "rollcall", color: "0e8a16", description: "Written by rollcall" } as const;
 const AUDIT_LABEL = { name: "rollcall-audit", color: "d93f0b", description: "What rollcall's audit found" } as const;
 
-/** Of rollouts and incidents; the audit's is among them. */
+/** All issues that rollcall maintains: those for rollouts, incidents and the audit. */
 export const ALL_ISSUES: IssueKind = { label: ROLLCALL_LABEL, reopens: false };
 export const AUDIT_ISSUE: IssueKind = { label: AUDIT_LABEL, reopens: true };
 
-/** Between two edits of one issue, milliseconds; GitHub counts writes. */
+/** The minimum time between two edits of an issue in milliseconds, because GitHub rate-limits writes. */
 const EDIT_EVERY = 30_000;
 
-/** Deleted, or locked: somebody wished to end it, and what is new goes into another one. */
+/** The error codes for a deleted or locked issue, which is then replaced with a new one. */
 const ENDED: ReadonlySet<string> = new Set(["gone", "not-found", "forbidden"]);
 
-/** Issues of rollcall's own, each found by its mark. */
+/** Creates and updates rollcall's GitHub issues, each identified by a hidden marker. */
 export class IssueSync {
   readonly #reporter: Reporter;
   readonly #clock: Clock;
   readonly #kind: IssueKind;
-  /** By mark, the oldest first. */
+  /** The known issues by marker, oldest first, or null until they are loaded. */
   #known: Map<string, ForgeIssue[]> | null = null;
   readonly #edited = new Map<string, number>();
   #labelled = false;
@@ -52,16 +52,16 @@ export class IssueSync {
     this.#kind = kind;
   }
 
-  /** Marks of those that are open; null: nobody could say. */
+  /** Returns the markers of all open issues, or null if they could not be listed. */
   async open(): Promise<readonly string[] | null> {
     const known = await this.#load();
     return known && [...known].flatMap(([mark, issues]) => (issues.some(isOpen) ? mark : []));
   }
 
-  /** `last`: however short ago it was edited. */
+  /** Creates or updates the issue. `last` marks a final update, which ignores the edit rate limit. */
   async keep(issue: KeptIssue, last: boolean): Promise<void> {
     const known = await this.#load();
-    // Who does not know what is there would make it twice.
+    // Without the list of existing issues, creating one could produce a duplicate.
     if (known === null) return;
     const own = known.get(issue.mark) ?? [];
     const open = own.filter(isOpen);
@@ -70,7 +70,7 @@ export class IssueSync {
     if (issue.state === "open") await this.#create(issue);
   }
 
-  /** False: it has ended. */
+  /** Updates an issue if needed. Returns false if it has been deleted or locked. */
   async #edit(there: ForgeIssue, { mark, body, state, what, ...issue }: KeptIssue, last: boolean): Promise<boolean> {
     const title = issue.title ?? there.title;
     if (there.body === body && there.title === title && there.state === state) return true;
@@ -103,7 +103,8 @@ export class IssueSync {
     if (known === null) return;
     const others = (known.get(mark) ?? []).filter(({ number }) => number !== made.number);
     known.set(mark, [...others, made]);
-    // Two at one time may both have found none: the older issue stays, and the other says so.
+    // Two concurrent runs may both have created the issue. The older one is kept, and the newer is closed as a
+    // duplicate.
     for (const older of others.filter((one) => isOpen(one) && one.number < made.number)) {
       if (!(await this.#edit(older, issue, true))) continue;
       await this.#edit(made, { ...issue, body: `${mark}\nThe same as #${older.number}.\n`, state: "closed" }, true);

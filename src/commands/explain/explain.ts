@@ -13,7 +13,7 @@ const REASONS = RESOURCE_CATALOGUE.flatMap(({ type, docs }) =>
   docs.reasons.flatMap(({ codes, means }) => codes.map((code) => ({ code, type, means }))),
 );
 
-/** Why a resource differs. Types share codes such as `missing`, so each meaning names the types that it is for. */
+/** Explains the codes for why a resource differs. Resource types share codes, so each meaning names its types. */
 const REASON_MEANINGS = Object.fromEntries(
   [...groupBy(REASONS, ({ code }) => code)].map(([code, reasons]) => {
     const sentences = [...groupBy(reasons, ({ means }) => means)].map(
@@ -30,7 +30,7 @@ export const MEANINGS: ReadonlyMap<string, string> = new Map(
   ].flatMap((codes) => Object.entries(codes)),
 );
 
-/** `explain CODE`: what a code of an error or an outcome means, and what to do. */
+/** Runs `explain CODE`, which prints the meaning of an error or status code. */
 export function explain(code: string): CommandResult {
   const meaning = MEANINGS.get(code);
   if (meaning !== undefined)

@@ -11,9 +11,9 @@ import { postPlan } from "../plan/post-plan.ts";
 import { commentCommand } from "./comment-command.ts";
 
 interface Asked {
-  /** `apply web-01 web-02`, `check role:edge`. */
+  /** The command to run, such as `apply web-01 web-02` or `check role:edge`. */
   readonly instead: string;
-  /** `ISSUE COMMENT AUTHOR` of the comment that asked; null: somebody started the workflow by hand. */
+  /** The requesting comment as `ISSUE COMMENT AUTHOR`, or null if the workflow was started manually. */
   readonly answerTo: string | null;
   readonly actor: string;
 }
@@ -21,8 +21,8 @@ interface Asked {
 type AskedPorts = Pick<Ports, "repository" | "store" | "signatures" | "run" | "forge" | "recheck">;
 
 /**
- * `ci reconcile --instead WORDS`: what `/rollcall apply`, `check` and `audit` hand on to the run that has the key to the nodes
- * (DESIGN §6). Exit codes are those of the verbs, whatever could not be told.
+ * Runs `ci reconcile --instead`, which executes a comment's `apply`, `check` or `audit` in the job that has the SSH
+ * key. A failure to post the reply does not change the exit code.
  */
 export async function runAsked(
   ports: AskedPorts,
@@ -52,13 +52,16 @@ export async function runAsked(
   return result;
 }
 
-/** Who stands in the record. Only the workflow of comments, which runs as a bot, speaks for others: a person can write any name there. */
+/**
+ * Returns the user to record. The comment's author is trusted only if a bot started the workflow, since a person could
+ * enter any name.
+ */
 export function speakerOf({ answerTo, actor }: Pick<Asked, "answerTo" | "actor">): string {
   const author = answerTo?.split(" ")[2];
   return actor.endsWith("[bot]") ? (author ?? actor) : actor;
 }
 
-/** In the answer that said that it was begun. */
+/** Posts the result by editing the reply that announced the start of the run. */
 async function told({ forge, run }: AskedPorts, issue: number, to: number, answer: string): Promise<void> {
   if (forge === null) return;
   const found = await forge.findComment(issue, answerMark(to));

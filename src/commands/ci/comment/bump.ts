@@ -32,7 +32,7 @@ export async function bumped(
   const options = { generation: null, above: null, bases };
   const result = await runGenerationBump({ editor, repository: ports.repository }, options);
   if (result.exitCode !== EXIT.ok) return { result, after: [] };
-  // A push with the deploy key starts the check like any other push.
+  // A push with the deploy key triggers the required check by itself.
   if ((await ports.repository.origin?.())?.usesSsh) return { result, after: [] };
   const after = [await startedRun(ports, forge, PULL_REQUEST_WORKFLOW, { branch }), APPROVE];
   return { result, after };

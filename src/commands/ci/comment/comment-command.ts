@@ -2,16 +2,18 @@ import { nearest } from "../../../desired/schema/nearest.ts";
 import { visible } from "../../../render/text/printable.ts";
 import type { OperatorCommand } from "../../rollout/rollout-signal.ts";
 
-/** What somebody asked for in a comment (DESIGN §6). Anybody can write one: nothing in it is trusted, and it is near no shell. */
+/**
+ * A command parsed from a GitHub comment. Anyone can comment, so its content is untrusted and never reaches a shell.
+ */
 export type CommentCommand =
   | { readonly kind: "help" }
   | { readonly kind: "plan"; readonly live: boolean }
   | { readonly kind: "status"; readonly unit: string }
   | ({ readonly kind: "word" } & Pick<OperatorCommand, "say" | "unit" | "nodes" | "reason" | "acceptAlreadyTrue">)
-  /** For a run that has the key to the nodes. `about`: one unit, or names of nodes. */
+  /** A command that needs SSH access to nodes. `about` is either one unit or a list of node names. */
   | { readonly kind: "run"; readonly verb: "apply" | "check" | "audit"; readonly about: readonly string[] }
   | { readonly kind: "bump" }
-  /** It is meant for us and cannot be understood. */
+  /** The comment starts with `/rollcall` but could not be parsed. */
   | { readonly kind: "unclear"; readonly message: string; readonly hint: string };
 
 /** One row of `/rollcall help`. */
@@ -65,14 +67,14 @@ export const COMMAND_ROWS: readonly CommandRow[] = Object.values(ROWS);
 
 const VERBS = Object.keys(ROWS).filter((verb): verb is Verb => verb !== "plan --live");
 
-/** Characters of a command; a longer line is somebody's text and not a command. */
+/** The maximum length of a comment command, in characters. */
 const LONGEST = 4000;
-/** More nodes than these are a mistake, and a list that nobody would read in the record. */
+/** The maximum number of nodes in a comment command. A longer list is probably a mistake. */
 const MAX_NODES = 200;
 
 /**
- * The command in a comment: its first line, when that begins with `/rollcall`. null: it is not meant for us. Quotes hold
- * words together; the quotes and dashes that telephones put in place of the typed ones count as those.
+ * Parses the first line of a comment as a command, or returns null if it does not start with `/rollcall`. Smart quotes
+ * and dashes from phones are accepted.
  */
 export function commentCommand(body: string): CommentCommand | null {
   const [first = "", ...rest] = body.split(/\r\n|[\n\r]/);
@@ -124,7 +126,7 @@ function aboutUnit(
 type Verb = Exclude<keyof typeof ROWS, "plan --live">;
 type Flag = "reason" | "live" | "accept-already-true";
 
-/** Of words to a rollout it is a reason, which all of them may have. */
+/** The flags that each command allows. Commands that are not listed allow only `--reason`. */
 const FLAGS: Partial<Record<Verb, readonly Flag[]>> = {
   help: [],
   bump: [],
@@ -150,7 +152,7 @@ function argumentsOf(words: readonly Token[]): Given | Extract<CommentCommand, {
     const { text, quoted } = words[index] as Token;
     const option = quoted ? null : OPTION.exec(text);
     if (option === null) {
-      // Units and nodes have no other characters; what has them is meant as something else.
+      // Unit and node names contain only these characters.
       if (!/^[A-Za-z0-9][A-Za-z0-9._:@-]{0,199}$/.test(text))
         return unclear(`${shown(text)} is neither a unit nor a node`, 'a reason is written --reason "…"');
       operands.push(text);
@@ -170,12 +172,12 @@ function argumentsOf(words: readonly Token[]): Given | Extract<CommentCommand, {
 
 const FLAG_NAMES: readonly Flag[] = ["reason", "live", "accept-already-true"];
 
-/** Telephones make one long dash of two short ones. */
+/** Matches an option. En and em dashes are accepted because phones substitute them for `--`. */
 const OPTION = /^(?:--|[\u2013\u2014])([^\s=]*)(?:=(.*))?$/s;
 
 interface Token {
   readonly text: string;
-  /** It begins with a quote: it is no option, whatever it looks like. */
+  /** True if the token starts with a quote, in which case it is never an option. */
   readonly quoted: boolean;
 }
 
@@ -186,7 +188,7 @@ const CLOSES: ReadonlyMap<string, string> = new Map([
   ["\u201e", "\u201c"],
 ]);
 
-/** Words as a shell would part them, of which it has only double quotes and `\"` in them. null: a quote stays open. */
+/** Splits a line into words, honouring double quotes and `\"`. Returns null if a quote is not closed. */
 function wordsOf(line: string): readonly Token[] | null {
   const words: Token[] = [];
   let text: string | null = null;
@@ -230,7 +232,7 @@ function unclear(message: string, hint: string = HELP_HINT): Extract<CommentComm
   return { kind: "unclear", message, hint };
 }
 
-/** Somebody's word in a message, short. */
+/** Escapes and truncates user input for use in an error message. */
 function shown(text: string): string {
   const seen = visible(text);
   return seen.length > 60 ? `${seen.slice(0, 60)}…` : seen;

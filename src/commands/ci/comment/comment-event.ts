@@ -10,22 +10,22 @@ import { type CommentCommand, commentCommand } from "./comment-command.ts";
 
 export type CommentPorts = Pick<Ports, "event" | "run" | "forge" | "forgeProblem">;
 
-/** A command by somebody who may give it, not answered yet. */
+/** A comment command from an authorized user that has not been answered yet. */
 export interface CommentEvent {
   readonly forge: Forge;
   readonly command: CommentCommand;
   readonly comment: number;
-  /** The issue or pull request that it stands under. */
+  /** The number of the issue or pull request that has the comment. */
   readonly number: number;
   readonly onPullRequest: boolean;
   readonly author: string;
-  /** When it was written (RFC 3339); null: the event does not say. */
+  /** When the comment was written (RFC 3339), or null if the event omits it. */
   readonly writtenAt: string | null;
 }
 
 /**
- * What the event's comment asks for, when it is one to act on: written now, by a person, a command, by somebody with write
- * permission (asked of the API each time), and not answered before. Everything else is an answer of the verb already.
+ * Returns the event's command if it is a new, unanswered comment from a person with write permission. Otherwise it
+ * returns the final result of the job.
  */
 export async function commentEvent(ports: CommentPorts): Promise<CommentEvent | CommandResult> {
   const { event } = ports;
@@ -63,7 +63,7 @@ export async function commentEvent(ports: CommentPorts): Promise<CommentEvent | 
   return posted({ forge, number: issue.number }, answer, said(EXIT.ok, { answered: true, allowed: false }, headline));
 }
 
-/** Posts the one answer; when that fails the run is red and says what it would have said. */
+/** Posts the reply to a comment. If that fails, the job fails and prints the reply instead. */
 export async function posted(
   { forge, number }: Pick<CommentEvent, "forge" | "number">,
   answer: CommentAnswer,
@@ -92,13 +92,15 @@ export function cannot(code: string, message: string, hint: string): CommandResu
   return refused({ code, message, hint }, EXIT.failed);
 }
 
-/** Who asked must hear of trouble where they asked; anything else is a bug and ends in main.ts. */
+/** Converts an expected error into a result that can be posted as a reply. Any other error is a bug and is rethrown. */
 export function troubleOf(error: unknown): CommandResult {
   if (!(error instanceof Trouble)) throw error;
   return cannot(error.code, error.message, `${error.hint}; then comment again`);
 }
 
-/** What an open pull request would merge, or why there can be no plan of it; `onMain`: the verb for one that is over. */
+/**
+ * Returns the trial merge of an open pull request, or a failure. `onMain` is the hint to show if it is no longer open.
+ */
 export async function changeOf(
   { forge, number }: CommentEvent,
   commits: SubjectPorts["commits"],

@@ -28,8 +28,8 @@ import { type GuardedRun, guardedRun } from "./read-only-run.ts";
 type CiLivePorts = CommentPorts & Omit<PlanPorts, "open"> & Pick<Ports, "open"> & Pick<SubjectPorts, "commits">;
 
 /**
- * `ci comment --live`: the plan of a pull request with what its nodes are now (DESIGN §6), by `main`'s code and over
- * {@link guardedRun}; what the pull request wrote is data. One answer of its own. 0 answered · 1 not to be had.
+ * Runs `ci comment --live`, which replies with a pull request's plan based on the nodes' current state. The pull
+ * request is read only as data, through {@link guardedRun}.
  */
 export async function runCiLiveComment(ports: CiLivePorts): Promise<CommandResult> {
   const event = await commentEvent(ports);
@@ -69,7 +69,8 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
       {
         ...ports,
         repository: atCommit(ports.repository, merge),
-        // The record that main names: a change must not choose whose word it is planned by.
+        // Use the observed branch that main names, so that a pull request cannot choose the state it is planned
+        // against.
         store: () => ports.store(fleet.observedBranch),
         open: () => guarded.run,
       },
@@ -82,7 +83,9 @@ async function livePlan(ports: CiLivePorts, event: CommentEvent): Promise<LivePl
   }
 }
 
-/** Whoever asked must have had the plan of this very commit before their eyes: it may have been pushed since. */
+/**
+ * Refuses unless this commit's plan was posted before the comment, because the commit may have been pushed afterwards.
+ */
 async function unseenCommit({ forge, writtenAt }: CommentEvent, head: string): Promise<CommandResult | null> {
   const plans = await storedPlans(forge, head);
   if (plans.kind === "failed") return cannot(plans.code, plans.message, `${plans.hint}; then comment again`);
@@ -92,7 +95,7 @@ async function unseenCommit({ forge, writtenAt }: CommentEvent, head: string): P
   return cannot("not-seen", message, "read that plan, then comment again");
 }
 
-/** More nodes than these are counted. */
+/** The maximum number of unread nodes to list by name. The rest are only counted. */
 const MAX_UNREAD = 30;
 
 function liveAnswer(to: number, { document, unread, head }: LivePlan, run: string | null) {

@@ -16,11 +16,14 @@ import { RECONCILE_WORKFLOW, startedRun } from "./started-run.ts";
 export type CiCommentPorts = PullRequestPorts & Pick<Ports, "store" | "branch">;
 
 export interface CommentRequest {
-  /** Milliseconds between scheduled runs; null: not known. A plan posted anew is to be the same as the one before. */
+  /**
+   * The interval between scheduled runs in milliseconds, or null if unknown. A reposted plan needs it to match the
+   * original.
+   */
   readonly scheduleMs: number | null;
 }
 
-/** Words after which there is something for a run to do. */
+/** The rollout signals after which a reconcile run must be started. */
 const MOVES_ON: ReadonlySet<OperatorCommand["say"]> = new Set([
   "resume",
   "force",
@@ -32,9 +35,8 @@ const MOVES_ON: ReadonlySet<OperatorCommand["say"]> = new Set([
 ]);
 
 /**
- * `ci comment`: one `/rollcall …` (DESIGN §6). A reaction at once, the word through the same code as `rollcall rollout …`,
- * one answer. The same event twice is one word and one answer. 0 answered, or nothing to do · 1 GitHub or the record could
- * not be reached · 2 refused, as `rollout` refuses.
+ * Runs `ci comment`, which executes one `/rollcall` comment and replies once, even if the event is delivered twice. It
+ * exits with 1 if GitHub or the observed state is unreachable, and 2 if the command is refused.
  */
 export async function runCiComment(ports: CiCommentPorts, wish: CommentRequest): Promise<CommandResult> {
   const event = await commentEvent(ports);
@@ -86,7 +88,7 @@ async function runCommand(ports: CiCommentPorts, event: CommentEvent, wish: Comm
   }
 }
 
-/** This job has no key to the nodes: the merge run's has, and writes what became of it into this answer. */
+/** Forwards the command to the reconcile workflow, which has the SSH key and later edits the reply with the result. */
 async function handedOn(
   ports: CiCommentPorts,
   { forge, number, comment, author }: CommentEvent,
@@ -113,7 +115,7 @@ async function signalled(
   const runId = `comment-${comment}`;
   const title = `${markdownCode(`${asked.say} ${asked.unit}`)}`;
   const { store } = await readRollouts(ports);
-  // The answer of an earlier delivery got lost, or is about to come: a force said twice could open a second gate.
+  // Skip a comment that was already recorded, because applying `force` twice could open a second gate.
   if ((await store.read()).observed.paths.some((path) => path.endsWith(`/${runId}.jsonl`))) {
     const result = said(EXIT.ok, { answered: true, recorded: false, why: "recorded before" }, "it was recorded before");
     return { headline: `${title} was already recorded from this comment.`, output: null, after: [], result };
@@ -126,7 +128,7 @@ async function signalled(
   return { ...outcome, after: [await startedRun(ports, forge, RECONCILE_WORKFLOW)] };
 }
 
-/** Reading nodes needs their key, which this job does not have: the next one does, and posts the answer. */
+/** Requests a live plan from the next job, which has the SSH key and posts the reply. */
 async function askForLive(ports: CiCommentPorts, event: CommentEvent): Promise<CommandResult> {
   if (!event.onPullRequest) {
     const { result, ...answer } = notHere("plan");
@@ -137,7 +139,7 @@ async function askForLive(ports: CiCommentPorts, event: CommentEvent): Promise<C
   return said(EXIT.ok, { answered: false, live: true }, `a live plan of #${event.number} follows in the next job`);
 }
 
-/** `ci pull-request` once more, from the trial merge as data. */
+/** Recomputes and reposts the plan of the pull request from its trial merge. */
 async function replanned(ports: CiCommentPorts, event: CommentEvent, { scheduleMs }: CommentRequest): Promise<Outcome> {
   const change = await changeOf(event, ports.commits, "rollcall plan, on main");
   if ("exitCode" in change) return printed(NO_PLAN, change);

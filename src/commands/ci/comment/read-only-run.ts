@@ -10,22 +10,20 @@ import type { Declared } from "../../../resources/contract.ts";
 import { resourceType } from "../../../resources/index.ts";
 import { secretRefsOf } from "../../../resources/marked-secrets.ts";
 
-/** A run that reads nodes for somebody's pull request, and what became of those that it was to read. */
+/** A read-only run that checks nodes on behalf of an untrusted pull request. */
 export interface GuardedRun {
   readonly run: RunContext;
-  /** By node: why it was not read, in one line. Filled while the run is at work. */
+  /** Maps each node that was not read to a one-line reason. It is filled in during the run. */
   readonly unread: ReadonlyMap<string, string>;
 }
 
 /**
- * Between what a pull request wrote and the nodes (DESIGN §6): whatever is decided above, only these things get through.
+ * Restricts a run so that an untrusted pull request can be planned against live nodes:
  *
- * - Connections go where `main` says, as whom it says. A node of which the pull request changes that, or that only it has, is
- *   left out: it could be a machine that collects keys, or one that is reached through one.
- * - No secret is looked up: a reference that a pull request wrote would be answered with a value that it chose.
- * - Bytes are read of files only that `main` has read for its own comparison. Everything else answers with kind, mode, owner
- *   and hash, so that no comment shows what stands in a file that somebody pointed at.
- * - No step of a parcel is run, and nothing is changed.
+ * - Only connections defined on main are used, because a new or changed address could collect credentials.
+ * - No secret is resolved, because the pull request could choose which one.
+ * - Content is read only from files that main also reads. Other files report just metadata and a hash.
+ * - No custom check runs, and nothing is changed.
  */
 export function guardedRun(run: RunContext, main: DesiredState): GuardedRun {
   const known = new Map(main.nodes.map((node) => [node.name, nodeWork(main, node, null, NO_SECRETS)] as const));
@@ -67,7 +65,7 @@ const NO_SECRETS = { valueOf: () => null, hash: () => "" };
 const ONLY_HERE = "new in this pull request: read after the merge";
 
 function tamed(queries: NodeQueries, own: NodeQueries): NodeQueries {
-  // A step that nobody merged must not run.
+  // Checks are dropped because commands from an unmerged pull request must not run.
   return {
     ...queries,
     texts: queries.texts.filter((path) => own.texts.includes(path)),
@@ -77,7 +75,10 @@ function tamed(queries: NodeQueries, own: NodeQueries): NodeQueries {
   };
 }
 
-/** Everything that decides where a connection leads and as whom; time-outs are main's whatever the other says. */
+/**
+ * Returns a reason if the pull request changes where or as whom rollcall connects, or null. Timeouts always come from
+ * main.
+ */
 function differing(main: NodeTarget, asked: NodeTarget): string | null {
   if (stableJson(way(main)) === stableJson(way(asked))) return null;
   return "this pull request changes its connection: read after the merge";
@@ -92,7 +93,7 @@ function withoutValues(secrets: Secrets): Secrets {
     ...secrets,
     resolve: async () => ({ kind: "absent", why: "a check for a pull request has no secrets" }),
     recallEarlier: async () => [],
-    // Nobody has reviewed these names.
+    // Names from an unreviewed pull request must not be exempted from redaction.
     allow: () => {},
   };
 }

@@ -2,11 +2,11 @@ import { markdownText } from "../../../render/text/markdown-text.ts";
 import type { Ports } from "../../ports.ts";
 import type { CommentEvent } from "./comment-event.ts";
 
-/** Files in .github/workflows of a fleet repository. */
+/** The names of the workflow files in a fleet repository's .github/workflows. */
 export const RECONCILE_WORKFLOW = "reconcile.yml";
 export const PULL_REQUEST_WORKFLOW = "pull-request.yml";
 
-/** Starts a workflow, on main unless `branch` names another; one sentence of Markdown that says so, or why not. */
+/** Dispatches a workflow on main or on `branch`. Returns a Markdown sentence that reports the start or the failure. */
 export async function startedRun(
   { repository, run }: Pick<Ports, "repository" | "run">,
   forge: CommentEvent["forge"],

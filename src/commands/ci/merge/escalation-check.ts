@@ -8,26 +8,26 @@ import { recomputedPlan } from "../plan/recomputed-plan.ts";
 import { combinedResults } from "./combined-results.ts";
 import { type ReviewPorts, type Reviews, reviewsOf } from "./reviews.ts";
 
-/** What a merge would do beyond what people had seen of it. */
+/** The result of comparing what a merge would do with the plans that were reviewed. */
 export interface EscalationCheck {
-  /** How it was measured. `nothing-new`: this content was begun before. */
+  /** What the comparison was based on. `nothing-new` means that an earlier run already started on this content. */
   readonly kind: "nothing-new" | "first-run" | "reviewed" | "partly-reviewed" | "not-reviewed" | "not-known";
   readonly escalations: readonly Escalation[];
-  /** What else is another thing than in the reviewed plans; only where there are any. */
+  /** Other differences from the reviewed plans. It is empty unless every change has a reviewed plan. */
   readonly moved: readonly Moved[];
   readonly pullRequests: Reviews["pullRequests"];
-  /** Sentences on what was compared with what. */
+  /** Human-readable notes on what was compared. */
   readonly notes: readonly string[];
-  /** What this run is about to do, without what only `observed-live` knows; null: it was not asked. */
+  /** The plan for this run, ignoring `observed-live`, or null if no comparison was needed. */
   readonly fresh: PlanDocument | null;
 }
 
 const NONE = { escalations: [], moved: [], pullRequests: [], notes: [], fresh: null };
 
 /**
- * DESIGN §6: the fresh plan against the reviewed ones, all made from recorded commits alone. What the commit that was last
- * begun would go on to do counts as reviewed: it passed here before. Of what nobody reviewed only what takes away, restarts
- * or gives access stops the run; where nobody can say what was reviewed, a restart does not either.
+ * Compares this run's plan with the reviewed plans. Work left over from the last reconciled commit counts as reviewed.
+ * Unreviewed commits stop the run only for removals, restarts and new access; if GitHub is unreachable, restarts are
+ * allowed too.
  */
 export async function escalationCheck(ports: ReviewPorts, merge: FencedMerge): Promise<EscalationCheck> {
   const { recorded, lineage, commit, branch, observedState } = merge;

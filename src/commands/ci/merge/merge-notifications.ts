@@ -27,15 +27,15 @@ import { rolloutView } from "./merge-rows.ts";
 export interface ReportingPorts {
   readonly reporter: Reporter;
   readonly issues: IssueSync;
-  /** The run's page. */
+  /** The URL of the workflow run. */
   readonly page: string | null;
-  /** Known once the run is open. */
+  /** Returns the run ID, which is known only once the run has started. */
   readonly runId: () => string;
-  /** A text in which every secret of the run is masked. */
+  /** Masks every secret of the run in a text. */
   readonly redact: (text: string) => string;
 }
 
-/** What a merge run writes on GitHub: issues and comments (DESIGN §6). */
+/** Writes the GitHub issues, comments and statuses for a merge run. */
 export class MergeNotifications {
   readonly #ports: ReportingPorts;
 
@@ -44,8 +44,8 @@ export class MergeNotifications {
   }
 
   /**
-   * The tracking issue of every rollout that this run touched, and of those whose issue is still open. `plans`: of what main asks
-   * for; any other rollout is nobody's task any more.
+   * Updates the tracking issue of every rollout that this run touched or that has an open issue. Issues of rollouts
+   * that are not in `plans` are closed.
    */
   async rollouts(plans: readonly UnitPlan[], { rollouts }: ObservedState, last: boolean): Promise<void> {
     const runId = this.#ports.runId();
@@ -97,14 +97,14 @@ export class MergeNotifications {
     }
   }
 
-  /** The run is refused: the issue says so, and a comment under each pull request that it is about. */
+  /** Reports a refused run in an issue and in a comment on each affected pull request. */
   async refusal(view: RefusalView, pullRequests: readonly { readonly number: number }[]): Promise<void> {
     const { redact } = this.#ports;
     await this.#keep(refusalIssue(view), "open", "the issue of the refusal", true);
     for (const { number } of pullRequests) await this.#comment(number, redact(escalationComment(view)), true);
   }
 
-  /** The run goes on: what said that it is refused is over. */
+  /** Marks the issue and comments about an earlier refusal as resolved. */
   async resolved(words: string, pullRequests: readonly { readonly number: number }[]): Promise<void> {
     const { redact, page } = this.#ports;
     await this.#close(REFUSAL_MARK, words);
@@ -112,7 +112,7 @@ export class MergeNotifications {
     for (const { number } of pullRequests) await this.#comment(number, body, false);
   }
 
-  /** One comment of its kind under a pull request; `isNew`: made where there is none. */
+  /** Updates the escalation comment on a pull request. If there is none, it is created only when `isNew` is true. */
   async #comment(number: number, body: string, isNew: boolean): Promise<void> {
     await this.#ports.reporter.report(`the comment on #${number}`, async (forge) => {
       const before = await forge.findComment(number, ESCALATION_MARK);
@@ -130,7 +130,7 @@ export class MergeNotifications {
 
   async #keep({ mark, title, body }: IssueText, state: "open" | "closed", what: string, last: boolean): Promise<void> {
     const { redact, issues } = this.#ports;
-    // The mark is ours, and what the issue is found by.
+    // The marker is not redacted, because it is needed to find the issue again.
     const masked = mark + redact(body.slice(mark.length));
     await issues.keep({ mark, title: redact(title), body: masked, state, what }, last);
   }

@@ -26,23 +26,26 @@ export interface MergeReportPorts {
   readonly reviews: ReviewPorts;
   readonly clock: Clock;
   readonly redact: (text: string) => string;
-  /** Why the run may do more than what was reviewed; null: it may not. */
+  /** The operator's reason for allowing unreviewed changes, or null if they are not allowed. */
   readonly accept: string | null;
 }
 
 /**
- * Goes along with a merge run (DESIGN §6): holds it against what was reviewed, and tells people from the record alone how it
- * stands whenever something was recorded. It runs beside the rollout, which never waits for it.
+ * Observes a merge run: checks it against the reviewed plans, and reports progress on GitHub after each write of
+ * observed state. The rollout never waits for the reporting.
  */
 export class MergeReport implements MergeObserver {
   readonly #ports: MergeReportPorts;
   #merge: FencedMerge | null = null;
-  /** A reason counts for what the person who gave it could see: main may have moved, and the run may be started again weeks later. */
+  /**
+   * The reason for accepting unreviewed changes. It applies only to the commit it was given for, since a rerun may see
+   * a newer main.
+   */
   #accept: string | null = null;
   #check: EscalationCheck | null = null;
   #result: ReconcileResult | null = null;
   #observed: ObservedFiles | null = null;
-  /** Who is silent stands here alone. */
+  /** The files of the live branch, which is the only place that records unreachable nodes. */
   #live = NO_FILES;
   #told: ObservedFiles | null = null;
   #notifying: Promise<void> | null = null;
@@ -64,7 +67,7 @@ export class MergeReport implements MergeObserver {
     return this.#merge;
   }
 
-  /** The same store; whatever is recorded through it is told. */
+  /** Wraps a store so that every successful write triggers a progress report. */
   watched(store: ObservedStore): ObservedStore {
     return {
       read: async () => {
@@ -121,7 +124,7 @@ export class MergeReport implements MergeObserver {
     this.#result = result;
   }
 
-  /** It ended in an exception, which is told elsewhere. */
+  /** Writes the summary and commit status for a run that ended with an exception. */
   async broke(message: string): Promise<void> {
     await this.#notifying;
     const { run, redact } = this.#ports;
@@ -130,7 +133,7 @@ export class MergeReport implements MergeObserver {
     await this.#finalStatus("failure", message);
   }
 
-  /** After the run, and after everything else was written. `standing`, `todo`: what it came to. */
+  /** Writes the final summary, issues and commit status. `last` holds the run's outcome and next steps. */
   async finish(last: Pick<MergeView, "standing" | "todo">, refusal: Refusal | null, state: CommitState): Promise<void> {
     await this.#notifying;
     const { reporter, run, notifications, redact } = this.#ports;
@@ -172,7 +175,7 @@ export class MergeReport implements MergeObserver {
     });
   }
 
-  /** What is recorded while this is on its way is told by the next turn, and at the latest at the end. */
+  /** Reports progress until it has caught up with the latest write of observed state. */
   async #tellNews(): Promise<void> {
     const { run, notifications, redact } = this.#ports;
     while (this.#observed !== null && this.#observed !== this.#told) {
@@ -213,7 +216,7 @@ export class MergeReport implements MergeObserver {
 
 const ESCALATION = "escalation";
 
-/** `acceptedFor`: a reason was given, for this commit; null: none was. */
+/** Builds the refusal for unreviewed changes. `acceptedFor` is the commit for which a reason was given, or null. */
 function refusalOf({ escalations, kind }: EscalationCheck, acceptedFor: string | null): Refusal {
   const [first] = escalations;
   const more = escalations.length > 1 ? `, and ${escalations.length - 1} more` : "";

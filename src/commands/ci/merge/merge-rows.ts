@@ -5,7 +5,7 @@ import type { Rollout } from "../../../plan/rollout/rollout.ts";
 import type { RolloutIssueView } from "../../../render/github/merge-issues.ts";
 import type { MergeRow } from "../../../render/github/merge-summary.ts";
 
-/** A unit as a plan has it, for the summary. */
+/** Builds a unit's row in the summary of a merge run. */
 export function mergeRow(plan: UnitPlan): MergeRow {
   const { unit, standing, applied, targets, detail, hint, escapes } = unitAfter(plan);
   const waves = plan.rollout === null ? { wave: null, waves: 0, failed: [] } : wavesOf(plan.rollout);
@@ -22,7 +22,7 @@ function wavesOf(rollout: Rollout): Pick<MergeRow, "wave" | "waves" | "failed"> 
   };
 }
 
-/** What the tracking issue of a unit's rollout says; null: it has none for what main asks for. */
+/** Returns the content of a unit's tracking issue, or null if its current version has no rollout. */
 export function rolloutView(plan: UnitPlan, run: string | null): RolloutIssueView | null {
   const { rollout } = plan;
   if (rollout === null) return null;

@@ -20,14 +20,13 @@ import type { ReviewPorts } from "./reviews.ts";
 type CiReconcilePorts = Omit<ReconcilePorts, "companion"> & ReviewPorts & Pick<Ports, "run">;
 
 export interface CiReconcileOptions extends ReconcileOptions, WaveOptions {
-  /** Why the run may do more than what was reviewed; null: it may not. */
+  /** The operator's reason for allowing unreviewed changes, or null if they are not allowed. */
   readonly acceptEscalation: string | null;
 }
 
 /**
- * `ci reconcile`: the merge run in a workflow (DESIGN §6): `reconcile`, held against what was reviewed before any node is
- * touched, and reported on GitHub while it is at work. Exit codes are those of `reconcile`, whatever could not be reported; but 4,
- * nodes that did not answer, is a green job with a warning.
+ * Runs `ci reconcile`, which checks the merge against the reviewed plans, applies it, and reports progress on GitHub.
+ * Exit codes are those of `reconcile`, except that unreachable nodes only cause a warning.
  */
 export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconcileOptions): Promise<CommandResult> {
   const { run, forge, forgeProblem, clock } = ports;
@@ -87,7 +86,9 @@ export async function runCiReconcile(ports: CiReconcilePorts, options: CiReconci
   };
 }
 
-/** Units that this run executed and that no node verified. Later runs leave them alone and are green again. */
+/**
+ * Returns the units that this run executed but no node verified. They fail only this run, because later runs skip them.
+ */
 function onlyClaimed({ result }: MergeReport): readonly string[] {
   const executed = new Set(result?.outcomes.map(({ unit }) => unit));
   return (result?.units ?? []).flatMap(({ unit, standing, applied }) =>
@@ -95,7 +96,7 @@ function onlyClaimed({ result }: MergeReport): readonly string[] {
   );
 }
 
-/** A broken machine or remote ends the run in main.ts; what was known until then is in the summary. */
+/** Runs `work`, and writes the job summary before rethrowing if it throws. */
 async function orSaid(report: MergeReport, work: () => Promise<CommandResult>): Promise<CommandResult> {
   try {
     return await work();
@@ -105,7 +106,7 @@ async function orSaid(report: MergeReport, work: () => Promise<CommandResult>): 
   }
 }
 
-/** Written before anything is told: what the run did must be there whatever becomes of the telling. */
+/** Saves the run's artifacts. This happens first, so that they survive a failure to report on GitHub. */
 async function keepDocuments(
   run: WorkflowRun,
   report: MergeReport,
@@ -164,7 +165,7 @@ function lastWords(report: MergeReport, { exitCode }: CommandResult, refusal: Re
   return { standing: `not finished: ${open.join(", ")}`, todo };
 }
 
-/** The last lines are those of the run itself: what to do next. */
+/** Prints reporting problems before the result, so that the output ends with the next steps. */
 function textOf(result: CommandResult, problems: readonly ReportProblem[], paint: Paint): string {
   return [...reportProblemLines(problems, paint), result.text(paint)].join("\n");
 }

@@ -13,30 +13,30 @@ import { mayForgePlan } from "../plan/workflow-changes.ts";
 export type ReviewPorts = RecomputePorts &
   Pick<Ports, "forge" | "forgeProblem"> & { readonly history: Pick<History, "changes" | "changedFiles" | "merged"> };
 
-/** What is known of the reviews of the commits that were merged since the last run. */
+/** The reviews of the commits that were merged since the last run. */
 export interface Reviews {
-  /** Newest first. */
+  /** The reviewed plans, newest first. */
   readonly plans: readonly PlanDocument[];
   /** The pull requests that were merged, newest first. */
   readonly pullRequests: readonly (Pick<PullRequest, "number" | "url" | "headSha"> & {
-    /** null: the forge did not say. */
+    /** The approvals of the pull request, or null if GitHub did not return them. */
     readonly approvals: readonly Approval[] | null;
   })[];
-  /** Of each commit whose review is not known, one line. */
+  /** The commits that have no known review, each with a one-line reason. */
   readonly unknown: readonly { readonly commit: string; readonly why: string }[];
-  /** The forge could not be asked: nothing is known of any review; null: it could. */
+  /** The reason why GitHub could not be queried at all, or null if it could. */
   readonly unreachable: string | null;
 }
 
-/** More merges than these in one run are not looked up: what is older counts as not reviewed. */
+/** The maximum number of merged commits whose reviews are looked up. Older ones count as unreviewed. */
 const MAX_COMMITS = 100;
 
-/** Which plans people had seen of what was merged in `since`..`head` (DESIGN §6): as kept on their newest commits. */
+/** Finds the plans that reviewers saw for the pull requests merged in `since..head`. */
 export async function reviewsOf(ports: ReviewPorts, since: string, head: string, branch: string): Promise<Reviews> {
   const commits = await ports.history.changes(since, head, MAX_COMMITS + 1);
   if (ports.forge === null) return unreachable(ports.forgeProblem);
   const merged = new Map<number, PullRequest>();
-  /** The oldest commit of each on main. */
+  /** The oldest commit on main of each pull request, by its number. */
   const begun = new Map<number, string>();
   const unknown: Reviews["unknown"][number][] = [];
   for (const commit of commits.slice(0, MAX_COMMITS)) {
@@ -78,11 +78,11 @@ async function reviewIn(
   ports: ReviewPorts,
   { number }: PullRequest,
   mark: PlanMark | null,
-  /** `before`: main as it was merged into. */
+  /** `before` is the commit of main that the pull request was merged into. */
   { before, head }: { readonly before: string; readonly head: string },
 ): Promise<{ readonly plan: PlanDocument } | { readonly why: string }> {
   if (mark === null) return { why: `rollcall posted no plan of the newest commit of #${number}` };
-  // The workflows of a change run before it is merged, and what they write carries the same name as ours.
+  // A pull request's own workflows run before the merge and write as the same GitHub app, so they could forge a plan.
   await ports.commits.fetch(mark.head);
   if (await mayForgePlan(ports.history, before, mark.head))
     return { why: `#${number} changes .github/, so its own workflows may have written its plan` };
@@ -91,8 +91,8 @@ async function reviewIn(
 }
 
 /**
- * Whoever can push a branch can write a mark under our name (its workflow has the same app). So of what it says only the base and the record
- * are taken, and both must be ours; what was merged is made again from the change itself.
+ * Recomputes a reviewed plan. Anyone who can push a branch can forge its marker, so the base and observed state are
+ * verified and the merge is redone.
  */
 async function plannedThen(
   ports: ReviewPorts,

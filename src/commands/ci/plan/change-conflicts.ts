@@ -3,7 +3,7 @@ import { abbreviateList } from "../../../kit/text.ts";
 import type { PlanDocument, PlannedUnit } from "../../../model/document/plan-document.ts";
 import type { OpenPullRequest } from "../../../model/github/forge.ts";
 
-/** The plan with what other open pull requests change of the same units and nodes (DESIGN §6). */
+/** Adds to the plan any conflicts with open pull requests that change the same units or nodes. */
 export function withPullRequestConflicts(document: PlanDocument, others: readonly OpenPullRequest[]): PlanDocument {
   const touched = others.map((other) => ({ other, ...touchedBy(other) }));
   return {

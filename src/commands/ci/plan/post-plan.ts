@@ -3,12 +3,12 @@ import type { Forge } from "../../../ports/forge.ts";
 
 export type Posting =
   | { readonly kind: "posted"; readonly url: string }
-  /** It says so already, or is not to be told: why, in one line. */
+  /** No comment was written, because it is up to date or should not be posted. `why` gives the reason. */
   | { readonly kind: "left"; readonly why: string }
-  /** Never a reason to fail a good plan (DESIGN §6). */
+  /** Posting failed. This never fails an otherwise valid plan. */
   | { readonly kind: "failed"; readonly problem: string };
 
-/** One comment, edited in place; a deleted one is made anew. `known`: ours, as it was found. */
+/** Updates the `known` comment in place, or creates a new one if it is null or has been deleted. */
 export async function postPlan(
   forge: Forge,
   number: number,

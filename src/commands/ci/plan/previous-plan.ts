@@ -7,8 +7,8 @@ import type { PlanMark } from "../../../render/plan/plan-mark.ts";
 import { type RecomputePorts, recomputedPlan } from "./recomputed-plan.ts";
 
 /**
- * What became of the plan that the comment showed before (DESIGN §6). Both sides are made from commits alone, so that what is
- * told to have moved lies in the change, its base or the record, and not in who answered when.
+ * Compares the current plan with the one that the comment showed before. Both are recomputed from commits, so that node
+ * reachability cannot cause differences.
  */
 export async function previousPlan(
   ports: RecomputePorts & { readonly history: Pick<History, "merged"> },

@@ -5,25 +5,25 @@ import type { RemoteCommits } from "../../../ports/remote-commits.ts";
 import type { Ports } from "../../ports.ts";
 import type { Refusal } from "../../result.ts";
 
-/** What is to be planned, and where it is told. */
+/** The pull request or merge group to plan, and where to report the plan. */
 export interface PullSubject {
-  /** null: several at once, in a merge queue. */
+  /** The number of the pull request, or null in a merge queue. */
   readonly number: number | null;
-  /** Whose files are planned. */
+  /** The merge commit whose files are planned. */
   readonly merge: string;
   readonly base: string | null;
   readonly head: string;
-  /** The branch that it goes into. */
+  /** The target branch of the pull request. */
   readonly into: string | null;
-  /** Who tells the pull request: this run, the workflow that runs after it, or nobody. */
+  /** Which workflow run posts the plan comment, if any. */
   readonly teller: "this-run" | "later-run" | "nobody";
-  /** Sentences for the reader. */
+  /** Notes to show with the plan. */
   readonly notes: readonly string[];
 }
 
 export type SubjectAnswer =
   | { readonly kind: "subject"; readonly subject: PullSubject }
-  /** Nothing is to be done, which is fine. */
+  /** There is nothing to plan, which is not an error. */
   | { readonly kind: "nothing"; readonly why: string }
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
@@ -32,7 +32,10 @@ export type SubjectPorts = Pick<Ports, "event" | "run" | "forge" | "forgeProblem
   readonly commits: Pick<RemoteCommits, "pullRequest">;
 };
 
-/** `fromRun`: for a pull request whose own run may not write, after that run (DESIGN §6). */
+/**
+ * Determines what to plan from the workflow event. `fromRun` is set in the follow-up run for a pull request whose own
+ * run cannot write.
+ */
 export async function subjectOf(ports: SubjectPorts, fromRun: boolean): Promise<SubjectAnswer> {
   const { event } = ports;
   if (fromRun) {
@@ -45,7 +48,10 @@ export async function subjectOf(ports: SubjectPorts, fromRun: boolean): Promise<
   return refusedAs(event, "pull_request, merge_group or workflow_dispatch");
 }
 
-/** Started for a branch: its outcome is the required check of the commit there, so what cannot be planned is refused. */
+/**
+ * Handles a run dispatched on a branch. Its result is the commit's required check, so having nothing to plan is a
+ * refusal.
+ */
 async function branchRun(
   { ref, repository }: WorkflowPayload<"workflow_dispatch">,
   ports: SubjectPorts,
@@ -83,7 +89,7 @@ async function ownRun(payload: WorkflowPayload<"pull_request">, ports: SubjectPo
     subject: {
       number,
       merge: merge.id,
-      // Where the change itself is checked out, and not its trial merge, the payload says what it goes into.
+      // If the head commit is checked out instead of the trial merge, the base comes from the event payload.
       base: merge.id === pull.head.sha ? pull.base.sha : merge.firstParent,
       head: pull.head.sha,
       into: pull.base.ref,
@@ -112,7 +118,7 @@ async function afterRun(
   if (forge === null) return noForge(ports);
   const { head_sha: head, head_branch: branch, head_repository: from } = run;
   if (branch === null || from === null) return { kind: "nothing", why: "the branch that it came from is gone" };
-  // The run's own word about its pull request is not taken: it is empty for forks.
+  // The run's own list of pull requests is not used, because it is empty for forks.
   const found = await forge.pullRequestsFrom(from.full_name, branch);
   if (found.kind === "failed") return { kind: "refused", refusal: found };
   const pull = found.value.filter(({ headSha }) => headSha === head).toSorted((a, b) => a.number - b.number)[0];
@@ -125,7 +131,7 @@ async function afterRun(
   return trialSubject(pull, ports.commits);
 }
 
-/** What an open pull request merges to, fetched as data; nothing where that is not of its newest commit, as with a conflict. */
+/** Fetches an open pull request and computes its trial merge. Returns "nothing" if that fails, as with a conflict. */
 export async function trialSubject(
   pull: PullRequest,
   commits: Pick<RemoteCommits, "pullRequest">,

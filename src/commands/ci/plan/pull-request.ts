@@ -35,18 +35,20 @@ export type PullRequestPorts = Omit<PlanPorts, "open"> &
 type ReportingPorts = Omit<PullRequestPorts, "event">;
 
 export interface PullRequestRequest {
-  /** After the pull request's own run, which may not write: told, and nothing is judged. */
+  /**
+   * True in the follow-up run for a pull request whose own run cannot write. It only posts the plan and never blocks.
+   */
   readonly fromRun: boolean;
-  /** Milliseconds between scheduled runs; null: not known. */
+  /** The interval between scheduled runs in milliseconds, or null if it is unknown. */
   readonly scheduleMs: number | null;
 }
 
-/** More open pull requests than these are not compared with. */
+/** The maximum number of open pull requests to check for conflicts. */
 const MAX_OTHERS = 30;
 
 /**
- * `ci pull-request` (DESIGN §6): what a merge would do, told in one comment, beside the lines and in the summary. 0, or 2 when
- * something blocks it; that nobody could be told never changes that. After another run it is 0: the check is that run.
+ * Runs `ci pull-request`, which reports the plan as a comment, annotations and a job summary. It exits with 2 if the
+ * plan is blocked, except with `--from-run`. A failure to comment does not affect the exit code.
  */
 export async function runCiPullRequest(ports: PullRequestPorts, wish: PullRequestRequest): Promise<CommandResult> {
   const { run } = ports;
@@ -57,7 +59,7 @@ export async function runCiPullRequest(ports: PullRequestPorts, wish: PullReques
   return planAndReport(ports, answer.subject, wish);
 }
 
-/** The plan of one subject, told everywhere; also for who asks for it anew. */
+/** Computes the plan for a pull request and publishes it as a comment, a summary and artifacts. */
 export async function planAndReport(
   ports: PullRequestPorts,
   subject: PullSubject,
@@ -87,7 +89,7 @@ export async function planAndReport(
 async function plannedAs(ports: ReportingPorts, subject: PullSubject, { scheduleMs }: PullRequestRequest) {
   const { merge, base } = subject;
   const { history, simulator, signatures, clock, repository } = ports;
-  // The record that the base names: a change must not choose whose word it is planned by.
+  // Use the observed branch that the base names, so that a pull request cannot choose the state it is planned against.
   const files = base === null ? undefined : await repository.at(base);
   const named = files === undefined ? undefined : loadDesired(files).state?.fleet.observedBranch;
   const store = (branch: string) => ports.store(named ?? branch);
@@ -108,7 +110,10 @@ async function plannedAs(ports: ReportingPorts, subject: PullSubject, { schedule
   return { document: withReviewLimit(withDraftsBlocked({ ...planned.document, blocks, warnings }, files)) };
 }
 
-/** Where others were merged meanwhile, a bump alone would conflict with theirs: both changed one line. null: it is enough. */
+/**
+ * Returns a hint for a branch that is behind its base, where a plain generation bump would conflict. Returns null if a
+ * bump is enough.
+ */
 async function wayToNumbers(
   { number, base, head, into }: PullSubject,
   { lineage }: Pick<PullRequestPorts["repository"], "lineage">,
@@ -119,7 +124,7 @@ async function wayToNumbers(
   return `Run: git fetch && git merge origin/${into} && rollcall generation bump`;
 }
 
-/** Units with the open pull requests that touch the same; a note where they could not be asked. */
+/** Adds conflicts with other open pull requests to the plan, or a note if they could not be listed. */
 async function comparedWithOthers({ forge, run }: ReportingPorts, subject: PullSubject, document: PlanDocument) {
   if (forge === null || subject.into === null || document.units.length === 0) return { document, notes: [] };
   const others = await forge.openPullRequests(subject.into, MAX_OTHERS);
@@ -182,7 +187,7 @@ async function reportToPullRequest(
   return posting;
 }
 
-/** Once people can see it; without it the merge run takes the change for one that nobody reviewed. */
+/** Stores the posted plan on the commit. Without it, the merge run treats the change as unreviewed. */
 async function keepPlan({ run }: ReportingPorts, forge: Forge, mark: PlanMark): Promise<void> {
   const kept = await storePlan(forge, mark);
   if (kept.kind === "ok") return;
@@ -224,7 +229,7 @@ function resultOf(document: PlanDocument, posting: Posting, { fromRun }: PullReq
   };
 }
 
-/** A call from the wrong place is a usage error; anything else could not be had this time. */
+/** Returns the exit code for a refusal: a usage error for the wrong workflow event, and a failure otherwise. */
 function exitOf({ code }: { readonly code: string }): number {
   return code === "event" ? EXIT.usage : EXIT.failed;
 }
@@ -238,7 +243,7 @@ function told(run: WorkflowRun, result: CommandResult, message: string): Command
   return result;
 }
 
-/** The plan of a pull request: a draft of a parcel is fine on a branch, and must not reach main (DESIGN §3.3). */
+/** Turns warnings about new draft parcels into blocks, because a draft must not be merged into main. */
 function withDraftsBlocked(document: PlanDocument, base: DesiredFiles | undefined): PlanDocument {
   const isNewDraft = ({ code, file }: PlanFinding) =>
     code === "unregistered" && file !== null && base?.read(file) === undefined;

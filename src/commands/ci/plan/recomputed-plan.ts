@@ -8,19 +8,19 @@ export type RecomputePorts = Omit<PlanPorts, "store" | "open"> & {
   readonly commits: Pick<RemoteCommits, "fetch" | "observed">;
 };
 
-/** What a plan is a function of, by full ids. */
+/** The full IDs of the commits that determine a plan. */
 export interface PlanCommits {
-  /** null: it was planned against what was last reconciled. */
+  /** The base commit, or null to plan against the last reconciled commit. */
   readonly base: string | null;
-  /** Whose files were planned. */
+  /** The commit whose files were planned. */
   readonly merge: string;
-  /** Of the observed branch; null: there was none. */
+  /** The commit of the observed branch, or null if there was none. */
   readonly observed: string | null;
 }
 
 /**
- * A plan made again from commits alone (DESIGN §6: it is a pure function of them), without the signs of life that are kept
- * nowhere. `gone`: why it cannot be, in one line.
+ * Recomputes a plan from commits alone, ignoring the live branch, which has no history. If that is impossible, `gone`
+ * gives the reason.
  */
 export async function recomputedPlan(
   ports: RecomputePorts,
@@ -42,7 +42,7 @@ export async function recomputedPlan(
   return "refusal" in answer ? { gone: answer.refusal.message } : answer.document;
 }
 
-/** The repository as if that commit were checked out, without a look at what is: a change is data (DESIGN §6). */
+/** Returns a view of the repository whose working tree is `commit`, without checking that commit out. */
 export function atCommit(repository: Repository, commit: string): Repository {
   return {
     ...repository,

@@ -3,7 +3,7 @@ import type { PlanDocument } from "../../../model/document/plan-document.ts";
 import { commandSection } from "../../../render/plan/plan-comment-commands.ts";
 import { trustSection } from "../../../render/plan/trust-words.ts";
 
-/** What must be read and does not fit into the comment would be merged unseen: such a change is blocked (DESIGN §6). */
+/** Blocks a plan whose trust changes or commands do not fit in the comment, because they would be merged unseen. */
 export function withReviewLimit(document: PlanDocument): PlanDocument {
   const trust = trustSection(document.trust).left;
   const commands = commandSection(document.units).left;

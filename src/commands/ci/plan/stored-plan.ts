@@ -7,15 +7,15 @@ const CHECK = "rollcall plan";
 const WORDS =
   "What this plan was made from. The merge run compares what it would do with it, and stops when it would do more.";
 
-/** A plan that was posted, and since when people could see it (RFC 3339). */
+/** A posted plan and the time when it became visible (RFC 3339). */
 export interface StoredPlan {
   readonly mark: PlanMark;
   readonly at: string;
 }
 
 /**
- * What people were shown of a commit, newest first. It is kept in a check run on that commit, which only the app that made it
- * can change: a comment can be edited by everybody with write permission (DESIGN §6).
+ * Returns the plans posted for a commit, newest first. They are stored in check runs, because anyone with write
+ * permission can edit a comment.
  */
 export async function storedPlans(
   forge: Pick<Forge, "findChecks">,
@@ -30,7 +30,7 @@ export async function storedPlans(
   return { kind: "ok", value: plans };
 }
 
-/** Once for each plan. */
+/** Stores a plan's marker in a check run, unless it is already the newest one stored. */
 export async function storePlan(forge: Forge, mark: PlanMark): Promise<ForgeAnswer<null>> {
   const known = await storedPlans(forge, mark.head);
   if (known.kind === "ok" && known.value[0]?.mark.digest === mark.digest) return { kind: "ok", value: null };

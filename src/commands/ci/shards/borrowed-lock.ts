@@ -7,12 +7,12 @@ interface Terms extends Pick<HeldLock, "runId" | "epoch"> {
   stands(): Promise<LockStatus>;
 }
 
-/** Milliseconds between two looks at who has it. */
+/** The interval between checks of the lock's holder, in milliseconds. */
 const CHECK_EVERY_MS = 180_000;
 
 /**
- * The fleet's lock in a process to which a run has left it (decision 034): it can be read there, and not renewed. A job that is started again
- * after its run has ended finds that it is another one's, and so does one whose lock was taken over.
+ * The fleet lock as seen by a shard job, which can check it but not renew it (decision 034). The job loses it if its
+ * run has ended or the lock was taken over.
  */
 export class BorrowedLock implements HeldLock {
   readonly #terms: Terms;
@@ -51,7 +51,9 @@ export class BorrowedLock implements HeldLock {
 
   async release(): Promise<void> {}
 
-  /** A remote that is away for a while ends no wave that had begun. */
+  /**
+   * Returns the lock's new holder, or null if it is still held. A remote outage does not stop a wave that has started.
+   */
   async #lostTo(): Promise<string | null> {
     const status = await this.#terms.stands();
     if (status.kind === "lost") return status.by;

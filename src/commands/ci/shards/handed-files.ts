@@ -6,20 +6,20 @@ import { packed } from "../../../model/packed.ts";
 import type { HeldLock } from "../../../ports/observed-store.ts";
 import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 
-/** What one job of a wave is handed: its part, and in whose name it acts. */
+/** The input of one shard job: its part of the wave and the run that it belongs to. */
 export interface HandedShard {
   readonly run_id: string;
   readonly epoch: number;
-  /** RFC 3339: until then the fleet's lock is the run's. */
+  /** The expiry of the run's fleet lock (RFC 3339). */
   readonly until: string;
-  /** From 1. */
+  /** The one-based number of the shard. */
   readonly number: number;
   readonly shard: Shard;
 }
 
 /**
- * Leaves a wave to further jobs of the workflow's run: their parts as documents, and the names of these as outputs, which no other job can
- * change. A name ends with the digest of its file, so that nobody can put another one in its place.
+ * Writes a wave's shards as artifacts for later jobs, and their names as job outputs. Each name ends with the file's
+ * digest, so the file cannot be substituted.
  */
 export async function handOver(
   run: Pick<WorkflowRun, "document" | "output">,
@@ -42,21 +42,21 @@ export async function handOver(
   // The runner drops a job output that contains any line of a secret, and a JSON secret has lines such as `]`. The workflow therefore
   // adds the brackets and the outer quotes itself.
   await run.output("shard_names", names.join('","'));
-  // Workflows from 0.2.0 and earlier read this one.
+  // Workflows from 0.2.0 and earlier read the `shards` output.
   await run.output("shards", JSON.stringify(names));
 }
 
-/** File name of what a job says of its part. */
+/** Returns the name of the file in which a shard job reports its result. */
 export function claimFile(number: number): string {
   return `claim-${number}.json`;
 }
 
-/** Of a text whose digest is known. */
+/** Parses the wave file without validation, because its digest has already been verified. */
 export function handedNodes(text: string): HandedNodes {
   return JSON.parse(text) as HandedNodes;
 }
 
-/** null: it is none. */
+/** Parses a shard job's result, or returns null if it is missing or invalid. */
 export function claimIn(text: string | null): ShardClaim | null {
   try {
     return shardClaimSchema.safeParse(JSON.parse(text ?? "")).data ?? null;

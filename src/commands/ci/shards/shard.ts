@@ -9,12 +9,12 @@ import { type CommandResult, EXIT, refused } from "../../result.ts";
 import { BorrowedLock } from "./borrowed-lock.ts";
 import { claimFile, type HandedShard } from "./handed-files.ts";
 
-/** Between the last node that begins and the end of the lock, beside what a visit may take, milliseconds. */
+/** The safety margin in milliseconds between the latest possible end of a visit and the expiry of the lock. */
 const MARGIN_MS = 60_000;
 
 /**
- * `ci reconcile --shard`: one part of a wave (decision 034), from what an earlier job of this run handed over. It records nothing: what it
- * did is a document for the last job. 0 also where nodes failed: that job judges.
+ * Runs `ci reconcile --shard`, which applies one part of a wave (decision 034). It only writes a result file for the
+ * final job to evaluate, so it exits with 0 even if nodes fail.
  */
 export async function runShard(
   ports: Pick<Ports, "open" | "interrupted" | "lockStands"> & { readonly run: Pick<WorkflowRun, "document"> },

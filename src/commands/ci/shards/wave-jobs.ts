@@ -10,13 +10,13 @@ import { RECONCILE_WORKFLOW, startedRun } from "../comment/started-run.ts";
 import { handOver } from "./handed-files.ts";
 
 export interface WaveOptions {
-  /** Waves of more nodes are left to further jobs; left out: this one carries out all. */
+  /** Waves with more nodes than this are split into shard jobs. If omitted, this job applies every wave itself. */
   readonly shardSize?: number;
-  /** What these jobs were handed, and what they say of it: this one is the last. */
+  /** The input and results of the shard jobs. It is set only in the final job, which records them. */
   readonly wave?: Omit<EndingOptions, "ended">;
-  /** Somebody cancelled them: no further run is started, which would carry on with the wave. */
+  /** True if the shard jobs were cancelled, in which case no follow-up run is started. */
   readonly cancelled?: boolean;
-  /** The runner dropped an output of the first job, so these jobs never started. */
+  /** True if the runner dropped an output of the first job, so that the shard jobs never started. */
   readonly outputsMissing?: boolean;
 }
 
@@ -26,7 +26,7 @@ export const OUTPUTS_MISSING: Refusal = {
   hint: "store secrets that have very short lines on one line or in base64, then start the workflow again",
 };
 
-/** Of a merge run whose large waves are carried out by jobs of their own (decision 034): the job before these, and the one after. */
+/** Coordinates the jobs before and after the shard jobs of a large wave (decision 034). */
 export class WaveJobs {
   readonly options: Pick<ReconcileOptions, "shards" | "ending">;
   readonly #ports: Pick<Ports, "run" | "forge" | "repository">;
@@ -56,12 +56,15 @@ export class WaveJobs {
     };
   }
 
-  /** Who goes on after this job, in one line; null: nobody does. */
+  /**
+   * Starts a follow-up run if more work is due. Returns a line that says what continues after this job, or null if
+   * nothing does.
+   */
   async next(result: ReconcileResult | null): Promise<string | null> {
     if (this.#handed !== null) return leftWords(sizeOf(this.#handed));
     const { forge } = this.#ports;
     const isDue = result?.units.some(({ standing }) => standing === "due") === true;
-    // A run that starts another one each time must come nearer to the end each time: no run tries by itself what has failed.
+    // A follow-up run starts only if this one made progress, so that runs cannot chain forever.
     const hasGone = this.#collected?.visits.some(({ outcome }) => hasEnded(outcome.outcome)) === true;
     if (forge === null || this.#cancelled || !isDue || !hasGone) return null;
     await startedRun(this.#ports, forge, RECONCILE_WORKFLOW);
