@@ -1,13 +1,16 @@
-/** File content as it travels through the pure part: known by its digest, read only where it is needed. */
+/** The content of a file, identified by its hash. The bytes are loaded only when they are needed. */
 export interface FileContent {
-  /** Lower-case hex. */
+  /** The SHA-256 of the content, in lower-case hex. */
   readonly sha256: string;
-  /** Of a file that rollcall generates: the hashes of what earlier releases wrote. Such a copy is not drift. */
+  /**
+   * For a generated file, the hashes of the forms that earlier releases wrote. A node that has one of them shows no
+   * drift.
+   */
   readonly earlierForms?: readonly string[];
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number;
   readonly bytes: () => Uint8Array;
-  /** Reads a part without loading the rest. Only content that is backed by a file has it. */
+  /** Reads a byte range without loading the rest. Available only for content that is backed by a file. */
   readonly range?: (offset: number, length: number) => Uint8Array;
 }
 
@@ -20,12 +23,12 @@ export function isFileContent(value: unknown): value is FileContent {
   return typeof value === "object" && value !== null && "bytes" in value && typeof value.bytes === "function";
 }
 
-/** The first bytes, up to `length`. */
+/** Returns up to `length` bytes from the start of the content. */
 export function headOf(content: FileContent, length: number): Uint8Array {
   return content.range?.(0, length) ?? content.bytes().subarray(0, length);
 }
 
-/** The content in small chunks, each read when it is needed. */
+/** Yields the content in small chunks, reading each on demand. */
 export function* chunksOf(content: Omit<FileContent, "sha256">): Generator<Uint8Array> {
   const { size } = content;
   const whole = content.range === undefined ? content.bytes() : new Uint8Array();
@@ -33,7 +36,7 @@ export function* chunksOf(content: Omit<FileContent, "sha256">): Generator<Uint8
     yield content.range?.(offset, CHUNK) ?? whole.subarray(offset, offset + CHUNK);
 }
 
-/** Every file content inside a tree of objects, arrays and maps. */
+/** Collects every `FileContent` in a tree of objects, arrays and maps. */
 export function contentsIn(value: unknown, found: FileContent[] = []): FileContent[] {
   if (isFileContent(value)) found.push(value);
   else if (typeof value === "object" && value !== null && !ArrayBuffer.isView(value))

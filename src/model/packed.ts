@@ -2,7 +2,7 @@ import { binaryText, bytesOf } from "../kit/base64.ts";
 import { isFileContent } from "./file-content.ts";
 import { byteContent } from "./text-content.ts";
 
-/** Plain values, maps and file contents as one JSON text, for another process of the same rollcall. */
+/** Serializes plain values, maps and file contents as JSON, for another process of the same rollcall version. */
 export function packed(value: unknown): string {
   return JSON.stringify(value, (_key, inner: unknown) => {
     if (inner instanceof Map) return { $map: [...inner] };
@@ -11,14 +11,14 @@ export function packed(value: unknown): string {
   });
 }
 
-/** Its keys are somebody else's, and one of them is a word of this format. */
+/** Returns whether an object has a key that this format reserves, so that it must be escaped. */
 function isLikeOurs(value: unknown): value is object {
   return typeof value === "object" && value !== null && WORDS.some((word) => word in value);
 }
 
 const WORDS = ["$map", "$bytes", "$object"] as const;
 
-/** What {@link packed} was given. Only for a text that is known to be its own. */
+/** Parses the output of {@link packed}. It does no validation, so the text must be trusted. */
 export function unpacked(text: string): unknown {
   return JSON.parse(text, (_key, inner: unknown) => {
     if (typeof inner !== "object" || inner === null) return inner;

@@ -1,17 +1,17 @@
 import type { OutcomeCode } from "./node/node-outcome.ts";
 
-/** What a run is at, for the people who watch it. */
+/** An event that reports a run's progress to the user. */
 export type ProgressEvent =
   | {
       readonly kind: "begin";
       readonly task: "ask" | "check" | "wait" | "apply" | "reconcile";
       readonly nodes: readonly string[];
     }
-  /** Of a rollout, the next nodes that change together; `wave` counts from 1. */
+  /** A wave of a rollout starts. */
   | {
       readonly kind: "wave";
       readonly unit: string;
-      /** Counted from 1. */
+      /** The wave's number, starting at 1. */
       readonly wave: number;
       readonly of: number;
       readonly nodes: readonly string[];
@@ -21,17 +21,17 @@ export type ProgressEvent =
   | {
       readonly kind: "acting";
       readonly node: string;
-      /** From 1; one more than there are: it goes back. */
+      /** The step's number, starting at 1. A value of `of + 1` means that the node is rolling back. */
       readonly step: number;
       readonly of: number;
       readonly what: string;
-      /** Of an upgrade. */
+      /** The phase of an upgrade, or null for other changes. */
       readonly phase: string | null;
     }
   | {
       readonly kind: "finished";
       readonly node: string;
       readonly outcome: OutcomeCode;
-      /** Of several in one visit. */
+      /** The unit that finished, if the visit applied several. */
       readonly unit?: string;
     };

@@ -1,22 +1,25 @@
 interface RemoteAddress {
   readonly scheme: string;
   readonly user?: string;
-  /** Empty for a path on this machine. */
+  /** The host name, or empty for a local path. */
   readonly host: string;
   readonly port?: string;
   readonly path: string;
 }
 
-/** What git passes to ssh. */
+/** The arguments that git passes to ssh for a remote. */
 export interface SshTarget {
-  /** `HOST` or `USER@HOST`. */
+  /** The SSH destination, as `HOST` or `USER@HOST`. */
   readonly destination: string;
   readonly port: string | null;
 }
 
 const URL_FORM =
   /^(?<scheme>[a-z][a-z0-9+.-]*):\/\/(?:(?<user>[^/@]*)@)?(?<host>[^/:]*)(?::(?<port>\d*))?(?<path>\/.*)$/i;
-/** A slash before the colon makes it a path. */
+/**
+ * Matches scp-style remotes such as `git@host:path`. With a slash before the colon, git treats it as a local path
+ * instead.
+ */
 const SCP_FORM = /^(?:(?<user>[^/:@]*)@)?(?<host>[^/:]+):(?<path>.*)$/;
 const GITHUB = /^((www|ssh)\.)?github\.com$/;
 
@@ -28,8 +31,8 @@ function parseAddress(url: string): RemoteAddress {
 }
 
 /**
- * The stable name of a git remote: `owner/name` on GitHub, `host/path` elsewhere, a path on this machine. Every way to
- * one repository has one name: SSH or HTTPS, with or without user, port and `.git`.
+ * Returns a stable name for a git remote: `owner/name` on GitHub, `host/path` elsewhere, or a local path. All URLs of
+ * one repository give the same name, regardless of protocol, user, port and `.git`.
  */
 export function remoteName(url: string): string {
   return nameOf(parseAddress(url));
@@ -51,8 +54,8 @@ export function sshTargetOf(url: string): SshTarget | null {
 }
 
 /**
- * The names of a remote whose host the SSH configuration maps to `realHost`. The first is the one that other clones will compute too.
- * The other still counts, because releases up to 0.2.0 wrote an alias into `home`.
+ * Returns the names of a remote whose host is an SSH alias for `realHost`. The first is the one that other clones
+ * compute too. The second is still accepted, because releases up to 0.2.0 wrote the alias into `home`.
  */
 export function remoteNames(url: string, realHost: string | null): readonly [string, ...string[]] {
   const written = remoteName(url);
@@ -63,13 +66,16 @@ export function remoteNames(url: string, realHost: string | null): readonly [str
   return isRouteTo(address.host.toLowerCase(), realHost.toLowerCase()) ? [written, resolved] : [resolved, written];
 }
 
-/** An address, a tunnel or an endpoint such as `altssh.gitlab.com` is one machine's route to a host, and not that host's name. */
+/**
+ * Returns whether `realHost` is only a route to `host`, such as an IP address, a tunnel or `altssh.gitlab.com`, rather
+ * than its real name.
+ */
 function isRouteTo(host: string, realHost: string): boolean {
   const isAddress = /^[\d.]+$|:/.test(realHost) || realHost === "localhost";
   return GITHUB.test(host) || isAddress || realHost.endsWith(`.${host}`);
 }
 
-/** `home`: as fleet.yaml has it. GitHub does not tell capitals apart. */
+/** Returns whether a remote is the `home` declared in fleet.yaml. GitHub names are compared case-insensitively. */
 export function isHome(home: string, remote: string): boolean {
   return home === remote || (/^[^/]+\/[^/]+$/.test(home) && home.toLowerCase() === remote);
 }

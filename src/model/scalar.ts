@@ -2,12 +2,12 @@ import * as z from "zod";
 import { parseDuration } from "../kit/duration.ts";
 import { type KindName, UNIT_KINDS } from "./unit.ts";
 
-// Compiled checks cost a short command more than they save, and 10,000 files are checked no faster by them.
+// Disable zod's compiled validators. They slow down short commands and are no faster even for 10,000 files.
 z.config({ jitless: true });
 
 /**
- * Scalars as they arrive from YAML's failsafe schema: every one a string exactly as written, converted here and nowhere
- * else (DESIGN §3). `meta` says what an editor should accept, since editors read YAML with the core schema.
+ * These schemas convert YAML scalars, which all arrive as strings because files are parsed with the failsafe schema.
+ * `meta` gives the type that editors should accept, since they use the core schema.
  */
 export const text = z.string().min(1, "must not be empty");
 
@@ -32,14 +32,14 @@ export const wholeNumber = z
   .transform(Number)
   .meta({ type: "integer", pattern: undefined });
 
-/** 0 to 1. */
+/** A number from 0 to 1. */
 export const fraction = z
   .string()
   .regex(/^(0(\.[0-9]+)?|1(\.0+)?)$/, "must be a number from 0 to 1")
   .transform(Number)
   .meta({ type: "number", minimum: 0, maximum: 1, pattern: undefined });
 
-/** Milliseconds. */
+/** A duration such as `10s` or `5m`, converted to milliseconds. */
 export const duration = z
   .string()
   .transform((written, context) => {
@@ -50,14 +50,14 @@ export const duration = z
   })
   .meta({ pattern: "^([0-9]+(ms|s|m|h|d))+$" });
 
-/** A name of a node, a role, a class: `[a-z0-9]`, then dots, dashes and underscores, at most 63 characters. */
+/** The name of a node, role or class, at most 63 characters long. */
 export const name = z
   .string()
   .regex(/^[a-z0-9][a-z0-9._-]{0,62}$/, "must start with a lower-case letter or digit and hold only a-z 0-9 . _ -");
 
 /**
- * An absolute path in its plain form: no `.` or `..` parts, no doubled or final slash, no control characters (which no
- * line of a node's answer could carry).
+ * A normalized absolute path, without `.` or `..` parts and without doubled or trailing slashes. Control characters are
+ * refused because nodes answer in lines of text.
  */
 export const absolutePath = z
   .string()
@@ -65,7 +65,7 @@ export const absolutePath = z
   .regex(/^\/[^\u0000-\u001f\u007f]*$/, "must be an absolute path without control characters")
   .refine((path) => path === "/" || !/\/(\.{0,2})(\/|$)/.test(path), "must be plain: no //, /./, /../ or final slash");
 
-/** `0644` → `0644`, `644` → `0644`, `4755` → `4755`. That it was quoted is a rule of `desired`. */
+/** An octal file mode, normalized to four digits. The loader in `desired` checks that it was quoted. */
 export const mode = z
   .string()
   .regex(/^0?[0-7]{3,4}$/, 'must be a quoted octal mode such as "0644"')
@@ -73,7 +73,7 @@ export const mode = z
 
 export const account = z.string().regex(/^[A-Za-z_0-9][A-Za-z0-9_.-]{0,31}\$?$/, "must be a user or group name");
 
-/** Lower-case hex SHA-256. */
+/** A SHA-256 in lower-case hex. */
 export const sha256 = z.string().regex(/^[0-9a-f]{64}$/, "must be a SHA-256: 64 lower-case hex digits");
 
 export const port = z
@@ -83,7 +83,7 @@ export const port = z
   .transform(Number)
   .meta({ type: "integer", minimum: 1, maximum: 65_535, pattern: undefined });
 
-/** A host name, an IPv4 or an IPv6 address, without brackets and port. */
+/** A host name or an IPv4 or IPv6 address, without brackets or port. */
 export const hostAddress = z
   .string()
   .regex(
@@ -91,7 +91,7 @@ export const hostAddress = z
     "must be a host name or an IP address, without port or user",
   );
 
-/** A moment as RFC 3339 writes it, or a date. Kept as written. */
+/** An RFC 3339 timestamp or a date, kept as written. */
 export const moment = z
   .string()
   .refine(isMoment, "must be a date such as 2026-05-06, or a moment such as 2026-05-06T10:00:00Z")
@@ -103,7 +103,7 @@ const UNIT_NAMES: Readonly<Record<KindName, string>> = {
   agent: "[A-Za-z0-9_-]+",
 };
 
-/** A unit of change (DESIGN §1). */
+/** The id of a unit, such as `role:edge`. */
 export const unitIdSchema = z
   .string()
   .regex(
@@ -114,7 +114,7 @@ export const unitIdSchema = z
 function isMoment(written: string): boolean {
   const match = /^(\d{4}-\d{2}-\d{2})(T\d{2}:\d{2}:\d{2}(\.\d+)?(Z|[+-]\d{2}:\d{2}))?$/.exec(written);
   if (match === null) return false;
-  // Date.parse takes 30 February for 2 March, so the day is compared with what it became.
+  // Date.parse turns 30 February into 2 March, so check that the day survives parsing.
   const day = new Date(`${match[1]}T00:00:00Z`);
   return (
     !Number.isNaN(Date.parse(written)) && !Number.isNaN(day.getTime()) && day.toISOString().slice(0, 10) === match[1]
@@ -122,8 +122,8 @@ function isMoment(written: string): boolean {
 }
 
 /**
- * How a node that is marked down is asked again: `reachable`, `tcp:443` (that port at its address) or a URL. Never a shell
- * line: no text of the repository runs where the fleet's key is.
+ * How a node that is marked as down is rechecked: `reachable`, `tcp:PORT` or a URL. Shell commands are not allowed,
+ * because code from the repository must never run on the machine that has the fleet's key.
  */
 export const probe = z
   .string()

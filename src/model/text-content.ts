@@ -1,17 +1,17 @@
 import { sha256Hex } from "../kit/digest.ts";
 import type { FileContent } from "./file-content.ts";
 
-/** A text as file content, in UTF-8. */
+/** Encodes a string as UTF-8 file content. */
 export function textContent(text: string): FileContent {
   return byteContent(new TextEncoder().encode(text));
 }
 
-/** UTF-8 text of a content; what is not UTF-8 becomes replacement characters. */
+/** Decodes file content as UTF-8. Invalid bytes become replacement characters. */
 export function contentText(content: FileContent): string {
   return new TextDecoder().decode(content.bytes());
 }
 
-/** Bytes as file content; hashed only when somebody asks. */
+/** Wraps bytes as file content. The hash is computed on first use. */
 export function byteContent(bytes: Uint8Array): FileContent {
   let sha256: string | undefined;
   return {

@@ -1,34 +1,37 @@
-/** The three kinds of unit of change (DESIGN §1), in the order in which a run takes them. */
+/** The three kinds of unit, in the order in which a run applies them. */
 export const UNIT_KINDS = ["role", "parcel", "agent"] as const;
 export type KindName = (typeof UNIT_KINDS)[number];
 
-/** `role:edge`, `parcel:2026-11-timeout-30`. Made and taken apart in this file alone. */
+/** The id of a unit, such as `role:edge` or `parcel:2026-11-timeout-30`. Only this file builds and parses ids. */
 export type UnitId = `${KindName}:${string}`;
 
 export function unitId(kind: KindName, name: string): UnitId {
   return `${kind}:${name}`;
 }
 
-/** As drift items and a node's own record name whose a resource is: a role by its bare name (host-state §4), others by their id. */
+/**
+ * Returns the name under which drift items and node state refer to a unit: the bare name for a role, and the full id
+ * otherwise.
+ */
 export function ownerOf(unit: string): string {
   const parts = parseUnit(unit);
   return parts?.kind === "role" ? parts.name : unit;
 }
 
-/** The other way round. */
+/** Converts an owner name back to a unit id. It is the inverse of {@link ownerOf}. */
 export function unitOfOwner(owner: string): UnitId {
   const parts = parseUnit(owner);
   return parts === undefined ? unitId("role", owner) : unitId(parts.kind, parts.name);
 }
 
-/** `role:edge` → its parts; undefined when it is no unit id. */
+/** Splits a unit id such as `role:edge` into its kind and name, or returns undefined if it is invalid. */
 export function parseUnit(unit: string): { readonly kind: KindName; readonly name: string } | undefined {
   const [, word, name] = /^([a-z]+):(.+)$/s.exec(unit) ?? [];
   const kind = UNIT_KINDS.find((known) => known === word);
   return kind === undefined || name === undefined ? undefined : { kind, name };
 }
 
-/** The id of a rollout: `<unit>@<first 12 of the digest>` (DESIGN §1). */
+/** Returns a rollout's id: the unit id, `@`, and the first 12 digits of the digest. */
 export function rolloutId(unit: string, digest: string): string {
   return `${unit}@${digest.slice(0, 12)}`;
 }

@@ -4,8 +4,8 @@ import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import { eventLines } from "./stored-files.ts";
 
 /**
- * What puts `events` after all that the rollout's log holds in `files`, in the segment of this run (DESIGN §4). To be called
- * inside `ObservedStore.record`, so that a lost race gives them new places; nothing is written without events.
+ * Returns the writes that append `events` to this run's segment of a rollout's log. Call it inside
+ * `ObservedStore.record`, so that the events get new sequence numbers if the push loses a race.
  */
 export function appendEvents(
   files: ObservedFiles,
@@ -24,8 +24,8 @@ export function appendEvents(
 }
 
 /**
- * The highest place taken. It is looked for in the text, so that a line of a newer version, which cannot be read here, keeps
- * its place too; and a line that names none takes one all the same.
+ * Returns the highest sequence number in use. It scans the raw text, so that lines that this build cannot parse still
+ * reserve a number.
  */
 function lastPlace(files: ObservedFiles, unit: string, digest: string): number {
   let highest = 0;
@@ -38,7 +38,10 @@ function lastPlace(files: ObservedFiles, unit: string, digest: string): number {
   return Math.max(highest, lines);
 }
 
-/** Inside a text of the line its quotes would be escaped. More digits than these no log reaches. */
+/**
+ * Matches a sequence number. It cannot match inside a JSON string, where quotes are escaped. Twelve digits are enough
+ * for any log.
+ */
 const PLACE = /"seq":([0-9]{1,12})(?![0-9])/g;
 
 function segmentsOf(files: ObservedFiles, unit: string, digest: string): readonly string[] {

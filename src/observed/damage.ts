@@ -4,19 +4,19 @@ import type { ObservedState } from "./observed-state.ts";
 import { rolloutOfSegment } from "./read-segments.ts";
 
 /**
- * What a damaged file of the record comes to. Most count as absent and are written anew; where that would take a brake off
- * (the generation's fence, a rollout that was paused or canceled), whatever depends on it stands still instead.
+ * This file handles damaged files in observed state. Most are treated as absent and rewritten. If that would remove a
+ * safeguard, such as the generation or a pause, whatever depends on the file stops instead.
  */
 
-/** Why a rollout stands still until somebody has mended its log, and where to look. */
+/** Explains that a rollout is stopped until its damaged log is fixed, and where to look. */
 export interface LogDamage {
   readonly detail: string;
   readonly hint: string;
 }
 
 /**
- * The first unreadable event of each unit, by unit id. It may be a pause, which also blocks later versions, so it blocks the whole
- * unit and not only its own rollout.
+ * Returns the first unreadable event of each unit, keyed by unit id. The event may be a pause, which also blocks later
+ * versions, so it blocks the whole unit.
  */
 export function damagedLogs({ damaged }: ObservedState, branch: string): ReadonlyMap<string, LogDamage> {
   const logs = new Map<string, LogDamage>();
@@ -29,14 +29,14 @@ export function damagedLogs({ damaged }: ObservedState, branch: string): Readonl
   return logs;
 }
 
-/** What the node proved cannot be read: it is due again. */
+/** Returns whether a node's state file is unreadable, in which case its units must be verified again. */
 export function isStateDamaged(node: string, { states, damaged }: ObservedState): boolean {
   if (damaged.length === 0 || states.has(node)) return false;
   const own = nodeStatePath(node);
   return damaged.some(({ path }) => path === own);
 }
 
-/** What becomes of it, or what to do about it. `branch`: the observed branch. */
+/** Returns the consequence of a damaged file, or how to fix it. `branch` is the observed branch. */
 export function damageHint(path: string, branch: string): string {
   const mend = `restore it with a commit on ${branch} (history: git log -p ${quote(branch)} -- ${quote(path)})`;
   if (path === FLEET_STATE_FILE) return `no run starts until this file is restored: ${mend}`;

@@ -9,18 +9,18 @@ import { appendEvents } from "./append-events.ts";
 import { isOvertaken } from "./next-heartbeat.ts";
 import { isDrift, isSecretChange, isStaleSecret, itemKey, type RecordedItem, unitOfItem } from "./recorded-items.ts";
 
-/** On a node other things than before are not as they were applied. */
+/** A change in the drift of one applied unit on a node. */
 export interface FoundDrift {
-  /** When that look began (RFC 3339). */
+  /** When the check that found the change began, in RFC 3339 format. */
   readonly at: string;
   readonly node: string;
   readonly unit: string;
   readonly proof: Proof;
-  /** All of them; empty: it is as applied again. */
+  /** All current drift items of the unit. Empty if the drift is gone. */
   readonly items: readonly RecordedItem[];
 }
 
-/** What a look has to say that is not in the report before it. `markers`: those that stand now. */
+/** Returns the units whose drift differs between two reports. `markers` are the node's current markers. */
 export function foundDrift(
   before: NodeReport | undefined,
   after: NodeReport,
@@ -35,10 +35,10 @@ export function foundDrift(
   });
 }
 
-/** null: the report does not say whether it is so. */
+/** Returns the drift from what a marker applied, or null if the report was not compared with that marker. */
 function changedSince(marker: Marker, report: NodeReport | undefined): readonly RecordedItem[] | null {
   if (report === undefined || !isHeldAgainst(report, marker)) return null;
-  // A restart that is due follows from another item, and nothing happened to the service itself.
+  // A pending restart only follows from another item, and does not mean that the service itself drifted.
   const items = report.items.filter(
     (item) => unitOfItem(item) === marker.unit && isDrift(item) && !isStaleSecret(item),
   );
@@ -47,7 +47,7 @@ function changedSince(marker: Marker, report: NodeReport | undefined): readonly 
     : items;
 }
 
-/** Whether the report says if what the marker applied is still so. */
+/** Returns whether a report was compared with exactly the version that this marker applied. */
 export function isHeldAgainst({ against, digests }: NodeReport, marker: Marker): boolean {
   const { unit, result, digest } = marker;
   return result === "converged" && against[unit] === markerId(marker) && digests[unit] === digest;
@@ -57,12 +57,12 @@ export function keysOf(items: readonly RecordedItem[]): string {
   return items.map(itemKey).join();
 }
 
-/** Who found it. */
+/** The run and actor that found the drift. */
 type Finder = Pick<RolloutEvent, "run_id" | "actor">;
 
 /**
- * Appends it to the logs of the rollouts that had applied it; to be called inside `ObservedStore.record`, as `appendEvents`. A node that
- * changes with each look fills no log: its oldest events go.
+ * Returns the writes that append drift events to the logs of the affected rollouts. Call it inside
+ * `ObservedStore.record`. The oldest events of a node are dropped, so that constant drift cannot fill a log.
  */
 export function driftEvents(
   files: ObservedFiles,
@@ -82,7 +82,9 @@ export function driftEvents(
   return writes;
 }
 
-/** Whether this look, or one that began later, has said there already how the unit is on the node. */
+/**
+ * Returns a predicate that tells whether the log already has this finding, or a later one for the same node and unit.
+ */
 export function knownIn(files: ObservedFiles, now: Date): (found: FoundDrift) => boolean {
   const newest = new Map<string, ReadonlyMap<string, string>>();
   return ({ at, node, unit, proof }) => {
@@ -94,15 +96,15 @@ export function knownIn(files: ObservedFiles, now: Date): (found: FoundDrift) =>
   };
 }
 
-/** When each node was last spoken of. */
+/** Returns the time of each node's latest event in a log segment. */
 function newestIn(text: string): ReadonlyMap<string, string> {
   return new Map(text.split("\n").map((line) => [NODE.exec(line)?.[1] ?? "", AT.exec(line)?.[1] ?? ""]));
 }
 
-/** One for all runs and audits: a file for each that finds something would be thousands a year. */
+/** The log segment that all runs and audits share for drift. One file per run would add thousands a year. */
 const SEGMENT = "drift";
 
-/** Events of one node in one log. */
+/** The maximum number of drift events kept per node in one log. */
 const MAX_KEPT = 50;
 
 const MAX_NAMED = 10;
@@ -125,6 +127,6 @@ function withoutOldest(text: string): string {
   return kept.reverse().join("\n");
 }
 
-/** Inside a text of the line their quotes would be escaped. */
+/** Patterns that match a field of an event line. They cannot match inside a JSON string, where quotes are escaped. */
 const NODE = /"node":"([^"]*)"/;
 const AT = /"at":"([^"]*)"/;

@@ -13,25 +13,25 @@ interface LiveReport {
   readonly newReport: NewReport;
 }
 
-/** What a run has for `observed-live` (DESIGN §4): signs of life and reports, on top of what others put there. */
+/** Collects a run's heartbeats and reports, and merges them with what others wrote to the `observed-live` branch. */
 export class LiveNotes {
   readonly #nodes: Pick<ReadonlySet<string>, "has">;
   readonly #heartbeats = new Map<string, Heartbeat>();
   readonly #reports: LiveReport[] = [];
 
-  /** `nodes`: of all others what is there goes. */
+  /** `nodes` are the nodes to keep. The files of all other nodes are deleted. */
   constructor(nodes: Pick<ReadonlySet<string>, "has">) {
     this.#nodes = nodes;
   }
 
-  /** `at`: RFC 3339, when the node was last tried. */
+  /** Records an attempt to contact a node. `at` is its time in RFC 3339 format. */
   heartbeat(outcome: NodeOutcome, at: string, before: Heartbeat | undefined): Heartbeat {
     const next = nextHeartbeat(before, { outcome, at, recheck: before?.recheck ?? null });
     this.#heartbeats.set(outcome.node, next);
     return next;
   }
 
-  /** As it was known under another name. */
+  /** Carries a heartbeat over to a node's new name. */
   keep(node: string, heartbeat: Heartbeat): void {
     this.#heartbeats.set(node, heartbeat);
   }
@@ -40,7 +40,7 @@ export class LiveNotes {
     this.#reports.push({ node, newReport });
   }
 
-  /** In the order in which they were made. */
+  /** Returns the collected reports, oldest first. */
   reports(): readonly LiveReport[] {
     return this.#reports;
   }
@@ -61,7 +61,10 @@ export class LiveNotes {
   }
 }
 
-/** Somebody else may have asked the node after us, or its verdict's recheck. */
+/**
+ * Merges this run's heartbeat with the stored one, since another run may have contacted or rechecked the node more
+ * recently.
+ */
 function newerOf(there: Heartbeat | undefined, own: Heartbeat, now: Date): Heartbeat {
   if (there === undefined) return own;
   return isOvertaken(own.attempted_at, there.attempted_at, now)
@@ -69,7 +72,7 @@ function newerOf(there: Heartbeat | undefined, own: Heartbeat, now: Date): Heart
     : { ...own, recheck: there.recheck ?? own.recheck };
 }
 
-/** One that is damaged does not silence the others. */
+/** Reads the stored heartbeats, skipping any that are damaged. */
 function heartbeatsIn(live: ObservedFiles): Map<string, Heartbeat> {
   const paths = live.paths.filter((path) => path === HEARTBEATS);
   return new Map(

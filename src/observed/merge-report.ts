@@ -2,16 +2,15 @@ import { stableJson } from "../kit/stable-json.ts";
 import type { NodeReport } from "../model/observed/node-record.ts";
 import { itemKey, type RecordedItem, recordedItems, unitOfItem } from "./recorded-items.ts";
 
-/** One look at a node, and of which units it says something, whether the node has them or not. */
+/** A report from one check of a node, with a predicate for the units that the check covered. */
 export interface NewReport {
   readonly report: NodeReport;
   readonly isCompared: (unit: string) => boolean;
 }
 
 /**
- * What a node's report is after another look (DESIGN §4). An item that says the same as before keeps its `discovered_at`, so
- * that drift that did not change gives the same text. Of units that the look says nothing of the previous report still holds,
- * unless another machine stands there now.
+ * Merges a new report into a node's previous one. Unchanged items keep their `discovered_at`, so that unchanged drift
+ * serializes identically. Units that were not compared keep their old items, unless the machine was replaced.
  */
 export function mergedReport(previous: NodeReport | undefined, { report: next, isCompared }: NewReport): NodeReport {
   const items = recordedItems(next.items);

@@ -3,15 +3,15 @@ import type { Heartbeat } from "../model/observed/node-record.ts";
 
 export interface ContactAttempt {
   readonly outcome: NodeOutcome;
-  /** RFC 3339. */
+  /** The time of the attempt, in RFC 3339 format. */
   readonly at: string;
-  /** Of a down verdict, when it was asked just now. */
+  /** The latest recheck result, if the node is marked as down. */
   readonly recheck: Heartbeat["recheck"];
-  /** Set by an audit that read the node. Any other attempt keeps the counts. */
+  /** The drift counts from an audit that read the node. Any other attempt keeps the previous counts. */
   readonly driftAudits?: Heartbeat["drift_audits"];
 }
 
-/** What an attempt at reading a node makes of its sign of life (DESIGN §4). Messages are as the record takes them. */
+/** Returns a node's heartbeat after an attempt to contact it. The outcome's message must already be redacted. */
 export function nextHeartbeat(before: Heartbeat | undefined, attempt: ContactAttempt): Heartbeat {
   const { outcome, at, driftAudits = before?.drift_audits ?? {} } = attempt;
   const answered = OUTCOMES[outcome.outcome].observed;
@@ -28,12 +28,12 @@ export function nextHeartbeat(before: Heartbeat | undefined, attempt: ContactAtt
 
 const MAX_WORDS = 4000;
 
-/** Milliseconds that two clocks may differ. */
+/** The tolerated difference between two clocks, in milliseconds. */
 const CLOCK_TOLERANCE = 5 * 60_000;
 
 /**
- * Whether another run turned to the node after ours did, so that its word stays (both RFC 3339). One that is ahead of this moment was written
- * by a wrong clock: it would silence every later run until that day.
+ * Returns whether another run's timestamp is later than ours, so that its data wins. Timestamps in the future are
+ * ignored, because one wrong clock would otherwise block all later updates.
  */
 export function isOvertaken(own: string, there: string, now: Date): boolean {
   const at = Date.parse(there);

@@ -2,47 +2,52 @@ import { laterOf } from "../kit/compare-text.ts";
 import type { Heartbeat, NodeReport, NodeState, Reconciled } from "../model/observed/node-record.ts";
 import type { RolloutEvent } from "../model/observed/rollout-event.ts";
 
-/** What the observed refs say (DESIGN §4), read and checked. */
+/** The parsed and validated content of the observed branches. */
 export interface ObservedState {
-  /** Commit of the observed branch; null: it is not there yet. */
+  /** The commit of the observed branch, or null if the branch does not exist yet. */
   readonly commit: string | null;
   readonly reconciled: Reconciled | null;
   readonly states: ReadonlyMap<string, NodeState>;
-  /** The newest report of each node: the live one where there is one, else what `observed` holds. */
+  /** The newest report of each node, from `observed-live` if present and otherwise from `observed`. */
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly heartbeats: ReadonlyMap<string, Heartbeat>;
-  /** Event logs by rollout id (`role:edge@0123456789ab`), each in the order of `seq`. */
+  /** The event logs, keyed by rollout id such as `role:edge@0123456789ab`, each ordered by `seq`. */
   readonly rollouts: ReadonlyMap<string, readonly RolloutEvent[]>;
-  /** Files that are not what they should be; they count as absent, and are said. */
+  /** The invalid files, which are treated as absent and reported to the user. */
   readonly damaged: readonly {
     readonly path: string;
     readonly message: string;
-    /** A rollcall that knows more than this one wrote it: what is in it must not be written over. */
+    /** Set if a newer rollcall wrote the file, which must then not be overwritten. */
     readonly newer?: true;
   }[];
 }
 
-/** `node rename` keeps the former name as an alias; whoever takes that back with git leaves the state, which has it too. */
+/**
+ * A node's name and aliases. `node rename` keeps the former name as an alias; after a git revert, only the stored state
+ * has both names.
+ */
 interface Named {
   readonly name: string;
   readonly aliases: readonly string[];
 }
 
-/** Where what is known of a node lies under another of its names; null: it does not. */
+/** The former names under which a renamed node's data is still stored. */
 export interface Renamed {
   readonly node: string;
-  /** Of its state. */
+  /** The name that has the node's state, or null if it needs no move. */
   readonly state: string | null;
-  /** Of its report and its sign of life. */
+  /** The name that has the node's newest report and heartbeat, or null if they need no move. */
   readonly report: string | null;
 }
 
-/** It is the same machine. An audit may have seen it under one name, and a run under another: of looks the newest counts. */
+/**
+ * Finds the nodes whose data is stored under another of their names. If several names have a report, the newest wins.
+ */
 export function renamedNodes(
   { states, reports, heartbeats }: Pick<ObservedState, "states" | "reports" | "heartbeats">,
   nodes: readonly Named[],
 ): readonly Renamed[] {
-  // Signs of life have no history: of a moment that is over, what was found tells.
+  // Heartbeats have no history, so for a past state the discovery times of drift items are used instead.
   const foundAt = ({ items }: NodeReport) => items.reduce((last, one) => laterOf(last, one.discovered_at ?? "0"), "0");
   const seenAt = (name: string) => {
     const report = reports.get(name);
@@ -65,7 +70,7 @@ export function renamedNodes(
   });
 }
 
-/** Under their names of now. */
+/** Returns observed state with the data of renamed nodes moved to their current names. */
 export function withCurrentNodeNames(observedState: ObservedState, nodes: readonly Named[]): ObservedState {
   const renamed = renamedNodes(observedState, nodes);
   if (renamed.length === 0) return observedState;
@@ -101,7 +106,7 @@ function move<Value>(known: Map<string, Value>, now: string, was: string | null,
   known.set(now, of(value));
 }
 
-/** Nothing was ever recorded. */
+/** The observed state of a fleet for which nothing has been recorded. */
 export const EMPTY_OBSERVED_STATE: ObservedState = {
   commit: null,
   reconciled: null,

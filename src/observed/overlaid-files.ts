@@ -1,6 +1,6 @@
 import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 
-/** Files as they would be with these writes. */
+/** Returns a view of the files with the given writes applied. */
 export function overlaid(files: ObservedFiles, writes: ObservedWrites): ObservedFiles {
   const paths = new Set(files.paths);
   for (const [path, text] of writes) {

@@ -1,10 +1,13 @@
 /**
- * What was made of files when they were last read, by path: whoever reads a record again and again passes the same map each
- * time, and only files whose text has changed are parsed anew. What is in it is shared between records and never changed.
+ * A cache of parsed files, keyed by path. Pass the same map to each read, so that only changed files are parsed again.
+ * The cached values are shared and must not be modified.
  */
 export type ReadBefore = Map<string, { readonly text: string | undefined; readonly made: unknown }>;
 
-/** A path is always read in one and the same way, so what is remembered of it is what `make` would give. `before`: null: nothing is remembered. */
+/**
+ * Parses a file with `make`, or returns the cached result if its text is unchanged. A path must always use the same
+ * parser. Pass null to disable caching.
+ */
 export function madeOf<Made>(
   before: ReadBefore | null,
   path: string,

@@ -31,9 +31,8 @@ import { faultOf, type Schema } from "./schema-fault.ts";
 type Damage = ObservedState["damaged"][number];
 
 /**
- * What the observed refs say (DESIGN §4). Whatever is not as it should be is listed and counts as absent, so that at worst a
- * node proves again what it had proved; files that nothing here knows are left alone. `before`: what earlier reads made of
- * these refs' files; it is brought up to date.
+ * Parses the observed branches. Invalid files are listed as damaged and treated as absent, so at worst a node is
+ * verified again. Unknown files are ignored. `before` is a parse cache, which this call updates.
  */
 export function readObservedState(
   observed: ObservedFiles,
@@ -65,7 +64,7 @@ export function readObservedState(
   };
 }
 
-/** Somebody who may not write the record did: what they wrote counts for nothing, and must be seen. */
+/** Reports commits by unauthorized writers as damage, so that users see that they were ignored. */
 function foreignCommits(path: string, { foreign = [] }: ObservedFiles): readonly Damage[] {
   const [newest] = foreign;
   if (newest === undefined) return [];
@@ -73,25 +72,30 @@ function foreignCommits(path: string, { foreign = [] }: ObservedFiles): readonly
   return [{ path, message: `commit ${newest.commit.slice(0, 12)}${more} is somebody else's: ${newest.why}` }];
 }
 
-/** The one that was held against more of what was said last; of two alike the live one, since every look gets there. */
+/**
+ * Picks the report that was compared with more of the current markers. The live report wins a tie, since every check
+ * updates it.
+ */
 function newerOf(live: NodeReport | undefined, recorded: NodeReport, state: NodeState | undefined): NodeReport {
   if (live === undefined) return recorded;
   const [own, other] = [matches(live, state) ?? Infinity, matches(recorded, state) ?? Infinity];
   return own >= other ? live : recorded;
 }
 
-/** How many markers the report was held against, of those that it compared; null: all of them. */
+/**
+ * Counts the current markers that a report was compared with, or returns null if it matches all of its units' markers.
+ */
 function matches({ against, digests }: NodeReport, state: NodeState | undefined): number | null {
   const compared = (state?.markers ?? []).filter((one) => digests[one.unit] !== undefined);
   const held = compared.filter((one) => against[one.unit] === markerId(one));
   return held.length === compared.length ? null : held.length;
 }
 
-/** What is wrong so far, and what is known from earlier reads. */
+/** The damage found so far, and the caches used while reading. */
 interface Reading {
   readonly damaged: Damage[];
   readonly before: ReadBefore | null;
-  /** By their text: what a unit has made is the same on many nodes, and one value. */
+  /** Resource lists keyed by their JSON, so that the many nodes with identical lists share one value. */
   readonly shared: Map<string, Resources>;
 }
 
@@ -108,7 +112,7 @@ function withShared(state: NodeState, shared: Map<string, Resources>): NodeState
   return { ...state, markers };
 }
 
-/** One file for each node: which paths those are, and what stands in them. */
+/** Describes a kind of per-node file: its paths and its schema. */
 interface NodeFileKind<Value extends { readonly node: string }> {
   readonly path: RegExp;
   readonly pathOf: (node: string) => string;
@@ -141,7 +145,7 @@ const LIVE_REPORT: NodeFileKind<NodeReport> = {
   pathOf: liveReportPath,
 };
 
-/** All but those of nodes that are known from elsewhere. */
+/** Reads all files of one kind, skipping the nodes in `known`. */
 function readEach<Value extends { readonly node: string }>(
   files: ObservedFiles,
   kind: NodeFileKind<Value>,
@@ -162,7 +166,7 @@ function readEach<Value extends { readonly node: string }>(
   return values;
 }
 
-/** What stands in a node's file counts only where it is that node's, at the path that is its own. */
+/** Rejects a file whose content or path does not belong to the given node. */
 function ofNode<Value extends { readonly node: string }>(
   node: string,
   path: string,
@@ -175,7 +179,7 @@ function ofNode<Value extends { readonly node: string }>(
   return message === null ? read : { message };
 }
 
-/** All nodes in one file: what is wrong with one of them must not silence the others. */
+/** Reads the heartbeats of all nodes from one file. An invalid entry does not affect the others. */
 function readHeartbeats(live: ObservedFiles, { damaged, before }: Reading): ReadonlyMap<string, Heartbeat> {
   if (!live.paths.includes(HEARTBEATS)) return new Map();
   const read = madeOf(before, HEARTBEATS, live.read(HEARTBEATS), heartbeatsOf);

@@ -11,8 +11,8 @@ import { faultOf } from "./schema-fault.ts";
 const SEGMENT = /^rollouts\/([a-z]+)\/([^/]+)\/([0-9a-f]{12})\/[^/]+\.jsonl$/;
 
 /**
- * Event logs by rollout id, the segments of all runs merged in the order of `seq` (DESIGN §3.4). Of a damaged segment the
- * lines that can be read stay: to lose that a rollout was paused or canceled would set it going.
+ * Reads the event logs, keyed by rollout id, merging the segments of all runs by `seq`. The readable lines of a damaged
+ * segment are kept, because losing a pause or cancel would restart the rollout.
  */
 export function readSegments(
   observed: ObservedFiles,
@@ -20,7 +20,7 @@ export function readSegments(
   before: ReadBefore | null = null,
 ): Map<string, readonly RolloutEvent[]> {
   const logs = new Map<string, RolloutEvent[]>();
-  // Sorted, so that two events which claim one place stand in the same order whoever lists the files.
+  // Sort the paths, so that events with the same sequence number always end up in the same order.
   for (const path of [...observed.paths].sort()) {
     const id = rolloutOfSegment(path);
     if (id === null) continue;
@@ -34,7 +34,7 @@ export function readSegments(
   return logs;
 }
 
-/** Id of the rollout whose log the file is a part of; null: it is no such file. */
+/** Returns the id of the rollout that a log file belongs to, or null if the path is not a log file. */
 export function rolloutOfSegment(path: string): string | null {
   const [, kind, name, digest12] = SEGMENT.exec(path) ?? [];
   const unit = `${kind}:${name}`;
@@ -60,7 +60,10 @@ function segmentOf(text: string | undefined, id: string): Segment {
   };
 }
 
-/** The event, or what is wrong with its line. Only a declared newer format stops the whole fleet; any other fault blocks one unit. */
+/**
+ * Parses one event line, or returns its fault. Only a declared newer format stops the whole fleet; any other fault
+ * blocks one unit.
+ */
 function readEvent(line: string, id: string): RolloutEvent | Fault {
   const written = parseJson(line);
   if (written === undefined) return { message: "it is not JSON" };
@@ -68,7 +71,7 @@ function readEvent(line: string, id: string): RolloutEvent | Fault {
   if (newer !== null) return { message: newer, newer: true };
   const parsed = rolloutEventSchema.safeParse(written);
   if (!parsed.success) return { message: faultOf(parsed.error) };
-  // The schema adds what all events share, which its type cannot say.
+  // The schema adds the shared event fields at run time, but its static type does not include them.
   const event = parsed.data as RolloutEvent & { v?: number };
   if ("v" in event) delete event.v;
   if (event.event === "created" && rolloutId(event.unit, event.digest) !== id)

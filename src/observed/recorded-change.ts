@@ -14,25 +14,25 @@ import { mergedReport, type NewReport } from "./merge-report.ts";
 import { type ObservedState, type Renamed, rename } from "./observed-state.ts";
 import { nodeReportText, nodeStateText, reconciledText } from "./stored-files.ts";
 
-/** What a run found out and has to write, beside the events of rollouts. Replayed on whatever others wrote meanwhile. */
+/** A pending change to observed state, other than a rollout event. It is replayed on top of concurrent writes. */
 export type RecordedChange =
-  /** `machineId`: which machine said it; undefined: the one that is known. */
+  /** Sets a marker. `machineId` identifies the machine that answered; if undefined, the known id is kept. */
   | { readonly kind: "marker"; readonly node: string; readonly machineId?: string | null; readonly marker: Marker }
   | { readonly kind: "looked"; readonly node: string; readonly newReport: NewReport }
-  /** A node has another name. */
+  /** Moves a renamed node's data to its new name. */
   | (Renamed & { readonly kind: "renamed" })
   | { readonly kind: "reconciled"; readonly reconciled: Reconciled };
 
-/** The parts of a record that such changes are about. */
+/** The mutable parts of observed state that a `RecordedChange` affects. */
 export interface ChangingState {
   readonly states: Map<string, NodeState>;
   readonly reports: Map<string, NodeReport>;
   reconciled: Reconciled | null;
-  /** By address: nodes of which some marker was made there; left out: nobody asks. */
+  /** An optional index of the nodes that have a marker for each address. */
   readonly visitedAt?: Map<string, Set<string>>;
 }
 
-/** The record while the run writes in it. */
+/** A mutable copy of observed state that a run updates as it goes. */
 export interface WorkingState extends ObservedState {
   readonly states: Map<string, NodeState>;
   readonly reports: Map<string, NodeReport>;
@@ -60,7 +60,7 @@ function addVisit(visitedAt: Map<string, Set<string>>, node: string, { address }
   visitedAt.set(address, (visitedAt.get(address) ?? new Set()).add(node));
 }
 
-/** Folds one change into what is known. */
+/** Applies one change to observed state in place. */
 export function applyChange(observedState: ChangingState, change: RecordedChange): void {
   switch (change.kind) {
     case "marker": {
@@ -84,7 +84,7 @@ export function applyChange(observedState: ChangingState, change: RecordedChange
   }
 }
 
-/** The files that these changes touch, as they stand in `files`; what cannot be read there counts as absent. */
+/** Loads the node states and reports that these changes affect. Unreadable files count as absent. */
 export function affectedIn(files: ObservedFiles, changes: readonly RecordedChange[]): ChangingState {
   const observedState: ChangingState = { states: new Map(), reports: new Map(), reconciled: null };
   for (const change of changes) {
@@ -116,7 +116,7 @@ export function stateIn(files: ObservedFiles, node: string): NodeState | undefin
   return nodeStateSchema.safeParse(jsonIn(files, nodeStatePath(node))).data;
 }
 
-/** Path and text of every file that the changes make anew. */
+/** Serializes the changed state to file contents, keyed by path. */
 export function changedFiles({ states, reports, reconciled }: ChangingState): Map<string, string> {
   return new Map([
     ...[...states].map(([node, state]) => [nodeStatePath(node), nodeStateText(state)] as const),
@@ -137,12 +137,13 @@ function stateAfter(before: NodeState | undefined, change: Extract<RecordedChang
   };
 }
 
-/** Another word on a node's marker: see `visited_as`. */
+/** A change that flags a marker as unreliable by setting its `visited_as`. */
 export type Doubt = Extract<RecordedChange, { kind: "marker" }>;
 
 /**
- * What answered at an address as `visited` may have been another node before, which has moved since: its marker says nothing any more. The
- * machine's own id does not count: it may be copied, or new. `addresses`: of each node, where it is reached now.
+ * Flags the markers of nodes that used to have the address at which `visited` just answered, since that may be the same
+ * machine. Machine ids are ignored because they can be cloned or regenerated. `addresses` has each node's current
+ * address.
  */
 export function doubtfulMarkers(
   { states, visitedAt }: Pick<WorkingState, "states" | "visitedAt">,
@@ -157,7 +158,7 @@ export function doubtfulMarkers(
   });
 }
 
-/** Path and text of the files that these change. Where a visit has made another marker since, that one knows better. */
+/** Returns the file writes for these doubts, skipping markers that a later visit has replaced. */
 export function doubtWrites(files: ObservedFiles, doubts: readonly Doubt[]): ReadonlyMap<string, string> {
   const standing = doubts.filter(({ node, marker }) => {
     const now = stateIn(files, node)?.markers.find(({ unit }) => unit === marker.unit);

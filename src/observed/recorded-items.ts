@@ -7,34 +7,34 @@ import { type UnitId, unitOfOwner } from "../model/unit.ts";
 export type RecordedItem = NodeReport["items"][number];
 
 /**
- * Items as they are recorded: by role, type and id, and without any hash of a secret (DESIGN §4). Hashes are keyed anew in
- * each run, so a drift that did not change would be news each time; that a value differs is told by the item itself.
+ * Prepares drift items for storage by sorting them and removing hashes of secrets. The hashes change with each run, so
+ * unchanged drift would otherwise cause a commit every time.
  */
 export function recordedItems(items: readonly (DriftItem | RecordedItem)[]): RecordedItem[] {
   return items.map(withoutHashes).sort((a, b) => compareText(itemKey(a), itemKey(b)));
 }
 
-/** One drift item per resource (DESIGN §3.2), so this names an item of a node. */
+/** Returns a key that identifies a drift item within a node, since each resource has at most one. */
 export function itemKey({ role, resource }: Pick<RecordedItem, "role" | "resource">): string {
   return JSON.stringify([role, resource.type, resource.id]);
 }
 
-/** The unit that an item is about. */
+/** Returns the id of the unit that a drift item belongs to. */
 export function unitOfItem({ role }: Pick<RecordedItem, "role">): UnitId {
   return unitOfOwner(role);
 }
 
-/** The `warn` of a command that is not idempotent stays for ever and does not count (DESIGN §3.2). */
+/** Returns whether an item counts as drift. Warnings do not, since that of a non-idempotent command never goes away. */
 export function isDrift({ severity }: Pick<RecordedItem, "severity">): boolean {
   return severity !== "warn";
 }
 
-/** Only values of secrets are others than the node was given: nothing was changed there. */
+/** Returns whether an item differs only because a secret has a new value, rather than because the node changed. */
 export function isSecretChange({ action_to_apply: { params } }: RecordedItem): boolean {
   return params?.new_secret === true || (Array.isArray(params?.reasons) && params.reasons.includes("secret-rotated"));
 }
 
-/** References of the secrets whose new values are the cause of these items. */
+/** Returns the references of the secrets whose new values caused these items. */
 export function rotatedSecrets(items: readonly (DriftItem | RecordedItem)[]): readonly string[] {
   return [
     ...new Set(
@@ -49,7 +49,10 @@ export function isStaleSecret({ action_to_apply: { params } }: RecordedItem): bo
   return Array.isArray(params?.reasons) && params.reasons.includes(STALE_SECRET);
 }
 
-/** It also stands among the items of a `drift-found` event, where the name of a resource never has this form. */
+/**
+ * Describes a changed secret. The text also appears in `drift-found` events, where it cannot be confused with a
+ * resource name.
+ */
 export function secretChange(reference: string): string {
   return `${SECRET_CHANGE}${reference}`;
 }
@@ -60,14 +63,14 @@ function withoutHashes(item: DriftItem | RecordedItem): RecordedItem {
   if (!isRecord(item.observed) || !isRecord(item.observed.vars)) return { ...item };
   const declared = isRecord(item.declared) && isRecord(item.declared.vars) ? item.declared.vars : {};
   const there = Object.entries(item.observed.vars).filter(([name]) => name.length <= LONGEST_NAME);
-  // Whatever the repository does not say in clear itself may be a secret, whatever form it has.
+  // Hide every value that the repository does not declare in plain text, because it may be a secret.
   const vars = there
     .slice(0, MAX_VARIABLES)
     .map(([name, value]) => [name, Object.hasOwn(declared, name) && declared[name] === value ? value : "hidden"]);
   return { ...item, observed: { ...item.observed, vars: Object.fromEntries(vars) } };
 }
 
-/** Names are whatever the node says, and the record keeps them. */
+/** Limits on the variable names that are stored, because they come from the node. */
 const MAX_VARIABLES = 100;
 const LONGEST_NAME = 100;
 
@@ -84,7 +87,10 @@ const NEWLY_DETECTED: ReadonlySet<unknown> = new Set([
   "no-key-file",
 ]);
 
-/** Upgrading rollcall must not change a node, so `drift.heal` leaves such drift to a commit or an explicit apply. */
+/**
+ * Returns whether drift must wait for a commit or an explicit apply because only newer builds detect it. Upgrading
+ * rollcall alone must never change a node, even with `drift.heal`.
+ */
 export function needsExplicitApply(items: readonly RecordedItem[]): boolean {
   return items.some(
     ({ action_to_apply: { params } }) =>

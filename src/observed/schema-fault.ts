@@ -1,4 +1,4 @@
-/** A schema of `model/` as its users here see it. */
+/** The minimal interface of a zod schema from `model/`. */
 export interface Schema<Value> {
   safeParse(
     value: unknown,
@@ -9,7 +9,7 @@ export interface SchemaError {
   readonly issues: readonly { readonly path: readonly PropertyKey[]; readonly message: string }[];
 }
 
-/** The first complaint in one line: `markers.0.digest: Invalid string`. */
+/** Formats the first validation error as one line, such as `markers.0.digest: Invalid string`. */
 export function faultOf({ issues }: SchemaError): string {
   const [first] = issues;
   if (first === undefined) return "it does not match its schema";

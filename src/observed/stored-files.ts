@@ -7,8 +7,8 @@ import type { ObservedFiles } from "../ports/observed-store.ts";
 import { recordedItems } from "./recorded-items.ts";
 
 /**
- * Texts of the files on the observed refs (DESIGN §4): equal meaning has equal bytes, so that what did not change makes no
- * commit. All end in a line feed.
+ * Serializes a node's state. Like all stored files, it is deterministic, so that unchanged data causes no commit, and
+ * ends with a newline.
  */
 export function nodeStateText(state: NodeState): string {
   const markers = [...state.markers].sort((a, b) => (a.unit < b.unit ? -1 : a.unit > b.unit ? 1 : 0));
@@ -19,7 +19,7 @@ export function nodeReportText(report: NodeReport): string {
   return `${stableJson({ ...report, items: recordedItems(report.items), v: formatNeededBy("report", report) }, 1)}\n`;
 }
 
-/** A line for each node. */
+/** Serializes the heartbeats with one line per node. */
 export function heartbeatsText(heartbeats: ReadonlyMap<string, Heartbeat>): string {
   const nodes = [...heartbeats].sort(([a], [b]) => (a < b ? -1 : 1));
   const lines = nodes.map(([node, heartbeat]) => `${JSON.stringify(node)}:${stableJson(heartbeat)}`);
@@ -31,7 +31,7 @@ export function reconciledText(reconciled: Reconciled): string {
   return `${stableJson({ ...reconciled, v: formatNeededBy("fleet", reconciled) }, 1)}\n`;
 }
 
-/** Lines of a segment; appending the lines of later events gives the segment with both. */
+/** Serializes events as JSON lines, which can be appended to an existing log segment. */
 export function eventLines(events: readonly RolloutEvent[]): string {
   return events.map(eventLine).join("");
 }
@@ -41,7 +41,7 @@ function eventLine(event: RolloutEvent): string {
   return `${stableJson(format === 1 ? event : { ...event, v: format })}\n`;
 }
 
-/** Paths of what is recorded of nodes that left the roster: it goes with them (DESIGN §3). */
+/** Returns the paths of stored files that belong to nodes that are no longer in the roster. */
 export function forgotten(files: ObservedFiles, nodes: Pick<ReadonlySet<string>, "has">): readonly string[] {
   return files.paths.filter((path) => {
     const node = nodeOfFile(path);

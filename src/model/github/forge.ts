@@ -1,4 +1,7 @@
-/** What the place where pull requests live (GitHub) says, in our words. Texts are untrusted: people of other repositories write them. */
+/**
+ * The result of a call to the forge, the service that hosts pull requests (GitHub). Text in results is untrusted,
+ * because outside contributors can write it.
+ */
 
 export type ForgeAnswer<T> = { readonly kind: "ok"; readonly value: T } | ForgeFailure;
 
@@ -7,9 +10,9 @@ export type Answered<T> = Promise<ForgeAnswer<T>>;
 export interface ForgeFailure {
   readonly kind: "failed";
   readonly code: ForgeFailureCode;
-  /** One line; never holds the token. */
+  /** A one-line error message that never contains the token. */
   readonly message: string;
-  /** What to do next. */
+  /** The next step for the user. */
   readonly hint: string;
 }
 
@@ -22,11 +25,14 @@ export type ForgeFailureCode =
   | "gone"
   | "validation"
   | "server"
-  /** No answer. Of a write without a second look (a dispatch) it is not known whether it was done. */
+  /**
+   * The request got no response. A write that cannot be checked afterwards, such as a dispatch, may or may not have
+   * happened.
+   */
   | "network"
   | "too-large";
 
-/** Most characters of a comment or issue. */
+/** The maximum number of characters in the body of a comment or issue. */
 export const FORGE_BODY_LIMIT = 65_536;
 
 export interface ForgeComment {
@@ -35,10 +41,10 @@ export interface ForgeComment {
   readonly body: string;
 }
 
-/** Only the app that made it can change it, and no person. */
+/** A check run on a commit. Only the app that created it can change it; users cannot. */
 export interface ForgeCheck {
   readonly text: string;
-  /** RFC 3339, by the forge's clock. */
+  /** The completion time by the forge's clock, in RFC 3339 format. */
   readonly completedAt: string;
 }
 
@@ -46,7 +52,7 @@ export interface NewCheck {
   readonly commit: string;
   readonly name: string;
   readonly title: string;
-  /** At most 65,535 characters. */
+  /** The body of the check, at most 65,535 characters. */
   readonly text: string;
 }
 
@@ -65,12 +71,12 @@ export interface NewIssue {
 
 export interface NewLabel {
   readonly name: string;
-  /** Six hex digits. */
+  /** The label's color, as six hex digits. */
   readonly color: string;
   readonly description: string;
 }
 
-/** Absent fields stay as they are. */
+/** An update to an issue. Omitted fields keep their values. */
 export interface IssueChange {
   readonly title?: string;
   readonly body?: string;
@@ -79,7 +85,7 @@ export interface IssueChange {
 
 export interface IssueSearch {
   readonly label: string;
-  /** The first line of the body, a hidden mark; null: any that is ours. */
+  /** The hidden marker on the first line of the issue's body, or null to match any issue that rollcall created. */
   readonly mark: string | null;
   readonly state: "open" | "closed" | "all";
 }
@@ -93,44 +99,47 @@ export interface PullRequest {
   readonly headSha: string;
   readonly headBranch: string;
   readonly baseBranch: string;
-  /** The head is in another repository, or in one that is gone. */
+  /** Whether the head branch is in another repository, including a deleted one. */
   readonly fromFork: boolean;
   readonly authorType: "person" | "bot";
 }
 
 export interface Approval {
   readonly by: string;
-  /** The newest commit then. */
+  /** The pull request's head commit at the time of the approval. */
   readonly commit: string | null;
 }
 
 export interface OpenPullRequest {
   readonly number: number;
   readonly title: string;
-  /** Sorted; old and new name of a renamed file. */
+  /** The changed paths, sorted. A renamed file appears under both names. */
   readonly files: readonly string[];
-  /** False: it changes more files than the forge lists. */
+  /** False if the pull request changes more files than the forge will list. */
   readonly complete: boolean;
 }
 
-/** `none` also when there is no such user. Ordered by power. */
+/** Repository permissions, from weakest to strongest. A user who does not exist has `none`. */
 export const FORGE_PERMISSIONS = ["none", "read", "triage", "write", "maintain", "admin"] as const;
 export type ForgePermission = (typeof FORGE_PERMISSIONS)[number];
 
-/** DESIGN §6: who may signal. */
+/** Returns whether a permission includes write access, which is required to send signals to rollouts. */
 export function mayWrite(permission: ForgePermission): boolean {
   return FORGE_PERMISSIONS.indexOf(permission) >= FORGE_PERMISSIONS.indexOf("write");
 }
 
 export type ForgeReaction = "+1" | "-1" | "laugh" | "confused" | "heart" | "hooray" | "rocket" | "eyes";
 
-/** Each part by itself, because a token may read some and not others. Read by `doctor --repo`. */
+/**
+ * The repository settings that `doctor --repo` checks. Each part can fail separately, because a token may read only
+ * some.
+ */
 export interface RepositorySettings {
   readonly repository: ForgeAnswer<{
     readonly name: string;
     readonly defaultBranch: string;
     readonly private: boolean;
-    /** The id of the app GitHub Actions; null on an Enterprise host, where it is not known. */
+    /** The id of the GitHub Actions app, or null on an Enterprise host, where it is unknown. */
     readonly actionsApp: number | null;
   }>;
   readonly actions: ForgeAnswer<{
@@ -139,37 +148,37 @@ export interface RepositorySettings {
     readonly pinned: boolean | null;
   }>;
   readonly workflowToken: ForgeAnswer<{ readonly default: "read" | "write"; readonly mayApprove: boolean }>;
-  /** Names, sorted; values are never told. */
+  /** The sorted names of the secrets. GitHub never returns their values. */
   readonly secrets: ForgeAnswer<readonly string[]>;
   readonly environments: ForgeAnswer<readonly ForgeEnvironment[]>;
 }
 
 export interface ForgeEnvironment {
   readonly name: string;
-  /** Only from protected branches, or from those that its policy names. */
+  /** Which branches may use the environment: all, only protected ones, or those named in its policy. */
   readonly branches: "all" | "protected" | "named";
 }
 
-/** What guards a branch: classic protection and rulesets together, and each as told. */
+/** The protections of a branch, from both classic branch protection and rulesets. */
 export interface BranchGuard {
   readonly branch: string;
-  /** null: none of this kind. */
+  /** The classic branch protection, or null if the branch has none. */
   readonly protection: ForgeAnswer<BranchProtection | null>;
   readonly rules: ForgeAnswer<BranchRules>;
 }
 
-/** What a merge needs, under classic protection and rulesets alike. */
+/** The requirements for merging, common to classic branch protection and rulesets. */
 export interface MergeRules {
-  /** Names of the required checks. */
+  /** The names of the required checks. */
   readonly checks: readonly string[];
   /** The required checks that only one app may report. */
   readonly boundChecks: readonly string[];
-  /** A pull request must be up to date with the base. */
+  /** Whether a pull request must be up to date with its base branch. */
   readonly upToDate: boolean;
   readonly reviews: number;
-  /** An approval ends with the next push. */
+  /** Whether a new push dismisses existing approvals. */
   readonly dismissesStale: boolean;
-  /** Someone other than its author must approve the latest push. */
+  /** Whether the latest push must be approved by someone other than its author. */
   readonly lastPushApproval: boolean;
   readonly codeOwnerReview: boolean;
 }
@@ -178,24 +187,24 @@ export interface BranchProtection extends MergeRules {
   readonly admins: boolean;
   readonly forcePush: boolean;
   readonly deletion: boolean;
-  /** Who alone may push; null: everybody with write permission. */
+  /** The only users who may push, or null if anyone with write permission may. */
   readonly pushers: readonly string[] | null;
 }
 
-/** Of all active rulesets that meet the branch. */
+/** The combined rules of all active rulesets that match a branch. */
 export interface BranchRules extends MergeRules {
   readonly pullRequest: boolean;
   readonly mergeQueue: boolean;
-  /** Only who may bypass the ruleset can update or delete the branch, or push to it with force. */
+  /** Whether updating, deleting and force-pushing the branch are limited to users who may bypass the ruleset. */
   readonly noUpdate: boolean;
   readonly noDeletion: boolean;
   readonly noForcePush: boolean;
 }
 
-/** At most 25, each a text. */
+/** The inputs of a workflow dispatch. GitHub allows at most 25, all strings. */
 export type WorkflowInputs = Readonly<Record<string, string>>;
 
 export interface StartedRun {
-  /** null: the forge did not say. */
+  /** The id of the workflow run, or null if the forge did not return one. */
   readonly run: number | null;
 }

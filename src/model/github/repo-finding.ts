@@ -1,15 +1,18 @@
-/** What `doctor --repo` says of one setting. `unknown`: it cannot be seen with this token, which is not the same as fine. */
+/**
+ * How `doctor --repo` rates a setting. `unknown` means that the token cannot read it, which does not imply that it is
+ * fine.
+ */
 export const FINDING_LEVELS = ["problem", "unknown", "advice", "fine"] as const;
 export type FindingLevel = (typeof FINDING_LEVELS)[number];
 
 export interface RepoFinding {
-  /** Stable. */
+  /** A stable code that identifies the check. */
   readonly code: string;
   readonly level: FindingLevel;
-  /** What must hold, in a few words. */
+  /** A short statement of the requirement. */
   readonly about: string;
-  /** What was found, or why nobody can say. */
+  /** The actual setting, or the reason why it could not be read. */
   readonly found: string;
-  /** Where to change it and to what; empty of what is fine. */
+  /** Where and how to change the setting. Empty if it is fine. */
   readonly change: string;
 }

@@ -2,8 +2,8 @@ import * as z from "zod";
 import { commitId } from "../recorded-scalar.ts";
 
 /**
- * What started a workflow (DESIGN §6), of GitHub's payloads only what is used. Untrusted: titles, branches, logins and comments
- * are anybody's text.
+ * This file parses the fields that rollcall uses from GitHub's workflow event payloads. They are untrusted, because
+ * anyone can choose titles, branch names, logins and comments.
  */
 const number = z.int().min(1);
 const line = z.string().max(1000);
@@ -50,10 +50,10 @@ export type WorkflowPayload<Name extends WorkflowEventName> = z.output<Payloads[
 
 export type WorkflowEvent =
   | { [Name in WorkflowEventName]: { readonly name: Name; readonly payload: WorkflowPayload<Name> } }[WorkflowEventName]
-  /** None that a verb knows, or one that is not as GitHub describes it; `why` is one line. */
+  /** An event that no command handles, or whose payload is malformed. `why` is a one-line reason. */
   | { readonly name: "unknown"; readonly why: string };
 
-/** `raw` is the parsed event file. */
+/** Validates the event that started a workflow. `raw` is the parsed event file. */
 export function readWorkflowEvent(name: string, raw: unknown): WorkflowEvent {
   if (!Object.hasOwn(PAYLOADS, name))
     return { name: "unknown", why: name === "" ? "GITHUB_EVENT_NAME is not set" : `the event is ${name}` };

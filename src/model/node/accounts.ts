@@ -1,21 +1,21 @@
 import type { NodeFacts } from "./node-facts.ts";
 
-/** Where a machine keeps its own accounts; those of a directory service are not ours. */
+/** The files that list a machine's local accounts. rollcall does not manage accounts from a directory service. */
 export const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"] as const;
 
 export interface Account {
   readonly uid: number;
   readonly gid: number;
   readonly comment: string;
-  /** Its own group, by name where it has one. */
+  /** The primary group's name, or its number if it has no name. */
   readonly group: string;
   readonly home: string;
   readonly shell: string;
-  /** Others that it is a member of, sorted. */
+  /** The account's supplementary groups, sorted. */
   readonly groups: readonly string[];
 }
 
-/** undefined: the machine did not say; null: it has no such account. */
+/** Looks up a local account. Returns null if it does not exist, and undefined if the account files were not read. */
 export function accountOf(name: string, { texts }: Pick<NodeFacts, "texts">): Account | null | undefined {
   const [users, groups] = ACCOUNT_FILES.map((path) => rowsOf(texts.get(path) ?? null));
   if (users === undefined || groups === undefined || users === null || groups === null) return undefined;
@@ -45,7 +45,7 @@ function rowsOf(bytes: Uint8Array | null): readonly (readonly string[])[] | null
   return lines.map((line) => line.split(":"));
 }
 
-/** The keys of an `authorized_keys` file: its lines, without comments. */
+/** Returns the lines of an `authorized_keys` file, without comments and blank lines. */
 export function keysIn(bytes: Uint8Array | null): readonly string[] {
   const lines = new TextDecoder().decode(bytes ?? new Uint8Array()).split("\n");
   return lines.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));

@@ -1,6 +1,6 @@
 /**
- * What `--diff` says of the content of one drift item. It stands beside the drift reports and is never part of one:
- * reports may be committed, and this quotes what stands on a node (docs/decisions/010).
+ * The content diff that `--diff` shows for one drift item. It is kept out of drift reports because they may be
+ * committed, and a diff quotes files from the node (docs/decisions/010).
  */
 export type ContentDiff = {
   readonly node: string;
@@ -10,14 +10,17 @@ export type ContentDiff = {
 } & ContentComparison;
 
 export type ContentComparison =
-  /** A unified diff, what is on the node → what is declared. Text from the node: not safe for a terminal as it is. */
+  /**
+   * A unified diff from the node's content to the declared content. It must be sanitized before it is printed to a
+   * terminal.
+   */
   | { readonly status: "text"; readonly diff: string }
-  /** Sizes in bytes; null: there is none on that side. */
+  /** Only the sizes are compared, in bytes. A size is null if the file is absent on that side. */
   | { readonly status: "binary"; readonly from_bytes: number | null; readonly to_bytes: number | null }
   | { readonly status: "too-large"; readonly from_bytes: number | null; readonly to_bytes: number | null }
-  /** More lines differ than anybody would read; counted in lines. */
+  /** Too many lines differ for a readable diff, so only the line counts are given. */
   | { readonly status: "rewritten"; readonly from_lines: number; readonly to_lines: number }
-  /** It may hold a secret. One line says why. */
+  /** The diff is hidden because it may contain a secret. `message` gives the reason. */
   | { readonly status: "withheld"; readonly message: string }
-  /** The node did not give its content. One line says why. */
+  /** The file could not be read from the node. `message` gives the reason. */
   | { readonly status: "unread"; readonly message: string };

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { RESOURCE_TYPES } from "./resource-types.ts";
 
-/** host-state §4: the closed verb set. `noop` carries what cannot be acted on, with the reason. */
+/** The actions that a drift item can call for. `noop` marks a difference that cannot be acted on. */
 export const VERBS = [
   "install",
   "upgrade",
@@ -34,8 +34,8 @@ export const SEVERITIES = ["drift", "warn", "error"] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 /**
- * One difference between a declared resource and what the node answered: the unit of currency between check and apply
- * (host-state §4, `schemas/drift-item.v1.json`). Parcels and agents have types of their own, which `schemas/drift-item.v2.json` adds.
+ * The schema of one difference between a declared resource and the node's state, published as
+ * `schemas/drift-item.v1.json`. `schemas/drift-item.v2.json` adds the resource types of parcels and agents.
  */
 export const driftItemSchema = z.looseObject({
   host: z.string(),
@@ -54,15 +54,15 @@ export interface DriftItem {
   readonly host: string;
   readonly role: string;
   readonly resource: { readonly type: ResourceTypeName; readonly id: string };
-  /** The declared record with its defaults filled in, shaped as in host-state §2. */
+  /** The resource's declaration, with defaults filled in. */
   readonly declared: Readonly<Record<string, unknown>>;
-  /** The observed-state record of host-state §3, or null when the resource is absent on the node. */
+  /** The resource's state on the node, or null if it is absent. */
   readonly observed: Readonly<Record<string, unknown>> | null;
   readonly action_to_apply: { readonly verb: Verb; readonly params: Readonly<Record<string, unknown>> };
   readonly severity: Severity;
   readonly idempotent: boolean;
-  /** What the unit's kind calls it: `missing-session` of an agent. */
+  /** A code specific to the kind of unit, such as `missing-session` for an agent. */
   readonly code?: string;
-  /** RFC 3339, UTC. */
+  /** When the difference was found, in RFC 3339 format and UTC. */
   readonly discovered_at: string;
 }

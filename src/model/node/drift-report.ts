@@ -1,16 +1,16 @@
 import type { DriftItem, ResourceTypeName, Severity, Verb } from "./drift-item.ts";
 
-/** host-state §4: the envelope that check and apply share. */
+/** The drift of one node, as returned by both `check` and `apply`. */
 export interface DriftReport {
-  /** `<run_id>/<host>`. */
+  /** The report's id, in the form `<run_id>/<host>`. */
   readonly drift_report_id: string;
   readonly run_id: string;
   readonly host: string;
-  /** RFC 3339, UTC, by the controller's clock. */
+  /** The start time by the controller's clock, in RFC 3339 format and UTC. */
   readonly started_at: string;
   readonly finished_at: string;
   readonly dry_run: boolean;
-  /** Only in what `apply` returns: before the actions, and after them (the convergence check). */
+  /** Whether the report was made before or after the changes. Only `apply` sets it. */
   readonly stage?: "before" | "after";
   readonly items: readonly DriftItem[];
   readonly stats: DriftStats;
@@ -30,7 +30,10 @@ export function driftStats(items: readonly DriftItem[]): DriftStats {
   };
 }
 
-/** Converged (DESIGN §3.2): no `drift` and no `error` item; the `warn` of a non-idempotent command does not count. */
+/**
+ * Returns whether there is no `drift` or `error` item. Warnings, such as that for a non-idempotent command, do not
+ * count.
+ */
 export function isConverged(items: readonly DriftItem[]): boolean {
   return items.every((item) => item.severity === "warn");
 }
@@ -41,10 +44,10 @@ function count<Key extends string>(keys: readonly Key[]): Partial<Record<Key, nu
   return counts;
 }
 
-/** What a run that was asked for less than the whole fleet did not look at; both empty when it looked at everything. */
+/** The nodes and roles that a partial run did not check. Both lists are empty after a full run. */
 export interface LeftOut {
-  /** Names of nodes. */
+  /** The names of the nodes that were not checked. */
   readonly nodes: readonly string[];
-  /** Names of roles, of the nodes that were looked at. */
+  /** The names of the roles that were skipped on the checked nodes. */
   readonly roles: readonly string[];
 }

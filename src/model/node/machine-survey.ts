@@ -1,14 +1,14 @@
-/** What people have made of a machine since it was installed: where taking it in begins. */
+/** A summary of how a machine was customized since its installation. It is the starting point of an import. */
 export interface MachineSurvey {
   readonly hostname: string;
-  /** `ID` and `VERSION_ID` of /etc/os-release: `debian`, `12`. */
+  /** `ID` and `VERSION_ID` from /etc/os-release, such as `debian` and `12`. */
   readonly release: { readonly id: string; readonly version: string };
-  /** That somebody asked for, as `apt-mark showmanual` has it, less what every installation brings. */
+  /** The packages listed by `apt-mark showmanual`, excluding those of a base installation. */
   readonly packages: readonly string[];
-  /** Of packages, and no longer as they shipped them. */
+  /** The configuration files of packages that differ from the shipped version. */
   readonly conffiles: readonly string[];
   /** Other files and links under `/etc` that were made or edited on the machine. */
   readonly localFiles?: readonly string[];
-  /** Regular files of `/etc/systemd/system`, drop-ins too. */
+  /** The regular files under `/etc/systemd/system`, including drop-ins. */
   readonly unitFiles: readonly string[];
 }

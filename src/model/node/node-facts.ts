@@ -5,75 +5,75 @@ import type { SavedCopy } from "./saved-copy.ts";
 import type { Terminals } from "./terminals.ts";
 import type { UndoRecord } from "./undone.ts";
 
-/** What a node answered (host-state §3), before any resource type has reduced it to its observed-state record. */
+/** The raw facts that a node returned, before resource types interpret them. */
 export interface NodeFacts {
   readonly identity: NodeIdentity;
-  /** Keyed by the name that was asked. A name dpkg knows nothing about has no instances. */
+  /** Package facts, keyed by the queried name. A package that dpkg does not know has no instances. */
   readonly packages: ReadonlyMap<string, PackageFact>;
-  /** Keyed by path. */
+  /** File system facts, keyed by path. */
   readonly paths: ReadonlyMap<string, PathFact>;
-  /** Keyed by `unitKey`. */
+  /** The state of systemd units, keyed by `unitKey`. */
   readonly units: ReadonlyMap<string, UnitFact>;
-  /** Bytes of files by path; null where no regular file of that size could be read. */
+  /** File contents, keyed by path. A value is null if the path is not a readable regular file within the size limit. */
   readonly texts: ReadonlyMap<string, Uint8Array | null>;
-  /** By the key of the question. */
+  /** The results of check commands, keyed by the key of their query. */
   readonly checks: ReadonlyMap<string, CheckFact>;
-  /** null: not asked. */
+  /** The agents' tmux sessions, or null if they were not queried. */
   readonly terminals: Terminals | null;
-  /** Only when it was asked for. */
+  /** The machine survey, present only if it was queried. */
   readonly survey?: MachineSurvey;
   readonly probes?: ProbeAnswers;
-  /** Pending-restart records left on the node, keyed by `unitKey` (DESIGN §3.2). */
+  /** The restarts and reloads that are recorded as pending on the node, keyed by `unitKey`. */
   readonly pending: ReadonlyMap<string, PendingRecord>;
   readonly fence: NodeFence | null;
-  /** null: no fleet with an identity has acted on it yet. */
+  /** The fleet that manages the node, or null if no fleet with an id has changed it yet. */
   readonly authority: NodeAuthority | null;
-  /** A run that holds the node's lock at this moment. */
+  /** Whether a run currently holds the node's lock. */
   readonly busy: boolean;
   /** The outcome file of the last run that changed the node. */
   readonly lastRun: RunRecord | null;
-  /** What became of ways back that the node remembers, by id of the unit. */
+  /** The state of the rollbacks stored on the node, keyed by unit id. */
   readonly undone: ReadonlyMap<string, UndoRecord>;
-  /** The record of what the fleet that the node obeys created on it. */
+  /** The resources that the managing fleet created on the node. */
   readonly owned: OwnedFact;
-  /** Names a state file that a newer rollcall wrote, and what gives it away. Such a node is never changed. */
+  /** The name of a state file that a newer rollcall wrote, and how that was detected. Such a node is never changed. */
   readonly newerState?: string;
 }
 
 export type CheckFact =
-  /** Its payload is not on the node, so it was not run. */
+  /** The check did not run because its payload files are not on the node. */
   | { readonly kind: "payload-missing" }
-  /** `output`: the first {@link OUTPUT_LIMIT} bytes that it printed. 124: it ran out of time. */
+  /** The check ran. `output` has its first {@link OUTPUT_LIMIT} bytes, and exit status 124 means that it timed out. */
   | { readonly kind: "ran"; readonly exit: number; readonly output: string };
 
 export const OUTPUT_LIMIT = 400;
 
 export interface NodeIdentity {
-  /** SHA-256 of /etc/machine-id as it stands (with its newline); null when the file is not there. */
+  /** The SHA-256 of /etc/machine-id including its newline, or null if the file does not exist. */
   readonly machineId: string | null;
-  /** Another one for each boot; null where the kernel has none. */
+  /** An id that changes with each boot, or null if the kernel provides none. */
   readonly bootId: string | null;
-  /** Debian's `/run/reboot-required`: what was changed needs a reboot. */
+  /** Whether Debian's `/run/reboot-required` exists. */
   readonly rebootRequired: boolean;
-  /** Kernel name as `uname -s` says it: `Linux`, `Darwin`. */
+  /** The kernel name from `uname -s`, such as `Linux` or `Darwin`. */
   readonly kernel: string;
-  /** Package manager and service manager found, by program name. */
+  /** The package and service managers that the node has. */
   readonly has: ReadonlySet<"dpkg" | "rpm" | "systemd">;
-  /** Where it has neither curl nor wget: which machine it is, as `uname -m` says it. null: it has one. */
+  /** The output of `uname -m` if the node has neither curl nor wget, or null if it can download files itself. */
   readonly fetchesNothing: string | null;
 }
 
 export interface PackageFact {
   readonly instances: readonly PackageInstance[];
-  /** Installed packages that provide the name, when it is not itself a package. */
+  /** The installed packages that provide this name, if it is a virtual package. */
   readonly providedBy: readonly string[];
 }
 
 export interface PackageInstance {
   readonly architecture: string;
-  /** Of the node's own architecture, or `all`: what a name without `:arch` means. */
+  /** Whether the package has the node's own architecture or `all`, and so matches a name without `:arch`. */
   readonly native: boolean;
-  /** dpkg's three status words: `hold ok installed`, `deinstall ok config-files`. */
+  /** The first of dpkg's three status words, as in `hold ok installed`. `flag` and `status` are the other two. */
   readonly want: string;
   readonly flag: string;
   readonly status: string;
@@ -83,68 +83,74 @@ export interface PackageInstance {
 export type PathType = "file" | "directory" | "link" | "other";
 
 export interface PathFact {
-  /** null: nothing is there (lstat says so). */
+  /** The result of lstat, or null if the path does not exist. */
   readonly found: {
     readonly type: PathType;
-    /** Four octal digits, special bits included: `0644`, `4755`. */
+    /** The mode as four octal digits including special bits, such as `0644` or `4755`. */
     readonly mode: string;
-    /** Names; the number where the node has no name for it. */
+    /** The names of the owner and group, or their numbers if the node has no names for them. */
     readonly owner: string;
     readonly group: string;
-    /** The numbers behind them, where they are known: an owner may be declared by number. */
+    /** The numeric owner and group, if known. They are needed because an owner may be declared by number. */
     readonly uid?: number;
     readonly gid?: number;
-    /** Bytes. */
+    /** The size in bytes. */
     readonly size: number;
-    /** Of a regular file, when asked; null when it could not be read. */
+    /** The hash of a regular file, or null if it was not queried or could not be read. */
     readonly sha256: string | null;
-    /** Of a link: where it points, as written. */
+    /** The target of a symlink, unresolved. */
     readonly target: string | null;
-    /** Of a directory, when asked. */
+    /** Whether a directory is empty, if that was queried. */
     readonly empty: boolean | null;
-    /** What an ACL says beyond the mode, `user:1000:r--`, and of the owning group, `group::r--`; empty: the node cannot read its ACL. Left out: it has none. */
+    /**
+     * The ACL entries beyond the mode, such as `user:1000:r--`, plus the owning group's `group::r--`. Absent if the
+     * file has no ACL, and empty if the node cannot read it.
+     */
     readonly acl?: readonly string[];
   } | null;
 }
 
 export interface UnitFact {
-  /** False when the manager could not be reached: then nothing else here is known (pitfall 16). */
+  /** False if systemd could not be reached, in which case all other fields are unknown. */
   readonly reachable: boolean;
   /** The unit's own name after aliases are resolved. */
   readonly id: string;
-  /** `loaded`, `not-found`, `masked`, `error`, `bad-setting`. */
+  /** systemd's LoadState: `loaded`, `not-found`, `masked`, `error` or `bad-setting`. */
   readonly loadState: string;
   readonly activeState: string;
   readonly subState: string;
-  /** `enabled`, `disabled`, `static`, `indirect`, `masked`, …; empty when there is no unit file. */
+  /** systemd's UnitFileState, such as `enabled`, `disabled` or `static`. Empty if there is no unit file. */
   readonly unitFileState: string;
   readonly fragmentPath: string;
   readonly type: string;
   readonly remainAfterExit: boolean;
-  /** `success`, `exit-code`, `start-limit-hit`, … */
+  /** systemd's Result, such as `success`, `exit-code` or `start-limit-hit`. */
   readonly result: string;
   readonly restarts: number;
-  /** systemd's id of its latest start; empty: it never was started. */
+  /** systemd's invocation id of the latest start, or empty if the unit never started. */
   readonly invocation: string;
-  /** It ran when the health wait of a visit began, or came up since, and another process runs now: its own ended. */
+  /** Whether the unit's process exited and was replaced by another during the health wait. */
   readonly replaced: boolean;
-  /** Of a unit that failed: the last lines that it logged itself. Secrets are not masked yet. */
+  /** The last lines that a failed unit logged. Secrets in them are not masked yet. */
   readonly said: readonly string[];
   readonly needDaemonReload: boolean;
-  /** Its main process was started at least once since the manager loaded the unit: a finished oneshot has run. */
+  /** Whether the main process has started at least once since systemd loaded the unit. True for a finished oneshot. */
   readonly hasRun: boolean;
-  /** Another unit refers to it (a target that wants it, a timer): else the manager forgets a finished oneshot at once. */
+  /**
+   * Whether another unit, such as a target or timer, refers to this one. If not, systemd forgets a finished oneshot
+   * immediately.
+   */
   readonly referenced: boolean;
-  /** A condition of the unit was not met when it was last started, so that nothing ran. */
+  /** Whether the last start was skipped because a condition of the unit was not met. */
   readonly skipped: boolean;
-  /** How long it has been active, milliseconds; null when it is not active or that is not known. */
+  /** How long the unit has been active in milliseconds, or null if it is inactive or the time is unknown. */
   readonly activeForMs: number | null;
-  /** How long it may take to start and to stop, milliseconds; null: as long as it likes, or nobody knows. */
+  /** The start and stop timeouts in milliseconds, or null if unlimited or unknown. */
   readonly startTimeoutMs: number | null;
   readonly stopTimeoutMs: number | null;
-  /** EnvironmentFile= as the manager loaded it: absolute, specifiers resolved, globs as they are. */
+  /** The unit's EnvironmentFile= paths, with specifiers resolved and globs unexpanded. */
   readonly environmentFiles: readonly string[];
-  /** Files that change what its own file says, as the manager loaded them; left out: there are none. */
+  /** The drop-in files that systemd loaded for the unit. Absent if there are none. */
   readonly dropIns?: readonly string[];
   /** Services that systemd restarts or reloads together with this unit. Their facts are reported too. */
   readonly dependents?: readonly string[];
@@ -152,10 +158,12 @@ export interface UnitFact {
   readonly parts?: readonly string[];
 }
 
-/** A unit that was restarted by its manager and is not up for this long, milliseconds, is in a crash loop (pitfall 4). */
+/**
+ * A unit that systemd restarted automatically counts as crash-looping until it has been up for this many milliseconds.
+ */
 export const STABLE_AFTER_MS = 60_000;
 
-/** Of a unit whose manager could not be reached, or did not answer. */
+/** The facts of a unit for which systemd could not be reached or did not answer. */
 export const UNKNOWN_UNIT: UnitFact = {
   reachable: false,
   id: "",
@@ -183,43 +191,43 @@ export const UNKNOWN_UNIT: UnitFact = {
 
 export interface PendingRecord {
   readonly how: "restart" | "reload";
-  /** Ids of the resources whose change made it due. */
+  /** The ids of the resources whose changes triggered the restart or reload. */
   readonly because: readonly string[];
 }
 
-/** Who may change the node: the newest run that claimed it (DESIGN §7). */
+/** Identifies the newest run that claimed a node, which is the only run allowed to change it. */
 export interface NodeFence {
   readonly epoch: number;
   readonly runId: string;
 }
 
-/** The one fleet that a node obeys (DESIGN §3.7), as its run left it there. */
+/** The fleet that manages a node, as recorded on the node. */
 export interface NodeAuthority {
-  /** Id of the fleet. */
+  /** The id of the fleet. */
   readonly fleet: string;
-  /** RFC 3339, whole seconds, by the clock of the run that first acted on the node. */
+  /** When the fleet first changed the node, by the controller's clock, in RFC 3339 format with whole seconds. */
   readonly since: string;
-  /** Where the fleet's repository lives; null: it does not say. */
+  /** The location of the fleet's repository, or null if the fleet declares none. */
   readonly home: string | null;
 }
 
 export interface RunRecord {
   readonly runId: string;
   readonly epoch: number;
-  /** False: it was cut off or is still at work (see `busy`). */
+  /** False if the run was interrupted or is still in progress (see `busy`). */
   readonly ended: boolean;
   readonly steps: readonly StepResult[];
   readonly saved?: readonly SavedCopy[];
 }
 
-/** What became of one step on the node. */
+/** The result of one step on a node. */
 export interface StepResult {
-  /** Index into the request's steps. */
+  /** The index of the step in the request. */
   readonly index: number;
   readonly state: "done" | "failed" | "skipped" | "cut-off";
-  /** Why it failed: a code of {@link OPERATION_FAILURES}; null otherwise. */
+  /** The failure code from {@link OPERATION_FAILURES}, or null if the step did not fail. */
   readonly code: OperationFailure | null;
-  /** The failing tool's last words, at most 2,000 characters. */
+  /** The end of the failing program's output, at most 2,000 characters. */
   readonly detail: string;
 }
 
@@ -261,5 +269,5 @@ export const OPERATION_FAILURES = [
 ] as const;
 export type OperationFailure = (typeof OPERATION_FAILURES)[number];
 
-/** Nothing went wrong, and nobody can tell whether it went well: it is not taken back, and a person looks. */
+/** The failure code for a change whose health is unknown. It is not rolled back, and an operator must inspect it. */
 export const NO_HEALTH_DATA = "no-health-data" satisfies OperationFailure;

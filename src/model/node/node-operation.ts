@@ -8,8 +8,8 @@ import type { Overwrite } from "./saved-copy.ts";
 import type { StepText } from "./step.ts";
 
 /**
- * What is done to a node, as values. Each is idempotent (host-state §5): doing it twice leaves what doing it once leaves.
- * The ssh adapter renders them as shell, the in-memory adapter interprets them.
+ * An operation on a node, described as data. Every operation is idempotent. The SSH adapter renders operations as shell
+ * code, and the in-memory adapter interprets them.
  */
 export type NodeOperation =
   /** Installs updates, and writes `done` in the directory `receipt` once none is left. */
@@ -24,38 +24,41 @@ export type NodeOperation =
   /** An operation that a resource type declares with `defineOperation`. It carries its own definition. */
   | { readonly do: "own"; readonly name: string; readonly input: object; readonly operation: () => unknown }
   | PackageChange
-  /** One transaction. `reverts`: it rolls one back, including the dependencies that changed with it. */
+  /**
+   * Changes packages in one transaction. With `reverts`, it rolls back an earlier transaction, including its
+   * dependencies.
+   */
   | { readonly do: "change-packages"; readonly changes: readonly PackageChange[]; readonly reverts: boolean }
   | {
       readonly do: "write-file";
-      /** The new content has all lines of the old one. */
+      /** Set if the new content keeps every line of the old content. */
       readonly onlyAdds?: true;
       readonly path: string;
       readonly content: FileContent;
       readonly mode: string;
       readonly owner: string;
       readonly group: string;
-      /** Nothing is done where something stands by now: an earlier step may have brought it. */
+      /** Skips the write if the path exists by then, since an earlier step may have created it. */
       readonly onlyNew?: true;
-      /** The ACL of the file that it replaces goes on; else a new file has none. */
+      /** Preserves the ACL of the replaced file. Otherwise the new file has no ACL. */
       readonly keepsAcl?: true;
       /** A command that must accept the new file, whose path replaces `%s`. */
       readonly validate?: string;
     }
   | {
-      /** One that is there gets owner, group and mode. */
+      /** Creates a directory, or sets the owner, group and mode of an existing one. */
       readonly do: "make-directory";
       readonly path: string;
       readonly mode: string;
       readonly owner: string;
       readonly group: string;
-      /** One that is there loses its ACL. */
+      /** Removes the ACL of an existing directory. */
       readonly dropsAcl?: true;
     }
   | { readonly do: "remove-file"; readonly path: string }
   | { readonly do: "remove-directory"; readonly path: string }
   | {
-      /** Made when it is missing; what is null is left as it is. */
+      /** Creates or updates an account. Fields that are null are left unchanged. */
       readonly do: "set-account";
       readonly name: string;
       readonly system: boolean;
@@ -69,43 +72,54 @@ export type NodeOperation =
       readonly comment?: string;
       /** Keeps memberships that `groups` does not list. */
       readonly appends?: true;
-      /** Neither value matches any password, but sshd without PAM refuses even keys for `!`. */
+      /** Disables password login. Note that sshd without PAM also refuses key logins for `!`. */
       readonly password?: "*" | "!";
     }
   | { readonly do: "remove-account"; readonly name: string; readonly keepsHomeOpen?: true; readonly keepsGroup?: true }
   | { readonly do: "reload-daemon"; readonly user: string | null }
-  /** `anew`: with the links of its [Install] and no others; else links that people made, such as another name, stay. */
+  /**
+   * With `anew`, only the links from the unit's [Install] section remain. Otherwise manual links, such as aliases, are
+   * kept.
+   */
   | { readonly do: "enable-unit"; readonly unit: UnitName; readonly anew?: boolean }
   | { readonly do: "disable-unit"; readonly unit: UnitName }
-  /** `forgiven`: its failures were forgotten before it was stopped, so that no time is lost for that now. */
+  /**
+   * `forgiven` means that the unit's failed state was reset before it was stopped, so the start does not spend time on
+   * that.
+   */
   | { readonly do: "start-unit"; readonly unit: UnitName; readonly forgiven?: boolean }
   | { readonly do: "stop-unit" | "restart-unit" | "reload-unit"; readonly unit: UnitName }
   | {
-      /** Written before the file that makes the restart due, so that a killed run never loses it (DESIGN §3.2). */
+      /**
+       * Records a pending restart before the triggering file is written, so that a killed run cannot lose the restart.
+       */
       readonly do: "note-pending";
       readonly unit: UnitName;
       readonly how: "restart" | "reload";
       readonly because: readonly string[];
     }
   | { readonly do: "clear-pending"; readonly unit: UnitName }
-  /** A file that was written, by the check of the program that reads it and decides who gets in. */
+  /** Validates a written file with the program that reads it, for programs that control access to the node. */
   | { readonly do: "check-config"; readonly program: "sshd" | "sudo" | "nft"; readonly path: string }
   | { readonly do: "run-command"; readonly run: string; readonly creates: string | null }
-  /** Puts the files of sshd or a firewall in force. */
+  /** Loads the configuration files of sshd or a firewall. */
   | { readonly do: "load-config"; readonly service: string; readonly reverts: boolean }
-  /** A command that checks a unit's configuration and changes nothing. */
+  /** Runs a command that validates a service's configuration without changing anything. */
   | { readonly do: "validate-unit"; readonly run: string }
   | { readonly do: "reboot" }
   | {
       readonly do: "run-step";
       readonly step: StepText;
-      /** Paths that are copied to `$STATE/before` first, unless an earlier run of it has done so. */
+      /** The paths that are first copied to `$STATE/before`, unless an earlier run of the step already copied them. */
       readonly backup: readonly string[];
-      /** Key of the check that passes once it has worked: all that a node in memory can know of it. */
+      /**
+       * The key of the check that this step affects. A simulated node sets that check's result instead of running the
+       * step.
+       */
       readonly check: string;
-      /** Its payload comes with it: no check has asked for that before. */
+      /** Whether the payload is uploaded with this step, because no earlier check uploaded it. */
       readonly ships: boolean;
-      /** What `check` says afterwards. */
+      /** Whether `check` passes after the step. */
       readonly passes: boolean;
     };
 
@@ -119,27 +133,29 @@ export type PackageChange =
     }
   | { readonly do: "remove-package"; readonly name: string };
 
-/** One action of a drift item. A failed step ends its role on this node, and the roles that require it. */
+/**
+ * One action that fixes a drift item. If it fails, the node skips the rest of its role and all roles that require it.
+ */
 export interface Step {
   readonly role: string;
   readonly resource: string;
-  /** Of a resource that has several. */
+  /** The name of the action, for a resource that has several. */
   readonly action?: string;
   readonly phase?: string;
-  /** Roles of which a failed step forbids this one: its own and, transitively, those it requires. */
+  /** The roles whose failure skips this step: its own role and all that it requires, transitively. */
   readonly needs: readonly string[];
   readonly operations: readonly NodeOperation[];
-  /** Of a role that has nothing to do with its neighbours: what is alike may be done at one time. */
+  /** Set for a role that is independent of the others, so that similar steps may be batched. */
   readonly independent?: true;
-  /** It may cut the way in. */
+  /** Whether the step could lock the controller out, so that a new connection must confirm it. */
   readonly confirm?: boolean;
-  /** How long one of its programs may run, milliseconds; left out: as long as the request says. */
+  /** The timeout for each program of this step, in milliseconds. Defaults to the request's timeout. */
   readonly timeoutMs?: number;
-  /** What takes it back; left out: what was found on the node before says so. */
+  /** The operations that roll the step back. By default they are derived from the node's previous state. */
   readonly undo?: readonly NodeOperation[];
 }
 
-/** For people. */
+/** Returns a human-readable name for a step. */
 export function stepName({ resource, action }: Step): string {
   return action === undefined ? resource : `${resource} ${action}`;
 }
@@ -148,92 +164,99 @@ export interface ChangeRequest {
   readonly runId: string;
   readonly fence: {
     readonly epoch: number;
-    /** The fence seen when the steps were decided; another one on the node means the steps are stale. */
+    /** The fence that the node had when the steps were planned. If it has changed since, the steps are stale. */
     readonly seen: NodeFence | null;
     /**
-     * What the last run had recorded when the steps were decided: a run that was still at work then and has gone on since
-     * makes them stale too, although the fence is the same. Left out: not compared.
+     * The last run's progress when the steps were planned. If that run has advanced since, the steps are stale even
+     * though the fence is unchanged. Omit it to skip this comparison.
      */
     readonly lastRun?: RunRecord | null;
-    /** The fleet that the node obeys from now on; left out: one without an identity. */
+    /** The fleet that manages the node from now on. Absent for a fleet without an id. */
     readonly authority?: NodeAuthority;
   };
   readonly steps: readonly Step[];
-  /** The files that are checked for manual edits before the first step; left out: those that the steps overwrite. */
+  /** The files to check for manual edits before the first step. Defaults to those that the steps overwrite. */
   readonly overwrites?: readonly Overwrite[];
-  /** What becomes of the record of what is rollcall's; left out: it stays as it is. */
+  /** The update to the node's list of managed resources. If absent, the list is unchanged. */
   readonly owned?: OwnedChange;
-  /** Secrets of the node are known to its steps: what they print is recorded nowhere on it. */
+  /** Whether the steps handle secrets, in which case their output is not stored on the node. */
   readonly confidential?: boolean;
-  /** Afterwards the node has nothing of rollcall's own any more. */
+  /** Removes all of rollcall's own state from the node afterwards. */
   readonly leaves?: true;
-  /** Asked again after the steps, in the same round trip. */
+  /** The queries to run after the steps, in the same round trip. */
   readonly queries: NodeQueries;
-  /** How long one external program may run, milliseconds. */
+  /** The timeout for each external program, in milliseconds. */
   readonly stepTimeoutMs: number;
-  /** Left out: nobody waits. */
+  /** How long to watch services after the steps. If absent, there is no wait. */
   readonly healthWait?: HealthWait;
-  /** Left on the node before the first step, one for each unit that has steps; left out: there is none. */
+  /** The rollbacks to store on the node before the first step, one for each unit that has steps. */
   readonly rollbacks?: readonly UnitRollback[];
-  /** Id of a unit: what its last visit did is taken back. Such a request has no steps. */
+  /** The id of a unit whose last visit is to be rolled back. Such a request has no steps. */
   readonly rollBack?: string;
 }
 
 /**
- * A service that the visit started must run for a while before it is read (DESIGN §3.2): exit 0 of a start is no proof
- * (pitfall 4). Nobody waits for what was only reloaded, or not touched.
+ * A wait before newly started services are read, because a successful start does not prove that a service stays up.
+ * Services that were only reloaded or left alone cause no wait.
  */
 export interface HealthWait {
   readonly ms: number;
-  /** Invocations of services that ran when the steps were decided: what runs beside them afterwards was started since. */
+  /** The invocation ids of services that were running when the steps were planned. Any other id means a new start. */
   readonly known: readonly string[];
-  /** An earlier pass of the same change may have started services. */
+  /** Set if an earlier pass of the same change may have started services. */
   readonly continues?: true;
   readonly checks?: {
-    /** Keys of the checks that are repeated until they pass: after steps that succeeded, and after one that failed. */
+    /** The keys of the checks to retry until they pass, after successful steps and after a failed step respectively. */
     readonly onSuccess: readonly string[];
     readonly onFailure: readonly string[];
     readonly timeoutMs: number;
-    /** Wait even if no service started: right after a reload, the old workers may still answer a check. */
+    /** Whether to wait even if no service started, since old workers may still answer a check right after a reload. */
     readonly alwaysWaits: boolean;
   };
 }
 
-/** What only a way back does, beside what any visit may do. Each may run twice. */
+/** An operation of a rollback: any normal operation, or one that only rollbacks use. All are safe to repeat. */
 export type UndoOperation =
   | NodeOperation
-  /** The file that was there before the visit, the same inode where the file system allows it; or none, if there was none. */
+  /** Restores the file from before the visit, with the same inode if possible, or removes it if there was none. */
   | { readonly do: "restore-file"; readonly path: string }
-  /** A unit that was not running; that it failed meanwhile is forgotten too. */
+  /** Stops a unit that was not running before the visit, and resets its failed state. */
   | { readonly do: "quiet-unit"; readonly unit: UnitName };
 
 /**
- * How a visit is taken back (DESIGN §1), decided before its first step from what was found, and left on the node with the files that
- * it replaces: so that the node can go back when nobody comes to tell it.
+ * The plan for rolling back a visit. It is stored on the node with backups before the first step, so that the node can
+ * roll back even if the controller disappears.
  */
 export interface UnitRollback {
-  /** Id of the unit: its folder under `undo/`. */
+  /** The id of the unit, which names its directory under `undo/`. */
   readonly unit: string;
-  /** The unit was applied since it was last visited: what lies there of earlier visits is of no use any more. */
+  /** Whether to discard the rollback data of earlier visits, because the unit has been applied successfully since. */
   readonly afresh: boolean;
-  /** In the order in which they are done, each with the steps that it takes back: where none of them was begun, it is left out. */
+  /**
+   * The rollback operations in order, each with the steps that it undoes. It is skipped if none of those steps started.
+   */
   readonly operations: readonly { readonly steps: readonly number[]; readonly operation: UndoOperation }[];
-  /** Files that will be written, replaced or removed: those that are there are kept. */
+  /** The files to back up because the steps write, replace or remove them. */
   readonly keep: readonly string[];
-  /** Present if this replaces the rollback of an earlier pass of the same change: the files which that one saved. */
+  /**
+   * The files that an earlier pass of the same change already backed up. Present only if this replaces that pass's
+   * rollback.
+   */
   readonly alreadyKept?: readonly string[];
-  /** A step that fails takes the visit back in the same round trip. */
+  /** Whether a failed step triggers the rollback in the same round trip. */
   readonly onFailure: boolean;
-  /** The node goes back by itself; null: only when it is told to. */
+  /** The condition under which the node rolls back by itself, or null if it does so only on request. */
   readonly guard: Guard | null;
 }
 
-/** Stands in a rollback for any step of an earlier pass, all of which have run. */
+/** A step index that stands for all steps of earlier passes, which have already run. */
 export const EARLIER_PASS = -1;
 
 export interface Guard {
-  /** `confirm`: unless a new connection confirms the change · `finish`: unless the steps end, whoever listens. */
+  /**
+   * What prevents the automatic rollback: a new connection (`confirm`), or the steps running to their end (`finish`).
+   */
   readonly until: "confirm" | "finish";
-  /** Milliseconds, from the end of the steps, and anew after each boot. */
+  /** The time until the rollback in milliseconds, counted from the end of the steps and restarted after each boot. */
   readonly waitMs: number;
 }

@@ -1,64 +1,70 @@
 import type { SavedCopy } from "./saved-copy.ts";
 
 /**
- * What became of one node in one run: values, never exceptions. The codes are stable and closed. `observed`: it answered.
- * `open`: no run knows what became of the steps that it was sent.
+ * The possible outcomes for one node in one run. The codes are stable. `observed` means that the node answered, and
+ * `open` that the result of the steps sent to it is unknown.
  */
 export const OUTCOMES = {
-  /** Everything declared was read back. */
+  /** The node matches everything that is declared for it. */
   converged: { observed: true, good: true, open: false },
   /** `check` found drift. */
   drift: { observed: true, good: false, open: false },
   /** An action failed. */
   failed: { observed: true, good: false, open: false },
-  /** All actions went through and a fact still differs. */
+  /** All actions succeeded, but the node still differs. */
   "not-converged": { observed: true, good: false, open: false },
-  /** It failed, and is as it was before the visit. */
+  /** The change failed and was rolled back completely. */
   "rolled-back": { observed: true, good: false, open: false },
-  /** It failed, and so did its way back: part of the change is still there. */
+  /** The change and its rollback both failed, so part of the change remains. */
   "failed-rollback": { observed: true, good: false, open: false },
-  /** Its verify passed before anything ran, so that it does not show that the change works. */
+  /** The parcel's `verify` passed before anything ran, so it does not prove that the change works. */
   inconclusive: { observed: true, good: false, open: false },
-  /** What the change needs could not be had at this moment: nothing was touched, and the next run tries again. */
+  /** A download that the change needs is temporarily unavailable. Nothing was changed, and the next run retries. */
   "not-fetched": { observed: true, good: false, open: false },
-  /** Its new version runs, and a health check did not say how it is: neither a success nor a failure. */
+  /** The new version runs, but a health check gave no result. This is neither a success nor a failure. */
   "health-unknown": { observed: true, good: false, open: false },
-  /** It is applied, and something else on the node no longer is. */
+  /** The change was applied, but it caused drift in another unit on the node. */
   conflict: { observed: true, good: false, open: false },
-  /** Nothing is done to this node: it has none of the roles asked for. */
+  /** The node was skipped, for example because it has none of the selected roles. */
   skipped: { observed: true, good: true, open: false },
   "unsupported-os": { observed: false, good: false, open: false },
-  /** A node on which the questions cannot be asked or the actions cannot run (a missing program is named). */
+  /** The node cannot run the queries or actions. The message names any missing program. */
   "unsupported-node": { observed: false, good: false, open: false },
-  /** No answer, connection refused, name not found. */
+  /** The connection timed out or was refused, or the host name did not resolve. */
   unreachable: { observed: false, good: false, open: false },
   "host-key-unknown": { observed: false, good: false, open: false },
   "host-key-changed": { observed: false, good: false, open: false },
   "auth-failed": { observed: false, good: false, open: false },
-  /** `sudo -n` was refused, apart from the failure of any step. */
+  /** `sudo -n` was refused, which is reported separately from a failed step. */
   "sudo-refused": { observed: false, good: false, open: false },
-  /** The connection stood, but the node stopped answering. */
+  /** The connection was established, but the node stopped answering. */
   "timed-out": { observed: false, good: false, open: true },
-  /** Its steps took longer than a visit may: it goes on by itself, and the next run reads what became of them. */
+  /** The steps exceeded the visit timeout. They continue on the node, and the next run reads their result. */
   "in-work": { observed: true, good: false, open: true },
-  /** The link was lost before the end mark: never success, never replayed; the next run reads what happened. */
+  /**
+   * The connection was lost before the steps reported their end. They are never replayed; the next run reads what
+   * happened.
+   */
   unknown: { observed: false, good: false, open: true },
-  /** It did all steps, and lets no new connection in since: the change did it, so the next machine is not tried. */
+  /**
+   * The steps ran, but the node has refused new connections since. The rollout stops, because the change is the likely
+   * cause.
+   */
   "locked-out": { observed: true, good: false, open: true },
   /** A newer run took this node over. */
   fenced: { observed: false, good: false, open: true },
-  /** Another run is still at work on the node and did not stop in time. */
+  /** Another run is still active on the node and did not finish in time. */
   busy: { observed: false, good: false, open: true },
-  /** The node obeys another fleet (DESIGN §3.7). */
+  /** The node is managed by another fleet. */
   "foreign-fleet": { observed: false, good: false, open: false },
-  /** The node is not the machine that the roster says it is, or two nodes are one machine. */
+  /** The node is not the machine that the roster describes, or two nodes are the same machine. */
   "identity-mismatch": { observed: false, good: false, open: false },
   "duplicate-machine": { observed: false, good: false, open: false },
 } as const satisfies Record<string, { observed: boolean; good: boolean; open: boolean }>;
 
 export type OutcomeCode = keyof typeof OUTCOMES;
 
-/** It answered, and its steps have ended: where that is not success, it is failure. */
+/** Returns whether the node answered and its steps finished, so that the outcome is a definite success or failure. */
 export function hasEnded(outcome: OutcomeCode): boolean {
   return OUTCOMES[outcome].observed && outcome !== "in-work" && outcome !== "not-fetched";
 }
@@ -66,8 +72,10 @@ export function hasEnded(outcome: OutcomeCode): boolean {
 export interface NodeOutcome {
   readonly node: string;
   readonly outcome: OutcomeCode;
-  /** One line: what happened and what to do next. Empty when there is nothing to add. */
+  /** One line that says what happened and what to do next. Empty if there is nothing to add. */
   readonly message: string;
-  /** What was copied on the node before it was overwritten. Only results have this, never observed state. */
+  /**
+   * The backup copies made on the node before files were overwritten. They appear in results but not in observed state.
+   */
   readonly saved?: readonly SavedCopy[];
 }

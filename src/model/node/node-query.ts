@@ -4,67 +4,71 @@ import { probeKey } from "./probe.ts";
 import type { Payload, StepText } from "./step.ts";
 
 /**
- * What a node is asked, as values (host-state §3). The questions of all resources of a node are merged and travel in
- * one round trip; each kind costs a fixed number of processes there, however many names it holds. Transports turn them
- * into shell text or answer them from memory; the answers are `NodeReachability`.
+ * The queries for one node. Those of all its resources are merged into one round trip, and each kind of query starts a
+ * fixed number of processes however many names it has. A transport answers them with `NodeFacts`.
  */
 export interface NodeQueries {
-  /** dpkg package names, `:arch` allowed. */
+  /** The dpkg package names to query, optionally with `:arch`. */
   readonly packages: readonly string[];
   readonly paths: readonly PathQuery[];
   readonly units: readonly UnitName[];
-  /** Paths of small regular files whose bytes are wanted, {@link TEXT_LIMIT} at most. */
+  /** The paths of regular files to read, each up to {@link TEXT_LIMIT} bytes. */
   readonly texts: readonly string[];
-  /** Steps whose exit status is the answer. */
+  /** The commands to run for their exit status. */
   readonly checks: readonly CheckQuery[];
-  /** The sessions of the agents' tmux server. */
+  /** Whether to list the sessions of the agents' tmux server. */
   readonly terminals: boolean;
-  /** Put on the node before the checks are run: those that an earlier answer said it lacks. */
+  /** The payloads to upload before the checks run, because an earlier answer reported them missing. */
   readonly payloads: readonly Payload[];
-  /** What people have made of the machine: asked once, when it is taken in. */
+  /** Requests a survey of the machine's customizations, which is used for an import. */
   readonly survey?: true;
   readonly probes?: readonly ProbeQuery[];
-  /** Those of `texts` that contain secrets, at most one for each path. */
+  /** The entries of `texts` that contain secrets, at most one for each path. */
   readonly secretTexts?: readonly SecretTextQuery[];
 }
 
-/** A file whose secrets stay on the node: their lines come back as hashes. */
+/** A query for a file whose secrets must stay on the node. Lines with secrets are returned as hashes. */
 export interface SecretTextQuery {
   readonly path: string;
-  /** How the lines with secrets begin. None: it is an environment file, in which any value may be one. */
+  /** The prefixes of lines that contain secrets. Empty for an environment file, in which any value may be a secret. */
   readonly prefixes: readonly string[];
-  /** Lines, or runs of lines, that are recognized by their hashes. They are not sent to the node. */
+  /**
+   * The expected lines or groups of lines, which the controller recognizes by their hashes. They are not sent to the
+   * node.
+   */
   readonly expected: readonly string[];
-  /** The whole file as rollcall writes it. Only its hash is sent, and a file that has this hash is not read by line. */
+  /**
+   * The expected content of the whole file. Only its hash is sent, and a file that matches is not read line by line.
+   */
   readonly whole?: string | undefined;
 }
 
 export interface CheckQuery {
-  /** Id of the resource that asks. */
+  /** The id of the resource that the check belongs to. */
   readonly key: string;
   readonly step: StepText;
-  /** A role's health check. A simulated node passes it unless it is told otherwise. */
+  /** Set for a role's health check, which a simulated node passes by default. */
   readonly isHealth?: true;
 }
 
-/** That one check may take. */
+/** The timeout for one check, in seconds. */
 export const CHECK_SECONDS = 30;
 
-/** Bytes; what is larger is not read. */
+/** The size in bytes above which a file's content is not read. */
 export const TEXT_LIMIT = 262_144;
 
 export interface PathQuery {
-  /** Absolute, without control characters. */
+  /** An absolute path without control characters. */
   readonly path: string;
-  /** Also ask for the SHA-256 when a regular file is there. */
+  /** Whether to compute the SHA-256 if the path is a regular file. */
   readonly hash: boolean;
-  /** Also ask whether a directory there is empty. */
+  /** Whether to check for emptiness if the path is a directory. */
   readonly entries: boolean;
 }
 
 export interface UnitName {
   readonly name: string;
-  /** Login whose user manager owns the unit; null for the system manager. */
+  /** The user whose systemd instance owns the unit, or null for a system unit. */
   readonly user: string | null;
 }
 
@@ -78,7 +82,10 @@ export const NO_QUERIES: NodeQueries = {
   payloads: [],
 };
 
-/** One set of questions out of many: names once each, a path's wishes joined, in the order of first mention. */
+/**
+ * Merges sets of queries, removing duplicates and combining the options for each path. The order of first mention is
+ * kept.
+ */
 export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
   const paths = new Map<string, PathQuery>();
   for (const query of parts.flatMap((part) => part.paths)) {
@@ -115,7 +122,10 @@ export function mergeQueries(parts: readonly NodeQueries[]): NodeQueries {
   };
 }
 
-/** The key of a unit in `NodeReachability`: `caddy.service`, or `agents@scribe.service` of a user as `agents//scribe.service`. */
+/**
+ * Returns a unit's key in `NodeFacts`: `caddy.service` for a system unit, or `agents//scribe.service` for a unit of the
+ * user `agents`.
+ */
 export function unitKey(unit: UnitName): string {
   return unit.user === null ? unit.name : `${unit.user}//${unit.name}`;
 }

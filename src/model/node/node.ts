@@ -1,4 +1,4 @@
-/** Where and how a node is reached, with the fleet's defaults filled in: all a Transport needs to know. */
+/** The connection settings of a node, with the fleet's defaults filled in. */
 export interface NodeTarget {
   readonly name: string;
   readonly os: NodeOs;
@@ -6,15 +6,15 @@ export interface NodeTarget {
   readonly port: number;
   readonly user: string;
   readonly become: "sudo" | "none";
-  /** `ssh2`: in this process, unless a certificate needs the program `ssh` as well (DESIGN §7). */
+  /** The SSH client to use. `ssh2` runs in this process, but falls back to the `ssh` program for certificates. */
   readonly transport: NodeTransport;
-  /** The node through which this one is reached. */
+  /** The jump host through which this node is reached, or null. */
   readonly jump: NodeTarget | null;
   readonly connectTimeoutMs: number;
-  /** A refused connection is not retried, because the caller paces its own attempts. */
+  /** Disables retries of a refused connection, for callers that pace their own attempts. */
   readonly connectsOnce?: true;
   readonly stepTimeoutMs: number;
-  /** The longest that it may hold a place in a run (DESIGN §7). */
+  /** The longest time that one visit may occupy a slot of the run. */
   readonly visitTimeoutMs: number;
 }
 

@@ -6,22 +6,26 @@ export const ON_RELEASE = ["keep", "remove"] as const;
 export type OnRelease = (typeof ON_RELEASE)[number];
 
 /**
- * One resource that rollcall created on a node, as the node's own record has it (DESIGN §3.2: what leaves desired
- * state is released). It holds no content and no secret, only what taking the resource away would need.
+ * An entry in a node's list of resources that rollcall created. It has no content or secrets, only what is needed to
+ * remove the resource once it is no longer declared.
  */
 export interface OwnedResource {
   readonly role: string;
   readonly type: ResourceTypeName;
   readonly id: string;
-  /** The rest of the record that says it is gone, as a manifest would write it; null: it cannot be taken away. */
+  /** The manifest fields that declare the resource absent, or null if it cannot be removed. */
   readonly removal: Readonly<Record<string, string>> | null;
-  /** What becomes of it when it leaves desired state, as its role said at the last visit: by then the role may be gone. */
+  /**
+   * Whether to keep or remove the resource once it is undeclared. It is stored because the role may be deleted by then.
+   */
   readonly on_release: OnRelease;
-  /** The first release wrote this entry, without `on_release`. It reads as `keep` until {@link withOnRelease} has resolved it. */
+  /**
+   * Set if 0.1.0 wrote this entry without `on_release`. It counts as `keep` until {@link withOnRelease} resolves it.
+   */
   readonly unresolved?: true;
 }
 
-/** Gives each entry of the first release the `on_release` of its role. The next change on the node stores the result. */
+/** Fills in `on_release` from the role for entries that 0.1.0 wrote. The next change on the node stores the result. */
 export function withOnRelease(owned: OwnedFact, onReleaseOf: (role: string) => OnRelease): OwnedFact {
   if (!owned.resources.some(({ unresolved }) => unresolved)) return owned;
   const resources = owned.resources.map(({ unresolved, ...entry }) =>
@@ -30,27 +34,30 @@ export function withOnRelease(owned: OwnedFact, onReleaseOf: (role: string) => O
   return { ...owned, resources };
 }
 
-/** What a node's record says. It comes from a node: whoever acts on it reads `removal` with the type's own schema first. */
+/**
+ * A node's list of managed resources. It is untrusted, so validate `removal` with the type's schema before acting on
+ * it.
+ */
 export interface OwnedFact {
   readonly resources: readonly OwnedResource[];
-  /** Lines that are no entry of ours and are not believed. */
+  /** The number of invalid lines that were ignored. */
   readonly rejected: number;
 }
 
-/** What a run makes of the record: a list before its first step and one after its last. */
+/** An update to a node's list of managed resources, with one version for before the steps and one for after. */
 export interface OwnedChange {
-  /** The file has lines that this build cannot use, so it is saved before it is rewritten. */
+  /** Set if the file has lines that this build cannot parse, so that it is backed up before it is rewritten. */
   readonly hasUnreadable?: true;
-  /** On the disk before anything is done, so that a run that is cut off leaves nothing behind that is not recorded. */
+  /** The list written before the first step, so that an interrupted run leaves no unrecorded resource behind. */
   readonly before: readonly OwnedResource[];
   readonly after: readonly {
     readonly resource: OwnedResource;
-    /** Kept in the record only if that step of the run was done, or only if it was not; null: always. */
+    /** Keeps the entry only if the given step was done, or was not done. Null keeps it unconditionally. */
     readonly only: { readonly step: number; readonly done: boolean } | null;
   }[];
 }
 
-/** More than any node has; what a node sends beyond it is not read. */
+/** The maximum number of entries read from a node's list of managed resources, far above any real need. */
 export const OWNED_LIMIT = 10_000;
 
 export const ownedResourceSchema = z

@@ -1,4 +1,7 @@
-/** A read-only query that a resource type defines for itself. It is part of rollcall, never text of a repository. */
+/**
+ * A read-only query that a resource type defines for itself. Its script is part of rollcall and never comes from a
+ * fleet repository.
+ */
 export interface Probe {
   readonly name: string;
   /**
@@ -10,7 +13,7 @@ export interface Probe {
 
 export interface ProbeQuery {
   readonly probe: Probe;
-  /** Must not contain control characters. */
+  /** The key passed to the probe, which must not contain control characters. */
   readonly key: string;
 }
 
@@ -20,7 +23,7 @@ export function probeKey({ probe, key }: ProbeQuery): string {
 
 export type ProbeAnswers = ReadonlyMap<string, readonly string[]>;
 
-/** The lines that the probe reported for this key. */
+/** Returns the lines that a probe reported for the query's key. */
 export function answerTo(query: ProbeQuery, facts: { readonly probes?: ProbeAnswers }): readonly string[] {
   return facts.probes?.get(probeKey(query)) ?? [];
 }

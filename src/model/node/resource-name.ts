@@ -5,14 +5,14 @@ interface ResourceKey {
   readonly id: string;
 }
 
-/** Of an item of a report. */
+/** Returns the display name of a drift item's resource. */
 export function itemName(item: { readonly resource: ResourceKey; readonly declared?: unknown }): string {
   return resourceName(item.resource, item.declared);
 }
 
 /**
- * What a resource is on its node, `file:/etc/motd`, `systemd_unit:caddy.service`, from the record that declares it: people
- * are never shown an id in its place, which the author chose. A record that says nothing is called by its id.
+ * Returns a resource's display name, such as `file:/etc/motd`, from its declaration. The id is used only as a fallback,
+ * because its author can choose a misleading one.
  */
 export function resourceName({ type, id }: ResourceKey, declared: unknown): string {
   const record =
@@ -30,7 +30,10 @@ export function resourceName({ type, id }: ResourceKey, declared: unknown): stri
   return name === undefined ? id : `${type}:${name}${user === null ? "" : ` of ${user}`}`;
 }
 
-/** Whether a file below /etc is a unit's configuration, as far as names tell. `file`: what the resource is. */
+/**
+ * Guesses from their names whether a file under /etc configures a systemd unit. `file` is a name such as
+ * `file:/etc/x.conf`.
+ */
 export function isConfigurationOf(unit: string, file: string): boolean {
   const stem = unit.replace(/(@.*)?\.\w+$/, "");
   return file === `file:/etc/${stem}.conf` || file.startsWith(`file:/etc/${stem}/`);

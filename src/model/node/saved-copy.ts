@@ -4,30 +4,33 @@ export interface Overwrite {
   /** The checksums that the file may have afterwards. */
   readonly sums: readonly string[];
   /**
-   * When its content is saved first. `foreign`: unless rollcall or a package wrote it. `edited`: only if it changed after
-   * rollcall wrote it. `never`: this run produced it. `preserved`: the new content includes it, so nothing is lost.
+   * When to back up the file first. `foreign`: unless rollcall or a package wrote it. `edited`: only if it changed
+   * after rollcall wrote it. `never`: this run produced it. `preserved`: not needed, because the new content includes
+   * the old.
    */
   readonly saves: "foreign" | "edited" | "never" | "preserved";
 }
 
-/** A file whose content a run found it had not written, and what became of that content. */
+/** A file that a run overwrote although rollcall had not written its content, and the backup made of it. */
 export interface SavedCopy {
   readonly path: string;
-  /** False if the node has no record of what rollcall last wrote there. */
+  /** Whether the file was edited after rollcall wrote it. False if the node has no record of an earlier write. */
   readonly isEdit: boolean;
-  /** Where the copy is on the node; null if none was kept. */
+  /** The path of the backup on the node, or null if none was made. */
   readonly copy: string | null;
   readonly skipped: "too-large" | "run-limit" | null;
 }
 
 export const COPY_LIMITS = { fileMiB: 10, runFiles: 200, runMiB: 50, runs: 20, totalMiB: 200 } as const;
 
-/** Starts every description. The log recognizes its entries by it, because no name of a resource has a space there. */
+/**
+ * The prefix of every description of backups. It identifies them in the log, since no resource name starts this way.
+ */
 export const COPIES_PREFIX = "before overwriting, ";
 
 const MAX_NAMED = 5;
 
-/** One line for results and the log; empty if there are no copies. Manual edits come first. */
+/** Describes backup copies in one line, with manual edits first. Returns an empty string if there are none. */
 export function describeCopies(copies: readonly SavedCopy[]): string {
   const sorted = copies.toSorted((one, other) => Number(other.isEdit) - Number(one.isEdit));
   const saved = sorted.filter(({ copy }) => copy !== null);

@@ -1,43 +1,43 @@
 import type { UnitName } from "./node-query.ts";
 
 /**
- * A machine that is only imagined, for plans and simulations: plain Debian with what the manifests take for granted. What a
- * manifest says nothing of is imagined otherwise than the new one wants it, so that whatever might be done is shown.
+ * The initial state of a simulated machine: plain Debian plus what the manifests assume to exist. Anything unknown is
+ * set to differ from the new manifest, so that plans show every possible change.
  */
 export interface SimulatedPrerequisites {
   readonly name: string;
-  /** SHA-256 of its /etc/machine-id; null: one of its own. */
+  /** The SHA-256 of the machine's /etc/machine-id, or null to generate one. */
   readonly machineId: string | null;
   readonly packages: readonly SimulatedPackage[];
-  /** Folders that lead to declared paths, there from the beginning. */
+  /** The parent directories of declared paths, which exist from the start. */
   readonly directories: readonly string[];
-  /** Regular files that are there from the beginning, since something is to take them away. */
+  /** The regular files that exist from the start, because a resource is declared to remove them. */
   readonly files: readonly string[];
-  /** Units whose file neither a manifest nor a package of it brings. */
+  /** The systemd units whose files come from neither a manifest nor one of its packages. */
   readonly units: readonly UnitName[];
-  /** Of all units, those that are up and enabled from the beginning. */
+  /** The units that are running and enabled from the start. */
   readonly running: readonly UnitName[];
   readonly users: readonly string[];
-  /** Of them, those whose own service manager runs. */
+  /** The users whose systemd user instance is running. */
   readonly managers: readonly string[];
   readonly groups: readonly string[];
 }
 
 export interface SimulatedPackage {
-  /** As a manifest names it, with its architecture if it does. */
+  /** The package name as written in a manifest, including any architecture. */
   readonly name: string;
-  /** What apt has beside the one that nobody named. */
+  /** The versions that apt offers in addition to the default one. */
   readonly versions: readonly string[];
-  /** Units that come with it. */
+  /** The systemd units that the package installs. */
   readonly units: readonly UnitName[];
   readonly installed: boolean;
 }
 
-/** Version of an imagined package of which no manifest names one. Older than all, and never shown. */
+/** The version of a simulated package that no manifest pins. It sorts before all real versions and is never shown. */
 export const SIMULATED_VERSION = "0~imagined";
 
-/** What goes wrong in a simulation. */
+/** A fault to inject into a simulation. */
 export type SimulatedFault =
-  /** The first step about `resource`, or of all, fails. */
+  /** Fails the first step for `resource`, or the very first step if `resource` is null. */
   | { readonly kind: "fails"; readonly node: string; readonly resource: string | null }
   | { readonly kind: "unreachable" | "slow" | "drops-link"; readonly node: string };

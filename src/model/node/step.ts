@@ -1,27 +1,27 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import type { FileContent } from "../file-content.ts";
 
-/** Text that somebody wrote for a shell of the node (DESIGN §3.3), and what it finds there. */
+/** A user-supplied shell command to run on a node, with its environment. */
 export interface StepText {
   readonly run: string;
   readonly shell: "sh" | "bash";
-  /** Login that runs it; null: root. */
+  /** The user to run as, or null for root. */
   readonly runAs: string | null;
-  /** `$PARCEL`, and the name of its folder `$STATE`. */
+  /** The value of `$PARCEL`, which also names the directory `$STATE`. */
   readonly parcel: string;
-  /** `$NODE`. */
+  /** The value of `$NODE`. */
   readonly node: string;
-  /** `$PAYLOAD`; null: it ships nothing. */
+  /** The files available under `$PAYLOAD`, or null if the parcel ships none. */
   readonly payload: Payload | null;
 }
 
-/** Files that a node has before a step that may name them, under a folder called after the digest. */
+/** Files that are uploaded to a node before a step runs, into a directory named after their digest. */
 export interface Payload {
   readonly digest: string;
   readonly files: readonly { readonly name: string; readonly content: FileContent }[];
 }
 
-/** null: there are no files. */
+/** Builds a payload from files, or returns null if there are none. */
 export function payloadOf(files: Payload["files"]): Payload | null {
   if (files.length === 0) return null;
   const lines = files.map(({ name, content }) => `${content.sha256} ${name}`).sort();

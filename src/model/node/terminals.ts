@@ -1,12 +1,15 @@
-/** One tmux server a node shows its agents; each agent is a service of its own (DESIGN §3.6). */
+/** The service of the single tmux server that shows a node's agents. Each agent runs as a separate service. */
 export const TERMINALS_SERVICE = "rollcall-agents.service";
 export const TERMINALS_DIRECTORY = "/run/rollcall-agents";
 export const TERMINALS_SOCKET = `${TERMINALS_DIRECTORY}/tmux.sock`;
-/** The login that the server runs as: who has it can type into every agent. */
+/** The user that runs the tmux server. Anyone with this account can type into every agent. */
 export const TERMINALS_USER = "rollcall-tmux";
-/** Before a program: whoever has that login could make its process pass for another program, so root does not run what it runs. */
+/**
+ * A command prefix that switches to the tmux user. That user could disguise a process as another program, so root must
+ * not run what it runs.
+ */
 export const AS_TERMINALS_USER = `setpriv --reuid=${TERMINALS_USER} --regid=${TERMINALS_USER} --clear-groups`;
-/** The server's own session; no agent may be called so. */
+/** The name of the tmux server's own session, which no agent may use. */
 export const HOLDER = "rollcall-holder";
 
 export function agentService(agent: string): string {
@@ -14,19 +17,22 @@ export function agentService(agent: string): string {
 }
 
 export interface Terminals {
-  /** `off`: its service does not run · `silent`: it runs, and nothing answers on the socket · `foreign`: another server does. */
+  /**
+   * The server's state: `off` if its service is stopped, `silent` if the socket does not answer, or `foreign` if
+   * another server answers.
+   */
   readonly server: "on" | "off" | "silent" | "foreign";
   readonly sessions: readonly TerminalSession[];
 }
 
 export interface TerminalSession {
   readonly name: string;
-  /** Id of the fleet that made it; empty: nobody said so. */
+  /** The id of the fleet that created the session, or empty if unknown. */
   readonly fleet: string;
-  /** Invocation of the service that made it. */
+  /** The invocation id of the service that created the session. */
   readonly run: string;
-  /** Of the declaration that it was started with. */
+  /** The digest of the declaration that the session was started with. */
   readonly projection: string;
-  /** How many people look at it. */
+  /** The number of clients attached to the session. */
   readonly attached: number;
 }

@@ -1,31 +1,34 @@
 /**
- * What became of a way back: `undone` · `undo-failed`: some of it did, and the rest is as the visit left it · `stays`: it was not begun,
- * since a package could not come back as it was.
+ * The results of a rollback. `undo-failed` means that it was only partly done. `stays` means that it was not started,
+ * because a package could not be restored.
  */
 export const UNDO_RESULTS = ["undone", "undo-failed", "stays"] as const;
 export type UndoResult = (typeof UNDO_RESULTS)[number];
 
 export interface Undone {
   readonly result: UndoResult;
-  /** The first thing that failed; may be empty. */
+  /** The first error of the rollback, or an empty string. */
   readonly why: string;
 }
 
-/** The last word on a unit's way back, as it lies on the node. */
+/** The latest state of a unit's rollback, as stored on the node. */
 export interface UndoRecord {
   readonly runId: string;
   readonly why: string;
-  /** `armed`: the node goes back unless it is confirmed · `undoing`: it is at it · `confirmed`: it does not. */
+  /**
+   * A result, or `armed` (the node rolls back unless confirmed), `undoing` (in progress) or `confirmed` (the change
+   * stays).
+   */
   readonly state: UndoResult | "armed" | "undoing" | "confirmed";
 }
 
-/** Visits that went well, as their node is told of them. */
+/** A request that tells a node which visits succeeded. */
 export interface ConfirmedVisit {
-  /** Ids of units. */
+  /** The ids of the units to confirm. */
   readonly units: readonly string[];
   readonly runId: string;
-  /** Over a connection of its own: does the node still let somebody in? */
+  /** Whether to use a new connection, which proves that the node still accepts logins. */
   readonly anew: boolean;
-  /** What their ways back need leaves the node. */
+  /** Whether to delete the units' rollback data from the node. */
   readonly forget: boolean;
 }

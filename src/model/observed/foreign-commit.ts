@@ -1,6 +1,6 @@
-/** A commit of the record that nobody signed who may write it. */
+/** A commit on an observed branch that is not signed by an allowed writer. */
 export interface ForeignCommit {
   readonly commit: string;
-  /** Why it counts for nothing, in one line. */
+  /** A one-line reason why the commit is ignored. */
   readonly why: string;
 }

@@ -9,7 +9,7 @@ interface Files {
   read(path: string): string | undefined;
 }
 
-/** New text by path. A null deletes the file. */
+/** New file contents, keyed by path. A null value deletes the file. */
 type Writes = ReadonlyMap<string, string | null>;
 
 /** Describes the first file of a newer build that forbids writing to `paths`, or returns null. */
@@ -31,7 +31,7 @@ function schemaOf(path: string): z.ZodType | null {
   return path.startsWith("nodes/") && path.endsWith("/state.json") ? nodeStateSchema : nodeReportSchema;
 }
 
-/** The format of the observed branch after `writes`: the highest that was ever written to it. */
+/** Returns the format of the observed branch after `writes`, which is the highest format ever written to it. */
 export function branchFormat(files: Files, writes: Writes): number {
   let format = declaredFormat(parseJson(files.read(FLEET_STATE_FILE)));
   for (const [path, text] of writes) {
@@ -46,7 +46,7 @@ export function branchFormat(files: Files, writes: Writes): number {
 export function withBranchFormat(files: Files, writes: Writes): Writes {
   const format = branchFormat(files, writes);
   const fleet = parseJson(writes.get(FLEET_STATE_FILE) ?? files.read(FLEET_STATE_FILE) ?? "{}");
-  // A corrupt fleet.json already stops every build, and has to stay until somebody restores it.
+  // A corrupt fleet.json already stops every build, and must stay untouched until an operator restores it.
   if (typeof fleet !== "object" || declaredFormat(fleet) === format) return writes;
   return new Map([...writes, [FLEET_STATE_FILE, `${stableJson({ ...fleet, v: format }, 1)}\n`]]);
 }

@@ -3,46 +3,52 @@ import { count, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { formatVersion } from "./stored-format.ts";
 
 /**
- * The process that holds the lock, as only its own machine can judge it: a number means a process only within one boot
- * and one namespace of numbers, and numbers are given out again, hence the moment at which it began.
+ * Identifies the process that holds the lock, for use on its own machine. A pid is unique only within one boot and pid
+ * namespace, and can be reused, so the start time is included.
  */
 export const lockProcessSchema = z.strictObject({
   boot: label,
   namespace: label,
   pid: count,
-  /** Clock ticks since boot. */
+  /** The process's start time, in clock ticks since boot. */
   began: label,
 });
 export type LockProcess = z.output<typeof lockProcessSchema>;
 
 /**
- * What `observed-lock` holds (DESIGN §4). The epoch rises with each holder, never falls, and outlives the holder: it is
- * the fencing token on nodes. Times are the holder's clock's; a holder that is taken over from notices by the ref itself.
+ * The fleet lock, stored on the `observed-lock` branch. Its epoch increases with each holder and serves as the fencing
+ * token on nodes. Times come from the holder's clock. A holder detects a takeover from the ref itself.
  */
 export const lockRecordSchema = z.strictObject({
   v: formatVersion,
   epoch: z.int().min(1),
-  /** null: free. */
+  /** The holder of the lock, or null if it is free. */
   holder: label.nullable(),
   run_id: label,
   taken_at: storedTime,
   expires_at: storedTime,
-  /** Why it was taken from somebody who had not released it; null: it was free. */
+  /** Why the lock was taken from a holder that had not released it, or null if it was free. */
   taken_over: storedMessage.nullable(),
-  /** Tells one acquisition from every other one, also of two runs that were given the same name. */
+  /** A unique token for this acquisition, which distinguishes even two runs with the same id. */
   token: label.optional(),
-  /** Rises with each write: every push then moves the ref, so that the remote itself compares it with what it was. */
+  /**
+   * A counter that increases with each write, so that every push moves the ref and the remote checks its previous
+   * value.
+   */
   serial: count.optional(),
-  /** Milliseconds for which the run left it without a process of its own, for whoever carries the run on; left out: it did not. */
+  /**
+   * How many milliseconds the lock stays reserved for a later process that continues the run. Absent if it was not
+   * handed over.
+   */
   left_for: count.optional(),
-  /** Left out where the machine cannot tell; null: nobody holds it. */
+  /** The holding process. Null if there is none, and absent if the machine cannot identify processes. */
   process: lockProcessSchema.nullable().optional(),
 });
 export type LockRecord = z.output<typeof lockRecordSchema>;
 
 export interface LockHolder {
-  /** Empty: nobody can say. */
+  /** The id of the run that holds the lock, or empty if unknown. */
   readonly runId: string;
-  /** RFC 3339: until then it is at work, unless it says otherwise. */
+  /** When the lease expires unless it is renewed or released, in RFC 3339 format. */
   readonly until: string;
 }

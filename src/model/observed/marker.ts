@@ -4,44 +4,49 @@ import { ON_RELEASE } from "../node/owned-resource.ts";
 import { commitId, count, digest, label, storedMessage, storedTime } from "../recorded-scalar.ts";
 import { unitIdSchema } from "../scalar.ts";
 
-/** How a fact came to be read: seen false before and true after, or true before anything ran (DESIGN §3.3). */
+/**
+ * How a unit came to be verified: rollcall changed the node (`transition`), or the node was correct before anything
+ * ran.
+ */
 export const GRADES = ["transition", "already-true"] as const;
 export type Grade = (typeof GRADES)[number];
 
 /**
- * What came of the last visit: `begun` before its first step, and still so when the run died · `converged` and `differs` as the
- * second observation said · `released` when nothing of the unit is left to do there.
+ * The results of a visit. `begun` is stored before the first step, and remains if the run dies. `converged` and
+ * `differs` come from reading the node afterwards. `released` means that the unit is no longer managed there.
  */
 export const RESULTS = ["begun", "converged", "differs", "released"] as const;
 
-/** Where a node answered: address, port and jump host. */
+/** The address, port and jump host at which a node answered. */
 export const nodeAddress = z.string().max(400);
 
-/** What a node proved of one unit: read by rollcall after the last step of a visit. */
+/** The verified state of one unit on a node, as read after the last step of a visit. */
 const proofSchema = z.strictObject({
-  /** What was asked of the node: of a role its rendered resources (DESIGN §3.2). */
+  /** The digest of what was applied to this node. For a role, it covers the rendered resources. */
   digest,
-  /** Names the rollout: of a role its manifest and files. */
+  /** The digest that identifies the rollout. For a role, it covers the manifest and its files. */
   unit_digest: digest,
-  /** All that the unit asked of its nodes then: another node that proved the same spec counts as its canary. */
+  /**
+   * The digest of what the unit required of all its nodes. Another node verified with the same spec counts as a canary.
+   */
   spec: digest,
-  /** Of a role: its `version` then. */
+  /** The role's `version` at that time, or null for other units. */
   version: count.nullable(),
   at: storedTime,
   run_id: label,
-  /** The commit that was applied; null: it was never merged. */
+  /** The commit that was applied, or null for unmerged changes. */
   commit: commitId.nullable(),
   grade: z.enum(GRADES),
-  /** What the proof read, in a few words; secrets are masked. */
+  /** A short summary of what was verified, with secrets masked. */
   evidence: storedMessage,
-  /** Of a role: its resources then, so that a plan can say what leaves (DESIGN §3.2). */
+  /** The role's resources at that time, so that a later plan can list those that are removed. */
   resources: z.array(
     z.strictObject({
       type: storedTypeName,
       id: z.string().min(1).max(4200),
-      /** What taking it away would be; null: it cannot be. See `OwnedResource`. */
+      /** The fields needed to remove the resource, or null if it cannot be removed. See `OwnedResource`. */
       removal: z.record(z.string().max(64), z.string().max(4200)).nullable(),
-      /** What becomes of it when it leaves, by the node's own record of what rollcall made; null: it was only adopted. */
+      /** Whether the resource is kept or removed once undeclared, or null if it existed before rollcall managed it. */
       on_release: z.enum(ON_RELEASE).nullable(),
     }),
   ),
@@ -49,33 +54,39 @@ const proofSchema = z.strictObject({
 export type Proof = z.output<typeof proofSchema>;
 
 /**
- * The last word on one unit on one node (DESIGN §3.4). Only visits write it; a look without a visit can cast doubt on it, never
- * replace it. What was proved last stays readable through every result.
+ * The latest result of one unit on one node. Only visits write a marker; a check can cast doubt on it but never
+ * replaces it. The last verified state is kept whatever the result.
  */
 export const markerSchema = z.strictObject({
   unit: unitIdSchema,
   result: z.enum(RESULTS),
-  /** What this visit asked of the node. */
+  /** The digest that this visit tried to apply. */
   digest,
   address: nodeAddress,
-  /** SHA-256 of the node's /etc/machine-id; null where it has none. */
+  /** The SHA-256 of the node's /etc/machine-id, or null if it has none. */
   machine_id: digest.nullable(),
-  /** Another node that was reached at this address since: what is there now is said there. null: none. */
+  /**
+   * The name of another node that was later reached at this address, which makes this marker unreliable. Null if there
+   * is none.
+   */
   visited_as: label.nullable(),
   run_id: label,
   at: storedTime,
-  /** Units on which what is there of it may rest, so that they leave after it; left out: none. */
+  /** The units that this one may depend on, which must be released after it. Absent if there are none. */
   requires: z.array(unitIdSchema).optional(),
   /** Roles for which this change took the node out of service. Recorded before `drain.out`, and removed after `drain.in`. */
   drained: z.array(label).optional(),
-  /** How many different changes in a row failed here. */
+  /** The number of consecutive distinct changes that failed on this node. */
   failures: count,
-  /** null: nothing of it was ever proved here. */
+  /** The last verified state, or null if the unit was never verified on this node. */
   proved: proofSchema.nullable(),
 });
 export type Marker = z.output<typeof markerSchema>;
 
-/** Names a marker among all that stood in its place: a look says which one it was held against. */
+/**
+ * Returns an id that distinguishes a marker from its predecessors. Reports use it to say which marker they were
+ * compared with.
+ */
 export function markerId({ result, run_id }: Pick<Marker, "result" | "run_id">): string {
   return `${result} ${run_id}`;
 }

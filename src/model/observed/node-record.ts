@@ -7,34 +7,37 @@ import { markerSchema, nodeAddress } from "./marker.ts";
 import { mergedPullRequest } from "./rollout-event.ts";
 import { formatVersion } from "./stored-format.ts";
 
-/** `nodes/<ab>/<name>/state.json` on `observed` (DESIGN §4): what the node proved. Changes only when its meaning does. */
+/** The markers of one node, stored as `nodes/<ab>/<name>/state.json` on the `observed` branch. */
 export const nodeStateSchema = z.strictObject({
   v: formatVersion,
   node: name,
   machine_id: digest.nullable(),
-  /** What it was called before: a rename that is taken back leaves no alias. */
+  /** The node's former names, stored because reverting a rename removes the alias from the roster. */
   formerly: z.array(name).optional(),
-  /** By unit, sorted. */
+  /** One marker for each unit, sorted by unit. */
   markers: z.array(markerSchema),
 });
 export type NodeState = z.output<typeof nodeStateSchema>;
 
 /**
- * `nodes/<ab>/<name>/report.json` on `observed`, and `reports/<ab>/<name>.json` on `observed-live`: what differed when the
- * node was last read. Items keep the `discovered_at` of their first sight, and hold no hash of a secret (it is keyed
- * anew each run, so it would be news each time).
+ * A node's drift when it was last read, stored as `nodes/<ab>/<name>/report.json` on `observed` and
+ * `reports/<ab>/<name>.json` on `observed-live`. Items keep their first `discovered_at` and omit hashes of secrets,
+ * which change with each run.
  */
 export const nodeReportSchema = z.strictObject({
   v: formatVersion,
   node: name,
   machine_id: digest.nullable(),
-  /** Where it answered. */
+  /** The address at which the node answered. */
   address: nodeAddress,
-  /** Node digest of each unit that was compared: whose digest is not the marker's differs because desired state changed. */
+  /**
+   * The digest that each unit was compared with. If it is not the marker's, differences come from a change of desired
+   * state.
+   */
   digests: z.record(unitIdSchema, digest),
-  /** Id of the marker that each was held against: a look casts doubt on that one alone, and on none that came after it. */
+  /** The id of the marker that each unit was compared with. The report says nothing about later markers. */
   against: z.record(unitIdSchema, label),
-  /** By profile: the version that its running service said; left out: none did. */
+  /** The version that each running service reported, keyed by profile. Absent if none reported one. */
   versions: z.record(name, label).optional(),
   items: z.array(driftItemSchema),
 });
@@ -42,17 +45,17 @@ export type NodeReport = z.output<typeof nodeReportSchema>;
 
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 
-/** A node's sign of life (DESIGN §4), in `heartbeats.json` of `observed-live`, which has no history. */
+/** The latest contact with a node, stored in `heartbeats.json` on the `observed-live` branch, which has no history. */
 export const heartbeatSchema = z.strictObject({
-  /** The last successful observation; null: never. */
+  /** The time of the last successful observation, or null if there never was one. */
   observed_at: storedTime.nullable(),
-  /** The last attempt and what came of it. */
+  /** The time of the last attempt to contact the node. */
   attempted_at: storedTime,
   outcome: z.enum(outcomes),
   message: storedMessage,
-  /** Since when every attempt failed; null: the last one did not. */
+  /** The start of the current series of failed attempts, or null if the last attempt succeeded. */
   failing_since: storedTime.nullable(),
-  /** What the recheck of a down verdict said last; null: there is no verdict, or it was not asked. */
+  /** The latest recheck of a node that is marked as down, or null if it is not marked or was not rechecked. */
   recheck: z.strictObject({ at: storedTime, passed: z.boolean(), message: storedMessage }).nullable(),
   /** How many consecutive audits found each difference. Only written where `drift.alert_after` is above 1. */
   drift_audits: z.record(z.string().max(4400), z.int().min(1)).optional(),
@@ -67,14 +70,17 @@ export const heartbeatsEnvelopeSchema = heartbeatsSchema.extend({ nodes: z.recor
 /** `fleet.json` before the first reconcile, when it only declares the format of the branch. */
 export const formatOnlySchema = z.strictObject({ v: formatVersion.min(2) });
 
-/** `fleet.json` on `observed`: what was last reconciled (DESIGN §3.1). Set when a run starts. */
+/** The last reconciled commit, stored as `fleet.json` on the `observed` branch when a run starts. */
 export const reconciledSchema = z.strictObject({
   v: formatVersion,
   generation: z.int().min(1),
   commit: z.string().regex(/^[0-9a-f]{40}([0-9a-f]{24})?$/),
-  /** Secrets that the last run did not have: what names them waits. */
+  /** The secrets that the last run lacked. Units that refer to them wait. */
   missing_secrets: z.array(storedMessage).default([]),
-  /** Merged since all was begun that main asked for: the log of whatever begins later has them too. */
+  /**
+   * The pull requests merged since the last time that all due rollouts had started. Rollouts that start later log them
+   * too.
+   */
   pull_requests: z.array(mergedPullRequest).optional(),
 });
 export type Reconciled = z.output<typeof reconciledSchema>;

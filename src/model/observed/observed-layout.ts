@@ -1,13 +1,13 @@
 import { sha256Hex } from "../../kit/digest.ts";
 import { parseUnit } from "../unit.ts";
 
-/** Where things stand on the observed refs (DESIGN §4). Paths are `/` separated. */
+/** The paths of files on the observed branches, always with `/` as the separator. */
 export const FLEET_STATE_FILE = "fleet.json";
 export const BOARD_FILE = "board.md";
 export const METRICS_FILE = "metrics.prom";
 export const HEARTBEATS = "heartbeats.json";
 
-/** Two hex digits of the name's SHA-256, so that no folder of 10,000 nodes becomes one huge tree. */
+/** Returns two hex digits of the name's SHA-256, which spread a large fleet over many small git trees. */
 function shard(node: string): string {
   return sha256Hex(node).slice(0, 2);
 }
@@ -20,12 +20,12 @@ export function nodeReportPath(node: string): string {
   return `nodes/${shard(node)}/${node}/report.json`;
 }
 
-/** On `observed-live`. */
+/** Returns the path of a node's report on the `observed-live` branch. */
 export function liveReportPath(node: string): string {
   return `reports/${shard(node)}/${node}.json`;
 }
 
-/** Folder of a rollout's event segments, one file a run: `rollouts/role/edge/0123456789ab`. */
+/** Returns the directory of a rollout's log, which has one file per run, such as `rollouts/role/edge/0123456789ab`. */
 export function rolloutDirectory(unit: string, digest: string): string {
   const parsed = parseUnit(unit);
   if (parsed === undefined) throw new Error(`${unit} is not a unit`);
@@ -38,7 +38,7 @@ export function segmentPath(unit: string, digest: string, runId: string): string
 
 const OF_NODE = /^(?:nodes\/[^/]+\/([^/]+)\/(?:state|report)\.json|reports\/[^/]+\/([^/]+)\.json)$/;
 
-/** The node that a file of either branch is about. */
+/** Returns the node that a file on either observed branch belongs to, if any. */
 export function nodeOfFile(path: string): string | undefined {
   const [, recorded, live] = OF_NODE.exec(path) ?? [];
   return recorded ?? live;

@@ -5,7 +5,7 @@ import { name, unitIdSchema } from "../scalar.ts";
 import { GRADES, nodeAddress } from "./marker.ts";
 import { formatVersion } from "./stored-format.ts";
 
-/** What an operator may tell a rollout (DESIGN §2, §3.4). */
+/** The commands that an operator can send to a rollout. */
 export const SIGNALS = ["pause", "resume", "cancel", "force", "skip", "rollback", "retry", "approve-canary"] as const;
 export type Signal = (typeof SIGNALS)[number];
 
@@ -18,94 +18,99 @@ export type SkipReason = (typeof SKIP_REASONS)[number];
 
 const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 
-/** What is done on a target: make it so, or let go of what its role left there (DESIGN §3.2, released items). */
+/** A node in a rollout, and whether the unit is applied to it (`converge`) or removed from it (`release`). */
 export const targetSchema = z.strictObject({
   node: name,
   action: z.enum(["converge", "release"]),
-  /** Node digest to be proved; of a release the digest that was proved last. */
+  /** The digest to apply to the node. For a release, the digest that was last verified. */
   digest,
 });
 export type RolloutTarget = z.output<typeof targetSchema>;
 
-/** How the waves came to be, for people; strategies write it (DESIGN §3.4: canary choice explained). */
+/** A strategy's human-readable explanation of how it chose the waves. */
 export const waveReasonsSchema = z.strictObject({
-  /** One sentence on the first wave's nodes. */
+  /** One sentence that explains the choice of the first wave's nodes. */
   canary: storedMessage,
-  /** One sentence on the second canary; `missing` is said loudly everywhere. */
+  /** One sentence that explains the second canary. If `missing` is set, all outputs show it as a warning. */
   second_canary: z.strictObject({ missing: z.boolean(), why: storedMessage }),
-  /** Further loud lines: `--concurrent` with one candidate. */
+  /** Further warnings, such as `--concurrent` with only one candidate. */
   warnings: z.array(storedMessage),
 });
 export type WaveReasons = z.output<typeof waveReasonsSchema>;
 
-/** What main got, and who approved it. */
+/** A pull request that was merged into main, with its approvers. */
 export const mergedPullRequest = z.strictObject({
   number: z.int().min(1),
-  /** As it was merged; null: the forge did not say. */
+  /** The users who approved the merged commit, or null if the forge did not report them. */
   approved_by: z.array(label).nullable(),
-  /** Before its last commit. */
+  /** The users who approved only an earlier commit of the pull request. */
   approved_earlier: z.array(label),
 });
 
 const shared = {
   /** The stored format. It is omitted in format 1. */
   v: formatVersion.optional(),
-  /** Position in the rollout's history over all runs, from 1: given when the event is recorded. */
+  /**
+   * The event's position in the rollout's log across all runs, starting at 1. It is assigned when the event is stored.
+   */
   seq: z.int().min(1),
-  /** By the recorder's clock: for people; never for order. */
+  /** The time by the recording machine's clock. It is for display only, and never used for ordering. */
   at: storedTime,
   run_id: label,
   actor: label,
 };
 
-/** What became of a node in its wave. */
+/** The events that end a node's part in a wave. */
 const ENDS = [
-  /** The run ended before its turn: nothing was done to it. */
+  /** The run ended before it reached the node, which was not changed. */
   z.strictObject({ event: z.literal("node-postponed"), node: name }),
   z.strictObject({ event: z.literal("node-succeeded"), node: name, grade: z.enum(GRADES) }),
   z.strictObject({ event: z.literal("node-failed"), node: name, outcome: z.enum(outcomes), message: storedMessage }),
 ] as const;
 
 /**
- * A look found that other things are changed on the node than the look before it did: all that is not as this rollout applied it.
- * None: it is as applied again. For people; nothing is decided by it.
+ * A check found that a node's drift has changed. `items` lists all current drift from this rollout's version, and is
+ * empty if the drift is gone. The event is informational only.
  */
 const DRIFT_FOUND = z.strictObject({ event: z.literal("drift-found"), node: name, items: z.array(label), more: count });
 
-/** What a visit adds to the log. */
+/** The events that a visit can add to the log. */
 export const nodeEndSchema = z.discriminatedUnion("event", [...ENDS, DRIFT_FOUND]);
 
-/** Every kind of event, without what all share. */
+/** The body of every kind of event, without the shared fields. */
 const BODIES = [
   z.strictObject({
     event: z.literal("created"),
     unit: unitIdSchema,
     digest,
-    /** How often waves were formed for this digest. */
+    /** The number of times that waves have been formed for this digest. */
     round: z.int().min(1),
     generation: z.int().min(1),
-    /** null: it was applied without being merged. */
+    /** The commit that was applied, or null for unmerged changes. */
     commit: commitId.nullable(),
     created_by: label,
     strategy: z.enum(STRATEGY_NAMES),
     targets: z.array(targetSchema),
-    /** Node names; each target in exactly one wave. Only the first is certain: after it they are formed anew (DESIGN §3.4). */
+    /**
+     * The node names of each wave. Every target is in exactly one. Only the first wave is final, as the rest are
+     * recomputed after it.
+     */
     waves: z.array(z.array(name).min(1)),
     reasons: waveReasonsSchema,
     left_out: z.array(z.strictObject({ node: name, reason: z.enum(SKIP_REASONS), detail: storedMessage })),
   }),
-  /** A gate before the rollout was bypassed, by name and for a reason (DESIGN §2, §6): it did more than what was reviewed. */
+  /** An operator bypassed a gate before the rollout, which may therefore do more than was reviewed. */
   z.strictObject({ event: z.literal("escape"), gate: label, reason: storedMessage }),
-  /** What main got since all was begun that it asked for. */
+  /** Lists the pull requests merged since the last time that all due rollouts had started. */
   z.strictObject({ event: z.literal("reviewed"), pull_requests: z.array(mergedPullRequest).min(1) }),
-  /** Waves count from 1. */
+  /** A wave started. Waves are numbered from 1. */
   z.strictObject({ event: z.literal("wave-started"), wave: z.int().min(1) }),
-  /** Recorded before the first step on any node of the wave. */
+  /** A node's visit is about to start. It is recorded before the first step on any node of the wave. */
   z.strictObject({
     event: z.literal("node-started"),
     node: name,
     address: nodeAddress,
-    /** Begins its `machine_id`; null: it has none. */
+    /** The first 12 digits of the node's `machine_id`, or null if it has none. */
     machine: z
       .string()
       .regex(/^[0-9a-f]{12}$/)
@@ -113,7 +118,7 @@ const BODIES = [
   }),
   ...ENDS,
   DRIFT_FOUND,
-  /** Every target is applied: what `revert` goes back to. */
+  /** The unit is applied on every target. `revert` goes back to a version that has this event. */
   z.strictObject({ event: z.literal("completed") }),
   /** An operator opened a stage for the results with this digest, and for the nodes that release the unit. */
   z.strictObject({
@@ -124,22 +129,22 @@ const BODIES = [
     overrides: z.boolean(),
   }),
   z.strictObject({ event: z.literal("superseded"), by: storedMessage }),
-  /** An operator takes back what was signalled, and every failure with it: `rollout start` (DESIGN §3.4). */
+  /** An operator ran `rollout start`, which clears all earlier signals and failures. */
   z.strictObject({ event: z.literal("start-requested"), reason: storedMessage.nullable() }),
-  /** The run ended and left the rollout running: the next one goes on. */
+  /** The run ended before the rollout finished, and the next run continues it. */
   z.strictObject({ event: z.literal("run-ended"), reason: z.enum(["budget", "interrupted", "lock-lost"]) }),
   z.strictObject({
     event: z.literal("signal"),
     signal: z.enum(SIGNALS),
-    /** Of `skip` and `retry`: of which nodes; empty: of all that it can mean. */
+    /** The nodes that a `skip` or `retry` applies to. Empty means all eligible nodes. */
     nodes: z.array(name),
     reason: storedMessage.nullable(),
-    /** Of `resume`: the fact that was already true counts (DESIGN §3.3). */
+    /** For `resume`, whether a change that was already in place counts as verified. */
     accept_already_true: z.boolean(),
   }),
 ] as const;
 
-/** One line of a rollout's event log, which is the audit trail (DESIGN §3.4). */
+/** One line of a rollout's event log, which is also its audit trail. */
 export const rolloutEventSchema = z.discriminatedUnion(
   "event",
   BODIES.map((body) => body.extend(shared)) as unknown as typeof BODIES,
@@ -153,5 +158,5 @@ export type RolloutEvent = Body & {
   readonly run_id: string;
   readonly actor: string;
 };
-/** Before it is recorded: its place in the history is not known yet. */
+/** An event that is not stored yet, and so has no sequence number. */
 export type NewRolloutEvent = Body & Omit<RolloutEvent, keyof Body | "seq">;

@@ -10,24 +10,27 @@ const outcomes = Object.keys(OUTCOMES) as [OutcomeCode, ...OutcomeCode[]];
 
 const nodeClaimSchema = z.strictObject({
   node: name,
-  /** As it stands after the wave; null: there is none, and nothing was begun. */
+  /** The node's marker after the wave, or null if it has none and nothing was started. */
   marker: markerSchema.nullable(),
-  /** What it answered last, and of which units that says nothing; null: it was not read. */
+  /** The node's latest report and the units that it did not compare, or null if the node was not read. */
   look: z.strictObject({ report: nodeReportSchema, not_compared: z.array(unitIdSchema) }).nullable(),
-  /** null: it was not tried. */
+  /** The node's outcome, or null if it was not attempted. */
   outcome: z.strictObject({ node: name, outcome: z.enum(outcomes), message: storedMessage }).nullable(),
   ends: z.array(nodeEndSchema).max(10),
 });
 export type NodeClaim = z.output<typeof nodeClaimSchema>;
 
-/** What a process says of the part of a wave that it was handed (decision 034). It comes from outside, as a node's answer does. */
+/**
+ * The results that a shard job reports for its part of a wave (docs/decisions/034). They are untrusted, like a node's
+ * output.
+ */
 export const shardClaimSchema = z.strictObject({
   v: z.literal(1),
   run_id: label,
   epoch: z.int().min(1),
   unit: unitIdSchema,
   digest,
-  /** What cannot be read of one node, such as what it made too long, says nothing of the others. */
+  /** The results per node. An invalid entry, such as an oversized one, is dropped without affecting the others. */
   nodes: z.array(z.unknown()).transform((all) => all.flatMap((one) => nodeClaimSchema.safeParse(one).data ?? [])),
 });
 export type ShardClaim = z.output<typeof shardClaimSchema>;

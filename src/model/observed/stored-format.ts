@@ -13,7 +13,10 @@ export const formatVersion = z.int().min(1).max(NEWEST_FORMAT);
 
 export const UPDATE_HINT = "update rollcall everywhere it writes this record";
 
-/** The oldest format that can hold the document. Writing that one keeps older builds working until the fleet uses a newer feature. */
+/**
+ * Returns the oldest format that can hold a document. Writing it keeps older builds working until the fleet uses a
+ * newer feature.
+ */
 export function formatNeededBy(kind: keyof typeof FORMAT_1, document: object): number {
   const index = RELEASED_FORMATS.findIndex((format) => {
     const fits = (value: unknown): boolean => format[kind].safeParse(value).success;
@@ -23,7 +26,7 @@ export function formatNeededBy(kind: keyof typeof FORMAT_1, document: object): n
   return index === -1 ? NEWEST_FORMAT : index + 1;
 }
 
-/** The format that a document declares. Format 1 has no `v` in events and in the files on nodes. */
+/** Returns the format that a document declares. Format 1 has no `v` in events or in the files on nodes. */
 export function declaredFormat(document: unknown): number {
   const isMarked = typeof document === "object" && document !== null && "v" in document;
   return isMarked && typeof document.v === "number" ? document.v : 1;
@@ -36,8 +39,8 @@ interface SchemaIssue {
 }
 
 /**
- * Why a document must come from a newer build, or null if it is valid or merely corrupt. It is newer if it says so, or if unknown keys
- * and values are its only `issues`.
+ * Returns why a document must come from a newer build, or null if it is valid or merely corrupt. It is newer if it
+ * declares a higher format, or if unknown keys and values are its only `issues`.
  */
 export function newerBecause(document: unknown, issues: readonly SchemaIssue[] = []): string | null {
   const format = declaredFormat(document);

@@ -5,7 +5,7 @@ export const SECRETS_DIRECTORY = "roster/secrets/";
 export const RECIPIENTS_FILE = `${SECRETS_DIRECTORY}recipients`;
 export const SECRET_NAME = /^[A-Za-z0-9][\w-]{0,99}$/;
 
-/** The reason of a finding: the run has a value of a secret that the node had before its current one. */
+/** The drift reason for a run that has an older value of a secret than the node does. */
 export const STALE_SECRET = "stale-secret";
 
 export function secretFile(name: string): string {

@@ -3,7 +3,10 @@ import { sha256Hex } from "../../kit/digest.ts";
 const PRIVATE_KEY =
   /(-----BEGIN [A-Z0-9 ]*PRIVATE KEY[A-Z ]*-----\r?\n(?:[ \t]*[\w-]+: .*\r?\n)*(?:\r?\n)?)((?:[ \t]*[A-Za-z0-9+/=]+\r?\n)+)/g;
 
-/** Only lines of base64 are hidden, so that a forged header cannot keep a script from a reviewer. */
+/**
+ * Hides the bodies of PEM private keys in a text. Only base64 lines are hidden, so that a forged header cannot hide a
+ * script from a reviewer.
+ */
 export function withoutPrivateKeys(text: string): string {
   return text.replace(
     PRIVATE_KEY,

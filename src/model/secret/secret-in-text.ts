@@ -2,15 +2,14 @@ import { secretReason } from "./secret.ts";
 
 /** A line of a text that looks like a secret. */
 export interface SecretLine {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
   readonly reason: string;
 }
 
 /**
- * The first line of a text that looks like a secret, by the rule `inline-secret` applied to `name = value`, `name: value`
- * and `name value`, and to each word by itself; null: none does. For text that somebody is about to be shown, so it errs
- * on the side of seeing one.
+ * Returns the first line that looks like a secret, or null. It applies the `inline-secret` rule to name-value pairs and
+ * to single words. It is meant for text about to be displayed, so it prefers false positives.
  */
 export function secretInText(text: string): SecretLine | null {
   let line = 0;
@@ -37,16 +36,16 @@ function secretInLine(line: string): string | null {
   );
 }
 
-/** Forms that are secrets in a file and would be odd in the value of a variable. */
+/** Detects password hashes and web tokens, which appear in files but rarely in variables. */
 function formReason(word: string): string | null {
   if (/^[^:]{0,64}:?\$(1|2[aby]?|5|6|7|y|gy)\$[./A-Za-z0-9$=,-]{20}/.test(word)) return "the value is a password hash";
   return /^eyJ[A-Za-z0-9_-]{10,2048}\.eyJ[A-Za-z0-9_-]{10}/.test(word) ? "the value is a web token" : null;
 }
 
-/** Names and values longer than this are not read as such, characters. */
+/** The maximum lengths, in characters, of a name and a value in a name-value pair. */
 const NAME_LIMIT = 120;
 const VALUE_LIMIT = 4096;
-/** `Environment=DB=x:y`: so many signs of a line are taken for the one between a name and its value. */
+/** How many `=` or `:` characters of a line are tried as the separator, for lines such as `Environment=DB=x:y`. */
 const MAX_PAIRS = 8;
 
 interface Pair {
@@ -54,7 +53,10 @@ interface Pair {
   readonly value: string;
 }
 
-/** `db.password: x`, `export API-KEY="x"`, `requirepass x`: names as environment variables would be called. */
+/**
+ * Extracts name-value pairs from lines such as `db.password: x` or `requirepass x`, with names in the style of
+ * environment variables.
+ */
 function pairs(line: string): readonly Pair[] {
   const trimmed = line.trim();
   if (trimmed.length > NAME_LIMIT + VALUE_LIMIT) return [];

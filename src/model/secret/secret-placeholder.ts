@@ -1,4 +1,4 @@
-/** Stands for a secret wherever people see what refers to it. The same reference has the same one. */
+/** Returns the text that is displayed in place of a secret. The same reference always gives the same text. */
 export function secretPlaceholder(reference: string): string {
   return `value of ${reference}`;
 }

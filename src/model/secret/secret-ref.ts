@@ -2,39 +2,47 @@ import * as z from "zod";
 import { ENVIRONMENT_NAME } from "../../kit/environment-file/environment-name.ts";
 import { managedSecret } from "./managed-secret.ts";
 
-/** Where the value of a secret comes from; the repository holds only this (host-state §2, DESIGN §3.2). */
+/** A reference to the source of a secret. The repository contains only this reference, not the value. */
 export interface SecretRef {
   readonly scheme: SecretScheme;
-  /** `env`: a variable's name. `file`: a path below the folder of secrets. `age`: one below the repository. */
+  /** A variable name for `env`, a path in the secrets directory for `file`, or a name or repository path for `age`. */
   readonly target: string;
 }
 
 export const SECRET_SCHEMES = ["env", "file", "age"] as const;
 export type SecretScheme = (typeof SECRET_SCHEMES)[number];
 
-/** All that a reference may name (DESIGN §3); what is encrypted for the runner's own key, `age:`, needs no leave. */
+/**
+ * The sources that secret references may use. `age:` references need no permission, since they are encrypted for the
+ * runner's key.
+ */
 export interface SecretReach {
-  /** Variables of the runner. */
+  /** The allowed environment variables of the runner. */
   readonly env: readonly string[];
-  /** Absolute; null: there are no files of secrets. */
+  /** The absolute path of the secrets directory, or null if file secrets are not allowed. */
   readonly folder: string | null;
 }
 
-/** Credentials of the controller and of what runs it: with one of them a line of a role could hand the fleet to a node. */
+/**
+ * Matches the credentials of the controller and its CI runner. A role that could read them could give a node control of
+ * the fleet.
+ */
 const OWN_VARIABLE = /^(ROLLCALL|GITHUB|GH|ACTIONS|RUNNER|INPUT|GIT|SSH)_/i;
 
-/** The name of a variable that a role may have. */
+/** The name of an environment variable that a role may use as a secret. */
 export const secretVariable = z
   .string()
   .regex(ENVIRONMENT_NAME, "must name an environment variable, such as API_TOKEN")
   .refine((name) => !OWN_VARIABLE.test(name), "must not name a variable of rollcall, GitHub, git or SSH");
 
-/** As it was written, `env:API_TOKEN`: what digests, plans and reports carry instead of a value. */
+/**
+ * Formats a reference as written, such as `env:API_TOKEN`. Digests, plans and reports use this instead of the value.
+ */
 export function secretRefText({ scheme, target }: SecretRef): string {
   return `${scheme}:${target}`;
 }
 
-/** The scalar of `secret_ref:`. Its complaints do not repeat what was written, which may be the secret itself. */
+/** Parses the value of `secret_ref`. Error messages never repeat the input, which may be the secret itself. */
 export const secretRef = z
   .string()
   .transform((written, context): SecretRef => {
@@ -51,7 +59,7 @@ function isScheme(word: string): word is SecretScheme {
   return (SECRET_SCHEMES as readonly string[]).includes(word);
 }
 
-/** What is wrong with a target; null when nothing is. */
+/** Validators for each scheme, which return an error message or null. */
 const PROBLEMS: Readonly<Record<SecretScheme, (target: string) => string | null>> = {
   env(name) {
     if (!ENVIRONMENT_NAME.test(name)) return "must name an environment variable, such as env:API_TOKEN";

@@ -1,7 +1,6 @@
 /**
- * The rule `inline-secret` (host-state §2, DESIGN §3.2): a value written in the repository under a name that says secret,
- * or in a form that only secrets have. A path, a URL without a password, an empty value and a switch are not secrets,
- * whatever their name: `TOKEN_FILE: /run/token`, `AUTH_ENABLED: "true"`.
+ * Implements the `inline-secret` rule: returns why a value looks like a secret from its name or form, or null. Paths,
+ * URLs without a password, empty values and booleans never count, as in `TOKEN_FILE: /run/token`.
  */
 export function secretReason(name: string, value: string): string | null {
   const form = FORMS.find(({ pattern }) => pattern.test(value));
@@ -11,7 +10,10 @@ export function secretReason(name: string, value: string): string | null {
   return `its name contains ${word}`;
 }
 
-/** Whether a name only sounds like a secret. The value counts too, because `PROXY_PASS` may also be the password of a proxy. */
+/**
+ * Returns whether a name only sounds like a secret. The value matters too, because `PROXY_PASS` may also be a proxy's
+ * password.
+ */
 export function isOrdinarySetting(name: string, value: string): boolean {
   return ORDINARY_SETTINGS.some((setting) => setting.name.test(name) && setting.value.test(value));
 }
