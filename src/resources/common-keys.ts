@@ -3,10 +3,7 @@ import type { ResourceTypeName } from "../model/node/drift-item.ts";
 import { resourceName } from "../model/node/resource-name.ts";
 import { boolean } from "../model/scalar.ts";
 
-/**
- * A stable identifier within a role's manifest, one line of text; every type fills in `type:name-or-path` when none is
- * written (DESIGN §3.2).
- */
+/** The schema of a resource's `id`, which is unique within its role and defaults to `type:name-or-path`. */
 const resourceId = z
   .string()
   .max(4200)
@@ -14,7 +11,7 @@ const resourceId = z
   .optional()
   .describe("Name of the resource within its role. Default: type and name or path, such as `file:/etc/motd`.");
 
-/** On which nodes of the role it is asked for; `desired` takes it off the record, which says what is asked. */
+/** The schema of `only`, which limits a resource to some nodes. The loader strips this key from the resource. */
 export const onlyFor = z
   .array(z.string().min(1))
   .min(1, "must name a node or a selector")
@@ -38,7 +35,7 @@ const unitNames = z
   .array(z.string().regex(/^[\w:.\\@-]+\.[a-z]+$/, "must be a full unit name such as nginx.service"))
   .optional();
 
-/** The keys that every type of a role has. */
+/** The keys common to all resource types. */
 export const commonKeys = {
   id: resourceId,
   confirm,
@@ -49,7 +46,10 @@ export const commonKeys = {
   reloads: unitNames.describe("Units to reload when it changes, under the same rule."),
 };
 
-/** The last step of a type's schema: a resource without an id is called after what it is. */
+/**
+ * Fills in a missing `id` from the resource's type and its name or path. Every resource schema ends with this
+ * transform.
+ */
 export function withDefaultId<W extends { readonly type: ResourceTypeName; readonly id?: string | undefined }>(
   written: W,
 ): W & { readonly id: string } {
@@ -80,7 +80,7 @@ export function hasNoPassword(url: string): boolean {
   return !/^\w+:\/\/[^/@]*:[^/@]*@/.test(url);
 }
 
-/** Plans and reports show it, so it must not hold credentials. */
+/** The schema of a URL that appears in plans and reports, and therefore must not contain a password. */
 export const publicUrl = z
   .string()
   .max(2000)

@@ -10,121 +10,127 @@ import type { MemoryNode } from "../simulation/memory-node.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 import type { ResourceDocs } from "./resource-docs.ts";
 
-/** The record of a resource as the manifest declares it, defaults filled in (host-state §2). */
+/** A resource's declaration from a role manifest, with defaults filled in. */
 export interface ResourceSpec {
   readonly type: ResourceTypeName;
   readonly id: string;
-  /** Its change may cut the way in, whatever it looks like. */
+  /** True if changing the resource may break SSH access, so that a new connection must confirm the change. */
   readonly confirm?: boolean | undefined;
   readonly restarts?: readonly string[] | undefined;
   readonly reloads?: readonly string[] | undefined;
 }
 
-/** A resource as a manifest would write it. */
+/** A resource in its unparsed manifest form, with string values. */
 export interface WrittenResource {
   readonly type: ResourceTypeName;
   readonly [key: string]: string | undefined;
 }
 
-/** A record at its place in a role, with the bytes it ships. */
+/** A resource declaration together with its role and its file content. */
 export interface Declared<R extends ResourceSpec = ResourceSpec> {
   readonly role: string;
   readonly spec: R;
-  /** Of a type that ships bytes and a resource that is present; null otherwise. */
+  /** The content to write, or null if the type has no content or the resource is absent. */
   readonly content: FileContent | null;
-  /** Selectors of the nodes that it is for; left out: all that have the role. */
+  /** Selectors for the nodes that get the resource. If omitted, all nodes with the role get it. */
   readonly only?: readonly string[];
-  /** Once bound to a run ({@link ResourceType.bind}): what its secrets are. */
+  /** The secret values of the current run, set by {@link ResourceType.bind}. */
   readonly secrets?: SecretValues;
-  /** References of the secrets that a template has marked in its record or content. */
+  /** The references of the secrets that templates inserted into the declaration or content as placeholders. */
   readonly marked?: readonly string[];
-  /** Once such a resource is bound: the same with `<secret NAME>` in place of each value, for everything that is shown or stored. */
+  /** A copy of the bound resource with `<secret NAME>` in place of each secret value, for display and storage. */
   readonly shown?: Declared;
-  /** A deferred filter could not handle the value of one of its secrets. */
+  /** True if a deferred template filter failed on the value of one of the resource's secrets. */
   readonly hasUnfitSecret?: true;
-  /** Rendered for one node alone, so it may contain that node's name or address. */
+  /** True if the resource was rendered for a single node, so it may contain that node's name or address. */
   readonly isOwn?: true;
-  /** Of a health check: how long it is retried after a change, in milliseconds. */
+  /** How long a health check is retried after a change, in milliseconds. */
   readonly retryMs?: number;
-  /** What its kind of unit calls a difference, where it has words of its own. */
+  /** Returns the drift code for a finding, if this kind of unit has its own codes. */
   readonly codeOf?: (finding: Finding) => string;
 }
 
-/** The secrets of one run, as far as they are to be had. */
+/** Access to the secret values that are available in one run. */
 export interface SecretValues {
-  /** By reference as written, `env:API_TOKEN`; null: this run does not have it. */
+  /** Returns the value for a reference such as `env:API_TOKEN`, or null if this run does not have the secret. */
   valueOf(reference: string): string | null;
-  /** What a report may say of a value: keyed anew in each run (DESIGN §3.2). */
+  /** Returns a hash of a value that is safe to show in reports. Each run uses a new hash key. */
   hash(value: string): string;
-  /** The operator allows this secret to return to an earlier value. */
+  /** Returns whether the operator allows this secret to return to an earlier value. */
   mayRestore?(reference: string): boolean;
-  /** Adds a filtered form of a secret to what is redacted. */
+  /** Registers a transformed form of a secret, so that it is also redacted from output. */
   maskAlso?(form: string): void;
-  /** Absent where nodes are simulated. */
+  /** Access to earlier values of the secrets. It is absent when nodes are simulated. */
   readonly earlier?: EarlierSecrets;
 }
 
-/** What a resource may take in from the run and the node before it is compared. */
+/** The run-time values that a resource may use before it is compared with a node. */
 export interface Binding {
   readonly secrets: SecretValues;
-  /** What templates may name. */
+  /** The variables that templates can read. */
   readonly scope: TemplateScope;
 }
 
-/** The observed-state record of host-state §3; null when the resource is absent on the node. */
+/** The state of a resource as read from a node, in the form that reports show. */
 export type Observed = Readonly<Record<string, unknown>>;
 
-/** What differs, and the one verb that must come first; everything else that has to be done rides in `params`. */
+/** A difference between a resource and a node. `verb` is the primary action, and `params` holds the details. */
 export interface Finding {
   readonly verb: Verb;
   readonly severity: Severity;
-  /** Stable codes, most important first; also shown as `params.reasons`. */
+  /** Stable reason codes, most important first. Reports show them as `params.reasons`. */
   readonly reasons: readonly string[];
   readonly params: Readonly<Record<string, unknown>>;
 }
 
 export interface VisitKind {
-  /** What was there before is to be put back; of a type without {@link ResourceType.forVisit} git says what that is. */
+  /**
+   * True if the visit is a rollback. Types without {@link ResourceType.forVisit} roll back by applying an earlier
+   * commit.
+   */
   readonly undoes: boolean;
-  /** It is a canary that is watched twice as long. */
+  /** True if the node is a canary, which is monitored twice as long. */
   readonly isCanary: boolean;
-  /** An operator has agreed that a rollback replaces files that were edited after the upgrade. */
+  /** True if an operator has allowed a rollback to overwrite files that were edited after the upgrade. */
   readonly overwritesEdits?: boolean;
 }
 
-/** What a comparison may know beside the resource itself. */
+/** Information about the node's other resources that a comparison may use. */
 export interface CompareContext {
-  /** Claims (see {@link ResourceType.claims}) of resources that stand earlier on this node and are to change. */
+  /** The claims (see {@link ResourceType.claims}) of earlier resources on this node that are about to change. */
   readonly changing: ReadonlySet<string>;
-  /** Ids of resources of the same role that are to change. */
+  /** The ids of the resources in the same role that are about to change. */
   readonly changingIds: ReadonlySet<string>;
-  /** Some resource before this one is to change, so that what is missing now may be there then. */
+  /** True if an earlier resource is about to change, and so may create something that is missing now. */
   readonly earlierDrift: boolean;
-  /** Some role of the node has a resource that puts something at this path. */
+  /** Returns whether any role of the node has a resource that creates this path. */
   readonly isDeclared: (path: string) => boolean;
   /** The resources of all roles of the node. */
   readonly everyResource?: readonly Declared[];
-  /** Every path that one of them names or writes. */
+  /** Returns every path that any resource of the node declares or writes. */
   readonly declaredPaths?: () => readonly string[];
-  /** The node has this version of the role already, so a rule of a newer rollcall may only warn. Absent: not known. */
+  /**
+   * True if the node already has this version of the role, so checks added in a newer release may only warn. Undefined
+   * if unknown.
+   */
   readonly isApplied?: boolean | undefined;
-  /** What those that are declared present need. */
+  /** Returns the paths, accounts and groups that the node's present resources depend on. */
   readonly needs?: () => readonly Need[];
-  /** Resources of the same role, in order. */
+  /** The resources of the same role, in order. */
   readonly siblings: readonly Declared[];
 }
 
-/** Something on a node that a resource declares or depends on, so that no removal may take it. */
+/** A path, account or group that a resource declares or depends on, and that therefore must not be removed. */
 export interface Need {
   readonly kind: "path" | "account" | "group";
   readonly name: string;
   readonly by: Declared;
 }
 
-/** What a change does to what serves on the node: it is away for a moment, or until something else brings it back. */
+/** How a change interrupts a running service: briefly for a restart or reload, or indefinitely for a stop. */
 export type Interruption = "restart" | "reload" | "stop";
 
-/** A complaint about one record that its schema cannot express; `key` is relative to the record. */
+/** A validation problem that a resource's schema cannot express. `key` is relative to the resource. */
 export interface Problem {
   readonly code: string;
   readonly severity: "error" | "warning";
@@ -133,152 +139,189 @@ export interface Problem {
   readonly hint: string;
 }
 
-/** What a resource needs from the units that depend on it (DESIGN §3.2: restart_on, reload_on, implied files). */
+/** A restart or reload of a systemd unit that is caused by a change to another resource. */
 export interface Trigger {
   readonly unit: { readonly name: string; readonly user: string | null };
   readonly how: "restart" | "reload";
 }
 
-/** A text for a shell of the node; `as`: the login that runs it. */
+/** A shell script that a resource runs on a node. `as` is the account that runs it. */
 export interface RunText {
   readonly step: "apply" | "verify" | "rollback" | "health" | "validate";
   readonly text: string;
   readonly as: string;
 }
 
-/** One part of what a change does, with its own end and its own way back (DESIGN §1). */
+/** One step of a resource's change, with its own result and its own rollback. */
 export interface Action {
-  /** Unique within its resource; shown where that has several. */
+  /** The action's name, unique within its resource. It is shown if the resource has several actions. */
   readonly name: string;
-  /** For who watches, where several actions are one phase of the change. */
+  /** A label for progress output that groups several actions into one phase. */
   readonly phase?: string;
-  /** They look first whether they are done, so that a later run goes on where one stopped. */
+  /** The operations to run. Each first checks whether it is already done, so that a later run can resume. */
   readonly operations: readonly NodeOperation[];
-  /** How long one of its programs may run, milliseconds; null: as long as the node's `step_timeout` says. */
+  /** The timeout for each program in milliseconds, or null to use the node's `step_timeout`. */
   readonly timeoutMs: number | null;
-  /** What takes it back; like its effects they may run twice. null: what was found on the node before says so. */
+  /** Idempotent operations that undo the action, or null to derive the rollback from the node's previous state. */
   readonly undo: readonly NodeOperation[] | null;
 }
 
-/**
- * One resource type: its schema, its query, its comparison and its verbs (host-state §2–§5). All functions are pure and
- * take all they need.
- */
+/** The definition of a resource type: its schema, node queries, comparison and actions. All functions are pure. */
 export interface ResourceType<R extends ResourceSpec = ResourceSpec> {
   readonly type: R["type"];
-  /** While one has an error, nothing of its unit is begun on that node: what is there may be somebody else's. */
+  /** If true, an error on such a resource keeps its whole unit from starting on that node. */
   readonly guards?: true;
-  /** Applying it may create or overwrite anything, so later resources are compared again afterwards. */
+  /**
+   * If true, applying the resource may create or overwrite anything, so later resources are compared again afterwards.
+   */
   readonly hasSideEffects?: true;
-  /** It is applied once instead of being kept, so a difference does not mean that someone changed the node. */
+  /**
+   * If true, the resource is applied once rather than enforced, so a difference does not mean that someone changed the
+   * node.
+   */
   readonly appliesOnce?: true;
-  /** What its check prints goes into reports, so it is withheld where it may contain a secret. */
+  /** If true, the output of the resource's check appears in reports, and is withheld when it may contain a secret. */
   readonly reportsOutput?: true;
-  /** It needs neither systemd nor GNU tools. */
+  /** If true, the type needs neither systemd nor GNU tools, and so works on macOS. */
   readonly runsOnMacos?: true;
   /**
    * The keys that digests contain even while they have their default, because release 0.1.0 hashed them that way.
    * This is a stored format: never add to it, and never change one of these defaults.
    */
   readonly alwaysHashed?: readonly string[];
-  /** The id of one instance of a loop, if default ids would collide. `entryId` is the id that the loop itself states. */
+  /**
+   * Returns the id of one loop instance if default ids would collide, or null. `entryId` is the id of the looping
+   * entry.
+   */
   loopId?(fields: Readonly<Record<string, unknown>>, entryId: string): string | null;
-  /** What it puts on a node that other resources build on. */
+  /** The kind of object that this type creates and that other resources can depend on. */
   readonly provides?: "file" | "directory" | "package" | "account" | "group";
-  /** What the plan shows beside the verb, such as a link's target. Empty: nothing. */
+  /** Returns the detail that a plan shows beside the action, such as a link's target, or an empty string. */
   describe?(spec: R, finding: Finding): string;
   /**
-   * Prepares the simulated node of a plan with what the record takes for granted. `isLeaving`: it is newly declared
-   * absent, so it must be created here, or the plan would not show its removal.
+   * Prepares a plan's simulated node with the resource's preconditions. If `isLeaving`, the resource is newly absent
+   * and must be created here so that the plan shows its removal.
    */
   seed?(node: MemoryNode, spec: R, isLeaving: boolean): void;
-  /** Makes a simulated node as an audit saw it. Without this, the plan repeats the audit's item. */
+  /**
+   * Sets a simulated node to the state that an audit observed. Without this hook, the plan repeats the audit's drift
+   * item.
+   */
   replay?(node: MemoryNode, declared: Reported, observed: Reported | null): void;
-  /** One line for the docs. */
+  /** A one-line description for the documentation. */
   readonly summary: string;
-  /** What is asked of the node, for the docs. */
+  /** A description of what the type reads from a node, for the documentation. */
   readonly query: string;
-  /** The rest of its page. */
+  /** The remaining content of the type's documentation page. */
   readonly docs: ResourceDocs;
-  /** Strict object over failsafe strings; fills defaults, the id included. */
+  /** The strict schema of a declaration. It parses string scalars and fills in defaults, including the id. */
   readonly schema: z.ZodType<R>;
-  /** Rules over one record and its role. */
+  /** Validates one resource in the context of the other resources of its role. */
   problems(resource: Declared<R>, siblings: readonly Declared[]): readonly Problem[];
-  /** Fills in what only a run knows, before anything is compared. */
+  /** Fills in values that are known only at run time, such as secrets, before the resource is compared. */
   bind?(resource: Declared<R>, binding: Binding): Declared<R>;
-  /** References to secrets in the record, as written. */
+  /** Returns the secret references in the declaration. */
   secretRefs?(spec: R): readonly string[];
-  /** Of a bound resource whose file is read as text: how to read it without its secrets. null: it has none. */
+  /** Returns a query that reads the resource's file without transferring its secrets, or null if it has no secrets. */
   secretText?(resource: Declared<R>): SecretTextQuery | null;
-  /** Who may do what by it, one line each: a change of it is shown in full, among what is trusted. */
+  /** Returns one line for each access right that the resource grants. Plans show changes to these in full. */
   grants?(spec: R): readonly string[];
-  /** Whether applying this record takes away a grant that it does not list. */
+  /** Returns whether applying the declaration revokes a grant that it does not list. */
   revokes?(spec: R, grant: string): boolean;
-  /** Whether someone can log in through it. Such a resource is reported after it is no longer declared, until it is gone. */
+  /**
+   * Returns whether the resource lets someone log in. Such a resource is still reported after it is undeclared, until
+   * it is removed.
+   */
   admitsLogin?(spec: R, facts: NodeFacts): boolean;
-  /** Path of the file that it writes, whose content people are shown as git has it: a secret by its reference. */
+  /** Returns the path of the file whose diff the plan shows. Secrets appear in the diff as references. */
   shownPath?(spec: R): string;
-  /** Every text of it that a shell of the node may run, for who reviews it. */
+  /** Returns every shell script that the resource may run on a node, so that reviewers can see them. */
   runs?(spec: R): readonly RunText[];
-  /** What the record owns on a node, `path:/etc/x`, `unit:caddy.service`, `package:caddy`: two roles must not differ there. */
+  /**
+   * Returns keys for what the resource owns on a node, such as `path:/etc/x` or `package:caddy`. Two roles must not
+   * declare the same key differently.
+   */
   claims(spec: R): readonly string[];
-  /** What it depends on besides its claims and its `path`, `owner` and `group`. */
+  /** Returns the resource's dependencies other than its claims and its `path`, `owner` and `group`. */
   needs?(spec: R, facts: NodeFacts): Partial<Record<"paths" | "accounts" | "groups", readonly (string | undefined)[]>>;
-  /** Its removal leaves what other resources need in its directory, so it is not refused because of them. */
+  /**
+   * Returns whether removing the resource keeps the files that other resources need, in which case they do not block
+   * the removal.
+   */
   sparesNeeded?(spec: R): boolean;
-  /** Whether two roles of a node may declare these different records with the same claim. */
+  /** Returns whether two roles of a node may have these different declarations for the same claim. */
   agrees?(one: R, other: R): boolean;
-  /** The resources that it stands for; null if it stands for itself. `list` names the files of a shipped directory. */
+  /**
+   * Expands a composite resource into its parts, or returns null if it is not composite. `list` lists the files of a
+   * source directory.
+   */
   expand?(spec: R, list: (source: string) => readonly string[]): readonly WrittenResource[] | null;
-  /** It fills the directory at its path with files that the repository does not list. */
+  /** Returns whether the resource fills its directory with files that the repository does not list. */
   fillsPath?(spec: R): boolean;
-  /** It changes part of a file that it does not own. */
+  /** If true, the type changes part of a file that it does not own. */
   readonly editsPath?: true;
-  /** The lines that it keeps in that file, and a test for other lines that it would replace or delete. */
+  /**
+   * Returns the lines that the resource keeps in its file, and a predicate for other lines that it would replace or
+   * delete.
+   */
   editedLines?(resource: Declared<R>): {
     readonly wanted: readonly string[];
     readonly displaces: ((line: string) => boolean) | null;
   };
-  /** Its operations depend on what is found, so the node is read again after an earlier package or command. */
+  /**
+   * Returns whether the operations depend on the node's current state, so the node must be read again after an earlier
+   * package or command.
+   */
   readsEarlier?(spec: R): boolean;
-  /** A new connection must confirm its change. */
+  /** Returns whether a change could break SSH access, so that a new connection must confirm it. */
   mayLockOut?(spec: R): boolean;
-  /** What will be at `shownPath`, if that is not the content that it ships. */
+  /** Returns the future content of `shownPath`, for types where that differs from the resource's own content. */
   shownContent?(resource: Declared<R>, facts: NodeFacts): FileContent | null;
-  /** Shell of the repository that every check runs, by key. */
+  /** Returns the user-written shell commands that every check runs, by manifest key. */
   auditChecks?(spec: R): Readonly<Record<string, string>>;
   queries(spec: R, secrets?: SecretValues): NodeQueries;
-  /** The observed-state record, reduced from the answers (host-state §3). */
+  /**
+   * Extracts the resource's observed state from the node's facts, or returns null if the resource does not exist there.
+   */
   observe(resource: Declared<R>, facts: NodeFacts): Observed | null;
-  /** Null: the node is as declared. */
+  /** Compares the resource with the node's facts. Returns null if the node matches the declaration. */
   compare(resource: Declared<R>, facts: NodeFacts, context: CompareContext): Finding | null;
   /**
-   * Something of it is on the node, as declared or not: then acting on it does not make it rollcall's, and it is never taken
-   * away (DESIGN §3.2).
+   * Returns whether the resource already exists on the node in any form. rollcall does not own such a resource, and
+   * never removes it on release.
    */
   stands(resource: Declared<R>, facts: NodeFacts): boolean;
   /**
-   * What taking a declared resource away means, should it leave desired state (DESIGN §3.2): the rest of a record of this
-   * type, as a manifest would write it. `stays`: it cannot be taken away. null: it was not there to begin with.
+   * Returns the manifest keys that remove the resource once it is no longer declared. Returns `"stays"` if it cannot be
+   * removed, and null if it was declared absent.
    */
   removal(spec: R): Readonly<Record<string, string>> | "stays" | null;
-  /** What `verb(params)` does, in order. Never called for `noop`. One that fails ends those after it. */
+  /**
+   * Returns the ordered actions that resolve a finding. It is never called for `noop`, and a failed action skips the
+   * rest.
+   */
   actions(resource: Declared<R>, finding: Finding, facts: NodeFacts): readonly Action[];
-  /** What must run on a node before it is asked for this; of a type without it nothing must. */
+  /** Returns the systemd units and files that a node must already have before it can get this resource. */
   presupposes?(spec: R): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
-  /** The unit of systemd that it keeps; a type without it keeps none. */
+  /** Returns the systemd unit that the resource manages, for types that manage one. */
   unit?(spec: R): UnitName;
-  /** Of a type without it nothing that it changes interrupts anybody. */
+  /** Returns how a change interrupts a service, or null if it does not. Types without this hook never interrupt. */
   interrupts?(change: Pick<Finding, "verb" | "reasons" | "params">): Interruption | null;
-  /** Of changed files, by what they are on the node, its configuration that it goes on without. */
+  /** Returns those changed files that configure the service but do not trigger its restart or reload. */
   unread?(spec: R, changed: Iterable<string>): readonly string[];
-  /** The resource as one visit means it; of a type without it all visits mean the same. */
+  /**
+   * Adapts the declaration to one visit, such as a rollback or a canary. Without this hook, all visits use the same
+   * declaration.
+   */
   forVisit?(spec: R, visit: VisitKind): R;
-  /** What the node answered when it was as declared, for the marker; of a type without it, that it was read back. */
+  /**
+   * Returns the evidence to store in the marker after a successful check. By default the marker only notes that the
+   * state was read back.
+   */
   evidence?(resource: Declared<R>, facts: NodeFacts): string;
   /**
-   * Does a change of `other` make this resource's unit due for a restart or reload? `other` may be of another role;
-   * `siblings` are the resources of this one's role.
+   * Returns the restart or reload that a change to `other` causes for this resource's unit, or null. `other` may belong
+   * to any role, and `siblings` are the resources of this role.
    */
   trigger?(resource: Declared<R>, other: Declared, facts: NodeFacts, siblings: readonly Declared[]): Trigger | null;
 }

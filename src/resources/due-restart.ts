@@ -1,6 +1,6 @@
 import type { Finding } from "./contract.ts";
 
-/** Reasons that lie elsewhere: it is as declared, and what it reads is not, or was not. */
+/** The reason codes for a resource that matches its declaration, but must react to a change in another resource. */
 export const DUE_REASONS: ReadonlySet<string> = new Set([
   "restart-due",
   "reload-due",
@@ -11,7 +11,10 @@ export const DUE_REASONS: ReadonlySet<string> = new Set([
 
 const DOWN: ReadonlySet<string> = new Set(["not-found", "inactive", "failed", "condition-not-met"]);
 
-/** Only what runs can be away for a while. */
+/**
+ * Returns whether a change restarts or reloads a running service, or null. Starting a stopped service interrupts
+ * nothing.
+ */
 export function dueRestart({ verb, params, reasons }: Pick<Finding, "verb" | "reasons" | "params">) {
   if (verb !== "start" || reasons.some((reason) => DOWN.has(reason))) return null;
   if (params.restart === true) return "restart";

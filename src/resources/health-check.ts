@@ -2,10 +2,12 @@ import { sha256Hex } from "../kit/digest.ts";
 import { stableJson } from "../kit/stable-json.ts";
 import { type VerifyReader, verificationOf } from "./procedure/verify.ts";
 
-/** One entry of a role's `health` list. It follows the role's resources and is read like one, but never acted on. */
+/**
+ * One entry of a role's `health` list. It is checked like a resource, after the role's resources, but has no actions.
+ */
 export interface HealthSpec {
   readonly type: "health";
-  /** Differs whenever the check does, so that the last result of a role tells which checks are new. */
+  /** An id derived from the check's text, so that the role's last result shows which checks are new. */
   readonly id: string;
   readonly check: string | VerifyReader;
 }
@@ -30,7 +32,7 @@ export function isHealthCheck(spec: { readonly type: string }): spec is HealthSp
   return spec.type === "health";
 }
 
-/** Every form becomes shell, because the node repeats a check by itself until it passes. */
+/** Returns a health check as a shell command, so that the node can retry it on its own until it passes. */
 export function healthCommand({ check }: HealthSpec): string {
   return verificationOf(check).run;
 }

@@ -10,7 +10,7 @@ import { session } from "./session/session.ts";
 import { upgrade } from "./upgrade/upgrade.ts";
 import { upgradeConfig } from "./upgrade/upgrade-config.ts";
 
-/** What a role's manifest may declare. Schema, docs and JSON Schema follow from it. */
+/** The resource types that a role may declare, sorted by name. Schemas and docs are generated from this list. */
 export const RESOURCE_CATALOGUE = (Object.values(declarable) as unknown as ResourceType[]).sort((a, b) =>
   compareText(a.type, b.type),
 );
@@ -22,7 +22,7 @@ const BY_NAME = new Map<ResourceTypeName, ResourceType>(
   ]),
 );
 
-/** The type of a record that came out of the schema, which admits only types of the catalogue. */
+/** Returns the resource type with this name. Throws for an unknown name, which validation rules out. */
 export function resourceType(name: ResourceTypeName): ResourceType {
   const type = BY_NAME.get(name);
   if (type === undefined) throw new Error(`resource type ${name} is not in the catalogue`);

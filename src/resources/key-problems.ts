@@ -5,7 +5,7 @@ import { commonKeys } from "./common-keys.ts";
 import type { Problem, ResourceSpec } from "./contract.ts";
 import { error } from "./paths/path-problems.ts";
 
-/** Keys that only a resource with `state: absent` may leave out. */
+/** Reports each of `keys` that is missing, unless the resource has `state: absent`. */
 export function requiredWhenPresent<R extends { readonly state: string }>(
   spec: R,
   ...keys: readonly (keyof R & string)[]
@@ -21,7 +21,7 @@ export function exclusiveKeys(values: Readonly<Record<string, unknown>>): readon
   );
 }
 
-/** Variables under `key` whose plain value looks like a secret. */
+/** Reports the variables under `key` whose plaintext values look like secrets. */
 export function inlineSecrets(key: string, variables: Readonly<Record<string, unknown>>): readonly Problem[] {
   return Object.entries(variables).flatMap(([name, value]) => {
     const reason = typeof value === "string" ? (containsSecret(value) ? null : secretReason(name, value)) : null;
@@ -31,7 +31,9 @@ export function inlineSecrets(key: string, variables: Readonly<Record<string, un
   });
 }
 
-/** Two records agree if every key that both state is equal, apart from the common keys and those that are merged. */
+/**
+ * Returns whether two declarations agree on every key that both set, ignoring the common keys and those in `merged`.
+ */
 export function agreeExceptFor<R extends ResourceSpec>(one: R, other: R, ...merged: readonly (keyof R)[]): boolean {
   return (Object.keys(one) as (keyof R)[])
     .filter(

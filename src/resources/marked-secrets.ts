@@ -7,12 +7,12 @@ import type { Binding, Declared, Finding, Observed, SecretValues } from "./contr
 import { resourceType } from "./index.ts";
 import { unsatisfiable } from "./unsatisfiable.ts";
 
-/** Every secret that a resource needs: those that its type knows of, and those that a template put into its text. */
+/** Returns the references of all secrets that a resource needs, whether declared directly or inserted by a template. */
 export function secretRefsOf({ spec, marked = [] }: Declared): readonly string[] {
   return [...(resourceType(spec.type).secretRefs?.(spec) ?? []), ...marked];
 }
 
-/** Fills in what only a run knows. Resource types never see a mark unless the run lacks the secret. */
+/** Fills in a resource's secrets and other run-time values before it is compared. */
 export function bindResource(resource: Declared, binding: Binding): Declared {
   const filled = resource.marked === undefined ? resource : withSecretValues(resource, binding.secrets);
   return resourceType(resource.spec.type).bind?.(filled, binding) ?? filled;
@@ -27,12 +27,12 @@ function withSecretValues(resource: Declared, secrets: SecretValues): Declared {
   try {
     return { ...mapTexts(resource, (text) => insertSecrets(text, valueFor, secrets.maskAlso)), secrets, shown };
   } catch {
-    // The filter's own error might quote the value.
+    // The filter's error is discarded, because it might contain the secret.
     return { ...shown, secrets, shown, hasUnfitSecret: true };
   }
 }
 
-/** Converts every text of a resource's record, and its content. */
+/** Applies a conversion to every string in a resource's declaration, and to its content. */
 export function mapTexts(resource: Declared, convert: (text: string, key?: string) => string): Declared {
   const { spec, content } = resource;
   const converted = JSON.parse(JSON.stringify(spec), (key, value: Value) =>
@@ -45,7 +45,10 @@ export function mapTexts(resource: Declared, convert: (text: string, key?: strin
   };
 }
 
-/** A run without a resource's secret cannot compare it. */
+/**
+ * Returns a finding if a resource cannot be compared because one of its secrets is missing or unusable, and otherwise
+ * null.
+ */
 export function absentSecrets({ marked = [], secrets, hasUnfitSecret }: Declared): Finding | null {
   if (hasUnfitSecret) return unsatisfiable("secret-unfit");
   const absent = marked.filter((reference) => secrets?.valueOf(reference) === null);
@@ -54,10 +57,10 @@ export function absentSecrets({ marked = [], secrets, hasUnfitSecret }: Declared
     : { verb: "noop", severity: "warn", reasons: ["secret-absent"], params: { secrets: absent } };
 }
 
-/** A hash or a size would let somebody test guesses at the secret. */
+/** The fields that reports may show for a resource with secrets. A hash or size would let someone test guesses. */
 const HARMLESS = new Set(["exists", "type", "mode", "owner", "group", "secrets", "rotated", "run"]);
 
-/** What reports may say about a resource with secrets in its text. */
+/** Removes the fields that could leak a secret, if templates inserted any secrets into the resource. */
 export function reportable<Fields extends Observed | null>({ marked }: Declared, fields: Fields): Fields {
   return marked === undefined || fields === null
     ? fields

@@ -1,12 +1,12 @@
 import type { UnitFact } from "../model/node/node-facts.ts";
 import type { CompareContext } from "./contract.ts";
 
-/** Of packages, or for all units of a type: such is the system. */
+/** Matches drop-ins that are part of the system: those from packages, and those that apply to all units of a type. */
 const SYSTEMS_OWN = /^(\/usr)?\/lib\/|\/(service|socket|timer|path|target|mount|automount|swap|slice)\.d\/[^/]*$/;
 
 /**
- * Drop-ins that people made for a unit of which the file is declared: what runs is not what git says. Nobody knows whether they are needed, so
- * they are named and left alone.
+ * Returns the undeclared drop-ins that override a declared unit file. They may be needed, so they are reported but not
+ * removed.
  */
 export function overridingFiles(fact: UnitFact, { isDeclared }: Pick<CompareContext, "isDeclared">): readonly string[] {
   const { dropIns = [], fragmentPath } = fact;

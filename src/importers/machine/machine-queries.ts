@@ -6,8 +6,8 @@ import { namedPaths } from "./named-paths.ts";
 import { ancestorsOf, homesOf } from "./proposed-role.ts";
 
 /**
- * All that the role's resources are made from. `read`: the texts of the machine's own units, of scripts that
- * these start, and of {@link ACCOUNT_FILES}.
+ * Returns the queries that collect the data for an imported role. `read` holds the machine's custom unit files, the
+ * scripts that they start, and the {@link ACCOUNT_FILES}.
  */
 export function machineQueries(survey: MachineSurvey, read: Pick<NodeFacts, "texts">): NodeQueries {
   const ofPackages = (survey.localFiles ?? []).filter((path) =>
@@ -23,7 +23,10 @@ export function machineQueries(survey: MachineSurvey, read: Pick<NodeFacts, "tex
   };
 }
 
-/** Own units, those with drop-ins, and services called like a package or a folder of configuration. */
+/**
+ * Returns the systemd units worth querying: custom units, units with drop-ins, and services named after a package or
+ * config directory.
+ */
 function unitNames(survey: MachineSurvey, files: readonly string[]): readonly string[] {
   const own = survey.unitFiles.flatMap((path) => {
     const name = /^\/etc\/systemd\/system\/([^/]+?)(\.d\/.*)?$/.exec(path)?.[1] ?? "";

@@ -1,18 +1,18 @@
 import type { NodeFacts } from "../../model/node/node-facts.ts";
 
-/** Belong to everybody on the machine, or are made by programs. */
+/** Matches system-wide or generated paths, which do not belong to any one service. */
 const SHARED =
   /^\/etc\/(systemd|ssl|pki|ca-certificates|alternatives)\/|^\/etc\/(passwd|group|hosts|resolv\.conf|machine-id)$/;
 
-/** Where packages put nothing. */
+/** Matches paths in the directories where administrators install files by hand. */
 const BY_HAND = /(?<![\w/])\/(?:etc|usr\/local|opt|srv)\/[\w.@+/-]*\w/g;
 
-/** What a machine's own services name: their configuration, and programs that no package brought. A script among these names more. */
+/** Returns the config files and unpackaged programs that the given unit files and scripts mention. */
 export function namedPaths({ texts }: Pick<NodeFacts, "texts">): readonly string[] {
   return [...new Set([...texts.values()].flatMap(namedIn))].sort();
 }
 
-/** All that is read when the unit of this file starts, as far as texts tell. */
+/** Returns the paths that a unit file mentions, directly or through the scripts that it starts. */
 export function readAtStart(file: string, { texts }: Pick<NodeFacts, "texts">): ReadonlySet<string> {
   const read = new Set(namedIn(texts.get(file) ?? null));
   for (const path of read) for (const named of namedIn(texts.get(path) ?? null)) read.add(named);
@@ -26,7 +26,7 @@ function namedIn(bytes: Uint8Array | null): readonly string[] {
   return named.map(plainForm).filter((path) => path.match(BY_HAND)?.[0] === path && !SHARED.test(path));
 }
 
-/** As a manifest wants it: a unit may well say `/opt/shop/bin/../shop`. */
+/** Normalizes a path, because a unit file may contain `/opt/shop/bin/../shop` and manifests reject `..`. */
 function plainForm(path: string): string {
   const parts: string[] = [];
   for (const part of path.split("/")) {

@@ -1,6 +1,6 @@
 import { plain } from "../../desired/edit/yaml-text.ts";
 
-/** A new node's file, as far as what was taken in says what is in it; null: the fleet's default. */
+/** The content of a node file created by an import. A null field takes the fleet's default. */
 export interface ImportedNode {
   readonly name: string;
   readonly class: string;
@@ -15,7 +15,7 @@ export interface ImportedNode {
   readonly vars: ReadonlyMap<string, string>;
 }
 
-/** Variables stand in lines of their own, since there may be many. */
+/** Renders an imported node as YAML. Each variable gets its own line, since there may be many. */
 export function nodeText({ name, class: kind, roles, labels, vars, ...way }: ImportedNode): string {
   const scalars = Object.entries({ name, class: kind, ...way }).flatMap(([key, value]) => {
     if (value === null) return [];
@@ -31,7 +31,7 @@ export function nodeText({ name, class: kind, roles, labels, vars, ...way }: Imp
   ].join("\n");
 }
 
-/** What others call a machine or a group may hold more than a name here. */
+/** Converts an external host or group name to a valid rollcall name. */
 export function nameFrom(written: string): string {
   const name = written
     .toLowerCase()

@@ -11,21 +11,21 @@ import { literalText } from "../ansible/inventory/ansible-yaml.ts";
 import { readAtStart } from "./named-paths.ts";
 import { isSecretName, suspectedLine } from "./suspected-secrets.ts";
 
-/** Why something of a machine is not in its role: stable codes. */
+/** A stable code for why something found on a machine was left out of the imported role. */
 export type MissedReason = "secret" | "private" | "local" | "unreadable" | "failing" | "differs" | "no-dpkg";
 
 export interface Missed {
   readonly what: string;
   readonly reason: MissedReason;
-  /** For people; empty when there is nothing to add. */
+  /** A human-readable explanation, or an empty string if there is none. */
   readonly detail: string;
 }
 
 export interface ProposedResource {
   readonly id: string;
-  /** As a manifest has it, in its order. */
+  /** The resource's keys and values, in manifest order. */
   readonly keys: readonly (readonly [string, string | boolean | readonly string[]])[];
-  /** What it ships. */
+  /** The content of the file to add to the role, or null if the resource has none. */
   readonly bytes: Uint8Array | null;
 }
 
@@ -34,13 +34,16 @@ export interface ProposedRole {
   readonly missed: readonly Missed[];
 }
 
-/** Folders that every Debian has. */
+/** Directories that exist on every Debian system and need no resource. */
 const EVERYWHERE = new Set([
   ...["/etc", "/etc/default", "/etc/cron.d", "/etc/logrotate.d", "/etc/systemd/system"],
   ...["/opt", "/srv", "/usr/local/bin", "/usr/local/sbin", "/usr/local/lib"],
 ]);
 
-/** What a machine is, as resources in the order in which another would need them. Nothing of a secret is in it. */
+/**
+ * Describes a surveyed machine as a role, with resources in dependency order. Files that may contain secrets are left
+ * out.
+ */
 export function proposedRole(survey: MachineSurvey, facts: NodeFacts): ProposedRole {
   const hasPackageList = facts.identity.has.has("dpkg") || survey.packages.length > 0;
   const missed: Missed[] = hasPackageList ? [] : [{ what: "packages", reason: "no-dpkg", detail: "" }];
@@ -78,7 +81,7 @@ interface ServiceAccount extends Account {
   readonly name: string;
 }
 
-/** As which the machine's own units run. */
+/** Returns the non-root accounts that the machine's custom systemd units run as. */
 function serviceAccounts(unitFiles: readonly string[], facts: Pick<NodeFacts, "texts">): readonly ServiceAccount[] {
   const units = unitFiles.map((path) => new TextDecoder().decode(facts.texts.get(path) ?? new Uint8Array()));
   const names = units.flatMap((text) => [...text.matchAll(/^User=([a-z_][\w.-]*)$/gm)].map(([, name = ""]) => name));
@@ -88,13 +91,19 @@ function serviceAccounts(unitFiles: readonly string[], facts: Pick<NodeFacts, "t
   });
 }
 
-/** Where services keep what they have: nobody makes the home of a system account. */
+/**
+ * Returns the home directories of system service accounts. They need a resource, because creating such an account does
+ * not create its home.
+ */
 export function homesOf(unitFiles: readonly string[], facts: Pick<NodeFacts, "texts">): readonly string[] {
   const system = serviceAccounts(unitFiles, facts).filter(({ uid }) => uid < 1000);
   return system.flatMap(({ home }) => (/^\/(var\/lib|srv|opt)\/./.test(home) ? home : []));
 }
 
-/** Who may log in is not copied: somebody has to say it. */
+/**
+ * Returns the `user` resource for a service account. SSH keys are not copied, so that access is always granted
+ * deliberately.
+ */
 function accountResource({ name, uid, home, shell, groups }: ServiceAccount): ProposedResource {
   const more: Keys = groups.length === 0 ? [] : [["groups", groups]];
   return resource("user", "name", name, [["system", uid < 1000], ["home", home], ["shell", shell], ...more]);
@@ -126,12 +135,12 @@ function isWorldReadable(path: string, facts: NodeFacts): boolean {
   return allows(path, 4) && ancestorsOf(path).every((directory) => allows(directory, 1));
 }
 
-/** The directories above a path, without the root. */
+/** Returns the ancestor directories of a path, excluding the root. */
 export function ancestorsOf(path: string): readonly string[] {
   return [...path.matchAll(/(?<=.)\//g)].map(({ index }) => path.slice(0, index));
 }
 
-/** What is not the default. */
+/** Returns the `mode`, `owner` and `group` keys of a path that differ from the defaults. */
 function ownership(path: string, facts: NodeFacts, mode: string): Keys {
   const found = facts.paths.get(path)?.found;
   if (found === undefined || found === null) return [];
@@ -141,13 +150,16 @@ function ownership(path: string, facts: NodeFacts, mode: string): Keys {
   );
 }
 
-/** One that somebody made or that runs: its state and enablement as they are, and what it reads at its start: `own`. */
+/**
+ * Returns the resource for a custom or running systemd unit in its current state. `own` lists the files whose changes
+ * restart it.
+ */
 function unitResource(unit: UnitFact, own: readonly string[], unitFiles: ReadonlySet<string>): ProposedResource | null {
   if (!unit.reachable || unit.loadState !== "loaded") return null;
   const isUp = unit.activeState === "active";
   if (!isUp && !unitFiles.has(unit.fragmentPath)) return null;
   const isEnabled = unit.unitFileState === "enabled";
-  // What a timer or a socket starts is often off, and that says nothing.
+  // A unit that a timer or socket starts is often inactive, which does not mean that it should be stopped.
   const isOff = unit.activeState === "inactive" && unit.unitFileState === "disabled" && !unit.referenced;
   const state = isUp ? "started" : isOff ? "stopped" : null;
   const keys: Keys = [
@@ -158,7 +170,7 @@ function unitResource(unit: UnitFact, own: readonly string[], unitFiles: Readonl
   return keys.length === 0 ? null : resource("systemd_unit", "name", unit.id, keys);
 }
 
-/** The manifest, which only observes, and the files that it ships. */
+/** Returns the writes for an imported role: its manifest, with `mode: observe`, and its files. */
 export function roleWrites(
   role: string,
   hostname: string,

@@ -12,7 +12,7 @@ const DESCRIPTION =
 const SWITCH = /^(|true|false|yes|no|on|off|none|null|[01!*])$/i;
 const PUBLIC_KEY = /(^|\s)(ssh|ecdsa|sk)-\S+ AAAA|^-----BEGIN (PGP PUBLIC|PUBLIC|CERTIFICATE)/;
 const SYSTEM_PATH = /^\/(etc|var|run|usr|opt|srv|home|root)\//;
-/** Stands for a Jinja expression, whose value is judged where it is defined. */
+/** The placeholder for a Jinja expression, whose value is checked for secrets where it is defined. */
 const EXPRESSION = "$_";
 
 function normalized(name: string): string {
@@ -35,14 +35,14 @@ function looksRandom(value: string): boolean {
   return (value.match(/[A-Za-z0-9+]{16,}/g) ?? []).some((run) => /\d/.test(run) && /[a-z]/i.test(run));
 }
 
-/** Replaces each expression by the text that it falls back to, if it has one. */
+/** Replaces each Jinja expression with its literal default if it has one, and otherwise with a placeholder. */
 function withoutJinja(text: string): string {
   return text
     .replace(/\{\{.*?\}\}/g, (tag) => /(?:\b(?:default|d)\(|^\{\{)\s*["']([^"']+)["']/.exec(tag)?.[1] ?? EXPRESSION)
     .replace(/\{%(?![-+\s]*set\s+\w+\s*=\s*["']).*?%\}/g, EXPRESSION);
 }
 
-/** Whether the value of a variable must stay out of the repository. */
+/** Returns whether a variable's value may be a secret and must stay out of the repository. */
 export function isSuspectedSecret(name: string, written: string): boolean {
   if (suspectedLine(written) !== null) return true;
   const value = withoutJinja(written).replaceAll(EXPRESSION, "").trim();
@@ -56,7 +56,7 @@ export function isSuspectedSecret(name: string, written: string): boolean {
   );
 }
 
-/** The number of the first line of a file, template or command that seems to contain a secret. */
+/** Returns the 1-based number of the first line that seems to contain a secret, or null if there is none. */
 export function suspectedLine(text: string): number | null {
   const index = text.split("\n").findIndex((line) => isSuspectedLine(withoutJinja(line.slice(0, 4096))));
   return index === -1 ? null : index + 1;

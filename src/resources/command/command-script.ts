@@ -7,14 +7,17 @@ import { quote } from "../../shell/text.ts";
 import { simulateCommand } from "../../simulation/commands.ts";
 import type { Declared, ResourceSpec } from "../contract.ts";
 
-/** Where and as whom the `run`, `unless` and `undo` of a command are executed. */
+/** The user, working directory and environment for a command's `run`, `unless` and `undo`. */
 export interface CommandSetting extends ResourceSpec {
   readonly user?: string | undefined;
   readonly cwd?: string | undefined;
   readonly env?: Readonly<Record<string, string | { readonly secret_ref: string }>> | undefined;
 }
 
-/** The variables are part of the text, which travels on a descriptor, so that no secret appears in a process list. */
+/**
+ * Builds a command's script with its environment exported inline. The script is passed on a file descriptor, so secrets
+ * never appear in the process list.
+ */
 export function scriptText(
   text: string,
   { cwd, env = {} }: Pick<CommandSetting, "cwd" | "env">,
@@ -33,15 +36,15 @@ export function commandStep(text: string, { spec, secrets }: Declared<CommandSet
 }
 
 interface Execution {
-  /** Identifies the command on the node. */
+  /** A key that identifies the command on the node. */
   readonly key: string;
   readonly run: StepText;
   readonly creates: string | null;
   readonly unless: CheckQuery | null;
-  /** It runs whatever `creates` and `unless` say. */
+  /** True if a `run_on` trigger fired, so the command runs regardless of `creates` and `unless`. */
   readonly isTriggered: boolean;
   readonly undo: StepText | null;
-  /** It reacts to changed files, so its `undo` must find the old ones. */
+  /** True if the command reacts to changed files, so its `undo` must run after the old files are restored. */
   readonly undoesAfterFiles: boolean;
 }
 
@@ -52,7 +55,7 @@ set -- $?
 return "$1"`;
 }
 
-/** The conditions are tested again, because an earlier step may have started what `unless` asks. */
+/** Runs a command resource. The conditions are tested again first, because an earlier step may have satisfied them. */
 export const execute = defineOperation<Execution>("execute", {
   shell: ({ key, run, creates, unless, isTriggered }) => {
     const conditions = [
@@ -77,7 +80,7 @@ export const execute = defineOperation<Execution>("execute", {
   mayStartServices: true,
 });
 
-/** A command that was skipped is not undone: what it would have made was there before. */
+/** Runs a command's `undo`, unless the command was skipped because its result already existed. */
 const executeUndo = defineOperation<{
   readonly key: string;
   readonly undo: StepText;

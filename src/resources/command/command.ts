@@ -96,7 +96,7 @@ export const command: ResourceType<CommandSpec> = {
   runs,
   auditChecks: ({ unless, env }) =>
     unless === undefined ? {} : { unless: scriptText(unless, { env }, () => "hidden") },
-  // Only a check keeps running after the command has done its work.
+  // Only `unless` still needs the directory and the account after the command has run.
   needs: ({ unless, cwd, user }) => (unless === undefined ? {} : { paths: [cwd], accounts: [user] }),
   claims: ({ creates }) => (creates === undefined ? [] : [`created:${creates}`]),
   stands: (resource, facts) => hasRun(resource, facts) === true,
@@ -144,25 +144,30 @@ function runs(spec: CommandSpec): readonly RunText[] {
   );
 }
 
-/** The key covers all that the check depends on, so that a plan expects a changed check to fail. */
+/** Returns the query for `unless`. Its key hashes all inputs, so that a plan expects a changed check to fail. */
 function checkOf(resource: Declared<CommandSpec>): CheckQuery | null {
   const { unless, user, cwd, env } = resource.spec;
   if (unless === undefined) return null;
   return { key: `unless:${sha256Hex(stableJson({ unless, user, cwd, env }))}`, step: commandStep(unless, resource) };
 }
 
-/** Its check, if that depends on a secret. */
+/** Returns the command's `unless` check if the command uses secrets, and otherwise an empty list. */
 function secretChecks(resource: Declared<CommandSpec>): readonly CheckQuery[] {
   const check = secretRefs(resource.spec).length === 0 ? null : checkOf(resource);
   return check === null ? [] : [check];
 }
 
-/** A trigger is stored on the node like a pending restart, under a name that no unit can have. */
+/**
+ * Returns the pseudo unit name under which a command's pending trigger is stored on the node, like a pending restart.
+ */
 function triggerName({ role, spec }: Declared): UnitName {
   return { name: `command-${sha256Hex(`${role} ${spec.id}`).slice(0, 16)}`, user: null };
 }
 
-/** Null: nothing on the node tells. A check that was not run, as in the live plan of a pull request, has not passed. */
+/**
+ * Returns whether a command has run, or null if the node cannot show it. A skipped check, as in a pull request's live
+ * plan, counts as failed.
+ */
 function hasRun(resource: Declared<CommandSpec>, facts: NodeFacts): boolean | null {
   const { creates } = resource.spec;
   const path = creates === undefined ? undefined : facts.paths.get(creates);
@@ -209,7 +214,10 @@ function triggered(
   return drifted("run", ["run-due"], { run, because, repeats, unverified: isVerified ? undefined : true });
 }
 
-/** It is named in every report, also when there is nothing to do, because the node's state cannot prove it. */
+/**
+ * Returns the warning for a non-idempotent command. Every report includes it, because the node's state cannot verify
+ * the command.
+ */
 function notIdempotent({ run, creates, reason }: CommandSpec, isDone: boolean): Finding {
   const params = isDone ? { reason } : { run, creates, reason };
   return { ...drifted(isDone ? "noop" : "run", ["not-idempotent"], params), severity: "warn" };

@@ -8,8 +8,8 @@ import { defineOperation } from "../../shell/operations/contract.ts";
 import { defineProbe, setValue } from "../../simulation/assumptions.ts";
 
 /**
- * A failing `unless` is drift if the node changed, and a rotation if a secret did. To tell them apart, the node keeps a
- * digest of the check with the secrets that the command last ran with. Only root can read it, and no report contains it.
+ * Reads the digest of the check and secrets that a command last ran with, which distinguishes a secret rotation from
+ * drift. Only root can read the digest, and reports never contain it.
  */
 const USED = defineProbe({
   name: "used-secrets",

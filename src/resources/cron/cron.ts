@@ -55,12 +55,12 @@ type CronSpec = z.output<typeof schema>;
 
 const DAEMONS = ["/usr/sbin/cron", "/usr/sbin/crond", "/lib/systemd/system/cron.target"] as const;
 
-/** cron truncates or ignores a longer command. */
+/** The maximum size of a cron command in bytes. cron truncates or ignores a longer command. */
 const COMMAND_BYTES = 990;
 
 /**
- * Debian's cron turns two backslashes into one and cronie does not. Such a command is therefore written with octal
- * escapes, which both leave alone.
+ * Escapes a command for a crontab. Debian's cron collapses double backslashes and cronie does not, so such a command is
+ * written with octal escapes.
  */
 function cronCommand(run: string): string {
   const shell = run.replace(/\\[\\%]/g, (pair) => (pair === "\\%" ? "%" : pair));
@@ -90,7 +90,7 @@ function fileOf({ name, schedule, run = "", user, env = {}, state }: CronSpec): 
   return generatedFile(`/etc/cron.d/rollcall-${name}`, state === "absent" ? null : text);
 }
 
-/** cron ignores the job of an unknown user. */
+/** Fails if the job's user does not exist, because cron would silently ignore the job. */
 const requireUser = defineOperation<{ readonly user: string }>("require-user", {
   shell: ({ user }) => `id -u -- ${quote(user)} || rc_fail no-such-owner ${quote(`there is no user ${user}`)}`,
   simulate: () => null,

@@ -14,7 +14,7 @@ const FIELDS: readonly Field[] = [
   { least: 0, max: 7, names: "sun mon tue wed thu fri sat".split(" ") },
 ];
 
-/** cron ignores a file with a bad schedule and only logs it, so the schedule is checked beforehand. */
+/** Validates a cron schedule. cron itself would ignore a file with a bad schedule and only log the error. */
 export function isCronSchedule(schedule: string): boolean {
   const parts = schedule.toLowerCase().split(/ +/);
   if (parts.length !== FIELDS.length) return KEYWORD.test(schedule);

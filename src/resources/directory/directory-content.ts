@@ -22,7 +22,7 @@ export interface DirectoryContent extends StatedAttributes {
   readonly file_mode?: string | undefined;
 }
 
-/** A plan does not know what a directory contains, so this name represents it. */
+/** A placeholder entry for plans, which do not know what a directory contains. */
 const STAND_IN = "(every undeclared entry)";
 const MAX_ENTRIES = 5000;
 
@@ -35,7 +35,10 @@ const ENTRIES = defineProbe({
   ],
 });
 
-/** A key is OWNER:GROUP:DIRECTORY_MODE:FILE_MODE:PATH. Answers with relative paths, and with `/` if the listing failed. */
+/**
+ * Lists the relative paths with wrong attributes, or `/` if the listing failed. A key is
+ * OWNER:GROUP:DIRECTORY_MODE:FILE_MODE:PATH.
+ */
 const MISMATCHES = defineProbe({
   name: "mismatches",
   script: `rc_most=${MAX_ENTRIES}\n${script}`,
@@ -53,7 +56,7 @@ export function contentQueries(spec: DirectoryContent): readonly ProbeQuery[] {
   ];
 }
 
-/** Adds what `purge` and `recurse` find to the finding about the directory itself. */
+/** Adds the differences that `purge` and `recurse` detect to the finding about the directory itself. */
 export function withContent(
   own: Finding | null,
   spec: DirectoryContent,
@@ -79,7 +82,7 @@ export function withContent(
   });
 }
 
-/** Whether a resource below the directory states an attribute that `recurse` would set to something else. */
+/** Returns whether a resource inside the directory declares an attribute that `recurse` would set differently. */
 function contradicts({ spec }: Declared, outer: DirectoryContent): boolean {
   const inner = attributesOf(spec as Declared["spec"] & DirectoryContent);
   const wanted = attributesOf(outer);

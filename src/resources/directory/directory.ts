@@ -154,7 +154,10 @@ function contentProblems({
     : [error("invalid-value", "file_mode", "file_mode applies to no file", "add source or recurse: true")];
 }
 
-/** Parents come before their content. Digests cover these parts, so their form must not change. */
+/**
+ * Expands a directory with `source` into resources, parents first. Role digests include the result, so its form must
+ * not change.
+ */
 function expand(spec: DirectorySpec, list: (source: string) => readonly string[]): readonly WrittenResource[] | null {
   const { path, source, mode: bits, owner, group, purge, recurse, file_mode } = spec;
   if (source === undefined || spec.state === "absent") return null;
@@ -191,7 +194,7 @@ function expand(spec: DirectorySpec, list: (source: string) => readonly string[]
   ];
 }
 
-/** An attribute that is not stated stays as it is. */
+/** Returns the directory's effective attributes. Undeclared attributes keep their current values. */
 function effective(spec: DirectorySpec, facts: NodeFacts): OwnedPath {
   const found = facts.paths.get(spec.path)?.found;
   const { path, mode: bits = found?.mode, owner = found?.owner, group = found?.group } = spec;
@@ -224,7 +227,10 @@ function compare({ spec }: Declared<DirectorySpec>, facts: NodeFacts, context: C
   return withContent(own, spec, facts, context);
 }
 
-/** Only an empty directory is removed; one that something before this empties is judged again afterwards. */
+/**
+ * Compares a directory that should be absent. It must be empty, unless `purge` or an earlier resource is about to empty
+ * it.
+ */
 function compareAbsent(spec: DirectorySpec, found: PathFact["found"], context: CompareContext): Finding | null {
   if (found === null) return null;
   if (spec.force && found.type !== "other") return drifted("remove", ["exists"]);
@@ -237,7 +243,7 @@ function compareAbsent(spec: DirectorySpec, found: PathFact["found"], context: C
   return { verb: "remove", severity: "drift", reasons: ["exists"], params: {} };
 }
 
-/** host-state §4 has `install` for it: the verb that creates a directory, mode and owner with it. */
+/** Returns the finding for a missing directory, whose `install` action also sets its mode and owner. */
 function install({ mode: declaredMode, owner, group }: OwnedPath): Finding {
   const params = { mode: declaredMode, owner, group };
   return { verb: "install", severity: "drift", reasons: ["missing"], params };

@@ -16,7 +16,7 @@ rc_list_trees() {
     find "$@" -xdev -ignore_readdir_race \
       '(' -type f -o -type d ')' -printf '%H\t%y\t%U\t%G\t%m\t%P\0' ||
       for rc_path; do
-        # The exit status does not say which tree is at fault.
+        # The exit status does not identify the tree that failed, so each tree is checked separately.
         find "$rc_path" -xdev -ignore_readdir_race -printf %m >/dev/null || printf '%s\tfailed\0' "$rc_path"
       done
   } | tr '\n\0' '?\n'
@@ -54,7 +54,7 @@ rc_list_trees "$@" | awk -F '\t' -v probe="$rc_probe" -v most="$rc_most" '
   {
     for (place = 1; place <= key_count[$1]; place++) {
       key = keys_of[$1, place]
-      # A directory that differs stands for everything below it.
+      # Once a directory differs, the entries below it are not reported.
       if (reported[key] >= most + 0 || (key in skipped && index($6, skipped[key]) == 1) || !differs(key)) continue
       name = NF > 6 ? $6 "?" : $6
       reported[key]++

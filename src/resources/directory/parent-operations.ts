@@ -11,7 +11,10 @@ import { directoriesAbove } from "../paths/unsafe-path.ts";
 
 interface Parent {
   readonly path: string;
-  /** Equal rollback steps run only once. This keeps them apart, so that a shared parent goes after its last child. */
+  /**
+   * The child's path. It keeps identical rollback steps from being merged, so that a shared parent is removed after its
+   * last child.
+   */
   readonly child: string;
 }
 
@@ -22,7 +25,7 @@ export function parentOperations(child: OwnedPath, facts: NodeFacts): readonly N
     .map((path) => makeParent({ ...child, path, child: child.path }));
 }
 
-/** An earlier step may have created the directory since the node was read, and then decides its attributes. */
+/** Creates a parent directory, unless an earlier step has created it since the node was read. */
 const makeParent = defineOperation<OwnedPath & Parent>("make-parent", {
   shell: (parent) =>
     `[ ! -d ${quote(parent.path)} ] || return 0\n${renderOperation({ do: "make-directory", ...parent })}`,

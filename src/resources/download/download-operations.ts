@@ -23,7 +23,7 @@ interface Remote {
 
 export interface Unpacked {
   readonly path: string;
-  /** Names the node's record of the unpacked files. */
+  /** The name under which the node stores the list of unpacked files. */
   readonly key: string;
 }
 
@@ -32,7 +32,7 @@ interface Unpacking extends Unpacked {
   readonly kept: readonly string[];
 }
 
-/** What stays when the files of an archive are removed, although it lists them. */
+/** The paths to keep when an archive's files are removed, even though the archive lists them. */
 export interface Sharing {
   /** Paths such as `./logs` that other resources need. */
   readonly spared: readonly string[];
@@ -45,8 +45,8 @@ function findShared({ path, spared, neighbours }: Unpacked & Sharing): string {
 }
 
 /**
- * Answers with the unpacked version, then `created` if rollcall made the directory. Then follow `unreadable`, or each
- * modified `./path` and a `mode ./path` for each file that is no longer executable.
+ * Reads the state of an unpacked archive: its version, `created` if rollcall made the directory, and then `unreadable`
+ * or a `./path` per modified file and a `mode ./path` per lost execute bit.
  */
 export const UNPACKED = defineProbe({
   name: "unpacked",
@@ -98,7 +98,7 @@ export const removeUnpacked = defineOperation<Unpacking & Sharing>("remove-unpac
 rc_my_remove_unpacked ${quoteWords(input.path, input.key, input.kept.join("\n"))}`,
   functions,
   simulate: (node, input) => {
-    // Directories that were assumed to come with the archive go with it, innermost first.
+    // Remove the directories that the plan assumed to come from the archive, innermost first.
     const assumed = [...node.assumedDirectories.values()].flat().flatMap((path) => [...directoriesAbove(path), path]);
     for (const path of assumed.sort().reverse()) if (path.startsWith(`${input.path}/`)) removeDirectory(node, path);
     return setValue(node, unpackedKey(input), undefined);

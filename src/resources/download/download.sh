@@ -2,7 +2,7 @@
 # `made` for the directories that did not exist before it, and `sums`, `links` and `executables` for drift detection.
 # Files that are not listed belong to someone else and are never touched.
 
-# URL SHA256: fetches into $rc_my_work/file, where only root can reach it.
+# URL SHA256: downloads and verifies the file as $rc_my_work/file, which only root can access.
 rc_my_fetch() {
   rc_my_work=$rc_state/download
   rm -rf -- "$rc_my_work" && mkdir -m 700 -- "$rc_my_work" || return 1
@@ -75,7 +75,7 @@ rc_my_stage_archive() {
     find . -type f -perm -u=x >../record/executables && echo "$rc_my_version" >../record/version
 }
 
-# LIST...: prints their paths, except those at or below a line of $rc_my_kept.
+# LIST...: prints the paths in these list files, except those at or below a line of $rc_my_kept.
 rc_my_listed() {
   { printf '%s\n/\n' "$rc_my_kept"; cat -- "$@" 2>/dev/null; } | awk '
     !listing { kept[$0] = 1; listing = $0 == "/"; next }
@@ -113,8 +113,8 @@ rc_my_unshared() {
   { printf '%s\n/\n' "$rc_my_spared"; cat; } | awk '!listing { spared[$0] = 1; listing = $0 == "/"; next } !($0 in spared)'
 }
 
-# RECORD: prints the directories that the archive created. Releases before 0.3.0 did not record them, so they are known
-# only where rollcall also created the directory around them.
+# RECORD: prints the directories that the archive created. Releases before 0.3.0 did not store this list, so for their
+# archives it is known only if rollcall also created the target directory.
 rc_my_made() {
   if [ -e "$1/made" ]; then
     cat -- "$1/made"
@@ -123,7 +123,8 @@ rc_my_made() {
   fi
 }
 
-# Completes the new record with the directories that are the archive's own: those of the old version, and missing ones.
+# Adds the directories that the archive owns to the new record: those that the old version created, and those that do
+# not exist yet.
 rc_my_note_made() {
   rc_my_made "$rc_my_record" >"$rc_my_work/made" || return 1
   {
@@ -134,13 +135,14 @@ rc_my_note_made() {
   } | sort -u >"$rc_my_work/record/made"
 }
 
-# Removes the directories on its input that are empty, innermost first.
+# Removes the empty directories among the paths on stdin, innermost first.
 rc_my_remove_empty() {
   rc_my_existing - | sort -rz | rc_my_as_owner xargs -0 -r rmdir -- 2>/dev/null
   return 0
 }
 
-# RECORD: removes its files from the working directory, and the directories that it created if they become empty.
+# RECORD: removes the archive's files from the working directory, and the directories that it created if they become
+# empty.
 rc_my_clear() {
   cat -- "$1/files" 2>/dev/null | rc_my_unshared | rc_my_existing - | rc_my_as_owner xargs -0 -r rm -f -- || return 1
   rc_my_made "$1" | rc_my_unshared | rc_my_remove_empty
@@ -155,7 +157,7 @@ rc_my_make_room() {
   ' "$rc_my_work/files" "$rc_my_record/directories" | rc_my_remove_empty
 }
 
-# PATH: refuses what someone else has put where the new archive needs something of another kind.
+# PATH: fails if a foreign file is where the new archive has a directory, or the reverse.
 rc_my_check_targets() {
   rc_my_listed "$rc_my_work/record/directories" >"$rc_my_work/directories" || return 1
   rc_my_listed "$rc_my_work/record/files" >"$rc_my_work/files" || return 1
@@ -173,7 +175,8 @@ rc_my_check_targets() {
   done <"$rc_my_work/files"
 }
 
-# PATH LIST...: the directory's owner does the work, and must not get stuck halfway through it or its rollback.
+# PATH LIST...: fails if the directory's owner cannot change the listed paths. The owner does the unpacking, which must
+# not stop halfway.
 rc_my_check_access() {
   [ ! -O . ] || return 0
   rc_my_root=$1
@@ -205,7 +208,7 @@ rc_my_save_unpacked() {
     sync "$rc_my_saved/partial" && mv -- "$rc_my_saved/partial" "$rc_my_saved/files.tar"
 }
 
-# edit|unknown PATH: saves the files on its input whose content neither the old nor the new version has.
+# edit|unknown PATH: backs up the files listed on stdin whose content matches neither the old nor the new version.
 rc_my_save_foreign() {
   # shellcheck disable=SC2016
   rc_my_existing - | xargs -0 -r sh -c 'find "$@" -maxdepth 0 -type f -exec sha256sum {} +' sh | awk -v old="$rc_my_record/sums" -v new="$rc_my_new_sums" '
@@ -217,7 +220,7 @@ rc_my_save_foreign() {
     rc_fail write-failed "no copy of the changed files in $2 could be saved in $rc_state/saved, so none was overwritten"
 }
 
-# PATH: saves edits of the old version's files, and files of someone else that the new version overwrites.
+# PATH: backs up edited files of the old version, and foreign files that the new version overwrites.
 rc_my_save_replaced() {
   rc_my_new_sums=$rc_my_work/record/sums
   if [ -e "$rc_my_record/files" ]; then
@@ -229,7 +232,7 @@ rc_my_save_replaced() {
   rc_my_save_foreign unknown "$1" <"$rc_my_work/added"
 }
 
-# PATH KEY KEPT CREATED
+# PATH KEY KEPT CREATED: replaces the previous archive's files in PATH with the staged archive.
 rc_my_unpack() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
   rc_my_enter "$1" && rc_my_check_targets "$1" || return 1
@@ -244,7 +247,7 @@ rc_my_unpack() {
     rc_my_as_owner tar -xm --no-overwrite-dir -f - && sync -f . && rm -rf -- "$rc_my_work"
 }
 
-# PATH KEY KEPT
+# PATH KEY KEPT: removes the files of an unpacked archive, after saving them for a rollback.
 rc_my_remove_unpacked() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3
   if [ -d "$1" ]; then
@@ -258,7 +261,7 @@ rc_my_remove_unpacked() {
   rm -rf -- "$rc_my_record"
 }
 
-# PATH KEY KEPT
+# PATH KEY KEPT: restores the files that this attempt saved before it unpacked or removed an archive.
 rc_my_restore_unpacked() {
   rc_my_record=$rc_state/downloads/$2 rc_my_kept=$3 rc_my_spared='' rc_my_saved=$rc_attempt/download-$2
   [ -e "$rc_my_saved/files.tar" ] && [ -d "$1" ] || return 0

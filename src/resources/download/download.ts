@@ -192,12 +192,12 @@ function compareArchive(spec: DownloadSpec, facts: NodeFacts, context: CompareCo
   return reasons.length === 0 ? null : drifted("write", reasons);
 }
 
-/** Adds what must survive when the files of the unpacked archive are removed. */
+/** Adds to a finding the paths that must be kept when the archive's files are removed. */
 function withSharing(finding: Finding | null, spec: DownloadSpec, context: CompareContext): Finding | null {
   if (finding === null || finding.verb === "noop") return finding;
   const needed = neededPaths(spec.path, spec.id, context);
   const neighbours = overlappingArchives(spec, context);
-  // A new version brings the targets of links again, but a removal would leave the links dangling.
+  // A new version recreates the targets of links, but a removal would leave the links dangling.
   const targets = finding.verb === "remove" ? needed.filter(({ isLinkTarget }) => isLinkTarget) : [];
   const whole = targets.find(({ name }) => name === ".");
   if (whole !== undefined && !neighbours.some(({ path }) => path === spec.path))

@@ -3,13 +3,13 @@ import { pathInside } from "../paths/canonical-path.ts";
 import { declaredPath } from "../paths/declared-path.ts";
 
 interface NeededPath {
-  /** Relative to the archive's directory, in the form of its record: `.` or `./bin`. */
+  /** The path relative to the archive's directory, such as `.` or `./bin`. */
   readonly name: string;
   readonly isLinkTarget: boolean;
   readonly id: string;
 }
 
-/** What other resources declare or need in the directory of an archive. */
+/** Returns the paths in an archive's directory that other resources declare or depend on. */
 export function neededPaths(directory: string, id: string, context: CompareContext): readonly NeededPath[] {
   return (context.needs?.() ?? []).flatMap(({ kind, name, by }) => {
     const inside = kind === "path" ? pathInside(directory, name) : null;

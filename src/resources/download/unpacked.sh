@@ -9,7 +9,7 @@ for rc_key; do
 done
 [ $# -gt 0 ] || return 0
 
-# PROGRAM KEY...
+# PROGRAM KEY...: runs an awk program with the arrays `keys`, `records` and `roots` filled in from the keys.
 rc_awk_over_archives() {
   rc_program=$1
   shift
@@ -36,7 +36,7 @@ rc_list_unpacked() {
   }' "$@"
 }
 
-# Only regular files are opened, because a pipe in the place of one would never end.
+# Hashes the listed files. Only regular files are opened, because reading a named pipe would block forever.
 rc_read_unpacked() {
   timeout $((50 * $#)) xargs -d '\n' -r sh -c '
     find "$@" -maxdepth 0 -type l -printf "%p\t%l\n" -o -type f -perm -u=x -print

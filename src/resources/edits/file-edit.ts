@@ -31,7 +31,7 @@ import { unsatisfiable } from "../unsatisfiable.ts";
 import { validateCandidate, validationRuns } from "../validate-key.ts";
 import { narrowedMode, SECRET_MODE_REASONS, withSecretMode } from "./secret-mode.ts";
 
-/** What `line` and `block` share: they change part of a file and leave every other byte alone. */
+/** The keys shared by `line` and `block`, which change part of a file and preserve the rest. */
 export interface EditSpec extends ResourceSpec {
   readonly path: string;
   readonly after?: string | undefined;
@@ -42,14 +42,17 @@ export interface EditSpec extends ResourceSpec {
   readonly state: "present" | "absent";
 }
 
-/** Replaces `count` lines from `start` on. */
+/** A replacement of `count` lines, starting at the index `start`. */
 export interface Splice {
   readonly start: number;
   readonly count: number;
   readonly lines: readonly string[];
 }
 
-/** Splices in ascending order, none if the file is as declared; or why the place is not clear. */
+/**
+ * The splices to apply in ascending order (none if the file already matches), or the reason why the position is
+ * ambiguous.
+ */
 export type Edit = readonly Splice[] | { readonly reason: string; readonly at: readonly number[] };
 
 export const linePattern = z
@@ -78,7 +81,10 @@ export function matchingLines(lines: readonly string[], pattern: string): number
   return lines.flatMap((line, index) => (expression.test(line) ? index : []));
 }
 
-/** Ansible's keywords would match no line here, so the text would silently be appended. */
+/**
+ * The schema of `after` and `before`. It rejects Ansible's `BOF` and `EOF`, which would match no line and silently
+ * append the text.
+ */
 const anchor = linePattern
   .refine((pattern) => pattern !== "BOF", 'must be a regular expression: for the top of the file, write before: "^"')
   .refine((pattern) => pattern !== "EOF", "must be a regular expression: for the end of the file, leave the key out");
@@ -117,7 +123,10 @@ export function insertion(spec: EditSpec, file: readonly string[], lines: readon
   return { start: after === undefined ? first : last + 1, count: 0, lines };
 }
 
-/** Text that is inserted into a managed block would be deleted by that block's next apply. */
+/**
+ * Returns the range of the managed block around a line, or null. Text inserted there would be deleted by the block's
+ * next apply.
+ */
 function enclosingBlock(file: readonly string[], at: number): readonly [number, number] | null {
   const first = file.findLastIndex((line, index) => index <= at && /\bBEGIN (rollcall|ANSIBLE MANAGED)\b/.test(line));
   const begin = file[first];
@@ -130,16 +139,16 @@ export function editProblems({ path, after, before }: EditSpec): readonly Proble
 }
 
 interface TextFile {
-  /** A byte order mark stays at the start of the file, and is not part of the first line. */
+  /** The file's byte order mark, if any, which is preserved but is not part of the first line. */
   readonly mark: string;
-  /** Each line with its ending, as Latin-1 so that no byte is lost. */
+  /** The lines with their line endings, decoded as Latin-1 so that no byte is lost. */
   readonly raw: readonly string[];
   readonly lines: readonly string[];
 }
 
 const BYTE_ORDER_MARK = "\xef\xbb\xbf";
 
-/** Roles often edit dozens of lines in one file. */
+/** Caches parsed files, because roles often edit dozens of lines in one file. */
 const parsedFiles = new WeakMap<Uint8Array, TextFile>();
 
 function textFile(path: string, facts: NodeFacts): TextFile {
@@ -168,7 +177,7 @@ function spliced(path: string, splices: readonly Splice[], facts: NodeFacts): Fi
   return byteContent(latin1Bytes(file.mark + ended.join("")));
 }
 
-/** The new content was computed from the old, so it must not overwrite what someone has written since. */
+/** Fails if a file has changed since it was read, because the edit was computed from the old content. */
 const expectContent = defineOperation<{ readonly path: string; readonly digests: readonly string[] }>(
   "expect-content",
   {
@@ -201,7 +210,7 @@ type Hooks =
   | "editedLines"
   | "readsEarlier";
 
-/** The parts of a type that follow from how it edits a file's lines. */
+/** Builds the hooks of a resource type that edits lines in a file, given the function that computes the edit. */
 export function fileEditor<R extends EditSpec>(
   edit: (resource: Declared<R>, lines: readonly string[]) => Edit,
   displaces: (spec: R) => ((line: string) => boolean) | null = () => null,
@@ -243,7 +252,10 @@ function insertedLines(edit: Edit): readonly string[] {
   return "reason" in edit ? [] : edit.flatMap(({ lines }) => lines);
 }
 
-/** Lines are cut where a secret begins. Nothing tells the further lines of a long secret from others, so then all are cut. */
+/**
+ * Returns a query that truncates lines where a secret begins. If a secret spans several lines, all lines are truncated,
+ * because its continuation lines cannot be recognized.
+ */
 function secretText({ spec: { path }, content, shown }: Declared<EditSpec>, inEmptyFile: Edit): SecretTextQuery {
   const expected = insertedLines(inEmptyFile);
   if (!content || !shown?.content) return { path, expected, prefixes: [] };
@@ -277,7 +289,10 @@ function compareEdit(
     : drifted("write", [edit[0]?.count === 0 ? "missing" : "content"]);
 }
 
-/** An earlier removal may take the obstacle away, so the edit is decided when its turn comes. */
+/**
+ * Returns whether an earlier resource removes something at this path. That may clear an obstacle, so the edit is
+ * decided at apply time.
+ */
 function followsRemoval(path: string, { siblings, changingIds }: CompareContext): boolean {
   return siblings.some((one) => changingIds.has(one.spec.id) && declaredPath(one) === path && !isDeclaredPresent(one));
 }

@@ -10,7 +10,7 @@ type Found = NonNullable<PathFact["found"]>;
 const READABLE = "readable-by-others";
 const GROUP_READS = 0o040;
 const OTHERS_READ = 0o004;
-/** The mode of a file that a plan only assumes. */
+/** The placeholder mode of a file whose existence a plan only assumes. */
 const UNKNOWN_MODE = "7777";
 
 export const SECRET_MODE_REASONS: readonly ReasonDoc[] = [
@@ -23,8 +23,8 @@ export const SECRET_MODE_REASONS: readonly ReasonDoc[] = [
 ];
 
 /**
- * Refuses to put a secret into a file that other accounts can read, unless a role states the file's mode. `isInPlace`
- * says whether the file has the line or block already, with any value.
+ * Refuses to put a secret into a file that other accounts can read, unless a role declares the file's mode. `isInPlace`
+ * returns whether the file already has the line or block, with any value.
  */
 export function withSecretMode(
   finding: Finding | null,
@@ -44,14 +44,17 @@ export function withSecretMode(
   return finding ?? { verb: "noop", severity: "warn", reasons, params: {} };
 }
 
-/** The file's mode without the read permissions that the finding's mode lacks. */
+/** Returns the file's mode without the group and world read bits that the finding's mode lacks. */
 export function narrowedMode(mode: string, { params }: Finding): string {
   if (typeof params.mode !== "string") return mode;
   const denied = (GROUP_READS | OTHERS_READ) & ~Number.parseInt(params.mode, 8);
   return (Number.parseInt(mode, 8) & ~denied).toString(8).padStart(4, "0");
 }
 
-/** With an ACL, the group bits are its mask. Root's group and the owner's own group count as private. */
+/**
+ * Returns whether other accounts can read a file. Root's group and the owner's own group count as private, unless there
+ * is an ACL.
+ */
 function isReadableByOthers({ mode, owner, group, acl }: Found): boolean {
   const bits = mode === UNKNOWN_MODE ? 0 : Number.parseInt(mode, 8);
   const isShared = acl !== undefined || (group !== "root" && group !== owner);

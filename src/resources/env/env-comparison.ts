@@ -17,8 +17,8 @@ interface ComparedEnv extends ResourceSpec, OwnedPath {
 }
 
 /**
- * The observed-state record. Of what stands in the file only values that the repository says in clear are shown as they
- * are; every other one, which may be a secret or have been one, by its keyed hash (DESIGN §3.2).
+ * Returns the observed state of an environment file. Values that match a plaintext declaration are shown, and all
+ * others are hashed because they may be secrets.
  */
 export function observeEnv({ spec, secrets }: Declared<ComparedEnv>, facts: NodeFacts): Observed | null {
   const fact = facts.paths.get(spec.path);
@@ -46,7 +46,8 @@ export function compareEnv(resource: Declared<ComparedEnv>, facts: NodeFacts, co
   if (content === null) return withoutContent(resource, facts, fact.found);
   if (fact.found === null) return write(spec, ["missing"], Object.keys(spec.vars));
   const observed = observedValues(spec.path, facts);
-  // Not to be read as an environment file, so that no unit starts with it: as good as missing, and ours as a whole.
+  // No service can start with an unparsable environment file, so all variables count as changed and the file is
+  // rewritten.
   const changed = observed === null ? Object.keys(spec.vars) : changedNames(content.bytes(), observed);
   if (observed !== null && changed.length === 0) return attributeFinding(spec, fact.found);
   const rotated = observed !== null && changed.every((name) => isSecret(spec, name) && observed.has(name));
@@ -55,8 +56,8 @@ export function compareEnv(resource: Declared<ComparedEnv>, facts: NodeFacts, co
 }
 
 /**
- * The file cannot be written here, as a secret is not to be had; that alone keeps no node from converging. Everything else of
- * it is compared all the same: a file that is gone is no "as declared" for somebody who lacks a token.
+ * Compares an environment file when a secret is unavailable or unusable. A missing secret alone is only a warning, but
+ * all other differences are still reported as drift.
  */
 function withoutContent({ spec, secrets }: Declared<ComparedEnv>, facts: NodeFacts, found: PathFact["found"]): Finding {
   const references = Object.values(spec.vars).flatMap((value) => (typeof value === "string" ? [] : value.secret_ref));
@@ -69,7 +70,7 @@ function withoutContent({ spec, secrets }: Declared<ComparedEnv>, facts: NodeFac
     : { verb: "write", severity: "drift", reasons: [...differing, "secret-absent"], params };
 }
 
-/** Of a file that is there, all that can be judged without knowing its secrets. */
+/** Returns the differences in an existing file that can be detected without knowing its secrets. */
 function differingInClear(
   spec: ComparedEnv,
   facts: NodeFacts,
@@ -86,7 +87,9 @@ function differingInClear(
   return [...first, ...differingAttributes(spec, found)];
 }
 
-/** Names only: digest and size of a file with secrets in it would tell about them. */
+/**
+ * Returns a `write` finding with variable names only, because a digest or size would leak information about secrets.
+ */
 function write(spec: ComparedEnv, reasons: readonly string[], vars: readonly string[]): Finding {
   const { mode, owner, group } = spec;
   return { verb: "write", severity: "drift", reasons, params: { mode, owner, group, vars } };
@@ -109,7 +112,7 @@ function observedValues(path: string, facts: NodeFacts): ReadonlyMap<string, str
 
 function valuesOf(bytes: Uint8Array): ReadonlyMap<string, string> | null {
   const reading = parseEnvironmentFile(bytes);
-  // What another version of systemd, or a shell, may read otherwise is not as declared either.
+  // Syntax that another systemd version or a shell might read differently also counts as malformed.
   if (reading.kind === "refused" || reading.oddities.length > 0) return null;
   return new Map(reading.entries.map(({ name, value }) => [name, value]));
 }

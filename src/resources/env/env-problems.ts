@@ -9,7 +9,10 @@ interface EnvDeclaration {
   readonly state: "present" | "absent";
 }
 
-/** What the schema of an environment file cannot say: secrets in clear, and what no such file can carry (DESIGN §3.2). */
+/**
+ * Validates what the `env` schema cannot express: plaintext secrets, and names or values that an environment file
+ * cannot hold.
+ */
 export function envProblems({ path, vars, state }: EnvDeclaration): readonly Problem[] {
   return [...pathProblems(path), ...absentProblems(state, vars), ...inlineSecrets("vars", vars), ...unfit(vars)];
 }
@@ -22,7 +25,10 @@ function absentProblems(state: EnvDeclaration["state"], vars: EnvDeclaration["va
   ];
 }
 
-/** A secret's value is not known here; its name is judged with an empty one. */
+/**
+ * Reports variables that an environment file cannot hold. Secret values are unknown here, so only their names are
+ * checked.
+ */
 function unfit(vars: EnvDeclaration["vars"]): readonly Problem[] {
   const values = Object.entries(vars).map(([name, value]) => [name, typeof value === "string" ? value : ""] as const);
   const formatted = formatEnvironmentFile(new Map(values));

@@ -18,7 +18,7 @@ import { envProblems } from "./env-problems.ts";
 
 export interface EnvSpec extends PathSpec {
   readonly type: "env";
-  /** In the order written; a secret is only named, `{ secret_ref: "env:API_TOKEN" }`. */
+  /** The variables in declaration order. A secret is given by reference, as in `{ secret_ref: "env:API_TOKEN" }`. */
   readonly vars: Readonly<Record<string, string | { readonly secret_ref: string }>>;
 }
 
@@ -38,7 +38,7 @@ const schema = z
   })
   .transform((written): EnvSpec => ({ ...written, id: written.id ?? `env:${written.path}` }));
 
-/** An environment file as systemd's EnvironmentFile= reads it (host-state §2, §3; DESIGN §3.2). */
+/** The `env` resource type, which manages a file for systemd's `EnvironmentFile=`. */
 export const env: ResourceType<EnvSpec> = {
   type: "env",
   alwaysHashed: ["vars", "mode", "owner", "group", "state"],
@@ -70,7 +70,7 @@ export const env: ResourceType<EnvSpec> = {
   observe: observeEnv,
   compare: (resource, facts, context) =>
     onSafePath(resource.spec.path, facts, context, compareEnv(resource, facts, context)),
-  // Due, and to be done by a run that has the secrets: until then its role waits (docs/decisions/017).
+  // If a secret is missing, nothing is written, and the role waits for a run that has the secret (docs/decisions/017).
   actions: ({ spec, content }, finding, facts) =>
     singleAction(
       finding.verb,
@@ -78,7 +78,10 @@ export const env: ResourceType<EnvSpec> = {
     ),
 };
 
-/** The usual spellings of each assignment count as equal, so that a file which somebody else wrote can be adopted. */
+/**
+ * Returns the query that reads the file without its secrets. Common quoting styles count as equal, so an existing file
+ * can be adopted.
+ */
 function secretText({ spec: { path, vars }, secrets, marked, content }: Declared<EnvSpec>): SecretTextQuery | null {
   if (marked === undefined && Object.values(vars).every((value) => typeof value === "string")) return null;
   const expected = Object.entries(vars).flatMap(([name, written]) => {
@@ -93,7 +96,10 @@ function secretText({ spec: { path, vars }, secrets, marked, content }: Declared
   return { path, prefixes: [], whole, expected: expected.flatMap((line) => [line, `${line} `, `${line}\r`]) };
 }
 
-/** The file as it must be, once every secret is known; without one of them there is no content, and nothing is written. */
+/**
+ * Renders the file's content with the secret values. If any secret is missing, the content stays null and nothing is
+ * written.
+ */
 function bind(resource: Declared<EnvSpec>, { secrets }: Binding): Declared<EnvSpec> {
   const vars = new Map<string, string>();
   for (const [name, value] of Object.entries(resource.spec.vars)) {
@@ -102,7 +108,7 @@ function bind(resource: Declared<EnvSpec>, { secrets }: Binding): Declared<EnvSp
     vars.set(name, known);
   }
   const formatted = formatEnvironmentFile(vars);
-  // What is declared was judged by validate; only a secret's own value can still be one that no file can carry.
+  // Validation has checked the declared values, so only a secret's value can be invalid here.
   if (formatted.kind === "problems") return { ...resource, secrets };
   return { ...resource, secrets, content: textContent(formatted.text) };
 }

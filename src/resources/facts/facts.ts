@@ -7,11 +7,11 @@ import type { ResourceType } from "../contract.ts";
 interface FactsSpec {
   readonly type: "facts";
   readonly id: string;
-  /** The facts that the role's templates read, as the repository states them. */
+  /** The facts that the role's templates read, with their values from the roster. */
   readonly stated: Facts;
 }
 
-/** A role that was rendered for another system must not be applied. */
+/** The facts that identify the system. A role rendered with a wrong value for any of them must not be applied. */
 const BINDING: ReadonlySet<string> = new Set(["os_family", "distribution", "release", "codename", "architecture"]);
 
 export const factsType: ResourceType<FactsSpec> = {
@@ -36,7 +36,7 @@ export const factsType: ResourceType<FactsSpec> = {
       },
     ],
   },
-  // Built from what a role's templates read, never from its resources.
+  // This type is generated from the facts that templates read, and cannot be declared in a manifest.
   schema: z.custom<FactsSpec>(() => false),
   problems: () => [],
   claims: () => [],

@@ -7,7 +7,7 @@ import { differingStated, notRegular } from "../paths/path-comparison.ts";
 import { setAttributes } from "../paths/tree-operations.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
-/** A `file` without content: someone else provides it, and only the stated attributes are managed. */
+/** A `file` resource without content, for which only the declared mode, owner and group are managed. */
 interface AttributesSpec extends StatedAttributes {
   readonly path: string;
 }

@@ -10,7 +10,7 @@ interface FileDeclaration extends ResourceSpec, StatedAttributes {
   readonly state: "present" | "absent";
 }
 
-/** What the schema of a file cannot say (DESIGN §3.2). */
+/** Validates what the `file` schema cannot express: its content keys, its path and its line endings. */
 export function fileProblems({ spec, content }: Declared<FileDeclaration>): readonly Problem[] {
   return [
     ...contentProblems(spec),
@@ -35,7 +35,7 @@ function contentProblems({ state, content, source, mode, owner, group }: FileDec
   return [];
 }
 
-/** A file that was committed with CRLF line ends is shipped so, and `#!/bin/sh\r` does not run (pitfall 38). */
+/** Warns about CRLF line endings. They reach the node unchanged, where `#!/bin/sh\r` does not run. */
 function textProblems(bytes: Uint8Array | null): readonly Problem[] {
   if (bytes === null || bytes.includes(0)) return [];
   const at = bytes.indexOf(0x0d);

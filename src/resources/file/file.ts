@@ -31,13 +31,13 @@ import { fileProblems } from "./file-problems.ts";
 
 export interface FileSpec extends PathDeclaration, StatedAttributes {
   readonly type: "file";
-  /** The text itself; its bytes are its UTF-8. */
+  /** The inline content, which is written as UTF-8. */
   readonly content?: string | undefined;
-  /** Or a file below host-roles/<role>/files/. */
+  /** The path of the content under host-roles/<role>/files/, as an alternative to `content`. */
   readonly source?: string | undefined;
-  /** Rendered with the node's name, address, class, labels and vars. Without it the content is written unchanged. */
+  /** Whether the content is rendered as a template for each node, instead of being written unchanged. */
   readonly template: boolean;
-  /** Made when it is missing; what becomes of it later is not compared. */
+  /** If true, the file is created when it is missing, and is not compared afterwards. */
   readonly create_only: boolean;
   readonly validate?: string | undefined;
 }
@@ -78,7 +78,7 @@ const schema = z
 
 type Found = NonNullable<PathFact["found"]>;
 
-/** A regular file, bytes and all (host-state §2, §3; DESIGN §3.2). */
+/** The `file` resource type, which manages a regular file's content and attributes. */
 export const file: ResourceType<FileSpec> = {
   type: "file",
   alwaysHashed: ["mode", "owner", "group", "state", "template", "create_only"],
@@ -117,7 +117,10 @@ export const file: ResourceType<FileSpec> = {
     ),
 };
 
-/** A node's own text. That every variable is defined is a rule of `validate`, so here it is a fault of ours. */
+/**
+ * Renders a templated file for one node. Validation guarantees that every variable is defined, so a failure here is a
+ * bug.
+ */
 function bind(resource: Declared<FileSpec>, { scope }: Binding): Declared<FileSpec> {
   const { spec, content } = resource;
   if (!spec.template || content === null) return resource;

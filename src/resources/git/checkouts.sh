@@ -24,7 +24,7 @@ for key; do
   esac
 done'
 
-# UID:GID KEY...
+# UID:GID KEY...: reads the checkouts that belong to this owner, running git as that user.
 rc_read_checkouts_of() {
   rc_ids=$1
   shift

@@ -8,12 +8,12 @@ rc_my_git_or_fail() {
   rc_my_said=$(rc_my_git "$@" 2>&1) || rc_fail command-failed "$(printf '%s' "$rc_my_said" | head -n 4 | tr -s '\n\t' '  ')"
 }
 
-# KEPT COMMIT COMMAND...: runs it while the tracked files that other resources own are moved aside. git would otherwise
-# copy their secrets into the stash, and restore them with other permissions.
+# KEPT COMMIT COMMAND...: runs the command while the tracked files that other resources own are moved aside. git would
+# otherwise copy their secrets into the stash, and restore them with other permissions.
 rc_my_sparing() {
   rc_my_kept=$1 rc_my_commit=$2
   shift 2
-  # A file's only protection may be the directory that it is moved out of.
+  # The holding directory is private, because a file may have been protected only by its original directory.
   [ -z "$rc_my_kept" ] || rc_my_as_owner install -d -m 700 .git/rollcall-kept || return 1
   rc_my_each_kept rc_my_move_aside && "$@"
   set -- $?
@@ -35,7 +35,7 @@ rc_my_move() {
   rc_my_as_owner mkdir -p -- "${2%/*}" && rc_my_as_owner mv -fT -- "$1" "$2"
 }
 
-# FILE ASIDE. A file that an interrupted run left aside is the one to keep.
+# FILE ASIDE: moves a tracked file aside. If an interrupted run already left a copy there, that copy is kept.
 rc_my_move_aside() {
   rc_my_is_file "$1" && ! rc_my_is_file "$2" || return 0
   if [ "$(rc_my_git cat-file -t "HEAD:$1" 2>/dev/null)" = blob ]; then
@@ -49,7 +49,7 @@ rc_my_move_back() {
   ! rc_my_is_file "$2" || rc_my_move "$2" "$1"
 }
 
-# REPO COMMIT. Not every server lets a client ask for one commit.
+# REPO COMMIT: fetches the commit, and falls back to all branches because some servers refuse requests for one commit.
 rc_my_fetch_commit() {
   rc_my_git cat-file -e "$2^{commit}" 2>/dev/null && return 0
   rc_my_git fetch -q -- "$1" "$2" 2>/dev/null && return 0
@@ -68,7 +68,7 @@ rc_my_save_edits() {
     rc_fail write-failed "no copy of the changed files in $1 could be saved in $rc_state/saved, so none was overwritten"
 }
 
-# PATH JOURNAL REPO COMMIT KEPT SECRET_FILES
+# PATH JOURNAL REPO COMMIT KEPT SECRET_FILES: fetches and checks out the commit, creating the repository if needed.
 rc_my_check_out() {
   command -v git >/dev/null || rc_fail command-failed "the node has no git; declare that package above" || return 1
   rc_my_enter "$1" || return 1
@@ -84,7 +84,7 @@ rc_my_check_out() {
   rc_my_sparing "$5" "$4" rc_my_switch "$3" "$4"
 }
 
-# REPO COMMIT
+# REPO COMMIT: stashes local edits, saves the old state for a rollback, and checks out the commit.
 rc_my_switch() {
   if rc_my_head=$(rc_my_git rev-parse -q --verify HEAD); then
     # Local edits go to the stash, so they are never lost.
@@ -102,7 +102,7 @@ rc_my_switch_back() {
   rc_my_git checkout -qf "$rc_my_head" -- && { [ "$rc_my_stash" = - ] || rc_my_git stash apply -q "$rc_my_stash"; }
 }
 
-# PATH JOURNAL KEPT
+# PATH JOURNAL KEPT: restores the checkout to the state that the journal recorded.
 rc_my_restore_checkout() {
   [ -e "$rc_attempt/$2" ] && [ -e "$1/.git" ] || return 0
   read -r rc_my_was rc_my_head rc_my_stash rc_my_origin <"$rc_attempt/$2"

@@ -103,7 +103,7 @@ function checkoutOf(
   };
 }
 
-/** git quotes a name that contains a quote or a backslash. */
+/** Removes the quoting that git adds to a file name with a quote or a backslash. */
 function unquoted(name: string): string {
   return name.startsWith('"') ? name.slice(1, -1).replace(/\\(["\\])/g, "$1") : name;
 }
@@ -232,7 +232,10 @@ function compare(spec: GitSpec, facts: NodeFacts, context: CompareContext): Find
   return reasons.length === 0 ? null : drifted("write", reasons);
 }
 
-/** Adds the relative paths that must stay out of the stash. Files that a resource owns whole are never touched. */
+/**
+ * Adds to a finding the paths that may hold secrets and must stay out of the stash. Files that another resource owns
+ * are never stashed anyway.
+ */
 function withSecretFiles(finding: Finding | null, { path }: GitSpec, context: CompareContext): Finding | null {
   if (finding?.verb !== "write") return finding;
   const unstashed = context.everyResource?.some(runsWithSecret)
@@ -243,7 +246,7 @@ function withSecretFiles(finding: Finding | null, { path }: GitSpec, context: Co
   return unstashed.length === 0 ? finding : { ...finding, params: { ...finding.params, unstashed } };
 }
 
-/** A command can write its secret into any file. */
+/** Returns whether a resource is a command that uses a secret, which it could write into any file. */
 function runsWithSecret({ spec, marked }: Declared): boolean {
   if (spec.type !== "command") return false;
   const variables = Object.values(Reflect.get(spec, "env") ?? {});

@@ -20,7 +20,8 @@ rc_my_changed_secret_files() {
   done
 }
 
-# Keeps the five newest copies of each checkout, and tells the rollback which one is its own.
+# Saves and resets changed files that may hold secrets. Keeps the five newest copies per checkout, and notes this copy
+# for the rollback.
 rc_my_save_secret_edits() {
   rc_my_files=$(rc_my_changed_secret_files)
   [ -n "$rc_my_files" ] || return 0
@@ -42,7 +43,7 @@ rc_my_save_secret_edits() {
   done
 }
 
-# JOURNAL
+# JOURNAL: restores the changed files with secrets that this attempt saved.
 rc_my_restore_secret_edits() {
   [ -e "$rc_attempt/$1.edits" ] || return 0
   read -r rc_my_copy <"$rc_attempt/$1.edits"

@@ -33,7 +33,10 @@ interface Group {
   readonly members?: string;
 }
 
-/** Undefined: the node did not answer. Null: there is no such group. */
+/**
+ * Looks up a group in the node's /etc/group. Returns null if there is no such group, and undefined if the file was not
+ * read.
+ */
 function find(name: string, facts: NodeFacts): Group | null | undefined {
   const bytes = facts.texts.get("/etc/group") ?? null;
   if (bytes === null) return undefined;
@@ -45,7 +48,7 @@ function find(name: string, facts: NodeFacts): Group | null | undefined {
   return row === undefined ? null : { name, gid: Number(gid), members };
 }
 
-/** A group is restored before its members, and removed after them. */
+/** Returns the rollback of a group change. A group is restored before its members, and removed after them. */
 function inverse({ name }: Group, facts: NodeFacts): Inverse {
   const before = find(name, facts);
   return [before ? { phase: "own", operation: setGroup(before) } : { phase: "gone", operation: removeGroup({ name }) }];

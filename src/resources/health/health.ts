@@ -14,7 +14,7 @@ export const health: ResourceType<HealthSpec> = {
     verbs: [],
     reasons: [{ codes: ["unhealthy"], severity: "drift", means: "The check fails on the node." }],
   },
-  // Built from a role's `health` list, never read from its resources.
+  // This type is generated from a role's `health` list, and cannot be declared under `resources`.
   schema: z.custom<HealthSpec>(() => false),
   problems: () => [],
   runs: (spec) => [{ step: "health", text: healthCommand(spec), as: "root" }],

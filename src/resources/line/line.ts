@@ -91,12 +91,15 @@ export const line: ResourceType<LineSpec> = {
     assumeFile(node, path, isLeaving ? `${match === undefined ? text : standIn(match)}\n` : ""),
 };
 
-/** A plan does not know the file, so this line represents whatever matches there. */
+/** Returns a placeholder for the lines that match a pattern, because a plan does not know the file's content. */
 function standIn(match: string): string {
   return `(every line that matches ${match})`;
 }
 
-/** With `occurrence`, the line that is replaced depends on the order in the file, which only the node knows. */
+/**
+ * Returns a predicate for the lines that this resource would replace or delete, or null if there are none or they
+ * depend on the order in the file.
+ */
 function displaces({ line: text, match, occurrence, state }: LineSpec): ((line: string) => boolean) | null {
   const expression = match === undefined ? null : compile(match);
   if (state === "absent" && occurrence !== undefined && text !== undefined) return (other) => other === text;

@@ -1,4 +1,5 @@
-# PATH TARGET. Runs in the link's directory. The rename means that readers never find the link missing.
+# PATH TARGET: creates the link from within its directory, and renames it into place so that readers never find it
+# missing.
 rc_my_set_link() {
   [ -L "$rc_my_name" ] || ! rc_my_in_the_way "$1" || return 1
   rc_my_stage || return 1

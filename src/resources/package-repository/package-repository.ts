@@ -77,7 +77,10 @@ function definitionPath(spec: RepositorySpec): string {
   return pathsOf(spec)[spec.suites === undefined ? "dnf" : "apt"];
 }
 
-/** Every file that it can have, with its definition first. Those that this declaration does not need are absent. */
+/**
+ * Returns every file that a package repository can have, with its definition first. Files that this declaration does
+ * not use are marked absent.
+ */
 function filesOf({ spec, content }: Declared<RepositorySpec>): readonly RegularFile[] {
   const paths = pathsOf(spec);
   const wanted = new Map<string, FileContent | null>();
@@ -97,7 +100,7 @@ function isArmored(key: FileContent): boolean {
   return /^\s*-----BEGIN PGP PUBLIC KEY BLOCK-----/m.test(new TextDecoder().decode(key.bytes()));
 }
 
-/** apt silently ignores an armored key with a byte order mark or CRLF endings. */
+/** Normalizes an armored key, because apt silently ignores a key with a byte order mark or CRLF line endings. */
 function cleanKey(key: FileContent | null): FileContent | null {
   if (key === null || !isArmored(key)) return key;
   return textContent(`${new TextDecoder().decode(key.bytes()).replaceAll("\r", "").trim()}\n`);
@@ -143,7 +146,9 @@ function dnfDefinition({ name, url, trusted }: RepositorySpec, keyPath: string |
   ];
 }
 
-/** Proves that the repository can be read. After a rollback it only restores the lists, as far as that is possible. */
+/**
+ * Refreshes the package lists, which verifies that the repository is readable. During a rollback, a failure is ignored.
+ */
 const refreshLists = defineOperation<{ readonly name: string; readonly mayFail: boolean }>("refresh-lists", {
   shell: ({ name, mayFail }) => `rc_my_refresh_repository ${quote(name)}${mayFail ? " || :" : ""}`,
   functions: [PACKAGE_FUNCTIONS],

@@ -1,6 +1,6 @@
 /**
- * The order of Debian versions (deb-version(7)): negative when `a` is older than `b`, zero when dpkg takes them for the
- * same. Epochs win, `~` sorts before the end of a part, numbers compare as numbers.
+ * Compares two Debian versions by the rules of deb-version(7). The result is negative if `a` is older than `b`, and
+ * zero if they are equal.
  */
 export function compareDebianVersions(a: string, b: string): number {
   const [left, right] = [parts(a), parts(b)];
@@ -22,7 +22,9 @@ function parts(version: string): { epoch: string; upstream: string; revision: st
   };
 }
 
-/** Runs of non-digits and of digits take turns, the former compared by `weight`, the latter as numbers of any length. */
+/**
+ * Compares alternating runs of non-digits and digits: the former by `weight`, and the latter as numbers of any length.
+ */
 function compareRuns(a: string, b: string): number {
   let [left, right] = [a, b];
   while (left !== "" || right !== "") {
@@ -43,7 +45,7 @@ function compareRuns(a: string, b: string): number {
 const takeText = (text: string): string => /^[^0-9]*/.exec(text)?.[0] ?? "";
 const takeDigits = (text: string): string => /^[0-9]*/.exec(text)?.[0] ?? "";
 
-/** `~`, then the end, then letters, then everything else. */
+/** Returns a character's sort weight: `~` comes first, then the end of the text, then letters, then everything else. */
 function weight(character: string | undefined): number {
   if (character === undefined) return 0;
   if (character === "~") return -1;

@@ -3,7 +3,7 @@ import type { ResourceDocs } from "../resource-docs.ts";
 
 const NAME = { name: "as declared" };
 
-/** dpkg's words for a package that is half there (dpkg-query(1)). */
+/** The dpkg states of a partly installed package, from dpkg-query(1). */
 const HALF_THERE = ["half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending"] as const;
 
 export const PACKAGE_DOCS: ResourceDocs = {

@@ -13,7 +13,10 @@ interface PackageOptions {
   readonly purge?: boolean | undefined;
 }
 
-/** A declared hold is lifted for the change and set again afterwards. rpm has neither holds nor leftovers to purge. */
+/**
+ * Wraps a package change with its `hold` and `purge` operations. A declared hold is lifted during the change. Neither
+ * option applies to rpm.
+ */
 export function withOptions(
   { name, state, hold, purge }: PackageOptions,
   change: readonly NodeOperation[],

@@ -25,13 +25,15 @@ import {
 export interface VariableAssignment {
   readonly value: Value;
   readonly when: readonly string[];
-  /** The variables at that moment. */
+  /** The variables that were in scope when the assignment ran. */
   readonly before: Environment;
-  /** `set_fact` renders its value at once, and `include_vars` when it is read. */
+  /** True for `set_fact`, which renders its value immediately. `include_vars` renders it on each use. */
   readonly isEager: boolean;
 }
 
-/** Ansible's variables at one task, in rising precedence. Those of the inventory come after `defaults`. */
+/**
+ * The Ansible variables in scope at one task, lowest precedence first. Inventory variables rank just above `defaults`.
+ */
 export interface Environment {
   readonly defaults: ValueMap;
   readonly variables: ValueMap;
@@ -51,13 +53,13 @@ export const NO_VARIABLES: Environment = {
 export interface ScopeContext {
   readonly project: Project;
   readonly fleet: FleetVariables;
-  /** null for a value of a group or a node, which may read any role's defaults. */
+  /** The current play, or null when translating a group or host variable, which may read any role's defaults. */
   readonly play: Play | null;
-  /** Where `lookup('file', …)` searches. */
+  /** The directories that `lookup('file', …)` searches. */
   readonly directories: readonly string[];
   /** The `vars` of the role being written. `undefined` reserves a name that must stay without a default. */
   readonly roleVariables: Map<string, Value | undefined>;
-  /** Collects the names that the result reads, directly or not. */
+  /** Collects the variables that the translation reads, directly or indirectly. */
   readonly reads: Set<string>;
   /** Collects the names that are read without a fallback and defined nowhere. */
   readonly missing: Set<string>;
@@ -68,8 +70,9 @@ export function variableName(name: string): string {
 }
 
 /**
- * Translates the Jinja of one task. Each variable that it reads is added to the role's `vars`, which are rollcall's lowest layer. A
- * variable that beats the inventory in Ansible, or has two values in one role, therefore gets a name that nothing else sets.
+ * Translates the Jinja expressions of one task, and adds the variables that they read to the role's `vars`. Role
+ * variables have the lowest precedence in rollcall, so a variable gets a unique name if it overrides the inventory in
+ * Ansible or has two values in one role.
  */
 export class TaskScope {
   readonly #context: ScopeContext;
@@ -115,7 +118,9 @@ export class TaskScope {
     return simplifyFacts(rewriteNames(text, rename, inlineFiles));
   }
 
-  /** The values that a plain `{{ name }}` can have on the play's hosts. Anything else stands for itself. */
+  /**
+   * Returns the values that a plain `{{ name }}` can have on the play's hosts. Any other value is returned unchanged.
+   */
   possibleValues(value: Value, depth = 0): readonly Value[] {
     const name = typeof value === "string" ? /^\{\{\s*(\w+)\s*\}\}$/.exec(value)?.[1] : undefined;
     const { fleet, play } = this.#context;
@@ -128,7 +133,7 @@ export class TaskScope {
     return [...new Set(found.flatMap((one) => (one === undefined ? [value] : this.possibleValues(one, depth + 1))))];
   }
 
-  /** The list that flattening these items gives, if that needs no filter. */
+  /** Returns the flattened form of these items if it is known without a `flatten` filter, and otherwise undefined. */
   flatList(items: readonly Value[]): Value | undefined {
     const isSingle = (item: Value): boolean =>
       this.possibleValues(item).every((one) => !(Array.isArray(one) || /^\{\{[^}]*\}\}$/.test(String(one))));
@@ -139,7 +144,7 @@ export class TaskScope {
       : undefined;
   }
 
-  /** The text with every variable filled in that has one value on all hosts. */
+  /** Substitutes every variable in a text that has the same value on all hosts. */
   settled(text: string, depth = 0): string {
     return text.replace(OUTPUT_TAG, (tag) => {
       const [only = null, ...others] = this.possibleValues(tag);
@@ -167,7 +172,7 @@ export class TaskScope {
     if (name === "hostvars") return this.#hostVariable(keys, isGuarded);
     if (name === "groups" && key !== undefined && this.#isSelectable(key))
       return `(nodes('${key === "all" ? key : `group:${key}`}') | map(attribute='name') | list)${rest}`;
-    // A secret is text, so a fallback for its missing key would silently replace the real value.
+    // A secret is a string, so a key lookup on it would fail and any `default` would silently replace the real value.
     if (keys !== "" && this.possibleValues(`{{ ${name} }}`).some((one) => isMap(one) && "secret_ref" in one))
       untranslatable(`it reads a part of the secret ${name}`, "Give that part a secret_ref of its own.");
     const resolved = this.#resolve(name);
@@ -193,7 +198,10 @@ export class TaskScope {
     );
   }
 
-  /** `nodes()` sorts by name, so it can replace only a group that is listed in that order. */
+  /**
+   * Returns whether `nodes()` can replace an Ansible group. It sorts by name, so the group must already be in that
+   * order.
+   */
   #isSelectable(group: string): boolean {
     const { fleet } = this.#context;
     const members = fleet.membersOf(group);
@@ -214,7 +222,7 @@ export class TaskScope {
       );
     if (host.expression === "node.name") return this.#reference(key, rest, isGuarded);
     const name = fleet.names.has("inventory_hostname") ? `${grouped(host.expression)} | lower` : host.expression;
-    // A template can ask for only so many lists of nodes, so a loop must not ask for one per host.
+    // The number of `nodes()` calls per template is limited, so a loop must not make one call per host.
     const node =
       host.key === undefined ? `(nodes('all') | selectattr('name', 'eq', ${name}) | first)` : `nodes(${name})[0]`;
     if (fleet.names.has(key)) fleet.used.add(key);
@@ -224,7 +232,7 @@ export class TaskScope {
     );
   }
 
-  /** The expression for a variable, or undefined if the project does not define it. */
+  /** Returns the expression for a variable, or undefined if the project does not define it. */
   #resolve(name: string): string | undefined {
     if (this.#resolved.has(name)) return this.#resolved.get(name);
     if (this.#pending.has(name)) untranslatable(`the variable ${name} refers to itself`, "Use a second name.");
@@ -309,7 +317,7 @@ export class TaskScope {
   }
 
   #define(name: string, value: Value | undefined): string {
-    // Variables cannot see the item of a loop, so such a value is written where it is used.
+    // Role variables cannot refer to a loop's `item`, so such a value is inlined where it is used.
     if (value !== undefined && readsItem(value)) return expressionOf(value);
     const { roleVariables, fleet, reads } = this.#context;
     const fits = (one: string): boolean =>

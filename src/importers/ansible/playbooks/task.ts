@@ -5,9 +5,9 @@ import { ansibleList, ansibleMap, expressionOf, filtered, isComputed, splitWords
 
 export interface Task extends SourcePlace {
   readonly name: string;
-  /** Without its collection. */
+  /** The module's name, without its collection prefix. */
   readonly module: string;
-  /** Free-form text is under `_raw`. */
+  /** The module's arguments. Free-form text is stored under `_raw`. */
   readonly args: ValueMap;
   readonly written: ValueMap;
 }
@@ -63,7 +63,7 @@ export function conditionsOf(when: Value | undefined): readonly string[] {
     );
 }
 
-/** What a task loops over, as a list or a template that gives one. */
+/** Returns the items that a task loops over, as a list or as a template that evaluates to a list. */
 export function loopOf({ written }: Task): Value | undefined {
   const key = Object.keys(written).find((one) => one === "loop" || one.startsWith("with_"));
   if (key === undefined) return undefined;
@@ -75,7 +75,7 @@ export function loopOf({ written }: Task): Value | undefined {
     case "with_list":
       return value;
     case "with_items":
-      // It flattens one level, and takes a single value as a list of one.
+      // `with_items` flattens one level, and treats a single value as a list of one item.
       if (typeof value === "string" && isComputed(value)) return filtered([value], "flatten(2)");
       return items.some((item) => /^\{\{[^}]*\}\}$/.test(String(item))) ? filtered(items, "flatten(1)") : items.flat();
     case "with_flattened":

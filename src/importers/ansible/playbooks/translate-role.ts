@@ -10,9 +10,9 @@ export interface TranslatedRole {
   readonly origin: string;
   readonly translations: Translation[];
   readonly variables: Map<string, Value | undefined>;
-  /** Names that it reads and that nothing defines. */
+  /** The variables that the role reads but that are defined nowhere. */
   readonly missing: ReadonlySet<string>;
-  /** Units that must come last, because they read files that are declared after them. */
+  /** The systemd unit tasks that must move to the end, because they read files that are declared after them. */
   readonly lateUnits: Set<Translation>;
 }
 
@@ -64,7 +64,10 @@ export function translateRole(
   };
 }
 
-/** The last handler of that name, preferring the task's own role, and all that listen to it. */
+/**
+ * Returns the handlers that a notification triggers: the last handler with that name, preferring the task's own role,
+ * and all that `listen` to it.
+ */
 function handlersOf(topic: string, step: PlayStep, handlers: readonly PlayStep[]): readonly PlayStep[] {
   const named = handlers.filter(({ task }) => task.name === topic.replace(/^\S+ : /, ""));
   const own = named.filter(({ directories }) => directories[0] === step.directories[0]);

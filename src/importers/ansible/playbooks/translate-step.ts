@@ -25,18 +25,18 @@ import {
   slug,
 } from "./values.ts";
 
-/** What became of one task or handler. */
+/** The result of translating one Ansible task or handler. */
 export interface Translation {
   readonly task: Task;
   readonly kind: "task" | "handler";
   resources: Fields[];
-  /** Why it stays a comment. */
+  /** The reason why the task is kept as a comment, or null if it was translated. */
   obstacle: Obstacle | null;
   readonly caveats: Obstacle[];
   readonly files: ReadonlyMap<string, ShippedSource>;
   readonly templates: ReadonlySet<string>;
   readonly reads: Set<string>;
-  /** For a restart or a command that runs on a change: the tasks that trigger it. */
+  /** The tasks whose changes trigger this restart or command. */
   triggers?: readonly Translation[];
 }
 
@@ -231,7 +231,7 @@ class StepTranslator {
     }));
   }
 
-  /** Who runs the task, unless that is root. Ansible's variables beat its keywords. */
+  /** Returns the user who runs the task, or undefined for root. As in Ansible, variables override keywords. */
   #user(): Value | undefined {
     const { keywords } = this.#step;
     const scope = this.#scope;

@@ -12,7 +12,10 @@ import type { Project } from "./project.ts";
 import type { TranslatedRole } from "./translate-role.ts";
 import type { Translation } from "./translate-step.ts";
 
-/** A role that lacks a fact is not checked, so the import checks it with these. They are never written. */
+/**
+ * Placeholder facts for validating imported roles, since a role with missing facts would be skipped. They are never
+ * written.
+ */
 const SAMPLE_FACTS = {
   os_family: "debian",
   distribution: "debian",
@@ -34,8 +37,8 @@ interface WrittenRole {
 }
 
 /**
- * Writes the roles, validates the repository, and turns each task with an error into a comment, until no such error is left. The
- * importer therefore repeats none of the validator's rules.
+ * Writes the roles, validates the repository, and comments out each task that causes an error, until none is left. This
+ * saves the importer from duplicating the validation rules.
  */
 export function validatedRoles(
   project: Project,
@@ -68,7 +71,7 @@ export function validatedRoles(
         nodes,
         roles: draft.roles.filter(({ stem }) => relevant.has(stem)),
       }).diagnostics.filter(({ severity }) => severity === "error");
-      // A role with an error declares nothing, so references to its units are judged last.
+      // A role with an error declares nothing, so errors about references to its systemd units are handled last.
       const changed =
         repair(
           errors.filter(({ code }) => code !== "unknown-resource"),
@@ -109,7 +112,7 @@ function writeRole(project: Project, role: TranslatedRole, requires: readonly st
   return { role, items, writes: [{ path: roleManifest(role.name), text: roleText(keys, items) }, ...shipped] };
 }
 
-/** Returns the roles that it changed, or null if there are none. */
+/** Comments out or moves the tasks that cause the errors. Returns the changed roles, or null if nothing changed. */
 function repair(
   errors: readonly Diagnostic[],
   written: ReadonlyMap<string, WrittenRole>,

@@ -32,7 +32,7 @@ export function mapAnsibleTexts(value: Value, convert: (text: string) => Value):
 
 export const OUTPUT_TAG = /\{\{-?\s*((?:'[^']*'|"[^"]*"|[^'"])*?)\s*-?\}\}(?!\})/g;
 
-/** A YAML value as a Jinja expression that can be followed by a filter. */
+/** Converts a YAML value to a Jinja expression to which a filter can be appended. */
 export function expressionOf(value: Value): string {
   if (isList(value)) return `[${value.map(expressionOf).join(", ")}]`;
   if (isMap(value)) {
@@ -69,7 +69,7 @@ export function filtered(value: Value, filters: string): string {
   return `{{ ${expressionOf(value)} | ${filters} }}`;
 }
 
-/** Splits at whitespace outside quotes and Jinja tags. */
+/** Splits text at whitespace that is outside quotes and Jinja tags. */
 export function splitWords(text: string): readonly string[] {
   return text.match(/(?:\{\{.*?\}\}|\{%.*?%\}|"(?:\\.|[^"\\])*"|'[^']*'|\\.|\S)+/gs) ?? [];
 }
@@ -78,7 +78,7 @@ export function slug(text: string): string {
   return (text.toLowerCase().match(/[a-z0-9]+/g) ?? ["task"]).slice(0, 7).join("-").slice(0, 56);
 }
 
-/** The name itself, or the first of `name-2`, `name-3`, … that is available. */
+/** Returns `name` if it is available, and otherwise the first available of `name-2`, `name-3` and so on. */
 export function availableName(name: string, isAvailable: (name: string) => boolean, separator = "-"): string {
   let candidate = name;
   for (let count = 2; !isAvailable(candidate); count++) candidate = `${name}${separator}${count}`;
