@@ -6,7 +6,7 @@ import { renderDiagnostics } from "../render/text/diagnostics.ts";
 import { diagnosticJson } from "./json/diagnostics.ts";
 import { type CommandResult, EXIT } from "./result.ts";
 
-/** The desired state, or the answer of a verb that cannot begin because it is not valid: all diagnostics, exit 1. */
+/** Loads the desired state. If it is invalid, returns a failed command result with all diagnostics. */
 export function loadState(files: DesiredFiles): DesiredState | CommandResult {
   const { state, diagnostics } = loadDesired(files);
   if (state !== null && !hasErrors(diagnostics)) return state;

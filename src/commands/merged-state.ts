@@ -5,7 +5,7 @@ import { loadState } from "./load-state.ts";
 import { type CommandResult, EXIT, refused } from "./result.ts";
 import { wayToMain } from "./way-to-main.ts";
 
-/** What main says, and nothing else (DESIGN §3.6). */
+/** The desired state at the tip of the main branch. */
 export interface MergedState {
   readonly branch: string;
   readonly commit: string;
@@ -13,7 +13,7 @@ export interface MergedState {
   readonly files: DesiredFiles;
 }
 
-/** Reads the tip of main anew; the answer of a verb that cannot begin, exit 2, when there is none or it is not valid. */
+/** Fetches and loads the tip of main. Returns a refusal (exit code 2) if main is missing or invalid. */
 export async function mergedState(repository: Repository): Promise<MergedState | CommandResult> {
   const main = await repository.main();
   const files = main === null ? undefined : await repository.at(main.commit);

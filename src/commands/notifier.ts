@@ -5,16 +5,16 @@ import type { Notification } from "../plan/rollout/notifications.ts";
 import { cloudEvent } from "../render/telemetry/cloud-events.ts";
 import type { CommandResult } from "./result.ts";
 
-/** For all that is left to tell when a run has ended, which still holds the fleet's lock. */
+/** The time allowed for sending queued notifications at the end of a run, while the fleet lock is still held. */
 const LAST_WORDS_MS = 30_000;
 
-/** Tells the webhook of `notify:` what happened in a run. Nobody waits for it before the end, and no run fails because of it. */
+/** Sends a run's events to the `notify` webhook in the background. A delivery failure never fails the run. */
 export class Notifier {
   readonly #fleet: Fleet;
   readonly #run: Pick<RunContext, "secrets" | "webhook" | "clock">;
-  /** In their order; null: all were taken so far. */
+  /** The queue of deliveries. It resolves to the first error, or to null if all succeeded. */
   #sent: Promise<string | null> = Promise.resolve(null);
-  /** Milliseconds; what has not begun by then stays untold. */
+  /** The deadline in epoch milliseconds after which no further delivery starts. */
   #until = Number.POSITIVE_INFINITY;
 
   constructor(fleet: Fleet, run: Pick<RunContext, "secrets" | "webhook" | "clock">) {
@@ -29,7 +29,7 @@ export class Notifier {
         this.#sent = this.#sent.then(async (trouble) => trouble ?? (await this.#post(notify.url, one)));
   }
 
-  /** The answer of a run, with a line where somebody could not be told. */
+  /** Waits for queued deliveries, and adds a warning to the result if one failed. */
   async withDeliveryResult(answer: CommandResult): Promise<CommandResult> {
     this.#until = this.#run.clock.now().getTime() + LAST_WORDS_MS;
     const trouble = await this.#sent;

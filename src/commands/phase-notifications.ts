@@ -15,7 +15,7 @@ interface NotifyingRun {
   readonly notify: (notifications: readonly Notification[]) => void;
 }
 
-/** The same progress, and each change of a node's phase told (DESIGN §3.5). Nodes that are not upgraded have none. */
+/** Wraps a progress reporter so that each change of a node's upgrade phase also sends a notification. */
 export function withPhaseNotifications(progress: Progress, { runId, clock, notify }: NotifyingRun): Progress {
   const phases = new Map<string, string>();
   let unit = "";
@@ -23,7 +23,7 @@ export function withPhaseNotifications(progress: Progress, { runId, clock, notif
   return {
     event: (event) => {
       progress.event(event);
-      // Another unit has phases of its own, or none.
+      // A new wave may belong to a different unit, so its nodes' earlier phases are discarded.
       if (event.kind === "wave") {
         unit = event.unit;
         for (const node of event.nodes) phases.delete(node);

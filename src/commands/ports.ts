@@ -13,31 +13,36 @@ import type { Repository } from "../ports/repository.ts";
 import type { Simulator } from "../ports/simulator.ts";
 import type { WorkflowRun } from "../ports/workflow-run.ts";
 
-/** All that verbs reach the world through; each takes what it needs: `Pick<Ports, "repository" | "clock">`. */
+/**
+ * All external dependencies of commands. Each command picks what it needs, as in `Pick<Ports, "repository" | "clock">`.
+ */
 export interface Ports {
   readonly repository: Repository;
   readonly history: History;
   readonly commits: RemoteCommits;
   readonly editor: DesiredEditor;
   readonly branch: BranchEditor;
-  /** Of the observed branch of that name. Asked for only where there is git history. */
+  /** Opens the observed-state store on the given branch. It requires a git repository with history. */
   readonly store: (branch: string) => ObservedStore;
-  /** Of the observed branch of that name: whether the run has the fleet's lock still. */
+  /** Checks whether the given run still holds the fleet lock of that observed branch. */
   readonly lockStands: (branch: string, own: Pick<HeldLock, "runId" | "epoch">) => Promise<LockStatus>;
   readonly simulator: Simulator;
   readonly signatures: SignatureVerifier;
   readonly recheck: Recheck;
   readonly clock: Clock;
   readonly open: OpenRun;
-  /** Somebody asked this process to end: the run ends before the next node, recorded. */
+  /**
+   * Returns true once the process has been asked to stop. The run then records its results and ends before the next
+   * node.
+   */
   readonly interrupted: () => boolean;
-  /** In a workflow: what started it, and its run. */
+  /** The GitHub event that triggered the workflow. */
   readonly event: WorkflowEvent;
   readonly run: WorkflowRun;
-  /** null: there is nobody to tell or to ask; `forgeProblem` says why, in one line. */
+  /** The GitHub client, or null if none is configured, in which case `forgeProblem` gives the reason. */
   readonly forge: Forge | null;
   readonly forgeProblem: string;
 }
 
-/** A run over nodes, once it is known how many may be at work at one time. */
+/** Opens a run that works on at most `parallel` nodes at a time. */
 export type OpenRun = (parallel: number) => RunContext;

@@ -1,4 +1,4 @@
-/** What is wrong in a file of the repository. Each finding also names line and fix. */
+/** Explanations of the codes for problems in the repository's files. */
 export const FILE_MEANINGS: Readonly<Record<string, string>> = {
   "after-cycle": "Parcels or roles wait for each other in a cycle. Remove one from after:.",
   "empty-group": "No node is a member of a group. A node must fit every selector of match:, or be listed under nodes:.",

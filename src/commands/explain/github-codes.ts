@@ -1,4 +1,4 @@
-/** Settings of the repository on GitHub (`doctor --repo`), and what `/rollcall` answers. */
+/** Explanations of the codes for GitHub repository settings and for `/rollcall` comment replies. */
 export const GITHUB_MEANINGS: Readonly<Record<string, string>> = {
   "actions-enabled": "Workflows cannot run, or may not use the actions that they need. Allow both in the settings.",
   "actions-pinned": "Actions can be used by tag, and a tag can be moved. Require them to be pinned by commit.",

@@ -1,7 +1,7 @@
 import type { OperationFailure } from "../../model/node/node-facts.ts";
 import type { OutcomeCode } from "../../model/node/node-outcome.ts";
 
-/** What became of a node in a run, and what to do. A new code does not compile without its line. */
+/** Explanations of a node's outcome in a run. The type requires an entry for every outcome code. */
 export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
   converged: "The node was read after the change, and matches its declaration.",
   drift: "The node differs from the repository. rollcall check --diff shows how, rollcall apply NODE fixes it.",
@@ -49,7 +49,7 @@ export const OUTCOME_MEANINGS: Readonly<Record<OutcomeCode, string>> = {
     "Two names in the roster lead to one machine, or a disk was cloned. Remove one, or make a new /etc/machine-id.",
 };
 
-/** Why a step failed on the node. */
+/** Explanations of the codes for a step that failed on a node. */
 export const FAILURE_MEANINGS: Readonly<Record<OperationFailure, string>> = {
   "edited-since":
     "A rollback would overwrite files that changed after the upgrade. Save what you need, then: rollcall rollout force UNIT --reason R.",

@@ -1,6 +1,6 @@
 import type { PendingReason } from "../../plan/status/cell.ts";
 
-/** What a plan asks its reader to decide, or to trust. */
+/** Explanations of the codes for decisions and trust changes in a plan. */
 export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
   account: "A node's SSH user or its way of becoming root changes.",
   adopt: "A machine that another fleet manages is taken over.",
@@ -32,7 +32,7 @@ export const PLAN_MEANINGS: Readonly<Record<string, string>> = {
   unprovable: "The unit cannot be verified on these nodes, so it can only be claimed.",
 };
 
-/** Why a unit is not applied on a node, as the board says it. */
+/** Explanations of the reasons why the board shows a unit as pending on a node. */
 export const PENDING_MEANINGS: Readonly<Record<PendingReason, string>> = {
   disabled: "The node file says enabled: false, so no run contacts the node. Remove that key to manage it again.",
   "unsupported-os":

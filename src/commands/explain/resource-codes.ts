@@ -1,4 +1,4 @@
-/** What is wrong with one resource, agent or upgrade that a file declares. */
+/** Explanations of the codes for problems in a declared resource, agent or upgrade. */
 export const RESOURCE_MEANINGS: Readonly<Record<string, string>> = {
   "agent-exists": "The node has an agent of this name. Change it, or choose another name.",
   "agent-user": "An agent cannot run as this user. Give it a user of its own.",

@@ -1,4 +1,4 @@
-/** Why a command or a run refused, stopped or could not record: what it means and what to do. */
+/** Explanations of the codes for a command or run that was refused, stopped or could not record its results. */
 export const RUN_MEANINGS: Readonly<Record<string, string>> = {
   "diff-of-apply": "--diff works with --dry-run only: what is applied is shown by rollcall check --diff.",
   "no-answer": "An operator's command came while no node answered. Try again when they do.",

@@ -1,4 +1,4 @@
-/** What is wrong with the text of a file, or with a secret that one names. */
+/** Explanations of the codes for problems with a file's syntax or encoding, or with a secret. */
 export const TEXT_MEANINGS: Readonly<Record<string, string>> = {
   "complex-key": "A key must be a plain word, no list and no map.",
   "duplicate-name": "A variable appears twice in the environment file on the node; the last one counts there.",

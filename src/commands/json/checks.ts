@@ -6,7 +6,7 @@ import type { NodeOutcome } from "../../model/node/node-outcome.ts";
 import type { AsideFinding, NodeFinding } from "../../plan/status/set-aside.ts";
 import { fields, type JsonObject } from "./fields.ts";
 
-/** The document of `check`, and most of that of `apply --dry-run`. */
+/** Builds the JSON output of `check`, which `apply --dry-run` extends. */
 export function checkJson(
   result: CheckResult & { readonly aside: readonly AsideFinding[] },
   leftOut: LeftOut,

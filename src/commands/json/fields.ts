@@ -1,4 +1,4 @@
-/** A part of a `--json` document. Its field names are a promise to users, unlike the names of internal properties. */
+/** A part of the `--json` output. Its field names are a stable public interface, unlike internal property names. */
 export type JsonObject = { readonly [field: string]: unknown };
 
 type KeyOfAny<Value> = Value extends unknown ? keyof Value : never;

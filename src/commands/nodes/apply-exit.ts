@@ -2,8 +2,8 @@ import { type NodeOutcome, OUTCOMES } from "../../model/node/node-outcome.ts";
 import { EXIT } from "../result.ts";
 
 /**
- * A node that was refused before anything ran counts as refused only when nothing else went wrong. No node was
- * visited, because all are marked down: that is no success (DESIGN §3.4).
+ * Returns the exit code of `apply`. It is "refused" only if every bad outcome is a refusal, and skipping all nodes
+ * counts as a failure.
  */
 export function applyExit(outcomes: readonly NodeOutcome[]): number {
   if (outcomes.length > 0 && outcomes.every(({ outcome }) => outcome === "skipped")) return EXIT.failed;

@@ -28,18 +28,20 @@ import type { Selection } from "./selectors.ts";
 interface LockedApply {
   readonly repository: Repository;
   readonly open: OpenRun;
-  /** As the working tree has it. */
+  /** The fleet as loaded from the working tree. */
   readonly fleet: ChosenFleet;
   readonly selection: Selection;
   readonly escapes: readonly ShownOverride[];
-  /** False: what is applied is the working tree, not main. */
+  /** True to apply main, or false to apply the unmerged working tree. */
   readonly isMerged: boolean;
   readonly store: (branch: string) => ObservedStore;
   readonly signatures: SignatureVerifier;
   readonly actor: string;
 }
 
-/** One apply at a time in a fleet: with the lock, main is read anew, and nothing else counts (DESIGN §3.6, §4). */
+/**
+ * Runs `apply` while holding the fleet lock. Main is read again after the lock is acquired, because it may have moved.
+ */
 export async function applyUnderLock(apply: LockedApply): Promise<CommandResult> {
   const { fleet, actor } = apply;
   const { runId } = fleet.run;
@@ -90,7 +92,7 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
     isMain: commit !== null,
     notify: (notifications) => notifier.notify(notifications),
   });
-  // What reconcile refuses to carry out, an apply does not either: it would take the fleet back by another door.
+  // `apply` enforces the same checks as `reconcile`, or it could revert the fleet to an older state.
   const stale =
     commit === null
       ? newerStateRefusal(recorder.observedState, fleet.state.fleet.observedBranch)
@@ -123,19 +125,19 @@ async function run(apply: LockedApply, { fleet, files, commit }: Current, held: 
   });
 }
 
-/** The one that was asked for must not run. */
+/** Returns a refusal if the selected unit is a parcel that failed signature verification. */
 function refusedParcel(unit: string | null, { parcels }: DesiredState): Refusal | null {
   const { refusal = null } = parcels.get(parseUnit(unit ?? "")?.name ?? "") ?? {};
   return refusal === null ? null : { code: "signature", message: `${unit}: ${refusal.detail}`, hint: refusal.hint };
 }
 
-/** null: all of these nodes. */
+/** Returns the selected units, or null if all units on these nodes are selected. */
 function unitsOf([first]: readonly NodeWork[]): ReadonlySet<string> | null {
   const only = first?.only ?? null;
   return only === null ? null : new Set([...only].map(unitOfOwner));
 }
 
-/** Names that were written out, aliases too; a pattern names nobody. */
+/** Returns the nodes that were named explicitly, by name or alias. Patterns do not count. */
 function namesOf({ nodes }: Selection, { state }: ChosenFleet): ReadonlySet<string> {
   const asked = new Set(nodes);
   const named = state.nodes.filter(({ name, aliases }) => asked.has(name) || aliases.some((alias) => asked.has(alias)));

@@ -18,28 +18,28 @@ import type { Selection } from "./selectors.ts";
 
 export interface ApplyOptions extends Selection {
   readonly dryRun: boolean;
-  /** Also what the content of files would become; of a dry run only. */
+  /** True to show changes to file content. It is valid only with a dry run. */
   readonly diff: boolean;
-  /** The escape from applying only what is merged; it needs a reason and is printed loudly. */
+  /** True to apply changes that are not on main. This override requires a reason. */
   readonly allowUnmerged: boolean;
-  /** The escape from recording what is done: the ports are those that ask no remote. It needs a reason as well. */
+  /** True to apply without recording observed state on the remote. This override requires a reason. */
   readonly allowUnrecorded?: boolean;
   readonly reason: string | null;
-  /** How long to wait for nodes that do not answer yet, milliseconds; null or left out: not at all. */
+  /** How long to wait for unreachable nodes, in milliseconds. By default there is no wait. */
   readonly waitMs?: number | null;
 }
 
-/** How an apply meets the record (DESIGN §4). */
+/** The dependencies that `apply` needs to record observed state. */
 export interface ApplyRecording {
-  /** Of the observed branch of that name. */
+  /** Opens the observed-state store on the given branch. */
   readonly store: (branch: string) => ObservedStore;
   readonly signatures: SignatureVerifier;
   readonly actor: string;
 }
 
 /**
- * `apply [NODE…]`: converge, then read back; in the order of the waves and under the fleet's lock where there is git history.
- * 0 converged, 1 failed, not converged or held back, 2 refused (DESIGN §5).
+ * Runs `apply`, which changes nodes in waves under the fleet lock and then verifies them. It exits with 1 if a node
+ * failed, still differs or was held back, and with 2 if refused.
  */
 export async function runApply(
   repository: Repository,
@@ -68,7 +68,7 @@ export async function runApply(
   });
 }
 
-/** A machine that still boots answers later. What keeps one from it in the end is told by the apply. */
+/** Waits for nodes that may still be booting. Failures are ignored here, because the apply reports them. */
 async function answering({ works, run }: ChosenFleet, withinMs: number): Promise<void> {
   run.progress.event({ kind: "begin", task: "wait", nodes: works.map(({ target }) => target.name) });
   await inParallel(works.filter(isActive), run.parallel, async ({ target }) => {
@@ -76,7 +76,7 @@ async function answering({ works, run }: ChosenFleet, withinMs: number): Promise
   });
 }
 
-/** Who cannot wait for the remote is told how to go on without it. */
+/** Runs `work`, and suggests `--allow-unrecorded` if it fails because the git remote is unreachable. */
 async function orUnrecorded(work: () => Promise<CommandResult>): Promise<CommandResult> {
   try {
     const result = await work();
@@ -96,7 +96,7 @@ const withWay = ({ code, message, hint }: Refusal): Refusal => ({
   hint: `${hint}; or go on without it: --allow-unrecorded --reason "…"`,
 });
 
-/** What `check` finds, with the exit code of an apply. */
+/** Reports the same differences as `check`, but with the exit codes of `apply`. */
 async function dryRun(fleet: ChosenFleet, options: ApplyOptions): Promise<CommandResult> {
   const { view } = fleet;
   const result = await comparedFleet(fleet, options);
@@ -119,7 +119,7 @@ const DIFF_OF_APPLY: Refusal = {
   hint: "run rollcall apply --dry-run --diff, or rollcall check --diff",
 };
 
-/** Only what was reviewed is applied: a clean tree whose HEAD is on the main branch. */
+/** Returns a refusal unless the working tree is clean and HEAD is merged and up to date with main. */
 export function objectionTo(repositoryStatus: RepositoryStatus): Refusal | null {
   const way = 'or pass --allow-unmerged --reason "…"';
   if (!repositoryStatus.git || repositoryStatus.head === null) {

@@ -7,7 +7,10 @@ import { type CommandResult, EXIT, refused } from "../result.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
-/** `ask FACT [NODE…]`: one fact of many nodes, grouped by answer. 0 · 4 some node was not observed. */
+/**
+ * Runs `ask`, which reads one fact from many nodes and groups them by value. It exits with 4 if a node could not be
+ * read.
+ */
 export async function runAsk(ports: NodePorts, written: string, selection: Selection): Promise<CommandResult> {
   const fact = askedFact(written);
   if (fact === undefined) {

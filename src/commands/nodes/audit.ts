@@ -20,8 +20,8 @@ import type { Selection } from "./selectors.ts";
 export type AuditPorts = NodePorts & Pick<Ports, "store" | "recheck">;
 
 /**
- * `audit`: the whole fleet, or who was asked for, read and held against the record. 0 no drift · 1 drift that arose on nodes ·
- * 3 found, and could not be recorded · 4 some node was not observed, nobody was, or the record is broken (DESIGN §5).
+ * Runs `audit`, which checks nodes and compares them with the observed state. It exits with 1 for drift, 3 for drift
+ * that could not be recorded, and 4 if a node was not checked or the state is damaged.
  */
 export async function runAudit(
   ports: AuditPorts,
@@ -54,7 +54,7 @@ export async function runAudit(
   });
 }
 
-/** Told after each audit: who expects it notices when audits stop. */
+/** Builds the notification sent after every audit, so that a monitor can detect when audits stop. */
 function auditNotification(
   { outcomes, corrective, unread }: Audited["view"],
   { runId, clock }: RunContext,
@@ -63,20 +63,20 @@ function auditNotification(
   return { id: `${runId}/audit`, type: "rollcall.audit.completed", time: clock.now().toISOString(), data };
 }
 
-/** An audit that is over, for who tells of it. */
+/** A finished audit, as passed to the code that reports it. */
 export interface Audited {
   readonly view: AuditResult & AuditStatus & { readonly generation: number; readonly toMain: string | null };
   readonly answer: CommandResult;
   readonly run: RunContext;
-  /** What was audited is main's, unchanged. */
+  /** True if the audit used the unmodified main branch. */
   readonly ofMain: boolean;
 }
 
-/** What an audit comes to. */
+/** How complete an audit was. */
 export interface AuditStatus {
-  /** Of whom nothing is known as it is now, and no live verdict says why. */
+  /** The nodes that could not be checked and are not marked down. */
   readonly unread: readonly string[];
-  /** Why nothing at all was proved by this audit; null: something was. Never green on zero. */
+  /** The reason why the audit verified nothing, or null if it verified something. An empty audit must not pass. */
   readonly nothing: string | null;
 }
 
@@ -104,10 +104,10 @@ function auditStatus(works: readonly NodeWork[], result: AuditResult): AuditStat
 
 function auditExit({ unread, nothing }: AuditStatus, result: AuditResult): number {
   const { corrective, intentional, hadObservedState, recorded, damaged } = result;
-  // Without a record nobody can tell whose doing it is.
+  // Without earlier observed state, drift cannot be distinguished from a pending change, so both count.
   const drift = corrective.length > 0 || (!hadObservedState && intentional.length > 0);
   if (drift && recorded.ok === false) return EXIT.unreported;
-  // What is damaged on observed-live was written anew by this audit.
+  // Damaged files on `observed-live` are ignored because this audit has rewritten them.
   const broken = damaged.some(({ path }) => !/^(reports\/|heartbeats\.json$)/.test(path));
   if (unread.length > 0 || nothing !== null || broken || recorded.ok === false) return EXIT.notObserved;
   return drift ? EXIT.failed : EXIT.ok;

@@ -7,17 +7,20 @@ import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 export interface CheckOptions extends Selection {
-  /** Also what the content of files would become. */
+  /** True to show changes to file content. */
   readonly diff: boolean;
 }
 
-/** `check [NODE…]`: drift, read-only. 0 none, 1 drift, 4 some node was not observed (DESIGN §5). */
+/**
+ * Runs `check`, which reports drift without changing anything. It exits with 1 for drift and 4 if a node could not be
+ * checked.
+ */
 export async function runCheck(ports: NodePorts, options: CheckOptions): Promise<CommandResult> {
   return runOverNodes(ports, options, EXIT.notObserved, async (fleet) => {
     const { view } = fleet;
     const result = await comparedFleet(fleet, options);
     const exitCode = checkExit(result.outcomes);
-    // What was merged since may be on the nodes already.
+    // If this checkout is behind main, the apparent drift may be a newer merged change.
     const isOld = exitCode === EXIT.failed && (await ports.repository.status(fleet.files)).behind;
     return {
       exitCode,

@@ -6,8 +6,8 @@ import type { ChosenFleet } from "./selected-fleet.ts";
 import type { Selection } from "./selectors.ts";
 
 /**
- * What `check` and `apply --dry-run` show. What is declined, claimed, ignored or only observed is no drift, and a node that is marked
- * down need not answer, unless it was named.
+ * Checks the nodes for `check` and `apply --dry-run`. Declined, claimed, ignored and observe-only differences are not
+ * drift. An unreachable node that is marked down is skipped unless it was named.
  */
 export async function comparedFleet(
   { state, works, run }: ChosenFleet,

@@ -12,15 +12,15 @@ import { underLock } from "../under-lock.ts";
 
 export type LeavePorts = Pick<Ports, "repository" | "history" | "store" | "open">;
 
-/** A node that main declares no more, as it was declared last. */
+/** A node that was removed from the roster, with its last known settings. */
 export interface FormerNode {
   readonly target: NodeTarget;
-  /** The text of known_hosts then: whoever answers at its address now may be another machine. */
+  /** The known_hosts content from before the removal, since another machine may have the address now. */
   readonly knownHosts: string;
   readonly observedBranch: string;
 }
 
-/** The answer of `node leave` where there is no such node, exit 2. */
+/** Finds a removed node in the git history. Returns a refusal if it is still declared or never existed. */
 export async function formerNode(
   { repository, history }: Pick<LeavePorts, "repository" | "history">,
   name: string,
@@ -47,8 +47,8 @@ export async function formerNode(
 }
 
 /**
- * `node leave NODE`: takes rollcall's own files off a machine that the roster has no more, and nothing that was applied (DESIGN §5). 0 ·
- * 2 something there still needs them · 4 it did not answer.
+ * Runs `node leave`, which removes rollcall's own files from a former node but keeps what was applied. It exits with 2
+ * if the files are still needed and 4 if the node is unreachable.
  */
 export async function runNodeLeave(
   ports: Pick<LeavePorts, "store" | "open">,

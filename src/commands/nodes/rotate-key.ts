@@ -8,11 +8,11 @@ import { underLock } from "../under-lock.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import { WHOLE_FLEET } from "./selectors.ts";
 
-export type RotateKeyPorts = NodePorts & Pick<Ports, "store"> & { /** With the new key. */ readonly openNew: OpenRun };
+export type RotateKeyPorts = NodePorts & Pick<Ports, "store"> & { /** Opens a run that uses the new key. */ readonly openNew: OpenRun };
 
 /**
- * `key rotate`: a new key to the whole fleet (DESIGN §5). 0 every node has the new one alone · 1 the first node does not open with
- * it · 2 refused · 4 some other node does not, so that all keep the old one as well.
+ * Runs `key rotate`. It exits with 1 if the first node rejects the new key, 2 if refused, and 4 if a later node fails,
+ * in which case all nodes keep the old key too.
  */
 export async function runRotateKey(
   ports: RotateKeyPorts,
@@ -38,7 +38,7 @@ export async function runRotateKey(
   });
 }
 
-/** What a role declares would come back with the next run. */
+/** Refuses if a role manages the SSH user's authorized_keys, because the next run would undo the rotation. */
 function declaredKeys(works: readonly NodeWork[]): Refusal | null {
   for (const { everyRole, target } of works)
     for (const { name, resources } of everyRole)

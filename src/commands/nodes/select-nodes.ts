@@ -14,8 +14,8 @@ export interface Selected {
 }
 
 /**
- * The nodes a person asked for, in roster order, each once. What narrows in the same way is alternatives (two names, two
- * classes, two values of one label), what narrows in different ways must all hold; whatever fits no node is refused.
+ * Returns the selected nodes in roster order. Selectors of the same kind are combined with OR, and different kinds with
+ * AND. A selector that matches nothing is refused.
  */
 export function selectNodes(
   state: DesiredState,
@@ -39,7 +39,7 @@ function isChosen(node: Node, criteria: readonly Criterion[]): boolean {
   return [...kinds.values()].every((alternatives) => alternatives.some(({ nodes }) => nodes.has(node.name)));
 }
 
-/** Each fits some node, and no node all of them. */
+/** Returns the refusal for selectors that each match some node but have no node in common. */
 function nothingSelected(criteria: readonly Criterion[]): Refusal {
   const fits = criteria.map(({ asked, nodes }) => `${asked}: ${[...nodes].slice(0, 5).join(", ")}`);
   return { code: "nothing-selected", message: "no node matches all the selected criteria", hint: fits.join("; ") };

@@ -13,10 +13,10 @@ import { withTrustedParcels } from "../trusted-parcels.ts";
 import { selectNodes } from "./select-nodes.ts";
 import type { Selection } from "./selectors.ts";
 
-/** What every verb over nodes reaches the world through. */
+/** The ports needed by every command that connects to nodes. */
 export type NodePorts = Pick<Ports, "repository" | "open" | "signatures">;
 
-/** A run that can begin: the fleet as these files declare it, and whom it is about. */
+/** Everything that a run needs to start: the loaded fleet, its secrets and the selected nodes. */
 export interface ChosenFleet {
   readonly files: DesiredFiles;
   readonly state: DesiredState;
@@ -26,13 +26,16 @@ export interface ChosenFleet {
   readonly view: FleetView;
 }
 
-/** Load, look up secrets, choose; or what stands in the way, exit code and all. `unusable`: of files that cannot be used. */
+/**
+ * Loads the fleet, resolves secrets and selects nodes, or returns a failed result. `unusable` is the exit code for
+ * invalid files.
+ */
 export async function chosenFleet(
   files: DesiredFiles,
   { repository, open, signatures }: NodePorts,
   selection: Selection,
   unusable: number,
-  /** Whose signers count; left out: those of the main branch, as far as it was fetched. */
+  /** The files whose allowed signers are trusted. The default is main as last fetched. */
   merged?: DesiredFiles,
 ): Promise<ChosenFleet | CommandResult> {
   const loaded = loadState(files);
@@ -59,17 +62,19 @@ export async function chosenFleet(
   return { files, state, secrets, works: selected.works, run, view };
 }
 
-/** Nothing is asked of the remote: nodes can be read while it is away. */
+/**
+ * Returns the files of main as last fetched. It does not contact the remote, so nodes can be checked during an outage.
+ */
 async function fetchedMain(repository: NodePorts["repository"], otherwise: DesiredFiles): Promise<DesiredFiles> {
   const { mainBranch } = await repository.status(otherwise);
   return (mainBranch === null ? undefined : await repository.at(mainBranch)) ?? otherwise;
 }
 
-/** What every verb over nodes does first, on the working tree. */
+/** Loads the fleet from the working tree, selects the nodes, and runs `work` on them. */
 export async function runOverNodes(
   ports: NodePorts,
   selection: Selection,
-  /** For a repository that cannot be used: nothing was asked and nothing done. */
+  /** The exit code to use if the repository's files are invalid. */
   unusable: number,
   work: (fleet: ChosenFleet) => Promise<CommandResult>,
 ): Promise<CommandResult> {

@@ -5,36 +5,36 @@ import { ownerOf, unitOfOwner } from "../../model/unit.ts";
 import { assignmentsOf, declarationsOf } from "../../units/index.ts";
 import { meant, type Refusal } from "../result.ts";
 
-/** Which nodes and roles a person asked for; all lists empty: the whole fleet. */
+/** The nodes and roles selected on the command line. If all lists are empty, the whole fleet is selected. */
 export interface Selection {
   /** Node names or aliases. */
   readonly nodes: readonly string[];
-  /** `web-*`, of names and aliases. */
+  /** Wildcard patterns such as `web-*`, matched against node names and aliases. */
   readonly patterns: readonly string[];
   readonly classes: readonly string[];
-  /** `key=value`. */
+  /** Labels in the form `key=value`. */
   readonly labels: readonly string[];
   readonly groups?: readonly string[];
-  /** Names of roles: only these are looked at, on the nodes that have them. */
+  /** Role names. Only these roles are processed, on the nodes that have them. */
   readonly roles: readonly string[];
-  /** `role:<name>`; null for all units. */
+  /** A unit such as `role:web`, or null for all units. */
   readonly unit: string | null;
 }
 
 export const WHOLE_FLEET: Selection = { nodes: [], patterns: [], classes: [], labels: [], roles: [], unit: null };
 
-/** One thing that was asked for, and the nodes that it fits. */
+/** One selector and the nodes that it matches. */
 export interface Criterion {
-  /** As it was written: `--class db`. */
+  /** The selector as typed, such as `--class db`. */
   readonly asked: string;
-  /** Criteria of one kind are alternatives. */
+  /** The kind of selector. Selectors of the same kind are combined with OR. */
   readonly kind: string;
-  /** Names, at least one. */
+  /** The names of the matching nodes. The set is never empty. */
   readonly nodes: ReadonlySet<string>;
   readonly role?: string;
 }
 
-/** All that was asked for, or the first thing that fits no node. */
+/** Resolves all selectors, or returns a refusal for the first one that matches no node. */
 export function criteriaOf(state: DesiredState, selection: Selection): readonly Criterion[] | Refusal {
   const found = [
     ...selection.nodes.map((name) => byName(state, name)),
@@ -129,7 +129,7 @@ function namesWhere(state: DesiredState, fits: (node: Node) => boolean): Readonl
   return new Set(state.nodes.filter(fits).map((node) => node.name));
 }
 
-/** More names than this are no help, and a fleet may have thousands. */
+/** The maximum number of names to list in a hint, since a fleet may have thousands. */
 const MAX_NAMES = 12;
 
 function nearOr(written: string, known: readonly string[], here: string, none: string): string {

@@ -5,14 +5,14 @@ import type { GateFacts, ManifestPath, StepFacts } from "../../registration/cont
 import { judgeStep } from "../../shell-analysis/proof.ts";
 import { referencesOf } from "../../shell-analysis/step-references.ts";
 
-/** All that the gates want to know of a parcel, told from files alone (DESIGN §3.3). */
+/** Collects the facts about a parcel that the registration checks need, from the repository's files alone. */
 export function gateFacts(parcel: Parcel, draft: Draft): GateFacts {
   const { title, change, files } = parcel;
   const names = files.map(({ name }) => name);
   return {
     ...targetFacts(parcel, draft),
     title,
-    // An upgrade runs nothing that its author wrote, and goes back by itself.
+    // An upgrade has no steps to check, because it runs no user-written commands and rolls back automatically.
     steps: change.kind === "command" ? stepFacts(change) : [],
     payload: new Set(change.kind === "upgrade" ? [...names, change.program] : names),
   };
@@ -27,7 +27,9 @@ function stepFacts({ shell, apply, verify, rollback, backup }: ParcelSteps): rea
     ...judgeStep({ text, field, shell }),
     ...referencesOf({ text, field: "apply", shell }),
   });
-  /** What rollcall reads or copies itself proves what it says; only where it lies is of interest. */
+  /**
+   * Built-in checks and backups are always provable, so only the paths and programs that they refer to are analysed.
+   */
   const given = (field: "verify" | "backup", at: ManifestPath, text: string): StepFacts => ({
     at,
     field,

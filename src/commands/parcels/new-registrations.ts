@@ -9,8 +9,8 @@ import { gateFacts } from "./gate-facts.ts";
 import { passGates } from "./pass-gates.ts";
 
 /**
- * registration.yaml is not signed, and anybody can write one by hand (DESIGN §3.3). What a change brings must be what `register` would
- * have written: no node that the signed targets do not stand for, and no gate bypassed that it does not name.
+ * Checks that each new registration.yaml matches what `register` would write, since the file is unsigned and editable.
+ * It must not add targets or hide a bypassed check.
  */
 export function newRegistrations(base: DesiredFiles, draft: Draft): readonly Diagnostic[] {
   return draft.parcels.flatMap(({ stem, source, value }) => {

@@ -11,7 +11,7 @@ interface ParcelEdit {
   readonly generation: number | null;
 }
 
-/** `parcel new ID`: a draft that is valid as it stands, and shows what each key is for. */
+/** Runs `parcel new`, which writes a valid draft parcel with comments that explain each key. */
 export async function runParcelNew(
   editor: DesiredEditor,
   { id, generation, draft }: ParcelEdit & { readonly draft: DraftKind },
@@ -20,7 +20,7 @@ export async function runParcelNew(
   return runEdit(editor, { generation }, newParcel(id, draft), (outcome) => edited(outcome, next));
 }
 
-/** `parcel new --from FILE`. Nothing is written unless the manifest and all its templates can be converted. */
+/** Runs `parcel new --from`. Nothing is written unless the manifest and all its templates can be converted. */
 export async function runParcelConvert(
   editor: DesiredEditor,
   manifest: ForeignManifest,
@@ -34,7 +34,7 @@ export async function runParcelConvert(
   return runParcelNew(editor, { id, generation, draft: { kind: "converted", writes } });
 }
 
-/** `parcel withdraw ID --reason R`: on the record, since the folder of a registered parcel stays. */
+/** Runs `parcel withdraw`, which records the withdrawal because a registered parcel's directory cannot be deleted. */
 export async function runParcelWithdraw(
   editor: DesiredEditor,
   { id, generation, reason, by, at }: ParcelEdit & Speaker & { readonly reason: string },

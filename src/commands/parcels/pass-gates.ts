@@ -6,16 +6,19 @@ import type { Gate, GateFacts, GateFinding } from "../../registration/contract.t
 import { STEP_GATES } from "../../registration/index.ts";
 
 export interface Passed {
-  /** What blocks. */
+  /** The findings that block registration. */
   readonly findings: readonly Diagnostic[];
-  /** Gates that found something and were bypassed. */
+  /** The checks that had findings but were overridden. */
   readonly escapes: Registration["escapes"];
 }
 
-/** All findings of all gates at once; a gate that is allowed to pass is on the record instead (DESIGN §3.3). */
+/**
+ * Runs all registration checks on a parcel. Findings of an overridden check are recorded as an override instead of
+ * blocking.
+ */
 export function passGates(
   { source, facts, risk }: { readonly source: YamlSource; readonly facts: GateFacts; readonly risk: Parcel["risk"] },
-  /** Flags as {@link Gate.escape} has them. */
+  /** `allowed` lists the override flags that were given, as in `Gate.overrideFlag`. */
   { allowed, reason, by }: { readonly allowed: readonly string[]; readonly reason: string; readonly by: string },
 ): Passed {
   const passes = [...allowed, ...(risk === "safe" ? ["--risk safe"] : [])];

@@ -27,14 +27,14 @@ export interface RegistrationRequest
     Speaker,
     Partial<Pick<EditGuard, "generation" | "branchPoint">> {
   readonly id: string;
-  /** Flags that let a gate pass. */
+  /** The override flags that were given, each of which bypasses one check. */
   readonly allowed: readonly string[];
-  /** Of all of them. */
+  /** The reason for all of the overrides. */
   readonly reason: string;
 }
 
 export interface Prepared {
-  /** parcel.yaml as it is to be signed, and registration.yaml. */
+  /** The writes for parcel.yaml, exactly as it will be signed, and for registration.yaml. */
   readonly writes: readonly FileWrite[];
   readonly parcel: Parcel;
   readonly registration: Registration;
@@ -44,7 +44,7 @@ export interface Prepared {
 
 export type Blocked = { readonly diagnostics: readonly Diagnostic[] };
 
-/** All that `register` writes, the signature apart, or everything that is in its way at once (DESIGN §3.3). */
+/** Computes the files that `register` writes, except the signature, or returns all problems that block registration. */
 export function prepareRegistration(files: DesiredFiles, wish: RegistrationRequest): Prepared | Blocked {
   const { id, by, at } = wish;
   const path = parcelManifest(id);
@@ -95,7 +95,10 @@ const UNWRITABLE: ProblemText = {
   hint: "Write each key on a line of its own, and no comment inside payload:.",
 };
 
-/** Steps that prove too little. The parcel is registered all the same: it just never counts as applied (rollout-model §2). */
+/**
+ * Warns about steps that cannot verify their effect. Such a parcel can still be registered, but an unprovable one never
+ * counts as applied.
+ */
 function proofWarnings(source: YamlSource, steps: readonly StepFacts[]): readonly Diagnostic[] {
   return steps.flatMap(({ at, field, verdict, provable, reason, hint }) => {
     if (field === "rollback" || (provable && verdict !== "weak")) return [];

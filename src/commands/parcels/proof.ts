@@ -3,7 +3,7 @@ import { visible } from "../../render/text/printable.ts";
 import { type AnalysedStep, type Judgement, judgeStep } from "../../shell-analysis/proof.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
-/** `proof STEP…` (DESIGN §5): whether each step proves or does what it claims, and what to write instead. */
+/** Runs `proof`, which reports whether each shell step can verify what it claims, and suggests a fix. */
 export function runProof(steps: readonly string[], { field, shell }: Omit<AnalysedStep, "text">): CommandResult {
   const judged = steps.map((text) => ({ step: text, ...judgeStep({ text, field, shell }) }));
   return {

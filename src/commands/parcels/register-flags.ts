@@ -1,14 +1,14 @@
 import type { Speaker } from "../../desired/edit/node-statements.ts";
 import type { RegisterRequest } from "./register.ts";
 
-/** Options of `register`, as the command line gives them. */
+/** The command-line options of `register`. */
 export interface RegisterFlags {
   readonly generation?: number | null;
   readonly key?: string;
   readonly canary?: string;
   readonly concurrent?: boolean;
   readonly risk?: "risky" | "safe";
-  /** Flags of gates that are bypassed, as `Gate.escape` has them. */
+  /** The override flags that were given, as in `Gate.overrideFlag`. */
   readonly allowed?: readonly string[];
   readonly reason?: string;
 }

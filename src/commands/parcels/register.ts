@@ -34,13 +34,13 @@ export interface RegisterPorts {
 
 export interface RegisterRequest extends RegistrationRequest {
   readonly generation: number | null;
-  /** A key file; null: whatever this machine offers, and none where no signature is needed. */
+  /** The signing key file, or null to use the default key if a signature is required. */
   readonly key: string | null;
 }
 
 /**
- * `register PARCEL` (DESIGN §3.3, §5): all gates at once, then targets and payload are frozen and the parcel is signed, in one edit
- * with the bump. 0, or 2 when something is in the way; then nothing is written. One that main has already is only signed again.
+ * Runs `register`, which checks a parcel, freezes its targets and payload, signs it and increments the generation in
+ * one edit. A parcel that is already on main is only signed again. If blocked, it writes nothing and exits with 2.
  */
 export async function runRegister(ports: RegisterPorts, given: RegisterRequest): Promise<CommandResult> {
   const wish = { ...given, branchPoint: generationIn(await ports.editor.branchPoint?.())?.generation };
@@ -60,7 +60,7 @@ export async function runRegister(ports: RegisterPorts, given: RegisterRequest):
     const problem = problemOf(parcelManifest(wish.id), { code: "signature", ...signed.problem });
     return blocked({ ...found.outcome, diagnostics: [problem] });
   }
-  // Signing takes as long as a person needs for a passphrase, so that it is not done under the editor's lock.
+  // Signing may wait for a passphrase, so it ran outside the edit lock. The edit is recomputed under the lock.
   const answer = await editor.exclusively((now) => {
     const last = attempt(now, { main, freshId, signed }, wish);
     return { writes: last.outcome.writes, result: last };
@@ -83,7 +83,7 @@ export async function runRegister(ports: RegisterPorts, given: RegisterRequest):
 
 interface SignedStatement {
   readonly statement: string;
-  /** null: none is needed. */
+  /** The signature, or null if none is required. */
   readonly signature: string | null;
   readonly signer: string | null;
   readonly warnings: readonly Diagnostic[];
@@ -91,12 +91,12 @@ interface SignedStatement {
 
 interface Beside {
   readonly main: DesiredFiles | undefined;
-  /** The fleet's identity from now on, if it has none yet: it is signed with the parcel. */
+  /** The ID to assign to the fleet if it has none yet. It is part of the signed text. */
   readonly freshId: string;
   readonly signed: SignedStatement | null;
 }
 
-/** The whole edit as it would be written to these files; before there is a signature, to find what is in its way. */
+/** Computes the complete registration edit. It is first called without a signature, to find problems before signing. */
 function attempt(
   files: DesiredFiles,
   { main, freshId, signed }: Beside,
@@ -109,7 +109,7 @@ function attempt(
   const moved = signed !== null && "writes" in found && parcelStatement(found.parcel, found.fleet) !== signed.statement;
   const prepared = moved ? { diagnostics: [problemOf(parcelManifest(id), MOVED)] } : found;
   const signature = signed?.signature ?? null;
-  // Of what main has, an old signature stays where no new one is needed.
+  // A parcel that is already on main keeps its old signature if no new one is needed.
   const signing = isMerged && signature === null ? [] : [{ path: signatureFile(id), text: signature }];
   const wished = "diagnostics" in prepared ? prepared : { writes: [...prepared.writes, ...signing] };
   const above = "diagnostics" in prepared ? null : prepared.registration.generation - 1;
@@ -181,7 +181,7 @@ function blocked({ generation, diagnostics }: EditOutcome): CommandResult {
   };
 }
 
-/** Nobody approves their own key (DESIGN §3.3). */
+/** Returns the warning for a signing key that is not on main yet. A pull request cannot authorize its own key. */
 function notMerged(signer: string): ProblemText {
   return {
     code: "signer-not-merged",
@@ -203,10 +203,7 @@ const REASON_MISSING: Refusal = {
   hint: 'say why it is right here: --reason "same path on every node"',
 };
 
-/**
- * A parcel that main has never changes again. Its signature may be replaced, as when its signer has left or the fleet has begun to
- * ask for signatures.
- */
+/** Prepares a merged parcel for a new signature, for example after its signer has left. Its content must not change. */
 function signAgain(files: DesiredFiles, main: DesiredFiles, wish: RegistrationRequest): Prepared | Blocked {
   const { id, canary, concurrent, risk, allowed } = wish;
   const changed = parcelFence(main, files).filter(({ file }) => file.startsWith(parcelDirectory(id)));

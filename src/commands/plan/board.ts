@@ -9,17 +9,20 @@ import { unknownUnit } from "../rollout/rollout-view.ts";
 import { type BoardPorts, readBoard } from "./read-board.ts";
 
 export interface BoardOptions {
-  /** Only this unit; null: all. */
+  /** The only unit to show, or null for all units. */
   readonly unit: string | null;
-  /** The text is the page that is committed and shown in summaries of jobs. */
+  /** True to print the board as Markdown, as used in job summaries and on the observed branch. */
   readonly markdown: boolean;
-  /** Where the board goes as an HTML page: the text is the page, or the page is kept and the text is as ever. null: nowhere. */
+  /**
+   * Where to send the HTML board: "text" prints it instead of the normal output, a function saves it, and null skips
+   * it.
+   */
   readonly page: "text" | ((page: string) => Promise<void>) | null;
 }
 
 /**
- * `board`: the four states per unit, of what main asks for (DESIGN §5). Reads the repository and the record, no node. 0 all
- * applied · 1 pending or claimed, or nothing is applied at all · 4 all applied, some node silent for too long.
+ * Runs `board`, which shows each unit's status from main and the observed state without contacting nodes. It exits with
+ * 1 unless everything is applied, and with 4 if a node has been unreachable for too long.
  */
 export async function runBoard(ports: BoardPorts, options: BoardOptions): Promise<CommandResult> {
   const read = await readBoard(ports);
@@ -44,7 +47,7 @@ export async function runBoard(ports: BoardPorts, options: BoardOptions): Promis
   };
 }
 
-/** Silence on nodes that it is not asked of says nothing of it. */
+/** Filters the board to one unit, dropping unreachable nodes that the unit does not target. */
 function ofUnit(board: Board, name: string): Board {
   const units = board.units.filter(({ unit }) => unit === name);
   const nodes = new Set(units.flatMap(({ applied, pending }) => [...applied, ...pending.map(({ node }) => node)]));

@@ -4,10 +4,10 @@ import type { BoardPorts } from "./read-board.ts";
 
 export type PastPorts = BoardPorts & Pick<Ports, "history">;
 
-/** The same fleet as it was known at that moment: what main asked for, and what the record said. */
+/** Returns ports that show main and the observed state as they were at a past time. */
 export async function fleetThen(ports: PastPorts, asked: Date): Promise<BoardPorts | CommandResult> {
   const { repository, history, store, clock } = ports;
-  // The day that is not over yet, and what is yet to come, are known as far as now.
+  // A time in the future, such as the end of today, is clamped to now.
   const moment = new Date(Math.min(asked.getTime(), clock.now().getTime()));
   const main = await repository.main();
   const commit = main === null ? null : await history.before(main.commit, moment);

@@ -32,23 +32,25 @@ import { copiedFleet } from "../copied-fleet.ts";
 import type { OpenRun, Ports } from "../ports.ts";
 import { EXIT, type Refusal } from "../result.ts";
 
-/** `open`: asks nodes, `--live`; null: nothing is contacted. */
+/** The ports needed to compute a plan. `open` connects to nodes for `--live`, and is null otherwise. */
 export type PlanPorts = Pick<Ports, "repository" | "simulator" | "clock"> & {
   readonly history: Pick<History, "commit">;
   readonly store: (branch: string) => Pick<ObservedStore, "read">;
-  /** null: whoever planned this before has verified them. */
+  /** The signature verifier, or null if an earlier plan has already verified the signatures. */
   readonly signatures: SignatureVerifier | null;
   readonly open: OpenRun | null;
 };
 
 export interface PlanRequest {
-  /** What the change is compared with, and what nodes are taken to be at; null: main, and what was last reconciled. */
+  /** The commit to compare with and to assume on the nodes, or null to use main and the last reconciled commit. */
   readonly base: string | null;
-  /** Milliseconds between scheduled runs, for who knows them. */
+  /** The interval between scheduled runs in milliseconds, or null if it is unknown. */
   readonly scheduleMs: number | null;
 }
 
-/** A plan, and what it was made from, for who goes on with it; without a state it is blocked. */
+/**
+ * A plan and its inputs. `made` is null if the desired state could not be loaded, in which case the plan is blocked.
+ */
 export interface Planned {
   readonly document: PlanDocument;
   readonly made: MadeFrom | null;
@@ -64,12 +66,12 @@ interface MadeFrom {
 
 export type PlanAnswer = Planned | { readonly refusal: Refusal; readonly exitCode: number };
 
-/** More old commits than these are not read: what is older than them all is shown as unknown. */
+/** The maximum number of older commits to load. Nodes on a version that none of them has are shown as unknown. */
 const MAX_COMMITS = 8;
 
 /**
- * `plan.v1` of the working tree (DESIGN §5, §6): from git and the record alone, unless nodes may be asked. Repository files
- * that are not valid, or a number that is stale against the base, are in its `blocks`.
+ * Computes the `plan.v1` document for the working tree from git and the observed state, or from live nodes if
+ * `ports.open` is set. Invalid files and a stale generation are reported in `blocks`.
  */
 export async function planDocumentOf(ports: PlanPorts, wish: PlanRequest): Promise<PlanAnswer> {
   const { repository } = ports;
@@ -107,7 +109,7 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanRequest): Promi
     line: null,
   }));
   const base = await baseOf(ports, wish.base, wish.base === null ? undefined : baseFiles, observedState);
-  // An older checkout of main is no merge.
+  // An older checkout of main is not about to be merged, so the immutability check does not apply.
   const isOlder = repositoryStatus.merged && repositoryStatus.behind;
   const { blocks, warnings } = findingsOf(
     isOlder ? diagnostics : await contentFence(repository, headFiles, observedState, diagnostics),
@@ -122,7 +124,7 @@ export async function planDocumentOf(ports: PlanPorts, wish: PlanRequest): Promi
 
 interface Base {
   readonly told: PlanDocument["base"];
-  /** null: there is none, or it is not valid. */
+  /** The base's files and state, or null if there is no base or it is invalid. */
   readonly side: TrustSource | null;
 }
 
@@ -224,8 +226,8 @@ function replacedMachines(trust: PlanDocument["trust"]): ReadonlySet<string> {
 }
 
 /**
- * A run reads some nodes before it plans, and has read the others when the next unit has its turn: who has answered is the likelier canary,
- * which shows where nodes never answered before.
+ * Plans the fleet as a real run would. A run checks nodes before it picks canaries and prefers those that responded,
+ * which matters for nodes that were never contacted.
  */
 function planAsRun(state: DesiredState, observedState: ObservedState, now: Date): FleetPlan {
   const plan = planFleet(state, observedState, now);

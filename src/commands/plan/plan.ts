@@ -14,7 +14,7 @@ import { type CommandResult, EXIT, refused } from "../result.ts";
 import { commitCommand, wayToMain } from "../way-to-main.ts";
 import { type PlanAnswer, type Planned, type PlanPorts, type PlanRequest, planDocumentOf } from "./plan-document-of.ts";
 
-/** `plan [--base REF] [--live] [--diff]`: what a merge would do (DESIGN §5). 0, or 2 when something blocks it. */
+/** Runs `plan`, which shows what a merge would do. It exits with 2 if the plan is blocked. */
 export async function runPlan(ports: PlanPorts, wish: PlanRequest, view: PlanView): Promise<CommandResult> {
   const answer = await answerOf(ports, wish);
   if ("refusal" in answer) return refused(answer.refusal, answer.exitCode);
@@ -22,7 +22,7 @@ export async function runPlan(ports: PlanPorts, wish: PlanRequest, view: PlanVie
   return planResult(document, { ...view, next: made === null ? null : nextStep(made.repositoryStatus, document) });
 }
 
-/** Only what is on main is carried out, and by a run. */
+/** Suggests the next command towards applying the plan: commit, get it onto main, or reconcile. */
 function nextStep(repositoryStatus: RepositoryStatus, { counts }: PlanDocument): string | null {
   return (
     commitCommand(repositoryStatus) ?? wayToMain(repositoryStatus) ?? (counts.units === 0 ? null : "rollcall reconcile")
@@ -42,7 +42,10 @@ function planResult(document: PlanDocument, view: PlanView): CommandResult {
   };
 }
 
-/** `plan --simulate FAULTS`: what the merge run would go through; 0, 64 for faults that nobody understands, 2 when blocked. */
+/**
+ * Runs `plan --simulate`, which simulates the merge run with injected faults. It exits with 64 for an unknown fault and
+ * 2 if the plan is blocked.
+ */
 export async function runSimulation(
   ports: Omit<PlanPorts, "open">,
   wish: PlanRequest,
@@ -77,9 +80,8 @@ export async function runSimulation(
 }
 
 /**
- * The plan of what is on the main branch already, with what the next merge run would say to it (DESIGN §3.1): it refuses
- * content that is newer than what it last carried out, and has no number of its own. What is not merged is fenced by
- * `--base`; files that are not committed, an older commit and another branch are no merge.
+ * Adds the generation check that the next run would make to a plan of main itself. Uncommitted changes, older commits
+ * and other branches are left unchanged.
  */
 async function fencedPlan(planned: Planned, repository: Pick<Repository, "lineage">): Promise<Planned> {
   const { document, made } = planned;
@@ -87,12 +89,13 @@ async function fencedPlan(planned: Planned, repository: Pick<Repository, "lineag
   if (made === null || commit === null || !made.repositoryStatus.merged) return planned;
   const { refusal } = await checkGenerationFence(repository, { state: made.state, commit }, made.input.observedState);
   if (refusal === null) return planned;
-  // An older checkout of main is no merge; main's own tip that does not descend has been rewritten.
+  // An older checkout of main is harmless. Only a tip that does not descend from the last run indicates rewritten
+  // history.
   if (refusal.code === "not-descending" && made.repositoryStatus.behind) return planned;
   const isOfRecord = refusal.code === "record-damaged" || refusal.code === "record-newer";
   if (refusal.code !== "shallow-clone")
     return blocked(planned, refusal, isOfRecord ? FLEET_STATE_FILE : "roster/fleet.yaml");
-  // A clone without its history cannot tell; the one that reconciles may well have it.
+  // A shallow clone cannot decide this, so it is only a warning. The clone that reconciles may have the full history.
   const finding: PlanFinding = { ...refusal, file: null, line: null };
   return { document: { ...document, warnings: [...document.warnings, finding] }, made };
 }

@@ -14,7 +14,7 @@ import type { PlanPorts } from "./plan-document-of.ts";
 
 export type BoardPorts = Pick<PlanPorts, "repository" | "store" | "clock"> &
   Pick<Ports, "signatures"> & {
-    /** Of a moment that is over: when nodes answered is not kept, so that none counts as silent. */
+    /** True when showing a past time. Heartbeats have no history, so no node then counts as unreachable. */
     readonly isPast?: true;
   };
 
@@ -24,7 +24,7 @@ export interface FleetAsRecorded {
   readonly observedState: ObservedState;
 }
 
-/** How the fleet stands by repository and record; no node is asked. */
+/** Builds the board from the repository and the observed state, without contacting any node. */
 export async function readBoard(ports: BoardPorts): Promise<FleetAsRecorded | CommandResult> {
   const { desired, files, history } = await wantedState(ports.repository);
   const loaded = loadState(files);
@@ -47,7 +47,10 @@ export async function readBoard(ports: BoardPorts): Promise<FleetAsRecorded | Co
   return { board: ports.isPast ? ofThen(board, now) : board, state, observedState };
 }
 
-/** What the next run would say to main. A clone without its history cannot tell. */
+/**
+ * Returns the refusal that the next run would give for main, or null if there is none or the clone is too shallow to
+ * know.
+ */
 async function refusalOf(
   repository: Repository,
   { desired, files, state }: { desired: Board["desired"]; files: DesiredFiles; state: DesiredState },
@@ -69,7 +72,7 @@ function notKept(then: Date, begins: string): CommandResult {
   return refused({ code: "record-not-kept", message, hint }, EXIT.refused);
 }
 
-/** When nodes answered is not kept, and no command of today was the next one then. */
+/** Adapts a board to a past time by removing the last check time and the suggested commands. */
 function ofThen(board: Board, then: Date): Board {
   const units = board.units.map((unit) => ({
     ...unit,
@@ -79,7 +82,9 @@ function ofThen(board: Board, then: Date): Board {
   return { ...board, units, observed: { ...board.observed, read_at: null }, at: then.toISOString() };
 }
 
-/** Visits are all that is kept of when a node was read; looks that found nothing new are not. */
+/**
+ * Approximates past heartbeats from each node's latest marker, because checks that changed nothing leave no history.
+ */
 function lastVisits({ nodes }: DesiredState, { states }: ObservedState, now: Date): ObservedState["heartbeats"] {
   return new Map(
     nodes.map(({ name }) => {
@@ -95,11 +100,11 @@ function neverStale({ fleet, ...rest }: DesiredState): DesiredState {
   return { ...rest, fleet: { ...fleet, rollout: { ...fleet.rollout, heartbeatStaleMs: Number.POSITIVE_INFINITY } } };
 }
 
-/** What is merged; only where there is no main branch what lies in the working tree, and then the board says so. */
+/** Returns the desired files from main, or from the working tree if there is no main branch. */
 async function wantedState(repository: Repository): Promise<{
   readonly desired: Board["desired"];
   readonly files: DesiredFiles;
-  /** Without any commit there is no record either. */
+  /** False if the repository has no commits, and therefore no observed state. */
   readonly history: boolean;
 }> {
   const main = await repository.main();

@@ -14,13 +14,13 @@ import { type WorkflowFile, workflowFindings } from "./workflow-findings.ts";
 export interface DoctorPorts {
   readonly repository: Pick<Repository, "workingTree">;
   readonly forge: Forge;
-  /** Those of the working tree. */
+  /** Reads the workflow files of the working tree. */
   readonly workflows: () => Promise<readonly WorkflowFile[]>;
 }
 
 /**
- * `doctor --repo`: the repository's settings against what rollcall needs (DESIGN §5, §6). 0 when all of it holds; 1 when
- * something must be changed, or cannot be seen with this token: not seen is not fine.
+ * Runs `doctor --repo`, which checks the GitHub repository's settings. It exits with 1 if a setting is wrong or the
+ * token cannot read it.
  */
 export async function runDoctorRepo({ repository, forge, workflows }: DoctorPorts): Promise<CommandResult> {
   const settings = await forge.settings();

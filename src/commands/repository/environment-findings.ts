@@ -7,7 +7,7 @@ import { asked, ENVIRONMENT, finding, type Known } from "./repo-findings.ts";
 export const ENVIRONMENTS = [ENVIRONMENT, "rollcall-record"];
 export const PUSH_SECRET = "ROLLCALL_PUSH_KEY";
 
-/** The keys besides the one for the nodes, which has a finding of its own. */
+/** The secrets to check besides the SSH key, which has its own finding. */
 const OTHER_KEYS = ["ROLLCALL_AGE_KEY", "ROLLCALL_SIGNING_KEY", PUSH_SECRET];
 
 /** Checks that only the default branch can read the keys. */

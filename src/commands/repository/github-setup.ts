@@ -22,7 +22,7 @@ export interface SetupPorts {
   readonly repository: Pick<Repository, "workingTree">;
   readonly forge: Forge;
   readonly newKeyPair: () => { readonly private: string; readonly public: string };
-  /** The text of a workflow on the default branch; empty if there is none. */
+  /** Returns the text of a workflow on the default branch, or an empty string if it does not exist. */
   readonly mergedWorkflow: (file: string) => Promise<string>;
 }
 
@@ -162,7 +162,10 @@ async function branchSteps(
   return [{ what, run: () => forge.protectDefaultBranch(check, approvals) }];
 }
 
-/** Completes the rules of a branch that is already protected, as by 0.2.0. Its number of approvals stays. */
+/**
+ * Adds missing rules to a branch that is already protected, for example by 0.2.0. The number of required approvals is
+ * kept.
+ */
 function reviewSteps(forge: Forge, guard: BranchGuard, check: RequiredCheck): readonly Step[] {
   const open = reviewFindings(guard).flatMap(({ code, level }) => (level === "problem" ? code : []));
   const steps: Step[] = [];

@@ -8,17 +8,17 @@ import { type CommandResult, EXIT, refused } from "../result.ts";
 interface NewRepository {
   readonly editor: DesiredEditor;
   readonly repository: Pick<Repository, "remote">;
-  /** As the caller would type it; `.` for the current one. */
+  /** The directory as the user typed it, or `.` for the current one. */
   readonly directory: string;
-  /** The fleet repository that the folder lies in; null: none. */
+  /** The existing fleet repository that contains the directory, or null if there is none. */
   readonly around: string | null;
-  /** Public key of who signs SSH certificates; null: nobody. */
+  /** The public key of the SSH certificate authority, or null if none is used. */
   readonly authority: string | null;
   /** Whether to start from the example fleet. */
   readonly example: boolean;
 }
 
-/** `init [DIR]`: a fleet repository that is valid, with what to do next. Files that are there stay as they are. */
+/** Runs `init`, which creates a valid fleet repository without overwriting existing files. */
 export async function runInit(options: NewRepository): Promise<CommandResult> {
   const { editor, repository, directory, around, authority, example } = options;
   if (around !== null) return alreadyAFleet(`${directory} is in the fleet repository ${around}`);

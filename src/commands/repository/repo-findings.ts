@@ -7,24 +7,24 @@ import type {
 } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 
-/** The job of pull-request.yml that must be required. */
+/** The name of the job in pull-request.yml that must be a required status check. */
 export const REQUIRED_CHECK = "rollcall";
-/** The environment that holds the key to the nodes. */
+/** The GitHub environment that holds the SSH key for the nodes. */
 export const ENVIRONMENT = "rollcall";
 export const KEY_SECRET = "ROLLCALL_SSH_KEY";
 
-/** true, false, or why nobody can say. */
+/** Whether a condition holds, or the reason why that could not be determined. */
 export type Known = boolean | { readonly unknown: string };
 
 interface Rule {
   readonly code: string;
   readonly about: string;
   readonly change: string;
-  /** Of one that can do without. */
+  /** True if the rule is only a recommendation. */
   readonly advice?: boolean;
 }
 
-/** `found`: in words, when it does not hold. */
+/** Builds the finding for one rule. `found` describes the problem if the rule does not hold. */
 export function finding(rule: Rule, holds: Known, found: string, fine: string = "ok"): RepoFinding {
   const { code, about, change } = rule;
   if (holds === true) return { code, level: "fine", about, found: fine, change: "" };
@@ -42,7 +42,7 @@ export function asked<T>(answer: ForgeAnswer<T>, holds: (value: T) => boolean): 
   return answer.kind === "ok" ? holds(answer.value) : { unknown: `${answer.code}: ${answer.message}` };
 }
 
-/** One of two places is enough; while one of them cannot be seen, the other's no is no answer. */
+/** Combines two conditions with OR. The result is unknown if one is unknown and the other is false. */
 export function either(a: Known, b: Known): Known {
   if (a === true || b === true) return true;
   if (typeof a === "object") return a;
@@ -51,7 +51,7 @@ export function either(a: Known, b: Known): Known {
 
 export const RULES_PLACE = "Settings → Rules → Rulesets (or Branches)";
 
-/** The branch that people merge into (DESIGN §6). */
+/** Checks the protection rules of the default branch. */
 export function mainFindings({ branch, protection, rules }: BranchGuard): readonly RepoFinding[] {
   const queue = asked(rules, ({ mergeQueue }) => mergeQueue);
   const inOne = (a: (classic: BranchProtection) => boolean, b: (rulesets: BranchRules) => boolean) =>
@@ -131,14 +131,14 @@ export function mainFindings({ branch, protection, rules }: BranchGuard): readon
         change: `${RULES_PLACE} → ${branch} → Do not allow bypassing the above settings`,
         advice: true,
       },
-      // Rulesets hold for administrators unless they are on the list of who may bypass, which is not told.
+      // Only classic protection is checked, because GitHub does not reveal the bypass list of a ruleset.
       asked(protection, (value) => value === null || value.admins),
       "an administrator can merge a blocked pull request",
     ),
   ];
 }
 
-/** A branch of the record, which runs write and people read (DESIGN §4). */
+/** Checks that only rollcall's workflows can push to an observed-state branch. */
 export function observedBranchFinding({ branch, protection, rules }: BranchGuard): RepoFinding {
   const pushers = protection.kind === "ok" ? (protection.value?.pushers ?? null) : null;
   const people = (pushers ?? []).filter((one) => !one.startsWith("app "));
@@ -159,7 +159,7 @@ export function observedBranchFinding({ branch, protection, rules }: BranchGuard
   );
 }
 
-/** Who can push to it could otherwise say what is applied, and stop every run. */
+/** Recommends signing the observed state, because otherwise anyone who can push could falsify it or block runs. */
 export function signedFinding(isSigned: boolean): RepoFinding {
   return finding(
     {
@@ -174,11 +174,11 @@ export function signedFinding(isSigned: boolean): RepoFinding {
   );
 }
 
-/** Settings of the repository as a whole. */
+/** Checks the repository-wide settings for Actions, environments and secrets. */
 export function settingsFindings(
   settings: RepositorySettings,
   environmentSecrets: ForgeAnswer<readonly string[]>,
-  /** Each run gets a certificate, and no key is kept. */
+  /** True if each run gets an SSH certificate, so that no key should be stored. */
   isSigned: boolean,
 ): readonly RepoFinding[] {
   const { actions, workflowToken, secrets, environments } = settings;

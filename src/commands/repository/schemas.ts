@@ -2,8 +2,7 @@ import { jsonSchemas } from "../../desired/schema/json-schemas.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
 /**
- * `schemas [--write DIR]`: the JSON Schemas of the files that people write, generated from what reads them (DESIGN §3).
- * `write` is given a file name and its text; without it they are only listed.
+ * Runs `schemas`, which generates the JSON Schemas of the repository's files. If `write` is null, they are only listed.
  */
 export async function runSchemas(
   write: ((file: string, text: string) => Promise<void>) | null,

@@ -11,8 +11,8 @@ import { diagnosticJson } from "../json/diagnostics.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
 /**
- * `validate [--base REF]`: schemas, references, and against main the generation, versions of roles, and parcels (DESIGN §5).
- * 0 valid, warnings or not; 2 when the number is all that is wrong; 1 otherwise.
+ * Runs `validate`, which checks the files and compares them with main. It exits with 2 if a stale generation is the
+ * only error, and with 1 for other errors.
  */
 export async function runValidate(
   { repository, signatures }: { readonly repository: Repository; readonly signatures: SignatureVerifier },
