@@ -1,23 +1,23 @@
 import type { Severity, Verb } from "../model/node/drift-item.ts";
 
-/** What a type's page says beside what its schema knows: docs/resources/ is written from this and nothing else. */
+/** The documentation of a resource type. The pages in docs/resources/ are generated from this and the type's schema. */
 export interface ResourceDocs {
-  /** One resource as it stands in a manifest's list, YAML. */
+  /** An example entry for a manifest's `resources` list, as YAML. */
   readonly example: string;
   readonly verbs: readonly VerbDoc[];
-  /** What makes a resource differ, most important first. */
+  /** The reasons why a resource can differ, most important first. */
   readonly reasons: readonly ReasonDoc[];
 }
 
 export interface VerbDoc {
   readonly verb: Verb;
   readonly does: string;
-  /** Of `action_to_apply.params`, `reasons` apart: name → meaning. */
+  /** The meaning of each field of `action_to_apply.params`, except `reasons`. */
   readonly params: Readonly<Record<string, string>>;
 }
 
 export interface ReasonDoc {
-  /** As they stand in `params.reasons`. */
+  /** The reason codes as they appear in `params.reasons`. */
   readonly codes: readonly [string, ...string[]];
   readonly severity: Severity;
   readonly means: string;

@@ -1,12 +1,15 @@
 import type { ResourceSpec, Trigger } from "./contract.ts";
 
-/** What a change of this record asks of a unit by `restarts` or `reloads`. */
+/** Returns whether a resource lists a unit under `restarts` or `reloads`, or null if it does neither. */
 export function noticeFor(unit: string, { restarts, reloads }: ResourceSpec): Trigger["how"] | null {
   if (restarts?.includes(unit)) return "restart";
   return reloads?.includes(unit) ? "reload" : null;
 }
 
-/** The same as entries of `CompareContext.changing`, where the units of other roles find them. */
+/**
+ * Encodes a resource's `restarts` and `reloads` as entries for `CompareContext.changing`, where units of other roles
+ * can find them.
+ */
 export function noticeClaims({ id, restarts = [], reloads = [] }: ResourceSpec): readonly string[] {
   return [...restarts.map((unit) => `restart:${unit} ${id}`), ...reloads.map((unit) => `reload:${unit} ${id}`)];
 }

@@ -1,6 +1,9 @@
 import type { Finding } from "./contract.ts";
 
-/** What cannot be observed, or can never become as declared: shown with its reasons, never acted on (DESIGN §3.2). */
+/**
+ * Creates an error finding for a resource that cannot be read or cannot reach its declared state. It is reported but
+ * never applied.
+ */
 export function unsatisfiable(...reasons: readonly [string, ...string[]]): Finding {
   return { verb: "noop", severity: "error", reasons, params: {} };
 }

@@ -6,7 +6,7 @@ export const validateCommand = z
   .max(65_536)
   .regex(/^[^\0]*\S[^\0]*$/, "must be a command");
 
-/** The `validate` key of a type that writes a file. */
+/** The schema of `validate` for resource types that write a file. */
 export const validateCandidate = validateCommand
   .regex(/%s/, "must contain %s, which stands for the new file")
   .optional()

@@ -5,7 +5,7 @@ import { succeeded, type World } from "./world/world.ts";
 
 type Questions = ReadonlyMap<string, Question>;
 
-/** The verdict on all possible runs. Several can hold at once; the first one here is told. */
+/** Derives a step's verdict from all its possible executions. If several verdicts apply, the first is returned. */
 export function conclude(ends: readonly World[], questions: Questions, field: "apply" | "verify"): Judgement {
   const endless = ends.find((end) => end.ending === "hangs");
   if (endless !== undefined) return judgement("hangs", endless.advice ?? NO_END);
@@ -91,13 +91,16 @@ const NOT_HANDED_ON: Advice = {
   hint: "let the change come last",
 };
 
-/** Green although what was to be fetched never came, and nothing was done. */
+/** Returns whether an execution succeeded without changing anything, although a download failed. */
 function isHollow(end: World, questions: Questions): boolean {
   if (!succeeded(end) || end.changes.length > 0) return false;
   return [...end.answers].some(([key, answer]) => !answer && questions.get(key)?.kind === "download");
 }
 
-/** Two runs agree in all other answers, differ in this one, and end differently. */
+/**
+ * Returns whether a condition decides the exit status: two executions that differ only in this condition end
+ * differently.
+ */
 function decides(key: string, ends: readonly World[]): boolean {
   const yes = ends.filter((end) => end.answers.get(key) === true);
   const no = ends.filter((end) => end.answers.get(key) === false);
@@ -107,7 +110,10 @@ function decides(key: string, ends: readonly World[]): boolean {
 const agree = (one: World, other: World, except: string): boolean =>
   [...one.answers].every(([key, answer]) => key === except || (other.answers.get(key) ?? answer) === answer);
 
-/** Each green run rests on a "no" that may only mean that nobody answered. */
+/**
+ * Returns whether every successful execution relies on a negative result that could also mean that a daemon did not
+ * respond.
+ */
 function silentPass(ends: readonly World[], questions: Questions, deciding: Deciding): boolean {
   const keys = new Set(deciding.map(([key]) => key));
   return ends

@@ -8,11 +8,13 @@ import { FIRST_WORLD } from "./world/world.ts";
 
 export interface ShellJudgement {
   readonly judgement: Judgement;
-  /** How much was done: tests hold it within bounds. */
+  /** The amount of work that the analysis took. Tests check that it stays bounded. */
   readonly work: Work;
 }
 
-/** Runs the step on every node that could exist, and reads the verdict off how the runs end. */
+/**
+ * Executes a shell step symbolically for every possible node state, and derives a verdict from how the executions end.
+ */
 export function judgeShell(text: string, field: "apply" | "verify", dialect: "sh" | "bash"): ShellJudgement {
   const work: Work = { steps: 0 };
   const parsed = parseShell(text, dialect);

@@ -19,12 +19,14 @@ export function unfilledPlaceholder(text: string): Judgement | undefined {
   return undefined;
 }
 
-/** A step may replace a tag in a file, or check that none is left. */
+/**
+ * Returns whether a template tag is the pattern of a `sed` substitution or a negated `grep`, which are legitimate uses.
+ */
 function isSearchedFor(before: string): boolean {
   return /\bs([/|#,@])(?:(?!\1).)*$/.test(before) || /! *grep [^;|&]*$/.test(before);
 }
 
-/** Leaves out comments and here-documents, which may hold another program's templates. */
+/** Returns a script's lines without comments and here-documents, which may contain another program's templates. */
 function commandLines(text: string): readonly string[] {
   const lines: string[] = [];
   let delimiter: string | undefined;

@@ -20,7 +20,7 @@ export interface PackageSpec {
   readonly id: string;
   /** Package name: `curl`, or `libc6:i386` for one architecture. */
   readonly name: string;
-  /** An exact Debian version, or `present` for any. */
+  /** An exact package version, or `present` for any version. */
   readonly version: string;
   readonly names?: readonly string[] | undefined;
   readonly hold?: boolean | undefined;
@@ -70,7 +70,7 @@ const schema = z
     }),
   );
 
-/** An apt package (host-state §2, §3; DESIGN §3.2). */
+/** The `package` resource type, which manages an apt or dnf package. */
 export const packageType: ResourceType<PackageSpec> = {
   type: "package",
   alwaysHashed: ["version", "state"],
@@ -87,7 +87,7 @@ export const packageType: ResourceType<PackageSpec> = {
     [one.version, other.version].includes("present")
       ? agreeExceptFor(one, other, "version")
       : agreeExceptFor(one, other),
-  /** Half installed counts, configuration files of one that was removed do not. */
+  /** A half-installed package counts as existing, but the leftover config files of a removed package do not. */
   stands: ({ spec }, facts) => {
     const fact = facts.packages.get(spec.name);
     return fact !== undefined && (fact.providedBy.length > 0 || present(matching(spec, fact)).length > 0);
@@ -145,7 +145,10 @@ function observe(spec: PackageSpec, facts: NodeFacts): Observed | null {
   };
 }
 
-/** Whichever role installs a shared package uses the options of all, so that a pinned one is never downgraded. */
+/**
+ * Merges the options of all roles that declare a package into its installation, so that a pinned package never needs a
+ * downgrade.
+ */
 function withSharedOptions(
   finding: Finding | null,
   spec: PackageSpec,
@@ -194,13 +197,14 @@ function comparePresent(spec: PackageSpec, fact: PackageFact): Finding | null {
   const instance = representative(spec, fact);
   if (instance === undefined || !isPresent(instance)) {
     if (fact.providedBy.length > 0 && instance === undefined) {
-      // apt refuses `virtual=version` (pitfall 21); without a version the provider is what was asked for.
+      // apt cannot install a specific version of a virtual package. Without a version, any provider satisfies the
+      // declaration.
       return pinned === null ? null : unsatisfiable("virtual-version");
     }
     return install(spec, [instance === undefined ? "missing" : instance.status], {});
   }
   if (instance.status !== "installed") {
-    // Interrupted or failed half-way (pitfall 25): every later apt call fails until it is configured.
+    // The installation was interrupted or failed, and every later apt call fails until the package is configured.
     return install(spec, [instance.status], { repair: true });
   }
   if (pinned === null || pinned === instance.version) return null;
@@ -237,13 +241,19 @@ function operations({ spec }: Declared<PackageSpec>, finding: Finding, facts: No
   return present(matching(spec, fact)).map((instance) => ({ do: "remove-package", name: nameOf(spec, instance) }));
 }
 
-/** A name alone means the node's own architecture to apt, so another one must be named. */
+/**
+ * Returns the name to pass to apt, with an architecture suffix unless the package is for the node's native
+ * architecture.
+ */
 function nameOf(spec: PackageSpec, instance: PackageInstance): string {
   const { name } = split(spec.name);
   return instance.native ? name : `${name}:${instance.architecture}`;
 }
 
-/** The instance that answers for the record: an installed one, else one that is half there, else what was left over. */
+/**
+ * Picks the package instance to compare: an installed instance, then a half-installed instance, then leftover config
+ * files.
+ */
 function representative(spec: PackageSpec, fact: PackageFact): PackageInstance | undefined {
   const candidates = matching(spec, fact).filter(
     (instance) => spec.state === "absent" || split(spec.name).architecture !== null || instance.native,
@@ -257,7 +267,7 @@ function representative(spec: PackageSpec, fact: PackageFact): PackageInstance |
   );
 }
 
-/** A package for all architectures answers for each of them (pitfall 19). */
+/** Returns the instances that match the declared architecture. A package with architecture `all` matches any. */
 function matching(spec: PackageSpec, fact: PackageFact): readonly PackageInstance[] {
   const { architecture } = split(spec.name);
   return fact.instances.filter(
@@ -274,7 +284,7 @@ function present(instances: readonly PackageInstance[]): readonly PackageInstanc
   return instances.filter(isPresent);
 }
 
-/** Removed is absent, although dpkg still knows the name and prints a version (pitfall 17). */
+/** Returns whether a package is at least partly installed. dpkg still lists a removed package with its version. */
 function isPresent(instance: PackageInstance): boolean {
   return instance.status !== "not-installed" && instance.status !== "config-files";
 }

@@ -1,10 +1,10 @@
 export interface PatchSpec {
   readonly type: "patch";
   readonly id: string;
-  /** Where the node keeps the result, relative to its state directory. */
+  /** The directory in which the node stores the patch result, relative to its state directory. */
   readonly receipt: string;
   readonly updates: "all" | "security";
-  /** Package names, which may have wildcards. */
+  /** The names of the packages not to update, which may contain wildcards. */
   readonly exclude: readonly string[];
   readonly timeoutMs: number;
 }

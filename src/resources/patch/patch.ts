@@ -6,12 +6,14 @@ import { NOT_OBSERVED } from "../paths/path-docs.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 import type { PatchSpec } from "./patch-spec.ts";
 
-/** The evidence in observed state holds 4,000 characters. The node keeps the whole list. */
+/**
+ * The maximum length of the evidence, which observed state limits to 4,000 characters. The node keeps the full list.
+ */
 const EVIDENCE_LENGTH = 3500;
 
 /**
- * The node writes its receipt after it has found, with fresh lists, that no eligible update is left and that dpkg is clean. Later checks read
- * only the receipt, so that updates which appear afterwards do not reopen the parcel.
+ * The `patch` resource type. The node writes a receipt once no eligible update is left and dpkg is clean. Later checks
+ * read only the receipt, so new updates do not reopen the parcel.
  */
 export const patch: ResourceType<PatchSpec> = {
   type: "patch",

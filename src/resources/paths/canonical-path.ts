@@ -1,4 +1,4 @@
-/** Debian has some directories under two names. This returns the one that is not a link. */
+/** Resolves Debian's standard directory symlinks, such as `/bin` to `/usr/bin` and `/var/run` to `/run`. */
 export function canonicalPath(path: string): string {
   return path
     .replace(/^(?=\/(?:bin|sbin|lib|lib32|lib64|libx32)(?:\/|$))/, "/usr")

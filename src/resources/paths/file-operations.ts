@@ -5,8 +5,9 @@ import type { Finding, ResourceSpec } from "../contract.ts";
 import type { OwnedPath } from "./path-comparison.ts";
 
 /**
- * The verbs of a regular file, whatever its bytes mean (host-state §4). Owner and mode come with a new file too: the old one may not be the
- * one that was looked at (whoever owns the folder can put another in its place), and it stays as it was for the way back. Its ACL goes on where the declared mode stays true with it.
+ * Returns the operations that write or remove a regular file. Attribute changes also write a new file, because the
+ * directory's owner could swap the old file, and the rollback needs it unchanged. An ACL is kept if it agrees with the
+ * declared mode.
  */
 export function fileOperations(
   spec: ResourceSpec & OwnedPath & { readonly validate?: string | undefined },

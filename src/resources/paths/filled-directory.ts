@@ -22,14 +22,17 @@ export function directoryObstacle(path: string, facts: NodeFacts, context: Compa
   return found.type === "directory" ? null : unsatisfiable("special-in-the-way");
 }
 
-/** The stated attributes, to follow the source in a plan. */
+/** Formats the declared owner, group and mode as a suffix for a line of the plan. */
 export function describeStated({ owner, group, mode }: StatedAttributes): string {
   return Object.entries({ owner, group, mode })
     .map(([key, value]) => (value === undefined ? "" : `, ${key} ${value}`))
     .join("");
 }
 
-/** Creates the directory, or gives it the stated attributes. `ownsContent`: a new owner also gets all that is in it. */
+/**
+ * Returns the operations that create a directory or set its declared attributes. If `ownsContent`, a new owner also
+ * applies to its content.
+ */
 export function prepareDirectory(
   spec: FilledDirectory,
   ownsContent: boolean,
@@ -43,13 +46,16 @@ export function prepareDirectory(
   return [...content, { do: "make-directory", path, mode, owner, group }];
 }
 
-/** Absolute paths of the files that are not as the archive or the commit has them. */
+/** The absolute paths of the files that differ from an archive or a commit. */
 export interface TreeChanges {
   readonly changed: readonly string[];
   readonly notExecutable: readonly string[];
 }
 
-/** Drift of the files that it brought. What another resource overrides, edits or removes is meant to differ. */
+/**
+ * Returns a finding for modified files of an archive or checkout, ignoring files that other resources replace, edit or
+ * remove.
+ */
 export function modifiedFiles(
   directory: string,
   { changed, notExecutable }: TreeChanges,
@@ -73,13 +79,16 @@ function statesModeOf(resource: Declared, file: string): boolean {
   return isSet(resource, "recurse") ? isWithin(file, path) : file === path;
 }
 
-/** The mode that a resource gives to this file: its own, or that of a directory above it with `recurse`. */
+/** Returns the mode that a resource declares for a file, directly or through a directory with `recurse`. */
 export function statedModeOf(resource: Declared, file: string): string | undefined {
   if (!isDeclaredPresent(resource) || !statesModeOf(resource, file)) return undefined;
   return Reflect.get(resource.spec, declaredPath(resource) === file ? "mode" : "file_mode");
 }
 
-/** Adds the relative paths that other resources own. They may hold secrets, so they are neither replaced nor copied. */
+/**
+ * Adds to a finding the relative paths that other resources own. They may hold secrets, so they are neither replaced
+ * nor copied.
+ */
 export function withKeptFiles(
   finding: Finding | null,
   directory: string,

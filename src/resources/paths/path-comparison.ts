@@ -3,7 +3,7 @@ import type { NodeFacts, PathFact } from "../../model/node/node-facts.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
-/** What the types that own a path have in common (host-state §3): who owns it, its mode, and what stands in its way. */
+/** A path with its declared mode, owner and group. */
 export interface OwnedPath {
   readonly path: string;
   readonly mode: string;
@@ -17,7 +17,7 @@ export function standsAt(path: string, facts: NodeFacts): boolean {
   return (facts.paths.get(path)?.found ?? null) !== null;
 }
 
-/** What is removed must be a file, or a link to something: never what holds or is something else. */
+/** Compares a file that should be absent. Only a regular file or a link is removed, and anything else is an error. */
 export function fileToRemove(found: PathFact["found"]): Finding | null {
   if (found === null) return null;
   if (found.type === "directory") return unsatisfiable("directory-in-the-way");
@@ -25,23 +25,29 @@ export function fileToRemove(found: PathFact["found"]): Finding | null {
   return { verb: "remove", severity: "drift", reasons: [found.type === "link" ? "link" : "exists"], params: {} };
 }
 
-/** Nothing is there: can something be put there? */
+/**
+ * Returns an error finding if a path's parent directory is missing and no earlier resource may create it, and otherwise
+ * null.
+ */
 export function missingDirectory(path: string, facts: NodeFacts, context: CompareContext): Finding | null {
   const directory = facts.paths.get(directoryOf(path));
   if (directory === undefined || context.earlierDrift) return null;
   if (directory.found === null) return unsatisfiable("parent-missing");
-  // A link may lead to a folder; that is seen when something is put there.
+  // A link may point to a directory, which is checked when the file is written.
   return directory.found.type === "file" || directory.found.type === "other" ? unsatisfiable("parent-missing") : null;
 }
 
-/** Never written through, and never replaced unasked: /etc/resolv.conf, a masked unit (pitfalls 10, 31). */
+/**
+ * Returns an error finding if a path is not a regular file. Links such as /etc/resolv.conf or a masked unit are never
+ * followed or replaced.
+ */
 export function notRegular(found: Found): Finding | null {
   if (found.type === "link") return unsatisfiable("link-in-the-way");
   if (found.type === "directory") return unsatisfiable("directory-in-the-way");
   return found.type === "other" ? unsatisfiable("special-in-the-way") : null;
 }
 
-/** `owner`, `group`, `mode`, `acl`: those that differ. */
+/** Returns which of `owner`, `group`, `mode` and `acl` differ from the declaration. */
 export function differingAttributes(spec: OwnedPath, found: Found): readonly string[] {
   return [
     ...(sameAccount(spec.owner, found.owner, found.uid) ? [] : ["owner"]),
@@ -51,21 +57,27 @@ export function differingAttributes(spec: OwnedPath, found: Found): readonly str
   ];
 }
 
-/** False where an ACL lets others do more than the declared mode does, or the owning group less; also where nobody can read it. */
+/**
+ * Returns whether a file's ACL agrees with the declared mode. It does not if it is unreadable, grants others more, or
+ * grants the owning group less.
+ */
 function isModeTrue(mode: string, acl: readonly string[] | undefined): boolean {
   if (acl === undefined) return true;
   const [group = 0, others = 0] = mode.slice(-2).split("").map(Number);
   return (
     acl.length > 0 &&
     acl.every((entry) => {
-      // The mode's group bits bound all of them.
+      // The group bits of the mode are the ACL mask, which limits every entry.
       const given = [...entry.slice(-3)].reduce((bits, letter) => bits * 2 + (letter === "-" ? 0 : 1), 0) & group;
       return entry.startsWith("group::") ? given === group : (given & ~others) === 0;
     })
   );
 }
 
-/** One item for owner, group and mode: chown carries the mode, which it may clear (DESIGN §3.2). */
+/**
+ * Returns one finding for all differences in owner, group and mode. `chown` includes the mode, because it may clear
+ * set-id bits.
+ */
 export function attributeFinding(spec: OwnedPath, found: Found): Finding | null {
   const reasons = differingAttributes(spec, found);
   if (reasons.length === 0) return null;
@@ -76,12 +88,12 @@ export function attributeFinding(spec: OwnedPath, found: Found): Finding | null 
   return { verb: "chmod", severity: "drift", reasons, params: { mode } };
 }
 
-/** Declared by name, or by number where a number is what is meant. */
+/** Returns whether a declared user or group, given by name or number, is the account that was found. */
 function sameAccount(declared: string, name: string, number: number | undefined): boolean {
   return declared === name || (number !== undefined && declared === String(number));
 }
 
-/** Attributes of which only the stated ones are managed. */
+/** Optional file attributes. Only those that are set are managed. */
 export interface StatedAttributes {
   readonly mode?: string | undefined;
   readonly owner?: string | undefined;
@@ -93,7 +105,7 @@ export function differingStated(stated: StatedAttributes, found: Found): readonl
   return differingAttributes({ path: "", mode, owner, group }, found).filter((reason) => reason !== "acl");
 }
 
-/** Fills in root as owner and group, and the given mode. */
+/** Fills in the default attributes: root as owner and group, and the given mode. */
 export function withAttributeDefaults<R extends StatedAttributes>(spec: R, mode: string): R & Omit<OwnedPath, "path"> {
   return { ...spec, mode: spec.mode ?? mode, owner: spec.owner ?? "root", group: spec.group ?? "root" };
 }

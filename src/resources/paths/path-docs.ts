@@ -1,6 +1,6 @@
 import type { ReasonDoc, VerbDoc } from "../resource-docs.ts";
 
-/** Pages of the types that own a path: what they have in common. */
+/** The documentation of the mode, owner and group parameters, shared by all resource types that own a path. */
 export const OWNED_PARAMS = {
   mode: "four octal digits",
   owner: "a name or a number",

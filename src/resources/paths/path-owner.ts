@@ -3,7 +3,7 @@ import { presence } from "../common-keys.ts";
 import type { ResourceSpec, ResourceType } from "../contract.ts";
 import { type OwnedPath, standsAt } from "./path-comparison.ts";
 
-/** The record of a type that owns one path. */
+/** The declaration of a resource that owns one path, with its attributes. */
 export type PathSpec = PathDeclaration & OwnedPath;
 
 export interface PathDeclaration extends ResourceSpec {
@@ -11,21 +11,21 @@ export interface PathDeclaration extends ResourceSpec {
   readonly state: "present" | "absent";
 }
 
-/** Keys that each of them has last. */
+/** The `owner`, `group` and `state` keys that end the schema of a resource type that owns a path. */
 export const ownerKeys = {
   owner: account.default("root").describe("A user of the node, by name or number."),
   group: account.default("root").describe("A group of the node, by name or number."),
   state: presence,
 };
 
-/** The same for a type that fills in the defaults itself, because some of its records manage only what they state. */
+/** Like `ownerKeys`, but without defaults, for types that may manage only the attributes that are declared. */
 export const statedOwnerKeys = {
   owner: account.optional().meta({ default: "root" }).describe("A user of the node, by name or number."),
   group: account.optional().meta({ default: "root" }).describe("A group of the node, by name or number."),
   state: presence,
 };
 
-/** What each of them claims, finds and leaves. */
+/** The `claims`, `stands` and `removal` hooks shared by resource types that own one path. */
 export const pathOwner: Pick<ResourceType<PathDeclaration>, "claims" | "stands" | "removal"> = {
   claims: ({ path }) => [`path:${path}`],
   stands: ({ spec }, facts) => standsAt(spec.path, facts),

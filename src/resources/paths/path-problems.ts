@@ -1,11 +1,13 @@
 import { STATE_DIRECTORY } from "../../model/node/state-directory.ts";
 import type { Problem } from "../contract.ts";
 
-/** Where nothing is kept on a disk: nothing can be renamed into place, and reading may never end. */
+/** Virtual file systems, in which files cannot be renamed into place and reads may block forever. */
 const KERNEL_DIRECTORIES = ["/proc", "/sys", "/dev"];
 const NAME_LIMIT = 255;
 
-/** What is wrong with a path wherever it stands: places that are not ours, and names that no disk takes. */
+/**
+ * Reports paths that no resource may manage: `/`, kernel file systems, rollcall's state directory and overlong names.
+ */
 export function pathProblems(path: string): readonly Problem[] {
   const inside = (directory: string): boolean => path === directory || path.startsWith(`${directory}/`);
   const name = path.slice(path.lastIndexOf("/") + 1);

@@ -24,18 +24,20 @@ import {
 } from "./path-docs.ts";
 import { directoryQueries } from "./unsafe-path.ts";
 
-/** A regular file that a resource owns, whatever its content is made from. */
+/** A regular file that a resource owns, with its declared or generated content. */
 export interface RegularFile extends OwnedPath {
-  /** Null: the file must not exist. */
+  /** The file's content, or null if the file must not exist. */
   readonly content: FileContent | null;
 }
 
-/** A world-readable file of root's with generated text. */
+/**
+ * Describes a world-readable file owned by root with the given text. A null text means that the file must not exist.
+ */
 export function generatedFile(path: string, text: string | null): RegularFile {
   return { path, content: text === null ? null : textContent(text), mode: "0644", owner: "root", group: "root" };
 }
 
-/** Asks for a path and for the directories that lead to it. */
+/** Returns the queries for a path and its ancestor directories. */
 export function pathQueries(
   path: string,
   wanted: { readonly hash?: boolean; readonly entries?: boolean } = {},

@@ -10,7 +10,7 @@ import script from "./trees.sh";
 
 const functions = [FILE_FUNCTIONS, script];
 
-/** Removes whatever is at a path, with all that it contains. */
+/** Removes a file or a whole directory tree. */
 export const removeTree = defineOperation<{ readonly path: string }>("remove-tree", {
   shell: ({ path }) => `rc_my_at 0 rc_my_remove_tree ${quote(path)}`,
   functions,
@@ -36,11 +36,11 @@ export interface Attributes {
   readonly group?: string | undefined;
   readonly directoryMode?: string | undefined;
   readonly fileMode?: string | undefined;
-  /** Paths below it that have a declaration of their own. */
+  /** The paths within the tree to skip, because other resources manage them. */
   readonly except?: readonly string[];
 }
 
-/** Sets the stated attributes of a file, or of a directory and all below it, in place. Links are left alone. */
+/** Sets the declared attributes of a file, or recursively of a directory, in place. Links are skipped. */
 export const setAttributes = defineOperation<Attributes>("set-attributes", {
   shell: ({ path, owner = "", group = "", directoryMode = "", fileMode = "", except = [] }) => {
     const relative = (other: string): string => `.${other.slice(path.lastIndexOf("/"))}`.replace(/[\\*?[]/g, "\\$&");

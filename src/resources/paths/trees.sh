@@ -1,4 +1,4 @@
-# These two run in the parent directory. A removed tree is kept with the rollback, if there is one.
+# The next two functions run in the parent directory. A removed tree is saved for the rollback, if there is one.
 rc_my_remove_tree() {
   [ -e "$rc_my_name" ] || [ -L "$rc_my_name" ] || return 0
   rc_my_why=not-removable
@@ -32,7 +32,8 @@ for record; do
   } 4<"$file"
 done'
 
-# PATH JOURNAL OWNER GROUP DIRECTORY_MODE FILE_MODE FIND_TEST... Empty values are left alone.
+# PATH JOURNAL OWNER GROUP DIRECTORY_MODE FILE_MODE FIND_TEST...: sets the non-empty attributes recursively, and saves
+# the old values in JOURNAL.
 rc_my_set_attributes() {
   [ -e "$rc_my_name" ] || { rc_fail write-failed "$1 does not exist; declare what creates it above"; return 1; }
   [ ! -L "$rc_my_name" ] || { rc_fail link-in-the-way "$1 is a link"; return 1; }

@@ -4,7 +4,7 @@ import type { PathQuery } from "../../model/node/node-query.ts";
 import type { CompareContext, Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
-/** The folders that lead to a path, as questions: whose they are decides whether root may write there. */
+/** Returns queries for a path's ancestor directories, whose owners decide whether root can write there safely. */
 export function directoryQueries(path: string): readonly PathQuery[] {
   return directoriesAbove(path).map((directory) => ({ path: directory, hash: false, entries: false }));
 }
@@ -15,8 +15,9 @@ export function directoriesAbove(path: string): readonly string[] {
 }
 
 /**
- * What is to be done about a path, unless somebody could make root do it elsewhere (DESIGN §3.2). Root judges the way again when it writes
- * (shell/functions/folders.ts); this tells of it before. What an earlier resource changes may be these folders.
+ * Turns a drift finding into an error if another user could redirect root's write to this path. This is an early
+ * report, and the node checks again when it writes. It is skipped after earlier drift, which may change the
+ * directories.
  */
 export function onSafePath(
   path: string,
@@ -29,7 +30,10 @@ export function onSafePath(
   return part === null ? finding : unsatisfiable("unsafe-path", part);
 }
 
-/** Once a part belongs to somebody other than root, no later one may be a link or belong to a third party. */
+/**
+ * Returns the first unsafe ancestor of a path, or null. Below a directory that root does not own, no part may be a link
+ * or belong to a third user.
+ */
 function unsafePart(path: string, { paths }: NodeFacts): string | null {
   let owner = "root";
   let isShared = false;
@@ -40,10 +44,10 @@ function unsafePart(path: string, { paths }: NodeFacts): string | null {
       if (owner !== "root") return directory;
       owner = found.owner;
     }
-    // Where root alone can change names, a link leads where root wants it.
+    // A link is safe if only root can change the directories above it.
     if (found.type === "link") return isShared || owner !== "root" ? directory : null;
     const mode = Number.parseInt(found.mode, 8);
-    // What an ACL gives at most is what these bits say of the group, whichever that is.
+    // The group bits also limit what an ACL can grant, so this check covers ACLs.
     isShared ||= owner !== "root" || (mode & 0o022) !== 0;
   }
   return null;

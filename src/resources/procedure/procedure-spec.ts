@@ -1,7 +1,7 @@
 import type { Payload, StepText } from "../../model/node/step.ts";
 import type { VerifyReader } from "./verify.ts";
 
-/** What a parcel does on one node (DESIGN §3.3): apply runs where verify fails, and verify says whether it worked. */
+/** The commands of a parcel for one node. `apply` runs if `verify` fails, and `verify` then confirms the change. */
 export interface ProcedureSpec {
   readonly type: "procedure";
   readonly id: string;
@@ -11,7 +11,7 @@ export interface ProcedureSpec {
   readonly shell: StepText["shell"];
   readonly run_as: string | null;
   readonly apply: string;
-  /** null: it would prove nothing, so it is not run, and apply runs once. */
+  /** The verification, or null if it could never fail. In that case `apply` runs once, unverified. */
   readonly verify: string | VerifyReader | null;
   readonly rollback: string | null;
   readonly backup: readonly string[];

@@ -16,12 +16,12 @@ export const procedure: ResourceType<ProcedureSpec> = {
   summary: "What a parcel does on one node: verify, apply where that fails, verify again.",
   query: "what verify reads, or its exit status",
   docs: PROCEDURE_DOCS,
-  // Made from a parcel's manifest, never read from a role's.
+  // This type is generated from a parcel's manifest, and cannot be declared in a role.
   schema: z.custom<ProcedureSpec>(() => false),
   problems: () => [],
   runs,
   claims: () => [],
-  // What a step made is not ours to take away: its rollback is.
+  // rollcall never removes what a parcel created. Only the parcel's own rollback does that.
   stands: () => true,
   removal: () => null,
   queries: (spec) => {
@@ -63,7 +63,7 @@ function stepOf({ shell, run_as: runAs, parcel, node, payload }: ProcedureSpec, 
   return { run, shell, runAs, parcel, node, payload };
 }
 
-/** undefined: the node was not asked. */
+/** Returns the result of a parcel's `verify`, or undefined if it was not run on the node. */
 function readingOf(spec: ProcedureSpec, facts: NodeFacts): VerifyReading | CheckFact | undefined {
   if (spec.verify === null) return undefined;
   const verification = verificationOf(spec.verify);

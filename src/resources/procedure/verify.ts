@@ -4,7 +4,7 @@ import { NO_QUERIES, type NodeQueries } from "../../model/node/node-query.ts";
 import { absolutePath, sha256, text } from "../../model/scalar.ts";
 import { quote } from "../../shell/text.ts";
 
-/** Lines for a shell of the node. */
+/** The schema of a shell script that runs on a node. */
 export const stepText = z
   .string()
   .max(65_536)
@@ -12,7 +12,7 @@ export const stepText = z
 
 const url = z.string().regex(/^https?:\/\/[^\s'"]+$/, "must be a URL such as http://127.0.0.1:8080/health");
 
-/** Facts that rollcall reads by itself. */
+/** The schema of the built-in checks that can be used instead of a shell command in `verify` and `health`. */
 export const verifyReader = z.union([
   z.strictObject({
     check_file: z.strictObject({ path: absolutePath, sha256 }).describe("The file has this content."),
@@ -28,9 +28,12 @@ export const verifyReader = z.union([
 ]);
 export type VerifyReader = z.output<typeof verifyReader>;
 
-/** A verify asks what other resources ask too, so that it costs no process more; or it is a text for the node's shell. */
+/**
+ * How a `verify` is evaluated: from the same node facts that resources use, which needs no extra process, or by a shell
+ * script.
+ */
 export type Verification =
-  /** `run` asks the same in shell, for a node that repeats the check by itself. */
+  /** `run` is the equivalent shell check, for when the node retries the check on its own. */
   | {
       readonly kind: "facts";
       readonly run: string;
@@ -41,7 +44,7 @@ export type Verification =
 
 export interface VerifyReading {
   readonly holds: boolean;
-  /** What the node has, in a few words. */
+  /** A short description of the value found on the node. */
   readonly found: string;
 }
 
@@ -91,7 +94,7 @@ function serviceName(written: string): string {
   return written.includes(".") ? written : `${written}.service`;
 }
 
-/** With whichever of the two the node has. */
+/** Returns a shell command that requests a URL with curl or wget, whichever the node has. */
 function httpStep(address: string): string {
   const to = quote(address);
   return `if command -v curl >/dev/null; then curl -fsS -o /dev/null --max-time 20 ${to}

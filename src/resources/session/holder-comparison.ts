@@ -3,7 +3,7 @@ import { agentService, HOLDER } from "../../model/node/terminals.ts";
 import type { Finding, ResourceSpec } from "../contract.ts";
 import { sharedObstacle } from "./session-guard.ts";
 
-/** The server itself: its socket, and sessions on it that nobody declared, which are shown and left alone (DESIGN §3.6). */
+/** Checks that the agents' tmux server responds, and reports undeclared sessions without touching them. */
 export function compareHolder(
   { home, fleet }: ResourceSpec & { readonly home: string; readonly fleet: string },
   facts: NodeFacts,
@@ -19,7 +19,7 @@ export function compareHolder(
       params: { reload: true },
     };
   }
-  // Every agent of the node is asked about in the same round trip, so whoever is declared is known.
+  // All agents of the node are queried together, so `facts.units` includes every declared agent.
   const unmanaged = sessions.filter(
     (one) => one.name !== HOLDER && one.fleet !== fleet && !facts.units.has(agentService(one.name)),
   );

@@ -14,10 +14,13 @@ export interface ComparedSession extends ResourceSpec {
   readonly home: string;
 }
 
-/** So many restarts in a row, the last one less than a minute ago, are no accident any more. */
+/** The number of consecutive restarts, the last within the past minute, that counts as a crash loop. */
 const RESTARTS_IN_A_ROW = 3;
 
-/** Whether the agent's service runs as it is declared, and the session of its name is that of this very run (DESIGN §3.6). */
+/**
+ * Checks that an agent's service is in the declared state, and that its tmux session belongs to the current service
+ * invocation.
+ */
 export function compareSession(spec: ComparedSession, facts: NodeFacts, context: CompareContext): Finding | null {
   const obstacle = sharedObstacle(spec.home, facts);
   if (obstacle !== null) return obstacle;
@@ -33,7 +36,7 @@ export function compareSession(spec: ComparedSession, facts: NodeFacts, context:
   if (spec.state !== "started") return toStop(spec.state, unit);
   if (!isUp(unit)) return restart(["missing-session", ...downReasons(unit)], because);
   if (because.length > 0) return restart(["projection-drift", "restart-due"], because);
-  // The holder's resource brings the socket back; until then nobody knows what is there.
+  // The tmux server's own resource restores the socket. Until then, the state of the session is unknown.
   if (facts.terminals?.server === "silent") return unsatisfiable("missing-session", "server-silent");
   if (found === undefined) return restart(["missing-session"], []);
   if (isCrashLooping(unit)) return restart(["missing-session", "crash-loop"], []);
@@ -42,7 +45,10 @@ export function compareSession(spec: ComparedSession, facts: NodeFacts, context:
 
 type Session = NonNullable<NodeFacts["terminals"]>["sessions"][number];
 
-/** A session that an earlier run of the agent left behind goes by itself; of one that runs there is only one. */
+/**
+ * Returns whether a tmux session belongs to another fleet or invocation. A leftover session of a stopped agent is not
+ * foreign, because it ends on its own.
+ */
 function isForeign({ fleet, run }: Session, spec: ComparedSession, unit: UnitFact, isEnding: boolean): boolean {
   // After an adoption, or when the fleet gets its first id, the agent's own session carries the previous id until it restarts.
   if (isEnding && fleet !== "" && (run === unit.invocation || !isUp(unit))) return false;
@@ -53,14 +59,14 @@ function isUp({ activeState }: UnitFact): boolean {
   return activeState === "active" || activeState === "reloading";
 }
 
-/** `failed` does not run; what is about to start again does. */
+/** Returns a `stop` finding if the agent is running or about to restart. A failed agent counts as stopped. */
 function toStop(state: "stopped" | "disabled", { activeState }: UnitFact): Finding | null {
   if (["inactive", "failed", ""].includes(activeState)) return null;
   const reason = state === "disabled" ? "disabled-running" : "unexpected-session";
   return { verb: "stop", severity: "drift", reasons: [reason, activeState], params: {} };
 }
 
-/** All files of the agent are read when it starts. */
+/** Returns the ids of the agent's files that are about to change. The agent reads all of them when it starts. */
 function changedFiles({ siblings, changingIds }: CompareContext): readonly string[] {
   return siblings.flatMap((one) => (declaredPath(one) !== null && changingIds.has(one.spec.id) ? one.spec.id : []));
 }
@@ -70,13 +76,16 @@ function downReasons({ loadState, activeState, result }: UnitFact): readonly str
   return [activeState === "activating" ? "inactive" : activeState, ...(result === "success" ? [] : [result])];
 }
 
-/** An agent may end and be started again; it may not do nothing else. During a visit's health wait it may not end at all. */
+/** Returns whether an agent keeps exiting. An occasional restart is allowed, except during a visit's health wait. */
 function isCrashLooping({ replaced, restarts, activeForMs }: UnitFact): boolean {
   const isFresh = activeForMs !== null && activeForMs < STABLE_AFTER_MS;
   return replaced || (restarts >= RESTARTS_IN_A_ROW && isFresh);
 }
 
-/** Never a start, which does nothing where the service runs and only its session is gone. */
+/**
+ * Returns a finding that restarts the agent. A plain start would do nothing if the service runs and only its session is
+ * gone.
+ */
 function restart(reasons: readonly [string, ...string[]], because: readonly string[]): Finding {
   const causes = because.length === 0 ? {} : { because: [...new Set(because)] };
   return { verb: "start", severity: "drift", reasons, params: { restart: true, ...causes } };

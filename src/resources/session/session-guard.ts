@@ -3,13 +3,13 @@ import { HOLDER, TERMINALS_DIRECTORY, TERMINALS_SERVICE, TERMINALS_USER } from "
 import type { Finding } from "../contract.ts";
 import { unsatisfiable } from "../unsatisfiable.ts";
 
-/** Only root may write here: what stands in them runs as root, or holds secrets. */
+/** Directories that only root may write to, because their files run as root or hold secrets. */
 const OURS = ["/etc/rollcall/agents", "/usr/local/lib/rollcall"] as const;
 export const PRIVATE_DIRECTORIES: readonly string[] = ["/etc/rollcall", ...OURS];
 
 /**
- * Why nothing may be done about any agent of the node: a path that others could have prepared, or a server or holder session that is not
- * ours (DESIGN §3.6). What is ambiguous is left alone, and so are all that stand beside it.
+ * Returns an error that blocks all agents of a node, or null. The causes are a path that another user could have
+ * tampered with, and a tmux server or holder session that rollcall did not start.
  */
 export function sharedObstacle(home: string, facts: NodeFacts): Finding | null {
   const unsafe = [...facts.paths].find(([path, fact]) => !isSafe(path, home, fact.found));
@@ -31,7 +31,7 @@ function isSafe(path: string, home: string, found: Found): boolean {
   return !OURS.some((directory) => path.startsWith(`${directory}/`)) || isPrivate(found, "file", "root");
 }
 
-/** It belongs to that login, and neither its group nor others may write to it. */
+/** Returns whether a path has the expected type and owner, and is not writable by its group or others. */
 function isPrivate({ type, owner, mode }: NonNullable<Found>, wanted: "directory" | "file", login: string): boolean {
   return type === wanted && owner === login && (Number.parseInt(mode, 8) & 0o022) === 0;
 }

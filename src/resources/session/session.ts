@@ -13,10 +13,10 @@ import { type ComparedSession, compareSession } from "./session-comparison.ts";
 import { SESSION_DOCS } from "./session-docs.ts";
 import { PRIVATE_DIRECTORIES } from "./session-guard.ts";
 
-/** A running agent with its terminal; of {@link HOLDER}, the server that draws them. */
+/** The declaration of an agent's tmux session, or of the tmux server if the name is {@link HOLDER}. */
 export interface SessionSpec extends ComparedSession {
   readonly type: "session";
-  /** What it was asked to run, and as whom; empty: of the server's own. */
+  /** The agent's launch command, which is empty for the tmux server's own session. */
   readonly command: string;
   readonly user: string;
 }
@@ -35,7 +35,10 @@ const schema = z
   })
   .transform((written): SessionSpec => ({ ...written, id: written.id ?? `session:${written.name}` }));
 
-/** What systemd alone cannot know of an agent: whether its tmux session is there, and whose it is (DESIGN §3.6). */
+/**
+ * The `session` resource type, which checks what systemd cannot: that an agent's tmux session exists and belongs to
+ * this fleet.
+ */
 export const session: ResourceType<SessionSpec> = {
   type: "session",
   summary: "A running agent, with the tmux session in which it is seen.",

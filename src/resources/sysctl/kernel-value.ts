@@ -1,10 +1,10 @@
-/** The kernel has no words for booleans. Ansible converts the same ones. */
+/** Converts boolean words to 1 or 0, as Ansible does, because the kernel accepts only numbers. */
 export function kernelValue(written: string): string {
   if (/^(true|yes|on)$/i.test(written)) return "1";
   return /^(false|no|off)$/i.test(written) ? "0" : written;
 }
 
-/** Whether the kernel prints `live` after `wanted` was written. It accepts more spellings than it prints. */
+/** Returns whether a live sysctl value equals the declared value. The kernel accepts more spellings than it prints. */
 export function isSameValue(name: string, wanted: string, live: string): boolean {
   if (/(_reserved_ports|\.watchdog_cpumask)$/.test(name)) return mergedRanges(wanted) === mergedRanges(live);
   const [wantedWords = [], liveWords = []] = [wanted, live].map((value) => value.trim().split(/\s+/));

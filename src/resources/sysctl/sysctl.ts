@@ -58,7 +58,10 @@ function liveValue(path: string, facts: NodeFacts): string | undefined {
 /** The probe's answer for a parameter that triggers an action, such as net.ipv4.route.flush. */
 const WRITE_ONLY = "(write-only)";
 
-/** Setting one of these zeroes the other, and the kernel refuses a zero for most, so a rollback sets the other. */
+/**
+ * Pairs of parameters in which setting one zeroes the other. The kernel rejects zero for most, so a rollback sets the
+ * counterpart instead.
+ */
 const EXCLUSIVE_PAIRS = [
   ["dirty_bytes", "dirty_ratio"],
   ["dirty_background_bytes", "dirty_background_ratio"],
@@ -91,7 +94,10 @@ function procPath({ name }: SysctlSpec): string {
   return `/proc/sys/${name.replace(/[./]/g, (sign) => (sign === "." ? "/" : "."))}`;
 }
 
-/** The last file wins at boot, and this name sorts after the usual `99-…`. */
+/**
+ * Returns the sysctl.d file for a parameter. Its name sorts after the usual `99-…` files, because the last file wins at
+ * boot.
+ */
 function fileOf({ name, value, state }: SysctlSpec): RegularFile {
   const path = `/etc/sysctl.d/zz-rollcall-${name.replaceAll("/", "_")}.conf`;
   return generatedFile(path, state === "absent" ? null : `${name} = ${value}\n`);

@@ -4,7 +4,10 @@ import type { Declared } from "../contract.ts";
 import { declaredPath, wholeContent } from "../paths/declared-path.ts";
 import { readUnitSettings } from "./unit-settings.ts";
 
-/** Targets that units are mostly wanted by: of these the links are looked at, since `is-enabled` is content with any one. */
+/**
+ * The common `WantedBy=` targets. Their links are checked individually, because `is-enabled` succeeds if any one link
+ * exists.
+ */
 const TARGETS = ["multi-user", "graphical", "timers", "sockets", "network-online"].map((name) => `${name}.target`);
 
 interface EnabledUnit {
@@ -15,13 +18,13 @@ interface EnabledUnit {
 
 const linkOf = (target: string, unit: string): string => `/etc/systemd/system/${target}.wants/${unit}`;
 
-/** The links that say at whose start the unit is started; beside others they cost no process. */
+/** Returns queries for the `.wants` links of an enabled system unit. They are batched with the other path queries. */
 export function linkQueries({ name, user, enabled }: EnabledUnit): readonly PathQuery[] {
   if (user !== undefined || enabled !== true) return [];
   return TARGETS.map((target) => ({ path: linkOf(target, name), hash: false, entries: false }));
 }
 
-/** Whether the links are those of another [Install] than the declared unit file has now. */
+/** Returns whether a unit's `.wants` links differ from the [Install] section of its declared unit file. */
 export function hasOtherLinks(
   { name }: EnabledUnit,
   fact: UnitFact,

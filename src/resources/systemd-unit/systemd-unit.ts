@@ -20,17 +20,17 @@ import { triggerOf } from "./unit-triggers.ts";
 export interface UnitSpec {
   readonly type: "systemd_unit";
   readonly id: string;
-  /** With its suffix: `caddy.service`, `backup@home.timer`. */
+  /** The unit's name with its suffix, such as `caddy.service` or `backup@home.timer`. */
   readonly name: string;
-  /** Left out: not ours to say. */
+  /** Whether the unit runs. If omitted, this is not managed. */
   readonly state?: "started" | "stopped" | undefined;
   readonly enabled?: boolean | undefined;
-  /** The unit's file, asserted to be there before the unit is started or enabled. */
+  /** The path of the unit file, which must exist before the unit is started or enabled. */
   readonly unit_file?: string | undefined;
   readonly restart_on: readonly string[];
   readonly reload_on: readonly string[];
   readonly validate?: string | undefined;
-  /** Login whose user manager owns the unit; left out for the system's. */
+  /** The account whose user manager runs the unit. It is omitted for system units. */
   readonly user?: string | undefined;
 }
 
@@ -70,7 +70,7 @@ const schema = z
   })
   .transform((written): UnitSpec => ({ ...written, id: written.id ?? `systemd_unit:${written.name}` }));
 
-/** A unit of systemd, of the system or of a user (host-state §2, §3; DESIGN §3.2). */
+/** The `systemd_unit` resource type, which manages a system or user unit. */
 export const systemdUnit: ResourceType<UnitSpec> = {
   type: "systemd_unit",
   alwaysHashed: ["restart_on", "reload_on"],
@@ -109,20 +109,29 @@ export const systemdUnit: ResourceType<UnitSpec> = {
       : [],
 };
 
-/** A step of its own: when it fails the restart has not begun, so the rollback does not restart the service either. */
+/**
+ * Returns `validate` as a separate action. If it fails, the restart has not begun, so the rollback does not restart the
+ * service either.
+ */
 function validation({ validate }: UnitSpec, { verb }: Finding): readonly Action[] {
   return validate === undefined || verb !== "start"
     ? []
     : singleAction("validate", [{ do: "validate-unit", run: validate }]);
 }
 
-/** A unit whose file rollcall made is rollcall's, also when it is declared later; of a masked one there is nothing to keep. */
+/**
+ * Returns whether a unit existed independently of rollcall. A masked unit, or a unit whose file rollcall created, does
+ * not count.
+ */
 function stands(fact: UnitFact | undefined, { owned }: NodeFacts): boolean {
   if (fact === undefined || !fact.reachable || !exists(fact) || isMasked(fact)) return false;
   return !owned.resources.some(({ removal: own }) => own?.path !== undefined && own.path === fact.fragmentPath);
 }
 
-/** Only what was declared is taken back: a unit that was never said to run at boot is not disabled. */
+/**
+ * Returns the keys that undo a unit's declaration. Only declared settings are reversed, so a unit without `enabled` is
+ * not disabled.
+ */
 function removal({ name, user, state, enabled }: UnitSpec): Readonly<Record<string, string>> | null {
   if (state !== "started" && enabled !== true) return null;
   return {
@@ -135,7 +144,7 @@ function removal({ name, user, state, enabled }: UnitSpec): Readonly<Record<stri
 
 function observe(spec: UnitSpec, facts: NodeFacts): Observed | null {
   const fact = unitFact(spec, facts);
-  // Not known is not stopped: a second agent would be started (pitfall 16).
+  // An unknown state must not be reported as stopped, or a second instance could be started.
   if (fact === undefined || !fact.reachable)
     return { active: null, enabled: null, unit_file_present: null, active_state: "unknown" };
   const pending = facts.pending.get(unitKey(unitName(spec)));
@@ -163,8 +172,8 @@ function isUnitFilePresent(spec: UnitSpec, fact: UnitFact, facts: NodeFacts): bo
 }
 
 /**
- * Enabled before it is started, since a oneshot that nothing refers to yet is forgotten when it ends; stopped before it is
- * disabled, since that may take away the alias by which it is named. Daemon-reloads are placed by the plan, once a run.
+ * Returns the operations for a unit. It is enabled before it starts, since systemd forgets an unreferenced oneshot, and
+ * stopped before it is disabled, which may remove its alias. The plan adds the daemon-reload.
  */
 function operations({ spec }: Declared<UnitSpec>, finding: Finding, facts: NodeFacts): readonly NodeOperation[] {
   const unit = unitName(spec);
@@ -184,7 +193,10 @@ function operations({ spec }: Declared<UnitSpec>, finding: Finding, facts: NodeF
   return verb === "start" ? [...enablement, ...state] : [...state, ...enablement];
 }
 
-/** A restart also where the unit is down: something earlier in this run may have started it with what it read before. */
+/**
+ * Returns the start, stop, restart or reload operation. A stopped unit is restarted too, because an earlier step may
+ * have started it with the old files.
+ */
 function stateOperation({ verb, params }: Finding, unit: UnitName): NodeOperation {
   if (verb === "stop") return { do: "stop-unit", unit };
   if (params.restart === true) return { do: "restart-unit", unit };

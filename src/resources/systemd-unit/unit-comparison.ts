@@ -35,7 +35,7 @@ interface Due {
   readonly because: readonly string[];
 }
 
-/** Compares a unit with what its manager says; `key` is its `unitKey` (DESIGN §3.2: defined answers). */
+/** Compares a systemd unit's declaration with the state that its manager reports. `key` is the unit's `unitKey`. */
 export function compareUnit(
   resource: Declared<ComparedUnit>,
   key: string,
@@ -54,7 +54,10 @@ export function compareUnit(
   );
 }
 
-/** A unit that only groups others, such as Debian's postgresql.service, stays active while all of them have failed. */
+/**
+ * Reports failed units that are `PartOf=` a grouping unit, such as Debian's postgresql.service, which stays active
+ * regardless.
+ */
 function failedParts(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): Finding | null {
   if (spec.state !== "started" || fact.subState === "running") return null;
   const user = spec.user ?? null;
@@ -62,13 +65,18 @@ function failedParts(spec: ComparedUnit, fact: UnitFact, facts: NodeFacts): Find
   return units.length === 0 ? null : { verb: "noop", severity: "drift", reasons: ["part-failed"], params: { units } };
 }
 
-/** Shown alone: what was declared once and is kept would stop the role else. */
+/**
+ * Warns about undeclared drop-ins. An error would block the role over a drop-in that was once declared and then kept.
+ */
 function overridden(spec: ComparedUnit, fact: UnitFact, context: CompareContext): Finding | null {
   const paths = wants(spec) ? overridingFiles(fact, context) : [];
   return paths.length === 0 ? null : { verb: "noop", severity: "warn", reasons: ["overridden"], params: { paths } };
 }
 
-/** Nothing is known of the unit; a manager that something before it may bring up is asked again by starting the unit. */
+/**
+ * Returns the finding for a unit whose manager does not respond. If an earlier resource may start the manager, the unit
+ * is started or enabled anyway.
+ */
 function unreachable(spec: ComparedUnit, facts: NodeFacts, context: CompareContext): Finding {
   if (!facts.identity.has.has("systemd")) return unsatisfiable("no-systemd");
   if (!context.earlierDrift || !wants(spec)) return unsatisfiable("manager-unreachable");
@@ -87,7 +95,7 @@ function joinDue(left: Due | null, right: Due | null): Due | null {
   return { how, because: [...new Set([...left.because, ...right.because])] };
 }
 
-/** What no action of ours would end, or what must not be acted on. */
+/** Returns the reason codes for problems with a unit that applying cannot fix, or that rollcall must not touch. */
 function obstacles(
   spec: ComparedUnit,
   fact: UnitFact,
@@ -101,7 +109,7 @@ function obstacles(
     if (isMasked(fact) && !changingPaths(context).some((path) => endsMask(path, fact.fragmentPath)))
       return ["unit-masked"];
     if (!exists(fact) && !context.earlierDrift) return ["unit-not-found"];
-    // What the manager refused may have been mended since, by a run that was cut off before it said so.
+    // An interrupted run may have fixed the rejected files without reloading the daemon.
     if (isMalformed(fact) && !ownFileChanges && !fact.needDaemonReload) return [fact.loadState];
     if (isUnitFileMissing(spec, facts, context)) return ["unit-file-missing"];
   }
@@ -111,7 +119,7 @@ function obstacles(
   return spec.state === "started" && due === null && !ownFileChanges ? hindrances(spec, fact) : [];
 }
 
-/** Why a unit that is to run cannot be told to, as long as nothing about it changes. */
+/** Returns the reasons why starting a unit would not help while its files stay unchanged. */
 function hindrances(spec: ComparedUnit, fact: UnitFact): readonly string[] {
   if (isCrashLooping(fact)) return ["crash-loop", ...(fact.result === "success" ? [] : [fact.result])];
   if (fact.activeState === "activating" && !isOneshotAtWork(fact)) return ["activating"];
@@ -163,7 +171,10 @@ function enablementReasons(
   return arrives(fact, context) || (isFileGone(fact) && bringsUnits(context)) ? ["not-found"] : notDisabled(fact);
 }
 
-/** Its links follow from the [Install] that it was enabled with: another unit file, in this run or in one that was cut off, may say otherwise. */
+/**
+ * Returns whether a unit may need to be enabled again, because this run or an interrupted run changed its [Install]
+ * section.
+ */
 function installMayDiffer(
   spec: ComparedUnit,
   fact: UnitFact,
@@ -178,8 +189,8 @@ function installMayDiffer(
 }
 
 /**
- * What is not there yet, and what is to change before it may bring it: packages start and enable their services, and links
- * outlive their files. It is told to be down once it is there.
+ * Returns whether an earlier change may install a unit that does not exist yet. Packages start and enable their
+ * services, so such a unit must be stopped or disabled afterwards.
  */
 function arrives(fact: UnitFact, context: CompareContext): boolean {
   return !exists(fact) && context.earlierDrift && bringsUnits(context);
@@ -193,13 +204,16 @@ function mayBringUnits(claim: string): boolean {
   return claim.startsWith("package:") || /^path:.*\/systemd\/(system|user)\//.test(claim);
 }
 
-/** Shown, and not acted on: it is doing what was asked, and is not done yet (pitfall 1). */
+/** Returns a warning for a oneshot unit that is still running. No action is needed. */
 function atWork(spec: ComparedUnit, fact: UnitFact): Finding | null {
   if (spec.state !== "started" || !isOneshotAtWork(fact)) return null;
   return { verb: "noop", severity: "warn", reasons: ["activating"], params: {} };
 }
 
-/** The manager still holds what a file of this role said before: a run was cut off between writing and reloading. */
+/**
+ * Returns whether systemd has an outdated copy of the role's unit files, as after a run that was interrupted before the
+ * daemon-reload.
+ */
 function isStale(spec: ComparedUnit, fact: UnitFact, context: CompareContext): boolean {
   if (!isOutdated(fact)) return false;
   return spec.unit_file !== undefined || ownUnitFiles(spec, fact, context.siblings).length > 0;
@@ -214,7 +228,7 @@ function changesOwnFile(spec: ComparedUnit, fact: UnitFact, context: CompareCont
   return changingPaths(context).some((path) => isOwnUnitFile(path, spec, fact));
 }
 
-/** Is something to run, or to run at boot? What is to be down may as well not exist. */
+/** Returns whether a unit is declared started or enabled. Otherwise it does not have to exist. */
 function wants(spec: ComparedUnit): boolean {
   return spec.state === "started" || spec.enabled === true;
 }

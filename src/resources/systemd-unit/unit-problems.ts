@@ -6,10 +6,10 @@ import { isOwnUnitFile, type TriggeredUnit, triggerOf } from "./unit-triggers.ts
 
 type UnitDeclaration = ResourceSpec & TriggeredUnit & { readonly enabled?: boolean | undefined };
 
-/** Settings of [Install] that let a unit be enabled. */
+/** The [Install] settings of which a unit needs at least one to be enabled. */
 const INSTALL = ["WantedBy", "RequiredBy", "UpheldBy", "Alias", "Also"].map((key) => `Install.${key}`);
 
-/** What the schema of a unit cannot say (DESIGN §3.2). */
+/** Validates what the `systemd_unit` schema cannot express, such as its triggers and its position in the role. */
 export function unitProblems(resource: Declared<UnitDeclaration>, siblings: readonly Declared[]): readonly Problem[] {
   const place = siblings.findIndex((sibling) => sibling.spec.id === resource.spec.id);
   const earlier = place === -1 ? siblings : siblings.slice(0, place);
@@ -53,7 +53,7 @@ function listProblems(spec: UnitDeclaration, siblings: readonly Declared[]): rea
   });
 }
 
-/** What is changed after the unit was restarted would need a second restart. */
+/** Reports triggers that are declared after the unit, because their change would need a second restart. */
 function orderProblems(
   resource: Declared<UnitDeclaration>,
   siblings: readonly Declared[],
@@ -68,7 +68,9 @@ function orderProblems(
     });
 }
 
-/** `unit_file` is a file of this role, or one that a package above it ships (DESIGN §3.2 [over]). */
+/**
+ * Checks that `unit_file` is declared earlier in the role, or could come from an earlier package, download or checkout.
+ */
 function unitFileProblems(spec: UnitDeclaration, earlier: readonly Declared[]): readonly Problem[] {
   if (spec.unit_file === undefined) return [];
   const present = earlier.filter(isDeclaredPresent);
@@ -82,7 +84,10 @@ function unitFileProblems(spec: UnitDeclaration, earlier: readonly Declared[]): 
   ];
 }
 
-/** The role ships the unit's file, so it can be said now that enabling would never change anything (pitfall 8). */
+/**
+ * Reports `enabled: true` for a unit whose declared file has no [Install] section, because enabling it would have no
+ * effect.
+ */
 function installProblems(spec: UnitDeclaration, siblings: readonly Declared[]): readonly Problem[] {
   if (spec.enabled !== true) return [];
   const fragment = siblings.find((sibling) => {

@@ -2,10 +2,10 @@ import { addTo } from "../../kit/group-by.ts";
 import { namePattern } from "../../kit/name-pattern.ts";
 import type { FileContent } from "../../model/file-content.ts";
 
-/** Settings of a unit file by `Section.Key`, values in order of appearance (systemd.syntax(7)). */
+/** The settings of a unit file, keyed by `Section.Key`, with the values in order of appearance. */
 export type UnitSettings = ReadonlyMap<string, readonly string[]>;
 
-/** Reads a unit file as systemd does: comments, joined lines, and an empty value that forgets the ones before it. */
+/** Parses a unit file as systemd does, including comments, continued lines, and empty values that reset a setting. */
 export function readUnitSettings(content: FileContent): UnitSettings {
   const settings = new Map<string, string[]>();
   let section = "";
@@ -22,7 +22,7 @@ export function readUnitSettings(content: FileContent): UnitSettings {
   return settings;
 }
 
-/** A backslash at the end joins the next line with a blank; comment lines in between are passed over. */
+/** Splits a unit file into lines, dropping comments and joining lines that end in a backslash. */
 function logicalLines(text: string): string[] {
   const lines: string[] = [];
   let joined = "";
@@ -39,8 +39,8 @@ function logicalLines(text: string): string[] {
 }
 
 /**
- * EnvironmentFile= of a unit, as patterns of absolute paths: specifiers that follow from the unit's name are resolved,
- * and what holds others is left out, since only the node knows them.
+ * Returns a unit's `EnvironmentFile=` patterns. Specifiers derived from the unit's name are resolved, and patterns with
+ * other specifiers are skipped.
  */
 export function environmentFiles(settings: UnitSettings, unit: string): readonly string[] {
   return (settings.get("Service.EnvironmentFile") ?? [])
@@ -72,14 +72,14 @@ function resolveSpecifiers(text: string, unit: string): string | undefined {
   return unknown ? undefined : resolved;
 }
 
-/** systemd-escape(1) backwards: `-` is `/`, `\x2d` a byte. */
+/** Reverses systemd-escape(1): `-` becomes `/`, and `\x2d` becomes the byte with that code. */
 function unescapeUnitName(name: string): string {
   return name
     .replaceAll("-", "/")
     .replace(/\\x([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }
 
-/** Does a path match a glob(7) pattern as EnvironmentFile= takes it? `*` and `?` do not cross a `/`. */
+/** Returns whether a path matches an `EnvironmentFile=` glob pattern, in which `*` and `?` do not match `/`. */
 export function matchesGlob(path: string, pattern: string): boolean {
   const parts = path.split("/");
   const patterns = pattern.split("/");

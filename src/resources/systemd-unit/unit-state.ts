@@ -1,9 +1,6 @@
 import { STABLE_AFTER_MS, type UnitFact } from "../../model/node/node-facts.ts";
 
-/**
- * The defined answers for what systemd says of a unit (DESIGN §3.2; pitfalls 1–12). Each function gives the reasons for
- * which the unit is not as declared, most important first; none: it is.
- */
+/** The values of systemd's `ActiveState` that mean a unit is running. */
 
 const UP = ["active", "reloading", "refreshing"];
 
@@ -11,30 +8,36 @@ export function isUp(fact: UnitFact): boolean {
   return UP.includes(fact.activeState);
 }
 
-/** Exists on the node, under a file or made by the manager. */
+/** Returns whether systemd knows the unit, either from a file or as a unit that it generated. */
 export function exists(fact: UnitFact): boolean {
   return fact.loadState !== "not-found" && fact.loadState !== "";
 }
 
-/** On the disk, when that is known: what the manager holds may be a mask that is gone since. */
+/**
+ * Returns whether a unit is masked. The state on disk takes precedence, because systemd may still have a removed mask
+ * loaded.
+ */
 export function isMasked(fact: UnitFact): boolean {
   return fact.unitFileState.startsWith("masked") || (fact.loadState === "masked" && fact.unitFileState === "");
 }
 
 /**
- * The manager holds something else than what the disk says now. Of a masked unit with drop-ins it always says so, since it
- * does not read them.
+ * Returns whether a unit needs a daemon-reload. Masked units are excluded, because systemd always reports them as
+ * outdated if they have drop-ins.
  */
 export function isOutdated(fact: UnitFact): boolean {
   return !isMasked(fact) && (fact.needDaemonReload || fact.loadState === "masked");
 }
 
-/** Neither up nor down: a oneshot at work is what `started` asks for, all others are on their way (pitfall 1). */
+/**
+ * Returns whether a oneshot unit is currently running, which satisfies `state: started` although systemd reports
+ * `activating`.
+ */
 export function isOneshotAtWork(fact: UnitFact): boolean {
   return fact.activeState === "activating" && fact.type === "oneshot" && !isAutoRestart(fact);
 }
 
-/** systemd restarts it again and again; a start by us would be one more. */
+/** Returns whether systemd keeps restarting a unit, in which case another start would not help. */
 export function isCrashLooping(fact: UnitFact): boolean {
   if (isAutoRestart(fact) || fact.replaced) return true;
   return isUp(fact) && fact.restarts > 0 && fact.activeForMs !== null && fact.activeForMs < STABLE_AFTER_MS;
@@ -44,14 +47,16 @@ function isAutoRestart(fact: UnitFact): boolean {
   return fact.activeState === "activating" && fact.subState.startsWith("auto-restart");
 }
 
-/** A oneshot that has done its work is inactive, and as declared. */
+/**
+ * Returns whether a oneshot unit has finished successfully, which satisfies `state: started` although it is inactive.
+ */
 function isFinishedOneshot(fact: UnitFact): boolean {
   return fact.activeState === "inactive" && fact.type === "oneshot" && fact.hasRun && fact.result === "success";
 }
 
 /**
- * A oneshot that is neither kept active nor referred to is forgotten as soon as it ends, so that nobody can read back that
- * it ran: it would be run again on every apply.
+ * Returns whether systemd forgets a oneshot unit as soon as it ends. Its run cannot be verified, so every apply would
+ * run it again.
  */
 export function leavesNoTrace(fact: UnitFact): boolean {
   return (
@@ -63,7 +68,7 @@ export function leavesNoTrace(fact: UnitFact): boolean {
   );
 }
 
-/** Declared started. `activating` is not asked here. */
+/** Returns the reasons why a unit does not satisfy `state: started`. The caller handles the `activating` state. */
 export function notStarted(fact: UnitFact): readonly string[] {
   if (!exists(fact)) return ["not-found"];
   if (isUp(fact) || fact.activeState === "activating" || isFinishedOneshot(fact)) return [];
@@ -71,12 +76,15 @@ export function notStarted(fact: UnitFact): readonly string[] {
   return fact.skipped ? [fact.activeState, "condition-not-met"] : [fact.activeState];
 }
 
-/** Declared stopped: whatever runs, or is about to, is stopped (pitfall 2). A failed unit does not run. */
+/** Returns the reasons why a unit does not satisfy `state: stopped`. A failed unit counts as stopped. */
 export function notStopped(fact: UnitFact): readonly string[] {
   return ["inactive", "failed", ""].includes(fact.activeState) ? [] : [fact.activeState];
 }
 
-/** Declared enabled. `enabled-runtime` is gone after a boot; `indirect` and `linked` mean that others are (pitfall 6). */
+/**
+ * Returns the reasons why a unit does not satisfy `enabled: true`. `enabled-runtime`, `indirect` and `linked` do not
+ * ensure a start at boot.
+ */
 export function notEnabled(fact: UnitFact): readonly string[] {
   if (fact.unitFileState === "enabled") return [];
   return [fact.unitFileState === "" ? "not-found" : fact.unitFileState];
@@ -86,17 +94,17 @@ export function notDisabled(fact: UnitFact): readonly string[] {
   return fact.unitFileState === "enabled" || fact.unitFileState === "enabled-runtime" ? [fact.unitFileState] : [];
 }
 
-/** Without an [Install] section, or not from a file at all: enabling changes nothing, for ever (pitfall 8). */
+/** Returns whether enabling a unit can have no effect, because it has no [Install] section or no file. */
 export function cannotBeEnabled(fact: UnitFact): boolean {
   return exists(fact) && ["static", "generated", "transient", "bad", ""].includes(fact.unitFileState);
 }
 
-/** The manager still knows a unit whose file is there no more, as of a package that was removed while it ran. */
+/** Returns whether systemd still knows a unit whose file is gone, as when its package was removed while it ran. */
 export function isFileGone(fact: UnitFact): boolean {
   return exists(fact) && ["bad", ""].includes(fact.unitFileState);
 }
 
-/** The unit's files say something that systemd refuses. */
+/** Returns whether systemd rejected the unit's files. */
 export function isMalformed(fact: UnitFact): boolean {
   return fact.loadState === "bad-setting" || fact.loadState === "error";
 }

@@ -4,7 +4,7 @@ import { declaredPath } from "../paths/declared-path.ts";
 import { noticeFor, noticesAmong } from "../unit-notices.ts";
 import { environmentFiles, matchesGlob, readUnitSettings } from "./unit-settings.ts";
 
-/** Of a unit's record, what decides when it is restarted. */
+/** The keys of a systemd unit's declaration that decide when it is restarted. */
 export interface TriggeredUnit {
   readonly name: string;
   readonly user?: string | undefined;
@@ -14,15 +14,15 @@ export interface TriggeredUnit {
   readonly reload_on: readonly string[];
 }
 
-/** Where the managers look for units, first match wins (systemd.unit(5)). */
+/** The directories in which systemd looks for system units, highest precedence first. */
 const SYSTEM_DIRECTORIES = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map((top) => `${top}/systemd/system`);
 const USER_DIRECTORIES = ["/etc", "/run", "/usr/local/share", "/usr/local/lib", "/usr/share", "/usr/lib", "/lib"].map(
   (top) => `${top}/systemd/user`,
 );
 
 /**
- * What a change of `other` asks of the unit (DESIGN §3.2): what it lists, else a restart for its own unit files and
- * EnvironmentFile=. A unit that is not declared started is left as it is.
+ * Returns the restart or reload that a change to `other` causes, or null. Explicit triggers come first, then the unit's
+ * own files and `EnvironmentFile=`. Only units declared as started are triggered.
  */
 export function triggerOf(
   unit: TriggeredUnit,
@@ -47,7 +47,7 @@ export function triggerOf(
     : null;
 }
 
-/** Restarts and reloads that become due in this run; null when none does. A restart covers every reload. */
+/** Returns the restart or reload that this run's changes cause for a unit, or null. A restart replaces any reload. */
 export function dueInThisRun(
   unit: TriggeredUnit,
   role: string,
@@ -71,11 +71,11 @@ export function dueInThisRun(
   return { how: elsewhere.length > 0 || due.some(({ how }) => how === "restart") ? "restart" : "reload", because };
 }
 
-/** The unit's own file or one of its drop-ins. */
+/** Returns whether a path is the unit's own file or one of its drop-ins. */
 export function isOwnUnitFile(path: string, unit: TriggeredUnit, fact: UnitFact | undefined): boolean {
   if (path === unit.unit_file || (fact !== undefined && fact.fragmentPath !== "" && path === fact.fragmentPath))
     return true;
-  // As the name of each folder of theirs has it.
+  // Every unit directory has `/systemd/` in its path, so most paths are ruled out here.
   if (!path.includes("/systemd/")) return false;
   const directory = path.slice(0, path.lastIndexOf("/"));
   const file = path.slice(path.lastIndexOf("/") + 1);
@@ -85,7 +85,7 @@ export function isOwnUnitFile(path: string, unit: TriggeredUnit, fact: UnitFact 
   return file.endsWith(".conf") && isUnitDirectory(above, unit) && dropInDirectories(unit.name).includes(dropIns);
 }
 
-/** Own unit files among the resources of the role. */
+/** Returns the role's resources that manage the unit's file or its drop-ins. */
 export function ownUnitFiles(
   unit: TriggeredUnit,
   fact: UnitFact | undefined,
@@ -98,8 +98,8 @@ export function ownUnitFiles(
 }
 
 /**
- * The unit comes with a package that is not installed yet: which files it reads is not known, and the package may start it
- * before they are written. So it counts as reading every file above it, this once.
+ * Returns whether a unit will come from a package that is not installed yet. Its config files are unknown and the
+ * package may start it early, so every earlier file triggers a restart this once.
  */
 function isUnseen(unit: TriggeredUnit, fact: UnitFact | undefined, siblings: readonly Declared[]): boolean {
   if (fact === undefined || !fact.reachable || fact.loadState !== "not-found") return false;
@@ -115,7 +115,7 @@ function standsAbove(other: Declared, unit: TriggeredUnit, siblings: readonly De
   return other.content !== null && package_ !== -1 && package_ < place && own !== -1 && own < place;
 }
 
-/** Whether the unit, when it starts, reads what stands at a path. Of one whose files nobody has seen yet, see {@link isUnseen}. */
+/** Returns a predicate for the paths that a unit reads when it starts: its unit files and its environment files. */
 function readAtStart(
   unit: TriggeredUnit,
   fact: UnitFact | undefined,
@@ -129,8 +129,8 @@ function readAtStart(
 }
 
 /**
- * Does a file that this run writes end a mask? An empty file masks too, until something is written to it; and a file of the
- * same name in a folder that the managers read earlier counts in place of the mask, as one in /etc does for `mask --runtime`.
+ * Returns whether writing `path` unmasks a unit, by replacing the empty mask file or by shadowing it from a directory
+ * with higher precedence.
  */
 export function endsMask(path: string, mask: string): boolean {
   if (path === mask) return true;
@@ -156,13 +156,16 @@ function isUnitDirectory(directory: string, unit: TriggeredUnit): boolean {
   );
 }
 
-/** `a@b.service` is read from `a@.service` when it has no file of its own. */
+/** Returns the file names that can define a unit: `a@b.service` falls back to the template `a@.service`. */
 function fileNames(unit: string): readonly string[] {
   const template = unit.replace(/@.+(?=\.[a-z]+$)/, "@");
   return template === unit ? [unit] : [unit, template];
 }
 
-/** `a-b.service` also reads `a-.service.d` and `service.d` (systemd.unit(5)). */
+/**
+ * Returns the names of a unit's drop-in directories. For example, `a-b.service` also reads `a-.service.d` and
+ * `service.d`.
+ */
 function dropInDirectories(unit: string): readonly string[] {
   const suffix = unit.slice(unit.lastIndexOf(".") + 1);
   const stem = unit.slice(0, unit.lastIndexOf(".")).replace(/@.*$/, "");

@@ -3,16 +3,16 @@ import type { Action } from "../contract.ts";
 import type { Runtime } from "./runtimes/contract.ts";
 import type { ActionName, UpgradeSpec } from "./upgrade-spec.ts";
 
-/** What a node is at, for who watches an upgrade: the words of the source. */
+/** The phase of an upgrade on a node, as shown in progress output. */
 export type Phase = "PREPARING" | "STOPPED" | "MUTATING" | "STARTING" | "VERIFYING";
 
-/** One action of an upgrade (DESIGN §3.5), whatever starts and stops the service. */
+/** The definition of one upgrade action, independent of the service's runtime. */
 interface UpgradeAction {
   readonly phase: Phase;
-  /** How long one of its programs may run, milliseconds, where the profile says nothing else. */
+  /** Returns the default timeout for each of the action's programs, in milliseconds. A profile can extend it. */
   timeoutMs(runtime: Runtime, upgrade: UpgradeSpec, facts: NodeFacts): number;
   operations(runtime: Runtime, upgrade: UpgradeSpec): Action["operations"];
-  /** Run newest first: stop, files, then definitions read again and the old version started. */
+  /** Returns the operations that undo the action. A rollback runs these for the completed actions in reverse order. */
   undo(runtime: Runtime, upgrade: UpgradeSpec): Action["operations"];
 }
 
@@ -24,7 +24,7 @@ export const UPGRADE_ACTIONS: Readonly<Record<ActionName, UpgradeAction>> = {
     phase: "PREPARING",
     timeoutMs: () => MINUTE,
     operations: (runtime, upgrade) => runtime.backUp(upgrade),
-    // It stays, for who wants to know what happened.
+    // The backup is kept after a rollback, for troubleshooting.
     undo: () => [],
   },
   acquire_artifact: {
@@ -63,7 +63,7 @@ export const UPGRADE_ACTIONS: Readonly<Record<ActionName, UpgradeAction>> = {
     phase: "MUTATING",
     timeoutMs: () => 10 * SECOND,
     operations: (runtime, upgrade) => runtime.reload(upgrade),
-    // Definitions are read again once they are back: that is the way back of stop_node, just before the start.
+    // The rollback of `stop_node` reloads the restored unit files just before it starts the service.
     undo: () => [],
   },
   start_node: {

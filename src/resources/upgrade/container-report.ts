@@ -5,8 +5,8 @@ import script from "./container-report.sh";
 import type { ServiceSpec } from "./upgrade-spec.ts";
 
 /**
- * The version of a running container, as `versionSaid` reads it. Without a command it is what the image calls itself, in the label that
- * images have for it.
+ * Returns a script that prints a running container's version for `versionSaid`. Without a version command, it prints
+ * the image's OCI version label.
  */
 export function containerVersion(name: string, { versionCommand }: Pick<ServiceSpec, "versionCommand">): string {
   const state = "{{if .State.Running}}current{{else}}none{{end}}";
@@ -19,8 +19,8 @@ ${versionCommand}
 }
 
 /**
- * Prints `STATE SHA256 STOP-TIMEOUT` of a container, and what people should know before it is replaced, a line each. Images are compared by
- * their ids: one has as many digests as registries and lists that name it.
+ * Returns a script that prints a container's `STATE SHA256 STOP-TIMEOUT`, followed by warnings about replacing it.
+ * Images are compared by id, because one image can have several digests.
  */
 export function containerReport(name: string, artifacts: readonly Artifact[]): string {
   const images = artifacts.map(

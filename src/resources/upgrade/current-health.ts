@@ -3,7 +3,10 @@ import type { CheckQuery } from "../../model/node/node-query.ts";
 import { quote } from "../../shell/text.ts";
 import type { UpgradeSpec } from "./upgrade-spec.ts";
 
-/** Runs the profile's health checks with every check and audit. A failure is retried once, in case the service is just starting. */
+/**
+ * Returns the query that runs the profile's health checks in every check and audit. A failure is retried once, in case
+ * the service is just starting.
+ */
 export function healthQueries({ profile, health }: UpgradeSpec): readonly CheckQuery[] {
   const commands = [health.application, health.sync].filter((command) => command !== null);
   if (commands.length === 0) return [];

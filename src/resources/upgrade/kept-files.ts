@@ -3,22 +3,22 @@ import type { Artifact, UpgradeOperation } from "../../model/upgrade-operation.t
 import { UNWATCHED } from "../../model/upgrade-operation.ts";
 import type { UpgradeSpec } from "./upgrade-spec.ts";
 
-/** Of the upgrade, as its effects name it. */
+/** Returns the name of an upgrade's backup directory on the node. */
 export function backupOf({ parcel, direction }: UpgradeSpec): string {
   return `${parcel}/${direction}`;
 }
 
-/** There as long as nobody has seen the new version healthy. */
+/** Returns the path of the flag file that exists until the new version has passed its health check. */
 export function unwatchedPath(upgrade: UpgradeSpec): string {
   return `${STATE_DIRECTORY}/upgrade-backup/${backupOf(upgrade)}/${UNWATCHED}`;
 }
 
-/** All configs of the service, changed by the upgrade or not. */
+/** Returns the paths of all config files of the service, whether or not the upgrade changes them. */
 export function configPaths({ configs, kept }: Pick<UpgradeSpec, "configs" | "kept">): readonly string[] {
   return [...new Set([...configs.map(({ path }) => path), ...kept])];
 }
 
-/** The artifacts that tell whether the node has the right binary or image. */
+/** Returns the artifacts that identify the binary or image that the node should have. */
 export function expectedArtifacts({ artifacts, baseArtifacts }: UpgradeSpec): readonly Artifact[] {
   return baseArtifacts ?? artifacts;
 }
@@ -36,7 +36,7 @@ export function backupOperation(upgrade: UpgradeSpec, paths: readonly string[]):
   };
 }
 
-/** Stages the backup for `rollout rollback`, which may come long after the upgrade. */
+/** Returns the operation that stages a backup for `rollout rollback`, which may run long after the upgrade. */
 export function restoreOperation(upgrade: UpgradeSpec, paths: readonly string[]): UpgradeOperation {
   const { parcel, program, configs, overwritesEdits } = upgrade;
   const unedited = paths.map((path) => ({

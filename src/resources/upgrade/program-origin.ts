@@ -20,7 +20,7 @@ export function packageQuery({ program }: UpgradeSpec): ProbeQuery {
   return { probe: OWNING_PACKAGE, key: program };
 }
 
-/** One line if a package owns the program, because an upgrade refuses to replace such a file. */
+/** Returns a note if a package owns the program, because an upgrade refuses to replace such a file. */
 export function packageNotes(upgrade: UpgradeSpec, facts: NodeFacts): readonly string[] {
   return answerTo(packageQuery(upgrade), facts)
     .filter((name) => /^[\w.+-]{1,100}$/.test(name))
@@ -32,7 +32,7 @@ export function backupManifest({ parcel }: UpgradeSpec): string {
   return `${STATE_DIRECTORY}/upgrade-backup/${parcel}/forward/manifest.json`;
 }
 
-/** The checksum that the program had before the upgrade; null if the node has no backup. */
+/** Returns the program's checksum from before the upgrade, or null if the node has no backup. */
 export function checksumBefore(upgrade: UpgradeSpec, facts: NodeFacts): string | null {
   const bytes = facts.texts.get(backupManifest(upgrade));
   const manifest = bytes ? parseJson(new TextDecoder().decode(bytes)) : null;

@@ -4,18 +4,21 @@ import { setVersionCommand } from "../../shell/functions/version-command.ts";
 import { quote } from "../../shell/text.ts";
 import type { ServiceSpec } from "./upgrade-spec.ts";
 
-/** What a running service says of itself. */
+/** The result of asking a service for its version. */
 export interface VersionSaid {
-  /** `old`: it runs a file that was replaced since · `none`: it does not run, so that the file was asked. */
+  /**
+   * Whether the process runs the `current` binary or an `old` binary that has been replaced. `none` means that it is
+   * not running.
+   */
   readonly process: "current" | "old" | "none";
-  /** Of the program behind a link; null: it is no link. */
+  /** The SHA-256 of the link's target if the program is a symlink, and otherwise null. */
   readonly sha256: string | null;
   readonly output: string;
 }
 
 /**
- * The version of what runs, not of what lies on the disk (DESIGN §3.5): where the command names the program and the process still runs the
- * file that was replaced, that one is run in its place.
+ * Returns the query for the version of the running process. If the binary on disk has been replaced, the version
+ * command runs the process's own executable instead.
  */
 export function versionCheck({ profile, program, versionCommand }: ServiceSpec, service: string): CheckQuery {
   const run = `pid=$(systemctl show --value -p MainPID -- ${quote(service)})
@@ -36,8 +39,8 @@ ${versionCommand === null ? "" : askVersion(versionCommand)}`;
 }
 
 /**
- * Root runs only what is root's. A process can make up what it calls itself, and the owner of a file what is in it, so that is run as the
- * login that it belongs to.
+ * Returns a script that runs the version command. An executable that root does not control runs as its owner or process
+ * user, because it cannot be trusted.
  */
 function askVersion(command: string): string {
   return `${setVersionCommand(command)}
@@ -51,7 +54,7 @@ else printf '%s\\n' "$line" | setpriv --reuid="$uid" --regid="$gid" --clear-grou
 fi`;
 }
 
-/** null: the node was not asked. */
+/** Returns the parsed result of a service's version check, or null if the check did not run. */
 export function versionSaid(
   { profile }: Pick<ServiceSpec, "profile">,
   { checks }: Pick<NodeFacts, "checks">,

@@ -5,17 +5,17 @@ import type { ServiceStatus } from "./runtimes/contract.ts";
 import { UNSEEN, type UpgradeSpec } from "./upgrade-spec.ts";
 import { namesVersion, versionIn } from "./version-text.ts";
 
-/** What a runtime has read of a service that runs its profile. */
+/** The facts about a service that a runtime has read from a node. */
 interface ServiceSeen {
-  /** It has the program or the image that the upgrade brings. */
+  /** True if the service already has the upgrade's binary or image. */
   readonly isReplaced: boolean;
-  /** Its program is neither that one nor the one in the backup, so a rollback has not happened either. */
+  /** True if the binary is neither the upgrade's nor the backup's, so a rollback has not happened either. */
   readonly isForeign?: boolean;
   readonly isRunning: boolean;
   readonly said: VersionSaid | null;
 }
 
-/** The comparison that is the same for every runtime. */
+/** Compares a service with an upgrade, independently of the runtime. */
 export function serviceStatus(upgrade: UpgradeSpec, seen: ServiceSeen, facts: NodeFacts): ServiceStatus {
   const { said, isReplaced, isRunning } = seen;
   const version = said === null ? null : versionIn(said.output);
@@ -31,7 +31,7 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ServiceSeen, facts: No
     return of(null, isUpgraded ? ["upgraded"] : []);
   }
   const isInstalled = isConfigOnly || isReplaced;
-  // What prints no version is not another version.
+  // Output without a version number does not count as a different version.
   const printed = said === null || version === null ? null : said.output;
   if (!qualifies(upgrade, seen, printed)) return of("other-version", []);
   const isOther = isInstalled && printed !== null && !namesVersion(printed, upgrade.version);
@@ -45,14 +45,20 @@ export function serviceStatus(upgrade: UpgradeSpec, seen: ServiceSeen, facts: No
   ]);
 }
 
-/** Configs alone go only to the version that they were written for. Without a printed version, the binary's checksum decides. */
+/**
+ * Returns whether the upgrade applies to the running version. A config-only upgrade needs its exact version, or the
+ * right checksum if no version is printed.
+ */
 function qualifies(upgrade: UpgradeSpec, { isReplaced }: ServiceSeen, printed: string | null): boolean {
   if (isReplaced) return true;
   if (upgrade.artifacts.length > 0) return printed === null || mayStartFrom(printed, upgrade);
   return printed === null ? upgrade.baseArtifacts === undefined : namesVersion(printed, upgrade.version);
 }
 
-/** Also what a killed run has installed already. */
+/**
+ * Returns whether the upgrade may start from the printed version. The target version also counts, since an interrupted
+ * run may have installed it.
+ */
 function mayStartFrom(printed: string, { sources, version }: UpgradeSpec): boolean {
   return sources === null || [...sources, version].some((one) => namesVersion(printed, one));
 }

@@ -32,7 +32,7 @@ export const upgradeConfig: ResourceType<UpgradeConfigSpec> = {
     const params = { sha256: content.sha256, size: content.size };
     return { verb: "write", severity: "drift", reasons: [fact.found === null ? "missing" : "content"], params };
   },
-  // The upgrade itself has written it by then.
+  // No action is needed, because the `upgrade` resource writes the file.
   actions: () => [],
   forVisit: (spec, { undoes }) => ({ ...spec, direction: undoes ? "back" : "forward" }),
 };

@@ -1,7 +1,9 @@
 import type { FileContent } from "../../model/file-content.ts";
 import type { Artifact } from "../../model/upgrade-operation.ts";
 
-/** The actions of an upgrade, in their order (DESIGN §3.5): all that can fail without touching the service comes before the stop. */
+/**
+ * The actions of an upgrade, in order. Everything that can fail without affecting the service comes before the stop.
+ */
 export const ACTION_NAMES = [
   "backup_state",
   "acquire_artifact",
@@ -14,52 +16,58 @@ export const ACTION_NAMES = [
 ] as const;
 export type ActionName = (typeof ACTION_NAMES)[number];
 
-/** What a profile says of what starts and stops its service. */
+/** The `runtime` settings of a profile, which select how its service is started and stopped. */
 export interface RuntimeSettings {
   readonly type: string;
 }
 
-/** A config file that an upgrade changes: shown and read by itself, and written by the upgrade while the service is down. */
+/**
+ * A config file that an upgrade changes. It is compared and shown separately, but the upgrade writes it while the
+ * service is stopped.
+ */
 export interface UpgradeConfigSpec {
   readonly type: "upgrade_config";
   readonly id: string;
   readonly path: string;
-  /** `back`: what was there before is put in place again, whatever it was. */
+  /** The direction of the upgrade. `back` restores the previous file. */
   readonly direction: UpgradeSpec["direction"];
 }
 
-/** Milliseconds: long enough to see a program that ends at once, where nobody waits for its health. */
+/**
+ * A short health wait for rollbacks, in milliseconds. It is just long enough to notice a program that exits
+ * immediately.
+ */
 export const GLANCE_MS = 3000;
 
-/** All of it is in place, and nobody has seen yet whether the service is healthy with it: a reason of the comparison. */
+/** The reason code for an upgrade that is fully installed but has not yet passed a health check. */
 export const UNSEEN = "health-unknown";
 
 /** A running service, as its profile describes it. */
 export interface ServiceSpec {
   readonly profile: string;
   readonly runtime: RuntimeSettings;
-  /** The program's path on the node. */
+  /** The program's path on the node, or the container's name. */
   readonly program: string;
-  /** Prints the version; null: nobody says how. */
+  /** The command that prints the service's version, or null if the profile has none. */
   readonly versionCommand: string | null;
 }
 
-/** What an upgrade asks of one node (DESIGN §3.5): parcel and profile joined, config files rendered. */
+/** An upgrade for one node, combining the parcel and the profile, with the config files rendered. */
 export interface UpgradeSpec extends ServiceSpec {
   readonly type: "upgrade";
-  /** `upgrade:api`. */
+  /** The resource id, such as `upgrade:api`. */
   readonly id: string;
   readonly parcel: string;
-  /** `back`: what was there before the upgrade is put in place again, by the same actions. */
+  /** The direction of the upgrade. `back` runs the same actions to restore the previous version. */
   readonly direction: "forward" | "back";
   readonly version: string;
-  /** Versions that it starts from; null: any. */
+  /** The versions that may be upgraded from, or null to allow any version. */
   readonly sources: readonly string[] | null;
-  /** Empty: the program stays. */
+  /** The binaries or images to install. If empty, the program is not replaced. */
   readonly artifacts: readonly Artifact[];
-  /** Of an upgrade that changes only configs: what an earlier upgrade installed for the same version. */
+  /** For a config-only upgrade, the artifacts that an earlier upgrade installed for the same version. */
   readonly baseArtifacts?: readonly Artifact[];
-  /** The files that it changes beside the program. `inheritedFrom` names the earlier upgrade that last declared one. */
+  /** The config files that the upgrade writes. `inheritedFrom` names the earlier upgrade that last declared a file. */
   readonly configs: readonly {
     readonly path: string;
     readonly content: FileContent;
@@ -67,16 +75,16 @@ export interface UpgradeSpec extends ServiceSpec {
   }[];
   readonly confirm?: boolean;
   readonly overwritesEdits?: boolean;
-  /** All config files of the service: kept before, changed or not. */
+  /** All config files of the service. They are backed up whether or not they change. */
   readonly kept: readonly string[];
   readonly keepBackups: number;
   readonly health: {
-    /** After the start, milliseconds. */
+    /** How long the service is monitored after its start, in milliseconds. */
     readonly waitMs: number;
     readonly restarts: number;
     readonly application: string | null;
     readonly sync: string | null;
   };
-  /** Where the profile says otherwise, milliseconds. */
+  /** The profile's timeouts for individual actions, in milliseconds. */
   readonly timeouts: Readonly<Partial<Record<ActionName, number>>>;
 }

@@ -10,7 +10,10 @@ import { runtimeOf } from "./runtimes/index.ts";
 import { UPGRADE_DOCS } from "./upgrade-docs.ts";
 import { ACTION_NAMES, GLANCE_MS, UNSEEN, type UpgradeSpec } from "./upgrade-spec.ts";
 
-/** A new version of a running service, in place (DESIGN §3.5): eight actions, each with its time-out and its way back. */
+/**
+ * The `upgrade` resource type, which replaces a running service in place through eight actions, each with a timeout and
+ * a rollback.
+ */
 export const upgrade: ResourceType<UpgradeSpec> = {
   type: "upgrade",
   appliesOnce: true,
@@ -18,7 +21,7 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   summary: "A new version of a running service, or new configs for the version that runs.",
   query: "checksums of program and configs, the state of the service, and the version of the running process",
   docs: UPGRADE_DOCS,
-  // Made from a parcel and a profile, never read from a role's manifest.
+  // This type is generated from a parcel and a profile, and cannot be declared in a role.
   schema: z.custom<UpgradeSpec>(() => false),
   problems: () => [],
   needs: ({ program, kept }) => ({ paths: [program, ...kept] }),
@@ -36,13 +39,14 @@ export const upgrade: ResourceType<UpgradeSpec> = {
   compare: ({ spec }, facts) => compare(spec, facts),
   actions: ({ spec }, { verb }, facts) => {
     const actions = actionsOf(runtimeOf(spec.runtime), spec, facts);
-    // Nothing is done to the service, and all of it can still be taken back.
+    // Only the health check runs. The other actions are kept without operations, so that a rollback can still undo
+    // them.
     return verb === "run" ? actions.map((one) => (one.name === WATCH ? one : { ...one, operations: [] })) : actions;
   },
   presupposes: (spec) => runtimeOf(spec.runtime).presupposes(spec),
   interrupts: ({ verb }) => (verb === "upgrade" ? "restart" : null),
   forVisit: (spec, { undoes, isCanary, overwritesEdits = false }) => {
-    // Nobody waits a second time for what ran there before.
+    // A rollback restores a version that already ran, so a short health wait is enough.
     const waitMs = undoes ? GLANCE_MS : spec.health.waitMs * (isCanary ? 2 : 1);
     return { ...spec, overwritesEdits, direction: undoes ? "back" : "forward", health: { ...spec.health, waitMs } };
   },
@@ -78,7 +82,7 @@ function compare(spec: UpgradeSpec, facts: NodeFacts): Finding | null {
 
 const WATCH = "watch_health";
 
-/** The same for every runtime; a test adds one of its own. */
+/** Builds the actions of an upgrade for a runtime. It is exported so that tests can supply their own runtime. */
 export function actionsOf(runtime: Runtime, own: UpgradeSpec, facts: NodeFacts): readonly Action[] {
   const actions = ACTION_NAMES.map((name): Action => {
     const { phase, timeoutMs, operations, undo } = UPGRADE_ACTIONS[name];
@@ -86,7 +90,7 @@ export function actionsOf(runtime: Runtime, own: UpgradeSpec, facts: NodeFacts):
       name,
       phase,
       operations: operations(runtime, own),
-      // A profile only ever gives more time: a service that is still flushing must not be cut short.
+      // A profile can only extend a timeout, because a service that is still flushing data must not be killed.
       timeoutMs: Math.max(own.timeouts[name] ?? 0, timeoutMs(runtime, own, facts)),
       undo: undo(runtime, own),
     };

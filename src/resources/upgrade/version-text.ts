@@ -2,16 +2,19 @@ const LEFT = "(?<![0-9A-Za-z.+~-])";
 const RIGHT = "(?![0-9A-Za-z+~-]|\\.[0-9A-Za-z])";
 const VERSION = new RegExp(`${LEFT}v?[0-9]+(\\.[0-9A-Za-z]+)+([-+~][0-9A-Za-z.+~-]*[0-9A-Za-z])?${RIGHT}`);
 
-/** Whether what a program printed names this version: as a word, so that 1.5.0 is neither 11.5.0 nor 1.5.0-rc1; `v` in front does not matter. */
+/**
+ * Returns whether a program's output contains this exact version, ignoring a leading `v`. 1.5.0 matches neither 11.5.0
+ * nor 1.5.0-rc1.
+ */
 export function namesVersion(printed: string, version: string): boolean {
   const escaped = bare(version).replace(/[^0-9A-Za-z]/g, "\\$&");
   return new RegExp(`${LEFT}v?${escaped}${RIGHT}`).test(printed);
 }
 
-/** What is longer names no version, and no record takes it. */
+/** The maximum length of a version string that observed state accepts. */
 const LONGEST = 100;
 
-/** The first version in what a program printed; null: there is none, so that nobody knows. */
+/** Returns the first version number in a program's output, or null if there is none. */
 export function versionIn(printed: string): string | null {
   const [found = ""] = VERSION.exec(printed) ?? [];
   return found === "" || found.length > LONGEST ? null : found;

@@ -6,7 +6,10 @@ import type { CompareContext, Finding } from "../contract.ts";
 import { pathInside } from "../paths/canonical-path.ts";
 import type { Login } from "./login.ts";
 
-/** Names the parts of an account that other resources declare or need: `home`, `group`, and key files by their path. */
+/**
+ * Returns the parts of an account that its removal must keep for other resources: `home`, `group`, and the paths of key
+ * files.
+ */
 export function keptParts(name: string, account: Account, login: Login, context: CompareContext): Finding["params"] {
   const needs = context.needs?.() ?? [];
   const isNeeded = (path: string): boolean =>
@@ -33,7 +36,7 @@ export function removalOperations(
     ...(kept.includes("group") ? { keepsGroup: true } : {}),
   };
   if (sharesHome(name, facts)) return [removal];
-  // Old keys must not open a later account of the same name.
+  // The key files are removed, so that old keys cannot log in to a later account with the same name.
   const keyFiles = login.own
     .filter(({ path, found }) => (found?.type === "file" || found?.type === "link") && !kept.includes(path))
     .filter(({ path }) => facts.paths.get(directoryOf(path))?.found?.type === "directory");

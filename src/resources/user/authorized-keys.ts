@@ -20,7 +20,7 @@ export function isSameSet(one: readonly string[], other: readonly string[]): boo
   return [...new Set(one)].sort().join("\n") === [...new Set(other)].sort().join("\n");
 }
 
-/** Why the declared keys cannot be put in force. */
+/** Returns an error finding if the declared SSH keys cannot be installed, and otherwise null. */
 export function keyObstacle({ authorized_keys: keys }: KeyHolder, login: Login): Finding | null {
   if (keys === undefined) return null;
   if (!keys.every(isCompleteKey)) return unsatisfiable("invalid-key");
@@ -30,7 +30,7 @@ export function keyObstacle({ authorized_keys: keys }: KeyHolder, login: Login):
   return obstacle === null ? null : { ...obstacle, reasons: [...obstacle.reasons, "key-files"] };
 }
 
-/** The key files that must change, each with the reason. */
+/** Returns the authorized_keys files that must change, each with its reason code. */
 export function differingKeyFiles(
   spec: KeyHolder,
   login: Login,
@@ -51,7 +51,7 @@ export function differingKeyFiles(
   });
 }
 
-/** The directory of a key file, if it is below the account's home. */
+/** Returns a key file's directory if it is inside the account's home, and otherwise an empty list. */
 function ownDirectory(spec: KeyHolder, path: string): readonly string[] {
   return directoryOf(path).startsWith(`${defaultHome(spec)}/`) ? [directoryOf(path)] : [];
 }
@@ -75,7 +75,10 @@ export function keyOperations(
   ];
 }
 
-/** A key file outside the home belongs to root, because such a location exists to keep users from adding keys. */
+/**
+ * Returns the operations that write a key file. A file outside the home belongs to root, because such locations exist
+ * to keep users from adding keys.
+ */
 export function writeKeyFile(
   holder: KeyHolder,
   group: string,

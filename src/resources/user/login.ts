@@ -16,7 +16,7 @@ interface Named {
 export interface KeyFile {
   readonly path: string;
   readonly found: PathFact["found"];
-  /** Null if something is there that cannot be read: a link, a special file or a very large file. */
+  /** The keys in the file, or null if it cannot be read because it is a link, a special file or too large. */
   readonly keys: readonly string[] | null;
 }
 
@@ -42,7 +42,7 @@ export function defaultKeyFile(account: Named): string {
   return `${defaultHome(account)}/.ssh/authorized_keys`;
 }
 
-/** Assumes the default key file where sshd gave no answer. */
+/** Returns how sshd authenticates an account. The default key file is assumed if sshd's settings could not be read. */
 export function loginOf(account: Named, facts: NodeFacts): Login {
   const lines = answerTo(loginQuery(account), facts);
   const values = (setting: string): string[] =>
@@ -62,7 +62,7 @@ export function loginOf(account: Named, facts: NodeFacts): Login {
   };
 }
 
-/** What admits people to the account besides its declared keys. */
+/** Describes the ways to log in to an account other than its declared keys. */
 export function otherCredentials(name: string, declared: readonly string[], login: Login): readonly string[] {
   const configured = (setting: string): string[] => login.values(setting).filter((value) => value !== "none");
   const files = login.shared.filter(({ keys }) => keys === null || keys.some((key) => !declared.includes(key)));
@@ -77,7 +77,7 @@ export function otherCredentials(name: string, declared: readonly string[], logi
   ];
 }
 
-/** Why sshd refuses the declared keys although they are in place. */
+/** Returns the reasons why sshd refuses an account's declared keys although they are installed. */
 export function refusals(name: string, account: Account, login: Login, facts: NodeFacts): readonly string[] {
   const groups = [account.group, ...account.groups];
   const lists = (setting: string, names: readonly string[]): boolean =>
@@ -102,7 +102,10 @@ export function refusals(name: string, account: Account, login: Login, facts: No
   return Object.entries(causes).flatMap(([cause, holds]) => (holds ? cause : []));
 }
 
-/** Debian's sshd tolerates write access for the user's private group. */
+/**
+ * Returns whether a path's owner or mode violates sshd's `StrictModes`. Debian's sshd tolerates write access for the
+ * user's private group.
+ */
 export function violatesStrictModes(name: string, path: string, login: Login, facts: NodeFacts): boolean {
   const found = facts.paths.get(path)?.found ?? null;
   if (found === null || found.type === "link" || !login.is("strictmodes", "yes")) return false;

@@ -28,7 +28,7 @@ export interface UserSpec {
   readonly group?: string | undefined;
   readonly comment?: string | undefined;
   readonly append?: boolean | undefined;
-  /** Left out, as the next three: not ours to say. */
+  /** The home directory. Like `shell`, `groups` and `authorized_keys`, it is not managed if omitted. */
   readonly home?: string | undefined;
   readonly shell?: string | undefined;
   readonly groups?: readonly string[] | undefined;
@@ -91,7 +91,7 @@ const schema = z
 
 const PRIMARY_GROUP = "primary group ";
 
-/** A local account. Accounts of a directory service are not managed. */
+/** The `user` resource type, which manages a local account. Accounts from a directory service are not supported. */
 export const user: ResourceType<UserSpec> = {
   type: "user",
   alwaysHashed: ["system", "state"],
@@ -166,7 +166,7 @@ function problems({ spec }: Declared<UserSpec>): readonly Problem[] {
   });
 }
 
-/** Only lines that are public keys are reported, whatever else the files hold. */
+/** Returns the observed state of an account. From its key files, only lines that are public keys are reported. */
 function observe({ spec }: Declared<UserSpec>, facts: NodeFacts): Observed | null {
   const found = accountOf(spec.name, facts);
   if (found === undefined) return { exists: null };
@@ -186,7 +186,10 @@ function observe({ spec }: Declared<UserSpec>, facts: NodeFacts): Observed | nul
   };
 }
 
-/** Each role requires its own groups and keeps those that another role of the node gives the account. */
+/**
+ * Adds the existing memberships that other roles of the node declare, so that one role does not remove another's
+ * groups.
+ */
 function withSharedGroups(spec: UserSpec, found: Account, { everyResource = [] }: CompareContext): UserSpec {
   if (spec.groups === undefined) return spec;
   const shared = everyResource
@@ -243,7 +246,10 @@ function difference(spec: UserSpec, found: Account, login: Login, facts: NodeFac
   return { verb: "write", severity: "drift", reasons, params };
 }
 
-/** Differences between the declared keys and the real logins that only a change of sshd's policy can remove. */
+/**
+ * Warns if sshd refuses the declared keys or accepts other credentials. Only a change to sshd's configuration can fix
+ * that.
+ */
 function loginWarning(spec: UserSpec, found: Account, login: Login, facts: NodeFacts): Finding | null {
   const { name, authorized_keys: keys } = spec;
   if (keys === undefined) return null;

@@ -19,7 +19,7 @@ const TEXTS: Readonly<Record<string, (left: string, right: string) => boolean>> 
   ">": (left, right) => left > right,
 };
 
-/** `[ left operator right ]`. */
+/** Evaluates the comparison `[ left operator right ]`. */
 export function compareOperands(
   left: ShellValue,
   operator: string,
@@ -62,7 +62,7 @@ function compareFault(left: ShellValue, operator: string, right: ShellValue, sco
   return undefined;
 }
 
-/** Whether the comparison holds when that is the same on every node; undefined: a node decides. */
+/** Returns the result of a comparison that is the same on every node, or undefined if it depends on the node. */
 function constantAnswer(left: ShellValue, operator: string, right: ShellValue): boolean | undefined {
   const numeric = NUMBERS[operator];
   const textual = TEXTS[operator];
@@ -81,7 +81,10 @@ function constantAnswer(left: ShellValue, operator: string, right: ShellValue): 
 const isPathAndWord = (one: ShellValue, other: ShellValue): boolean =>
   one.path === true && one.text === undefined && other.text !== undefined && !other.text.startsWith("/");
 
-/** A question about values: what only the step itself decides is not read from the node. */
+/**
+ * Branches on a `test` condition. A condition that depends only on the step's own values does not count as reading the
+ * node.
+ */
 export function askTest(
   text: string,
   question: { readonly kind: QuestionKind; readonly advice?: Advice | undefined },

@@ -5,7 +5,7 @@ import { constant, shown } from "../world/value.ts";
 import { negated, reading, type World } from "../world/world.ts";
 import { testExpression } from "./test-command.ts";
 
-/** `[[ … ]]` of bash: values are not split, and `==` and `=~` take patterns. */
+/** Evaluates bash's `[[ … ]]`, in which values are not split and `==` and `=~` take patterns. */
 export function doubleBrackets(expression: TestExpression, world: World, scope: ShellScope): World[] {
   switch (expression.type) {
     case "TestGroup":

@@ -12,13 +12,13 @@ const EVERYWHERE = new Set([...names(FILES), ...names(DIRECTORIES)]);
 const KERNEL =
   /^\/proc\/(cpuinfo|meminfo|mounts|loadavg|uptime|version|cmdline|swaps|stat|filesystems|partitions|modules|self|1|sys\/(kernel|vm|fs|net\/(ipv4|core))\/.+)$/;
 
-/** The program is in each shell or beside it. */
+/** Returns whether a program is a shell builtin or a basic utility that every node has. */
 export const isInEveryShell = (program: string): boolean =>
   /^(true|false|sh|ls|cat|test|\[|echo|cd|printf|grep|sed|cp|mv|rm|mkdir|chmod|date|pwd|read|exit)$/.test(
     program.replace(/^(\/usr)?\/bin\//, ""),
   );
 
-/** The path exists on each node, so asking for it says nothing. */
+/** Returns whether a path exists on every node, so that testing for it verifies nothing. */
 export function isEverywhere(path: string): boolean {
   const name = path.length > 1 ? path.replace(/\/$/, "") : path;
   return EVERYWHERE.has(name) || KERNEL.test(name);

@@ -6,7 +6,7 @@ import { negated, reading, type World, withStatus } from "../world/world.ts";
 import { askTest, compareOperands } from "./compare.ts";
 import { isEverywhere } from "./everywhere.ts";
 
-/** `test …` and `[ … ]`. */
+/** Evaluates a `test …` or `[ … ]` command. */
 export function testCommand(operands: readonly ShellValue[], world: World, scope: ShellScope, name: string): World[] {
   if (name !== "[") return testExpression(operands, world, scope);
   if (operands.at(-1)?.text !== "]")
@@ -32,7 +32,7 @@ export function testExpression(operands: readonly ShellValue[], world: World, sc
 
 const isComparison = (operator: ShellValue | undefined): boolean => /^(=|==|!=|-[a-z]{2})$/.test(operator?.text ?? "");
 
-/** Where `-o`, or else `-a`, joins two expressions. */
+/** Returns the index of the `-o`, or failing that the `-a`, that joins two test expressions. */
 function joint(operands: readonly ShellValue[]): number | undefined {
   if (operands.length < 3) return undefined;
   for (const operator of ["-o", "-a"]) {

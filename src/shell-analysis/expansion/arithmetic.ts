@@ -1,7 +1,7 @@
 import type { ArithmeticExpression } from "unbash";
 import { constant, type ShellValue, type Source, strongerSource } from "../world/value.ts";
 
-/** A number, or where the number comes from when only a node can tell. */
+/** A known number, or the source of a number that only a node can determine. */
 type Amount = number | Source;
 
 const OPERATIONS: Readonly<Record<string, (left: number, right: number) => number | boolean>> = {
@@ -22,7 +22,7 @@ const OPERATIONS: Readonly<Record<string, (left: number, right: number) => numbe
   "||": (left, right) => left !== 0 || right !== 0,
 };
 
-/** `$((…))`, with variables looked up by `lookup`. */
+/** Evaluates an arithmetic expansion, `$((…))`, resolving variables with `lookup`. */
 export function arithmeticValue(
   expression: ArithmeticExpression | undefined,
   lookup: (name: string) => ShellValue,

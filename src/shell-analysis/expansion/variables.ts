@@ -4,7 +4,7 @@ import type { World } from "../world/world.ts";
 const path: ShellValue = { text: undefined, source: "environment", filled: true, path: true };
 const word: ShellValue = { text: undefined, source: "environment", filled: true };
 
-/** What each step finds set (DESIGN §3.3), and what each login has. */
+/** The variables that are always set, either by rollcall for each step or by the login environment. */
 const ALWAYS_SET: Readonly<Record<string, ShellValue>> = {
   PARCEL: word,
   PAYLOAD: path,
@@ -21,7 +21,7 @@ const ALWAYS_SET: Readonly<Record<string, ShellValue>> = {
   "0": word,
 };
 
-/** What bash sets by itself, and sh does not. */
+/** The variables that bash sets automatically and sh does not. */
 export const BASH_VARIABLES: World["variables"] = new Map<string, ShellValue>([
   ["HOSTNAME", { ...NODE_TEXT, filled: true, origin: "$HOSTNAME" }],
   ...["UID", "EUID", "RANDOM", "SECONDS", "OSTYPE", "BASH_VERSION"].map(
@@ -29,7 +29,7 @@ export const BASH_VARIABLES: World["variables"] = new Map<string, ShellValue>([
   ),
 ]);
 
-/** The value of `$name`; `quoted`: it stays one word. */
+/** Returns the value of `$name`. If `quoted`, the value is not subject to word splitting. */
 export function variableValue(world: World, name: string, quoted: boolean): ShellValue {
   const special = specialValue(world, name);
   if (special !== undefined) return special;
@@ -60,13 +60,13 @@ function specialValue(world: World, name: string): ShellValue | undefined {
   }
 }
 
-/** From a word on that may become several, only the node knows which one `$2` is. */
+/** Returns a positional parameter. Its value is unknown if it comes at or after a word that may expand to several. */
 function positional({ positional: words }: World, number: number): ShellValue | undefined {
   const several = words.slice(0, number).find(isSeveral);
   return several === undefined ? words[number - 1] : { ...several, origin: `$${number} of ${several.origin}` };
 }
 
-/** `$(…)` or a pattern for file names, given to `set --`. */
+/** Returns whether an unknown value may expand to several words, as `$(…)` or a glob can. */
 const isSeveral = ({ text, splits, pattern }: ShellValue): boolean => text === undefined && Boolean(splits || pattern);
 
 function maySplit(value: ShellValue): boolean {

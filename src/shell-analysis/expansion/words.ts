@@ -5,13 +5,13 @@ import type { World } from "../world/world.ts";
 import { arithmeticValue } from "./arithmetic.ts";
 import { variableValue } from "./variables.ts";
 
-/** A value, and the world in which it has it: an expansion may run commands. */
+/** The result of an expansion, with the shell state after it, since an expansion may run commands. */
 export interface Expanded<Result = ShellValue> {
   readonly world: World;
   readonly value: Result;
 }
 
-/** The fields that the words of a command become. An unquoted value may become none, or several. */
+/** Expands the words of a command into fields. An unquoted word may produce any number of fields. */
 export function expandWords(
   words: readonly CommandArgument[],
   world: World,
@@ -23,7 +23,10 @@ export function expandWords(
   return all.map((one) => ({ world: one.world, value: inOrder(one.value) }));
 }
 
-/** Those of the last word, and of the words before it: worlds share their beginnings, and a long command is not copied for each word. */
+/**
+ * A linked list of expanded fields, last word first. Branches share their common prefix, so long commands are not
+ * copied for each word.
+ */
 interface Fields {
   readonly before: Fields | undefined;
   readonly own: readonly ShellValue[];
@@ -35,12 +38,15 @@ function inOrder(last: Fields | undefined): readonly ShellValue[] {
   return words.reverse().flat();
 }
 
-/** The value of a word that is not split: in an assignment, after `case`, in a here-document. */
+/** Expands a word without field splitting, as in an assignment, a `case` subject or a here-document. */
 export function expandWhole(word: Word, world: World, scope: ShellScope): Expanded[] {
   return expandParts(partsOf(word), world, scope, true);
 }
 
-/** A plain word has no parts. Its fields are getters, which a spread would lose. */
+/**
+ * Returns a word's parts, or one literal part for a plain word. The fields are copied by name because a spread would
+ * lose the getters.
+ */
 function partsOf(word: Word): readonly WordPart[] {
   const { text, value, pos, end } = word;
   return word.parts ?? [{ type: "Literal", text, value, pos, end }];
@@ -63,7 +69,7 @@ function fieldsOf(word: CommandArgument, world: World, scope: ShellScope): Expan
   });
 }
 
-/** `name=value` after a command, as in `export A=$(…)` or `dd of=/x`. */
+/** Expands a `name=value` argument, as in `export A=$(…)` or `dd of=/x`. */
 function assignmentOperand(
   word: Extract<CommandArgument, { type: "Assignment" }>,
   world: World,
@@ -133,7 +139,7 @@ function expandPart(part: WordPart, world: World, scope: ShellScope, quoted: boo
   }
 }
 
-/** `$(…)`: the output becomes the value. In bash, `set -e` does not reach into it. */
+/** Evaluates a command substitution, `$(…)`. In bash, `set -e` does not apply inside it. */
 function substitute(part: CommandExpansionPart, world: World, scope: ShellScope, quoted: boolean): Expanded[] {
   const { script } = part;
   if (script === undefined) return [{ world, value: NOTHING }];

@@ -8,14 +8,17 @@ const PASSES_ON =
   /^(Select|Where|Sort|Group|ForEach|Measure|Format|ConvertTo|ConvertFrom|Compare)-|^(\?|%|select|where|sls|ft|fl|sort|foreach|measure)$/i;
 const CHANGES =
   /^(Set|New|Remove|Install|Uninstall|Start|Stop|Restart|Copy|Move|Enable|Disable|Add|Clear|Register|Unregister|Rename|Update|Expand|Suspend|Resume|Mount|Dismount|Import|Grant|Revoke|Reset|Repair|Initialize|Optimize|Save|Export|Publish|Send|Compress|Push|Join|Split|Merge|Lock|Unlock|Protect|Unprotect|Block|Unblock|Invoke-(Command|Expression|Item)|Out-File|Tee-Object)-?|^(rm|del|cp|copy|cpi|mv|move|ni|mkdir|md|rd|rmdir|ri|spsv|sasv|kill|iex|msiexec|choco|winget|scoop|setx|icacls|takeown|netsh|regsvr32|shutdown|robocopy|xcopy|dism|sfc|wusa|certutil|slmgr|gpupdate|diskpart)(\.exe)?$/i;
-/** Programs that exit 0 whatever they find. */
+/** Matches Windows programs that exit 0 regardless of what they find. */
 const LISTS =
   /^(tasklist|systeminfo|ipconfig|netstat|whoami|hostname|driverquery|ver|arp|route|quser|qwinsta)(\.exe)?$/i;
 const MIXED = /^(sc|net|reg|schtasks|nssm|wmic|bcdedit|powercfg|git|docker|wsl|w32tm|dnscmd|fsutil)(\.exe)?$/i;
 const ASKS = /(^|\s)\/?(query|show|view|status|list|inspect|qc|get|ps|log)\b/i;
 const UNIX = /^(true|:|test|systemctl|apt|apt-get|yum|dnf|apk|chmod|chown|sudo|grep|ln|touch|service|export)$/;
 
-/** An expression such as `(Get-Service x).Status` or `[IO.File]::Exists(…)` asks the node. */
+/**
+ * Returns whether a PowerShell expression reads the node's state, as `(Get-Service x).Status` or `[IO.File]::Exists(…)`
+ * do.
+ */
 export const readsNode = (text: string): boolean =>
   /\b(Get|Test|Invoke|Find|Select|Resolve|iwr|irm)-?\w*|\[(System\.)?(IO|Net|Environment)[^\]]*\]::|LASTEXITCODE|\$\?|\.exe\b|Exists/i.test(
     text,
@@ -25,7 +28,9 @@ const PRINTS_FALSE = { reason: "it prints True or False and exits 0", hint: "wri
 const HIDDEN = /\s-(ErrorAction|EA)\s+(SilentlyContinue|Ignore|0)\b/i;
 const HIDES = { reason: "SilentlyContinue hides the error", hint: "write if (-not (…)) { exit 1 }" };
 
-/** What a single command does. The exit code of `powershell -Command` is 1 when the last statement failed. */
+/**
+ * Returns the possible outcome of one PowerShell command. `powershell -Command` exits 1 if the last statement failed.
+ */
 export function cmdletOutcome(text: string): Outcome {
   if (/^(\$|\(|\[|!|-not|['"\d@])/i.test(text)) return valueOutcome(text);
   const name =
@@ -70,7 +75,7 @@ const request = (text: string): Outcome =>
 function readOutcome(text: string): Outcome {
   if (HIDDEN.test(text)) return outcome({ reads: true, advice: HIDES });
   if (/-(ErrorAction|EA)\s+Stop/i.test(text)) return outcome({ red: true, reads: true });
-  // With a name it fails when there is none; without, it lists.
+  // A cmdlet fails if a named item is missing, but without a name it only lists items.
   return /^\S+\s+([^-\s]|.*-(\w*Name|Id|Path|LiteralPath)\s)/i.test(text.replace(/-LogName\s+\S+/i, ""))
     ? outcome({ red: true, reads: true, weak: true })
     : outcome({ reads: true });

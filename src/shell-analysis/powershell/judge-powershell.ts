@@ -2,7 +2,7 @@ import { type Judgement, judgement } from "../verdict.ts";
 import { finalCodes, type Outcome } from "./outcome.ts";
 import { statements } from "./statement.ts";
 
-/** Judges PowerShell with care: what is not known is weak. */
+/** Analyzes a PowerShell step conservatively: anything unknown gets the verdict `weak`. */
 export function judgePowerShell(step: string, field: "apply" | "verify"): Judgement {
   const text = step.replace(/(^|\s)#(?![^\n]*['"]).*$/gm, "").replace(/\d?>&\d/g, "");
   const end = statements(text);

@@ -1,18 +1,18 @@
 import type { Advice } from "../world/advice.ts";
 
-/** How a piece of PowerShell may end, and what it does on the way. */
+/** The possible exit codes and side effects of a piece of PowerShell. */
 export interface Outcome {
-  /** The exit code may be 0. */
+  /** True if the exit code may be 0. */
   readonly green: boolean;
-  /** The exit code may be another. */
+  /** True if the exit code may be non-zero. */
   readonly red: boolean;
-  /** `exit` or `throw`: nothing after it runs. */
+  /** True if the script ends here, through `exit` or `throw`. */
   readonly ends: boolean;
-  /** Exit codes of branches that ended the script before. */
+  /** The possible exit codes of branches that ended the script earlier. */
   readonly early: { readonly green: boolean; readonly red: boolean };
   readonly reads: boolean;
   readonly changes: boolean;
-  /** Its exit code says too little, or nobody here knows it. */
+  /** True if the exit code is uninformative or unknown. */
   readonly weak: boolean;
   readonly unknown: boolean;
   readonly endless: boolean;
@@ -47,11 +47,14 @@ const anyOf = (one: Outcome["early"], other: Outcome["early"]) => ({
   red: one.red || other.red,
 });
 
-/** `other` follows, unless `one` ended the script: the last statement sets the exit code. */
+/**
+ * Combines the outcomes of two statements in sequence. The second sets the exit code, unless the first ended the
+ * script.
+ */
 export const followedBy = (one: Outcome, other: Outcome): Outcome =>
   one.ends ? one : { ...other, ...seen(one, other), early: anyOf(one.early, other.early) };
 
-/** One of two branches. */
+/** Combines the outcomes of two alternative branches. */
 export function eitherOutcome(one: Outcome, other: Outcome): Outcome {
   const both = { ...seen(one, other), weak: one.weak || other.weak, early: anyOf(one.early, other.early) };
   if (one.ends === other.ends) return { ...one, ...both, ...anyOf(one, other) };
@@ -59,5 +62,5 @@ export function eitherOutcome(one: Outcome, other: Outcome): Outcome {
   return { ...left, ...both, early: anyOf(both.early, ended) };
 }
 
-/** With the branches that ended before. */
+/** Returns a script's outcome, including the exit codes of branches that ended early. */
 export const finalCodes = (end: Outcome): Outcome => ({ ...end, ...anyOf(end, end.early) });

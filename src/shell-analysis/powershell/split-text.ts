@@ -1,4 +1,4 @@
-/** Splits text where one of `separators` stands outside quotes and brackets; undefined: a quote or bracket is open. */
+/** Splits text at separators outside quotes and brackets. Returns undefined if a quote or bracket is unbalanced. */
 export function splitText(text: string, separators: readonly string[]): string[] | undefined {
   const parts: string[] = [];
   let depth = 0;
@@ -23,7 +23,7 @@ export function splitText(text: string, separators: readonly string[]): string[]
   return depth === 0 ? [...parts, text.slice(start)] : undefined;
 }
 
-/** Where the quote that begins at `from` ends, or -1. A back-tick takes the meaning from the next letter. */
+/** Returns the index of the quote that closes the quote at `from`, or -1. A backtick escapes the next character. */
 function quoteEnd(text: string, from: number): number {
   const quote = text.charAt(from);
   for (let at = from + 1; at < text.length; at += 1) {
@@ -38,7 +38,7 @@ export interface Block {
   readonly after: string;
 }
 
-/** The text in the brackets with which `text` begins, and what follows them. */
+/** Splits text that starts with a bracket into the bracket's content and the rest. */
 export function leadingBlock(text: string): Block | undefined {
   const start = text.search(/\S/);
   if (start < 0 || !"({".includes(text.charAt(start))) return undefined;

@@ -2,7 +2,7 @@ import { cmdletOutcome, readsNode } from "./cmdlets.ts";
 import { eitherOutcome, followedBy, type Outcome, outcome } from "./outcome.ts";
 import { leadingBlock, splitText } from "./split-text.ts";
 
-/** Statements one after the other; undefined: quotes or brackets are not closed. */
+/** Analyzes a sequence of PowerShell statements. Returns undefined if quotes or brackets are unbalanced. */
 export function statements(text: string): Outcome | undefined {
   const joined = text.replace(/\}\s*\n\s*(else|elseif|catch|finally)\b/gi, "} $1").replace(/`\n/g, " ");
   let all = outcome();
@@ -68,7 +68,9 @@ function otherwise(text: string): Outcome | undefined {
   return block && statements(block.inside);
 }
 
-/** An error of a cmdlet jumps to `catch`; an explicit `exit` and a program's exit code do not. */
+/**
+ * Analyzes `try … catch`. A cmdlet error jumps to `catch`, but an explicit `exit` or a program's exit code does not.
+ */
 function tryStatement(text: string): Outcome | undefined {
   const body = leadingBlock(text);
   const tried = body && statements(body.inside);
@@ -99,7 +101,7 @@ function foreach(text: string): Outcome | undefined {
   return turn && eitherOutcome(outcome(), { ...turn, reads: turn.reads || readsNode(text) });
 }
 
-/** Assignments, `||`, `&&`, redirections and pipes around a command. */
+/** Analyzes a PowerShell command with its assignments, `||`, `&&`, redirections and pipes. */
 function expression(text: string): Outcome | undefined {
   const [, assigned] = /^\$[\w:]+\s*[+-]?=\s*(.*)$/s.exec(text) ?? [];
   if (assigned !== undefined)
@@ -124,14 +126,17 @@ function joinOutcomes(
 
 const WRITES_FILE = /(^|[^-=\d])>{1,2}\s*(?!\$null|nul\b|&)[\w$'"]/i;
 
-/** `% { if (-not $_) { exit 1 } }` ends the script from within the pipe. */
+/** Analyzes one stage of a pipeline. A block such as `% { if (-not $_) { exit 1 } }` can end the whole script. */
 function pipeMember(text: string): Outcome {
   const [, block] = /^(?:ForEach-Object|foreach|%)\s*(?:-Process\s*)?(\{.*)$/is.exec(text) ?? [];
   const turn = block === undefined ? undefined : statements(leadingBlock(block)?.inside ?? "");
   return turn?.ends || turn?.early.red ? eitherOutcome(outcome(), turn) : cmdletOutcome(text);
 }
 
-/** The last command decides, and an error before it leaves the exit code 0. A change in front does hand its failure on. */
+/**
+ * Analyzes a pipeline. The last command sets the exit code, except that a failed change earlier in the pipeline also
+ * fails it.
+ */
 function pipe(text: string): Outcome | undefined {
   if (WRITES_FILE.test(text.replace(/(["']).*?\1/g, "q"))) return outcome({ red: true, changes: true });
   const members = splitText(text, ["|"])?.map((one) => pipeMember(one.trim()));

@@ -1,6 +1,6 @@
 import type { Advice } from "../world/advice.ts";
 
-/** Commands that print a header, a state or a number whatever they find, each with the options that make its output depend on that. */
+/** Commands that always print something, such as a header or a state, each with the options that turn this off. */
 const COMMANDS: readonly (readonly [command: RegExp, unless?: RegExp])[] = [
   [/^systemctl( -\S+)* (is-active|is-failed|is-enabled|is-system-running|get-default|status)\b/, / (-q|--quiet)\b/],
   [/^(systemctl|loginctl|timedatectl)( -\S+)* show/, / (--value|-P)\b/],
@@ -24,7 +24,7 @@ const COMMANDS: readonly (readonly [command: RegExp, unless?: RegExp])[] = [
   [/^(date|netstat|lsmod|getenforce|sestatus|lsb_release|vmstat|locale|nslookup|w)( |$)/],
 ];
 
-/** Whether "it printed something" is true before the change as well as after it. */
+/** Returns whether a command always prints something, so that non-empty output verifies nothing. */
 export function alwaysPrints(line: string): boolean {
   return COMMANDS.some(([command, unless]) => command.test(line) && unless?.test(line) !== true);
 }

@@ -1,16 +1,16 @@
 import { type KnownProgram, programNamed } from "./catalogue.ts";
 
-/** What a program is given. */
+/** The arguments of a program call, split into options and operands. */
 export interface Arguments {
   readonly name: string;
   readonly args: readonly string[];
   readonly options: readonly string[];
   readonly operands: readonly string[];
-  /** Options whose value stands in the next word. */
+  /** The options that take the next word as their value. */
   readonly valued: readonly string[];
 }
 
-/** Tells options from operands, as the program itself would. */
+/** Splits a program's arguments into options and operands, as the program itself would. */
 export function readArguments(name: string, args: readonly string[]): Arguments {
   const program = programNamed(name);
   const valued = program?.valued ?? [];
@@ -30,14 +30,20 @@ export function readArguments(name: string, args: readonly string[]): Arguments 
   return { name, args, options, operands, valued };
 }
 
-/** From there on options are those of the command that this program runs: the `-i` of `sudo sed -i`. */
+/**
+ * Returns the index at which a wrapper's inner command starts, so that the `-i` of `sudo sed -i` is not read as sudo's
+ * option.
+ */
 function innerStart(program: KnownProgram | undefined, args: readonly string[]): number {
   const wraps = program?.rules.find(({ behaviour }) => behaviour.startsWith("wraps"));
   if (program === undefined || wraps === undefined) return args.length;
   return innerCommandAt({ args, valued: program.valued }, wraps.behaviour === "wraps-after-one" ? 1 : 0);
 }
 
-/** `-x` is found in `-x5` and in a cluster such as `-qx`; `--long` in `--long=value`. */
+/**
+ * Returns whether a call has any of the options. `-x` also matches `-x5` and `-qx`, and `--long` matches
+ * `--long=value`.
+ */
 export function hasOption(call: Pick<Arguments, "options">, ...wanted: readonly string[]): boolean {
   return wanted.some((name) => call.options.some((option) => isOption(option, name)));
 }
@@ -49,7 +55,7 @@ function isOption(option: string, name: string): boolean {
   return option.startsWith(name) || (/^-[A-Za-z]{2,6}\d*$/.test(option) && option.includes(name.charAt(1)));
 }
 
-/** `*` in a pattern stands for any text. */
+/** Returns whether a text matches a pattern in which `*` matches any characters. */
 export function fits(pattern: string, text: string): boolean {
   const [first = "", ...rest] = pattern.split("*");
   const last = rest.pop();
@@ -64,7 +70,9 @@ export function fits(pattern: string, text: string): boolean {
   return from <= text.length - last.length;
 }
 
-/** Where the command begins that another one runs: after its options, `NAME=value` words and `skipped` operands. */
+/**
+ * Returns the index of the command that a wrapper runs, after its options, `NAME=value` words and `skipped` operands.
+ */
 export function innerCommandAt({ args, valued }: Pick<Arguments, "args" | "valued">, skipped: number): number {
   let left = skipped;
   for (let at = 0; at < args.length; at += 1) {

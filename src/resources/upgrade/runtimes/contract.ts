@@ -5,44 +5,44 @@ import type { CheckQuery, NodeQueries, UnitName } from "../../../model/node/node
 import type { ArtifactProblem } from "../artifact.ts";
 import type { RuntimeSettings, ServiceSpec, UpgradeSpec } from "../upgrade-spec.ts";
 
-/** How a node's service stands, for the comparison. */
+/** The state of a service on a node, compared with an upgrade. */
 export interface ServiceStatus {
-  /** Reason why nothing may be done there: it does not run the profile. null: it does. */
+  /** The reason code why the upgrade cannot run on this node, or null if it can. */
   readonly obstacle: string | null;
-  /** What differs from the upgrade: stable codes. */
+  /** Stable codes for the ways in which the service differs from the upgrade. */
   readonly differs: readonly string[];
-  /** What the running service says of its version; null: nothing. */
+  /** The version that the running service reports, or null if it reports none. */
   readonly version: string | null;
-  /** What else who decides should know of it, one line each. */
+  /** Notes for the operator about the service, one line each. */
   readonly notes?: readonly string[];
 }
 
 type Operations = readonly NodeOperation[];
 
 /**
- * How one kind of runtime does what the actions of an upgrade ask for (DESIGN §3.5). The actions know none of them. Each effect may run
- * twice: it looks first whether it is done.
+ * Implements the actions of an upgrade for one way of running services, such as systemd or Docker. Every operation must
+ * be idempotent.
  */
 export interface Runtime {
   readonly type: string;
-  /** The profile's `runtime:`, a strict object with `type` as a literal. */
+  /** The schema of a profile's `runtime` key: a strict object with a literal `type`. */
   readonly schema: z.ZodObject<{ type: z.ZodLiteral<string> }>;
-  /** The program's path; null: the profile has to name it. */
+  /** Returns the name of what an upgrade replaces, or null if the profile must set `install_target`. */
   programOf(runtime: RuntimeSettings): string | null;
-  /** Lines of a draft that say where a program comes from. */
+  /** Returns the lines of a draft manifest that specify the artifact's source. */
   draft(program: string): string;
-  /** What is wrong with the address of an artifact; null: nothing can be told without asking for it. */
+  /** Returns a problem with an artifact's URL that is detectable without fetching it, or null. */
   addressProblem(url: string): ArtifactProblem | null;
 
-  /** What tells the version of the running service, under `version:<profile>`. */
+  /** Returns the query for the running service's version, with the key `version:<profile>`. */
   versionCheck(service: ServiceSpec): CheckQuery;
   queries(upgrade: UpgradeSpec): NodeQueries;
   status(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus;
-  /** What a role has brought before. */
+  /** Returns the units and files that a role must have installed before the upgrade. */
   presupposes(upgrade: UpgradeSpec): { readonly units: readonly UnitName[]; readonly files: readonly string[] };
-  /** First the service that is away meanwhile, then the files that change: claims such as `unit:api.service`. */
+  /** Returns the claims of an upgrade, such as `unit:api.service`: first the service, then the files that change. */
   claims(upgrade: UpgradeSpec): readonly string[];
-  /** As long as the service itself may take to start and to stop, milliseconds. */
+  /** Returns the service's own start timeout in milliseconds. `stopMs` returns its stop timeout. */
   startMs(upgrade: UpgradeSpec, facts: NodeFacts): number;
   stopMs(upgrade: UpgradeSpec, facts: NodeFacts): number;
 
@@ -55,13 +55,13 @@ export interface Runtime {
   writeConfigs(upgrade: UpgradeSpec): Operations;
   reload(upgrade: UpgradeSpec): Operations;
   start(upgrade: UpgradeSpec): Operations;
-  /** Watches it after the start, until it is healthy or not. */
+  /** Returns the operations that monitor the service after its start, until it proves healthy or unhealthy. */
   watch(upgrade: UpgradeSpec): Operations;
 
   undoInstall(upgrade: UpgradeSpec): Operations;
   undoConfigs(upgrade: UpgradeSpec): Operations;
-  /** Stops what the upgrade has started. */
+  /** Returns the operations that stop the service that the upgrade started. */
   undoStart(upgrade: UpgradeSpec): Operations;
-  /** Starts what the upgrade has stopped; definitions are read again first, as they were put back. */
+  /** Returns the operations that reload the restored definitions and start the service that the upgrade stopped. */
   undoStop(upgrade: UpgradeSpec): Operations;
 }

@@ -17,11 +17,11 @@ import { GLANCE_MS, type RuntimeSettings, type UpgradeSpec } from "../upgrade-sp
 import type { Runtime, ServiceStatus } from "./contract.ts";
 
 interface DockerSettings extends RuntimeSettings {
-  /** Its name. */
+  /** The name of the Docker container. */
   readonly container: string;
 }
 
-/** An image and a container of docker. Configs are files of the node that the container sees through its mounts. */
+/** The runtime for services in a Docker container. Config files are on the node and mounted into the container. */
 export const docker: Runtime = {
   type: "docker",
   schema: z.strictObject({
@@ -70,7 +70,7 @@ target_url: registry.example.org/${program}@sha256:${"0".repeat(64)}`,
     { do: "drop-staged", paths: configPaths(upgrade) },
     { do: "drop-container", ...replaced(upgrade) },
   ],
-  // Whatever docker refuses shows here, while the old one runs.
+  // Creating the new container now reveals any Docker error while the old container is still running.
   verify: (upgrade) =>
     upgrade.artifacts.length === 0
       ? []
@@ -133,16 +133,19 @@ function reportOf(upgrade: UpgradeSpec): CheckQuery {
 }
 
 interface ContainerSeen {
-  /** As docker says it; `silent`: the daemon does not answer · `none`: no such container · `swapped`: it is `NAME.bak`, since a run died · `doubled`: `NAME.bak` runs too. */
+  /**
+   * Docker's status, or one of: `silent` (the daemon does not respond), `none` (no such container), `swapped` (an
+   * interrupted run renamed it to `NAME.bak`) and `doubled` (`NAME.bak` is running too).
+   */
   readonly state: string;
-  /** The artifact whose image it has; `-`: another one. */
+  /** The digest of the declared image that the container runs, or `-` if it runs another image. */
   readonly sha256: string;
-  /** Its own stop time-out. */
+  /** The container's own stop timeout, in milliseconds. */
   readonly stopMs: number;
   readonly notes: readonly string[];
 }
 
-/** null: not asked, or the answer is cut off. */
+/** Parses the container report. Returns null if the check did not run or its output is truncated. */
 function seenOf({ runtime }: UpgradeSpec, { checks }: Pick<NodeFacts, "checks">): ContainerSeen | null {
   const fact = checks.get(`container:${nameOf(runtime)}`);
   if (fact?.kind !== "ran") return null;

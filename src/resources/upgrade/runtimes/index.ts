@@ -3,10 +3,10 @@ import type { Runtime } from "./contract.ts";
 import { docker } from "./docker.ts";
 import { systemd } from "./systemd.ts";
 
-/** What a profile's `runtime:` may be. */
+/** The runtimes that a profile can choose with its `runtime` key. */
 export const RUNTIMES: readonly [Runtime, ...Runtime[]] = [systemd, docker];
 
-/** Of settings that came out of the schema. */
+/** Returns the runtime for a profile's validated `runtime` settings. */
 export function runtimeOf({ type }: RuntimeSettings): Runtime {
   const runtime = RUNTIMES.find((one) => one.type === type);
   if (runtime === undefined) throw new Error(`runtime ${type} is not in the catalogue`);

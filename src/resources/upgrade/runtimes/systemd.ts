@@ -23,11 +23,11 @@ import { versionIn } from "../version-text.ts";
 import type { Runtime, ServiceStatus } from "./contract.ts";
 
 interface SystemdSettings extends RuntimeSettings {
-  /** `api.service`. */
+  /** The name of the systemd service, such as `api.service`. */
   readonly service: string;
 }
 
-/** A program's file and a systemd service. */
+/** The runtime for services that are a binary run by systemd. */
 export const systemd: Runtime = {
   type: "systemd",
   schema: z.strictObject({
@@ -125,14 +125,17 @@ function keptPaths(upgrade: Pick<UpgradeSpec, "program" | "configs" | "kept">): 
   return [upgrade.program, ...configPaths(upgrade)];
 }
 
-/** The declared checksum is the archive's, so the node notes that of the binary when it unpacks it. */
+/**
+ * Returns the files in which the node records the checksums of unpacked binaries. The declared checksum covers only the
+ * archive.
+ */
 function unpackedSums(upgrade: UpgradeSpec): readonly string[] {
   return expectedArtifacts(upgrade).flatMap((one) =>
     one.member === undefined ? [] : `${STATE_DIRECTORY}/${unpackedSumFile(one)}`,
   );
 }
 
-/** Running: what the service manager has not given up. */
+/** The systemd states in which a service counts as running. */
 const RUNNING = new Set(["active", "reloading", "activating"]);
 
 function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
@@ -160,7 +163,7 @@ function readStatus(upgrade: UpgradeSpec, facts: NodeFacts): ServiceStatus {
 const ADDRESS = /^https?:\/\/([^/?#\s'"\\]+)([^?#\s'"\\]*)[^\s'"\\]*$/;
 const ARCHIVE = /\.(tar|tar\.(gz|xz|bz2|zst)|tgz|txz|zip|gz|xz|bz2|zst|deb|rpm|7z)$/i;
 
-/** What is wrong with the address of a program's file, without asking for it. */
+/** Returns a problem with a binary's download URL that is detectable without fetching it, or null. */
 function addressProblem(url: string): ArtifactProblem | null {
   const [, host, path = ""] = ADDRESS.exec(url) ?? [];
   if (host === undefined) {

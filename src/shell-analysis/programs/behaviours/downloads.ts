@@ -4,7 +4,7 @@ import type { World } from "../../world/world.ts";
 import { alwaysPrints } from "../always-prints.ts";
 import { type Behaviour, type Call, changes, outputOf } from "../call.ts";
 
-/** How a program writes its options: letters that take a value, and the letters of long names. */
+/** A program's option syntax: the short options that take a value, and the short form of each long option. */
 interface Grammar {
   readonly valued: string;
   readonly long: Readonly<Record<string, string>>;
@@ -30,7 +30,7 @@ const CURL: Grammar = {
 };
 const WGET: Grammar = { valued: "OPtTUoaeilARDwQ", long: { "--output-document": "O", "--spider": "spider" } };
 
-/** Each option by its letter, with its value or "": `-sSo /x` gives s, S and o. */
+/** Maps each option's letter to its value or an empty string. For example, `-sSo /x` gives `s`, `S` and `o`. */
 function optionsGiven(args: readonly string[], { valued, long }: Grammar): ReadonlyMap<string, string> {
   const given = new Map<string, string>();
   for (const [at, arg] of args.entries()) {
@@ -59,7 +59,7 @@ const curl: Behaviour = (call) => {
   return fetched(call, strict, target === "/dev/null" && !given.has("w") ? NOTHING : outputOf(call));
 };
 
-/** A request that changes something. A POST with data is often a query, so a verify may send one. */
+/** Returns whether an HTTP request changes something. A POST with data is often a query, so `verify` may send one. */
 function acts(call: Call, given: ReadonlyMap<string, string>): boolean {
   const sends = given.has("d") || given.has("F");
   const method = given.get("X")?.toUpperCase() ?? (sends ? "POST" : "GET");
@@ -69,7 +69,9 @@ function acts(call: Call, given: ReadonlyMap<string, string>): boolean {
 
 const NO_FAIL = { reason: "without -f, curl exits 0 for an HTTP error too", hint: "add -f" };
 
-/** Its output is what the server sent; a failure that is seen sends nothing. */
+/**
+ * Models an HTTP fetch, whose output is the response. If `strict`, an HTTP error fails the command and prints nothing.
+ */
 function fetched(call: Call, strict: boolean, output: Parameters<typeof printingAnyway>[1]): World[] {
   const question = strict ? ({ kind: "download" } as const) : ({ kind: "weak", advice: NO_FAIL } as const);
   const asked = askNode(call.world, call.scope, call.line, { ...question, mayNotAnswer: true });
@@ -77,7 +79,7 @@ function fetched(call: Call, strict: boolean, output: Parameters<typeof printing
   return (strict ? printingOnSuccess : printingAnyway)(asked, output);
 }
 
-/** wget fails for HTTP errors by itself, and saves a file unless told otherwise. */
+/** Models wget, which fails on HTTP errors and saves a file by default. */
 const wget: Behaviour = (call) => {
   const given = optionsGiven(call.args, WGET);
   const target = given.get("O");

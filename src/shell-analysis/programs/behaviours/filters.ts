@@ -5,15 +5,15 @@ import { hangs, hasWritten, reading, type World, withStatus } from "../../world/
 import { hasOption } from "../arguments.ts";
 import { asks, type Behaviour, type Call, changes, outputOf } from "../call.ts";
 
-/** Programs whose first operand is their program or a set of characters, and no file. */
+/** Matches programs whose first operand is a script or a character set rather than a file. */
 const TAKES_SCRIPT = /^(sed|awk|gawk|mawk|tr|jq|yq)$/;
-/** What these pass on is empty only when nothing came in. */
+/** Matches filters whose output is empty only if their input is empty. */
 const KEEPS_LINES = /^(cat|tac|sort|uniq|rev|nl|tee|head|tail|fold|column|expand|wc)$/;
 
-/** These options can remove a header, and with it all the output. */
+/** Matches filter options that can drop a header, and with it the whole output. */
 const DROPS_LINES = /^(tail .*\+|head .*-n ?-|uniq .*-[dDu])/;
 
-/** What a filter reads: the files it is given, or else its input. */
+/** Returns a filter's input: the content of its file operands if it has any, and otherwise stdin. */
 function inputOf(call: Call): ShellValue {
   const { name, operands, scope } = call;
   const ownScript = TAKES_SCRIPT.test(name) && !hasOption(call, "-e", "-f", "--expression", "--file", "--from-file");
@@ -21,7 +21,7 @@ function inputOf(call: Call): ShellValue {
   return files.length > 0 && name !== "tr" ? NODE_TEXT : (scope.input ?? NOTHING);
 }
 
-/** Exit status 0, and its input in another form. */
+/** Models a filter that transforms its input and always exits 0. */
 const filter: Behaviour = (call) => {
   const { name, world } = call;
   const input = inputOf(call);
@@ -50,7 +50,7 @@ function outcome(call: Call, input: ShellValue): ShellValue {
   };
 }
 
-/** awk exits with what its program says. */
+/** Models awk, whose exit status depends on the `exit` statements in its program. */
 const awk: Behaviour = (call) => {
   const [program = "", file] = call.operands;
   const exits = /\bexit\s*\(?\s*[^0;}\s)]/.test(program);
@@ -65,7 +65,7 @@ const sed: Behaviour = (call) => {
   return call.args.some((arg) => /(^|[;{/\d$ ])[qQ]\s?[1-9]/.test(arg)) ? asks(call) : filter(call);
 };
 
-/** It succeeds with empty input too, and then the file is empty. */
+/** Models tee, which succeeds even with empty input and then writes an empty file. */
 const tee: Behaviour = (call) => {
   const { scope, world, words } = call;
   const files = words.filter((word) => !word.text?.startsWith("-"));
@@ -74,7 +74,7 @@ const tee: Behaviour = (call) => {
   return changes({ ...call, world: usingLostOutput(world, scope.input) });
 };
 
-/** What a failed writer left in the pipe is put to use. */
+/** Records that a command consumed the output of a pipeline stage that may have failed. */
 export function usingLostOutput(world: World, input: ShellValue | undefined): World {
   return input?.writerFailed && world.lostFailure === "possible" ? { ...world, lostFailure: "used" } : world;
 }
@@ -94,7 +94,7 @@ const jq: Behaviour = (call) => {
   return input?.text === undefined && input !== undefined ? asks(call, "weak", JQ_EMPTY) : asks(call, "environment");
 };
 
-/** `cat` and its like: a file may be missing, input may not. */
+/** Models programs such as `cat`, which fail for a missing file but not when they read stdin. */
 const filterOrFile: Behaviour = (call) => {
   const files = call.operands.filter((operand) => operand !== "-");
   return files.every((file) => isEverywhere(file) || hasWritten(call.world, file)) ? filter(call) : asks(call);
