@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { Script } from "node:vm";
 
-/** One function expression, `(exports, require, module, __filename, __dirname) => …`, as build.mjs writes it. */
+/** The CommonJS wrapper function in which build.mjs encloses the program. */
 type Wrapped = (
   exports: object,
   require: NodeJS.Require,
@@ -12,32 +12,31 @@ type Wrapped = (
   directory: string,
 ) => void;
 
-/** Digest of program.cjs, put in by build.mjs. */
+/** The digest of program.cjs, which build.mjs substitutes. */
 declare const __ROLLCALL_PROGRAM__: string;
 
-/** Before what V8 compiled stands how much was compiled when it was kept, Node's own code included, as a number of so many bytes. */
+/** The size of the cache file's header, which records how much bytecode V8 had compiled when the cache was written. */
 const BYTES = 8;
 
-/** In `dist/main.js` this file stands for cli/program.ts, which is compiled on its own (build.mjs). */
+/** In `dist/main.js`, this module replaces cli/program.ts, which build.mjs bundles separately. */
 const program = compiled(join(import.meta.dirname, "program.cjs")) as typeof import("./cli/program.ts");
 export const { printFailure, runProgram } = program;
 
 /**
- * Runs a CommonJS module with what V8 compiled of it before: most of a short verb's time would go into reading its own code. That lies beside
- * the module, for each version of Node; where it cannot be written everything works, and takes longer. V8 takes what it compiled of another
- * program for that of this one if both have the same length, so that the name says of which it is.
+ * Loads a CommonJS module with a V8 code cache, since compilation dominates short commands. The cache is optional. Its
+ * name includes the program's digest, because V8 checks only the source's length.
  */
 function compiled(file: string): object {
   const cache = `${file}.${__ROLLCALL_PROGRAM__}.${process.version}.cache`;
   const kept = readIfThere(cache);
   const cachedData = kept?.subarray(BYTES) ?? null;
   const options = { filename: file };
-  // esbuild writes ASCII only, and a string of one byte a character is read and compiled faster.
+  // esbuild emits only ASCII, and V8 reads and compiles one-byte strings faster.
   const script = new Script(readFileSync(file, "latin1"), cachedData === null ? options : { ...options, cachedData });
   const module = { exports: {} };
   (script.runInThisContext() as Wrapped)(module.exports, createRequire(file), module, file, dirname(file));
   const known = script.cachedDataRejected === false ? (kept?.readDoubleLE() ?? 0) : 0;
-  // At the end it has the functions that were needed. A verb that needed many others keeps them for the next one.
+  // The cache is rewritten at exit if this command compiled over 10% more code than the cache covers.
   process.once("exit", () => {
     if (compiledBytes() > 1.1 * known) keep(cache, script);
   });
@@ -45,7 +44,7 @@ function compiled(file: string): object {
 }
 
 function compiledBytes(): number {
-  // Not imported: `--version` does without.
+  // node:v8 is loaded on demand, so that `--version` does not pay for it.
   return process.getBuiltinModule("node:v8").getHeapCodeStatistics().bytecode_and_metadata_size;
 }
 
@@ -60,7 +59,7 @@ function readIfThere(file: string): Buffer | null {
 function keep(cache: string, script: Script): void {
   const temporary = `${cache}.${process.pid}`;
   try {
-    // It is run as the program is: nobody else may write it, whatever the umask says.
+    // The cache is executed as code, so other users must not be able to write it, whatever the umask.
     const handle = openSync(temporary, "wx", 0o644);
     try {
       const compiled = Buffer.alloc(BYTES);

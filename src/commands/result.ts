@@ -3,16 +3,16 @@ import type { Paint } from "../render/text/colour.ts";
 import { visible } from "../render/text/printable.ts";
 import { fields } from "./json/fields.ts";
 
-/** What a verb answers: one document for `--json`, one text for people, one exit code (DESIGN §5). */
+/** The result of a command: an exit code, a document for `--json`, and human-readable text. */
 export interface CommandResult {
   readonly exitCode: number;
   readonly document: unknown;
   readonly text: (paint: Paint) => string;
-  /** What to do with an answer that is a file, on stderr. */
+  /** Extra text for stderr, used when stdout holds a file's content. */
   readonly aside?: (paint: Paint) => string;
 }
 
-/** Something asked for that cannot be done as asked: one line, a stable code, and what to do next. */
+/** The reason why a request cannot be fulfilled: a stable code, a one-line message and a next step. */
 export interface Refusal {
   readonly code: string;
   readonly message: string;
@@ -30,18 +30,18 @@ export function refused(refusal: Refusal, exitCode: number): CommandResult {
   };
 }
 
-/** The hint of a refusal: whether the nearest name was meant, or what else helps. */
+/** Returns a "did you mean" hint for the closest candidate, or `otherwise` if none is close. */
 export function meant(written: string, candidates: readonly string[], otherwise: string): string {
   const near = nearest(written, candidates);
   return near === undefined ? otherwise : `did you mean ${near}?`;
 }
 
-/** A command is told as everywhere; other advice speaks for itself. */
+/** Formats a hint, prefixing it with "next:" if it is a rollcall command. */
 function nextWords(hint: string): string {
   return hint.startsWith("rollcall ") ? `next: ${shown(hint)}` : shown(hint);
 }
 
-/** What a remote's hook or a lock's record said stands in refusals too; only line breaks of theirs stay. */
+/** Escapes control characters except newlines, because a refusal can quote untrusted text from a remote. */
 function shown(text: string): string {
   return text.split("\n").map(visible).join("\n");
 }

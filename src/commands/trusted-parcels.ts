@@ -12,30 +12,30 @@ import { PARCELS } from "../units/parcel.ts";
 
 interface Trust {
   readonly files: DesiredFiles;
-  /** Whose signers count: main's. */
+  /** The files whose allowed signers are trusted, normally those of main. */
   readonly trusted: DesiredFiles;
   readonly verifier: SignatureVerifier;
   readonly now: Date;
-  /** null: nodes are only read. */
+  /** The observed state, or null if the run only reads nodes. */
   readonly observedState: ObservedState | null;
-  /** A unit that is asked for by name, however long ago it was applied; null: none is. */
+  /** A unit that was requested by name and is verified regardless of its age, or null. */
   readonly named: string | null;
 }
 
 /**
- * Before any node is read or changed: parcels of which some text may run there, a verify too, are held against the signers of main
- * (DESIGN §3.3). One whose signature does not hold is refused, and nothing else is.
+ * Verifies the signature of every parcel that could run a command in this run, including its `verify` step. Parcels
+ * that fail are marked as refused; others are unaffected.
  */
 export async function withTrustedParcels(state: DesiredState, trust: Trust): Promise<DesiredState> {
   const { observedState, named, now, ...signed } = trust;
-  // Where it will go, and not where its registration says, which nobody signs.
+  // Targets are computed from the signed selectors, because the registration file is not signed.
   const targetsOf = new Map(
     PARCELS.units(state).map(({ id, targets }) => [id, new Set(targets.map(({ node }) => node))]),
   );
   const isAsked = ({ id, digest, registration, change }: Parcel): boolean => {
     if (unitId("parcel", id) === named) return true;
     if (change.kind === "group") {
-      // It decides how its components go.
+      // A group controls its components, so it must be verified whenever one of them is.
       const components = change.components.map(({ upgrade }) => state.parcels.get(upgrade));
       return components.some((one) => one !== undefined && isAsked(one));
     }

@@ -1,18 +1,18 @@
 import type { HeldLock, ObservedStore } from "../ports/observed-store.ts";
 import { type CommandResult, EXIT, refused } from "./result.ts";
 
-/** How long the lock lasts unless it is renewed (DESIGN §4). */
+/** How long the fleet lock lasts unless it is renewed. */
 const LEASE_MS = 600_000;
 
 export interface LockOptions {
-  /** Who, for people. */
+  /** A human-readable description of the lock's holder. */
   readonly holder: string;
   readonly runId: string;
-  /** The reason to take the lock from who has it; null: only when it is free. */
+  /** The reason for taking the lock from its current holder, or null to acquire it only if it is free. */
   readonly takeOver: string | null;
 }
 
-/** Runs `work` while the fleet's lock is held, and lets it go whatever happens. Exit 2 when somebody else has it. */
+/** Runs `work` while holding the fleet lock, and always releases it. It exits with 2 if another run holds the lock. */
 export async function underLock(
   store: Pick<ObservedStore, "lock">,
   wish: LockOptions,

@@ -1,8 +1,8 @@
 import type { RepositoryStatus } from "../ports/repository.ts";
 
-/** The next step until the desired files of this folder are main's, which alone is applied (DESIGN §3.6); null: they are. */
+/** Returns the next command towards getting this checkout's changes onto main, or null if it already matches main. */
 export function wayToMain({ dirty, merged, mainBranch, unpushed, behind }: RepositoryStatus): string | null {
-  // It says whether they can be merged, and then how.
+  // `rollcall plan` checks that the changes can be merged, and then suggests how.
   if (dirty.length > 0) return "rollcall plan";
   if (unpushed) return mainBranch === null ? "git push -u origin HEAD" : "git push";
   if (merged) return behind ? "git pull" : null;
@@ -11,7 +11,7 @@ export function wayToMain({ dirty, merged, mainBranch, unpushed, behind }: Repos
   return remote === undefined ? merge : `open a pull request, or: ${merge} && git push`;
 }
 
-/** What commits them; null: nothing is to be committed. */
+/** Returns the git command that commits the changed files, or null if there are none. */
 export function commitCommand({ dirty }: Pick<RepositoryStatus, "dirty">): string | null {
   const directories = new Set(dirty.map((path) => path.split("/", 1)[0]));
   return directories.size === 0 ? null : `git add -A ${[...directories].join(" ")} && git commit`;

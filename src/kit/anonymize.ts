@@ -1,6 +1,6 @@
 const WORD_CHARACTER = /[A-Za-z0-9]/;
 
-/** Replaces a node's name and address where they stand as whole words, to find texts that differ in nothing else. */
+/** Replaces a node's name and address with placeholders, so that texts that differ only in those compare as equal. */
 export function anonymize(
   text: string,
   { name, address }: { readonly name: string; readonly address: string },

@@ -1,4 +1,4 @@
-/** Undefined when the text is not base64. */
+/** Decodes base64, or returns undefined if the text is not valid base64. */
 export function bytesOf(base64: string): Uint8Array | undefined {
   try {
     return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
@@ -7,7 +7,7 @@ export function bytesOf(base64: string): Uint8Array | undefined {
   }
 }
 
-/** One character a byte, as `btoa` wants it. */
+/** Converts bytes to a string with one character per byte, as `btoa` expects. */
 export function binaryText(bytes: Uint8Array): string {
   let text = "";
   for (const byte of bytes) text += String.fromCharCode(byte);

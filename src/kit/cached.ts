@@ -1,4 +1,4 @@
-/** The value under this key, computed and stored if there is none. */
+/** Returns the cached value for a key, computing and storing it on first use. */
 export function cached<Key, Value>(
   cache: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
   key: Key,
@@ -11,7 +11,7 @@ export function cached<Key, Value>(
   return value;
 }
 
-/** Numbers things by identity, so that a list of them makes a short key. */
+/** Assigns a number to each distinct object, so that a list of objects can serve as a short cache key. */
 export class Identities {
   readonly #ids = new Map<unknown, number>();
 

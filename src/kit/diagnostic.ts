@@ -1,21 +1,20 @@
 import { compareText } from "./compare-text.ts";
 /**
- * What is wrong in something a person wrote. Diagnostics are accumulated and never thrown, so that a reader sees all of
- * them at once (DESIGN §5: the shape of `validate --json`).
+ * A problem in a file that a user wrote. Diagnostics are collected instead of thrown, so that all are reported at once.
  */
 export interface Diagnostic {
-  /** Stable kebab-case code; tests and tools match on it, never on the message. */
+  /** A stable kebab-case code. Tests and tools match on the code, never on the message. */
   readonly code: string;
   readonly severity: "error" | "warning";
-  /** Path inside the fleet repository, `/` separated. */
+  /** The file's path within the fleet repository, with `/` as the separator. */
   readonly file: string;
-  /** 1-based; 1:1 when the finding is about the whole file. */
+  /** The one-based line. A problem with the whole file is reported at line 1, column 1. */
   readonly line: number;
   readonly column: number;
-  /** Dotted path of the key, `resources.2.mode`; empty for the whole file. */
+  /** The dotted path of the key, such as `resources.2.mode`, or empty for the whole file. */
   readonly key: string;
   readonly message: string;
-  /** What to do next. */
+  /** The suggested fix. */
   readonly hint: string;
 }
 
@@ -23,7 +22,7 @@ export function hasErrors(diagnostics: readonly Diagnostic[]): boolean {
   return diagnostics.some((diagnostic) => diagnostic.severity === "error");
 }
 
-/** File, then place, then code: the order in which people read them, and the same for the same input. */
+/** Sorts diagnostics deterministically by file, position and code. */
 export function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [...diagnostics].sort(
     (a, b) =>

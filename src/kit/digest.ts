@@ -1,7 +1,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 
-/** Lower-case hex SHA-256 (64 characters) of bytes, or of a text's UTF-8. */
+/** Returns the SHA-256 of bytes or UTF-8 text as 64 lowercase hex digits. */
 export function sha256Hex(data: Uint8Array | string): string {
   return bytesToHex(sha256(typeof data === "string" ? new TextEncoder().encode(data) : data));
 }

@@ -1,7 +1,6 @@
 /**
- * Something of the machine that a run needs and that is not as it must be: no git, a file that cannot be read. Thrown
- * where it shows, told once in `main.ts` with its own code and what to do, exit 70; it is no fault of rollcall (STYLE: exceptions
- * are for bugs and broken adapters).
+ * An expected problem with the controller's environment, such as a missing git. It is printed with its code and hint
+ * instead of as a bug, and the exit code is 70.
  */
 export class Trouble extends Error {
   readonly code: string;

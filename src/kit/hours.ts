@@ -1,10 +1,10 @@
-/** When something may begin: on these days of the week, from one time to another, as the clocks of a place show it. */
+/** A weekly time window in a given time zone, during which work may start. */
 export interface Hours {
-  /** As written. */
+  /** The original text of the window. */
   readonly text: string;
-  /** Monday is 0. */
+  /** The days of the week, with Monday as 0. */
   readonly days: readonly number[];
-  /** Minutes after midnight. An end that is not later is on the next day. */
+  /** The start in minutes after midnight. If `to` is not later than `from`, the window ends on the next day. */
   readonly from: number;
   readonly to: number;
   readonly zone: string;
@@ -13,7 +13,7 @@ export interface Hours {
 const DAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 const DAY = 24 * 60;
 
-/** `Mon-Fri 08:00-17:00 Europe/Berlin`, `Sat,Sun 22:00-04:00 UTC`; undefined when the text is neither. */
+/** Parses a window such as `Mon-Fri 08:00-17:00 Europe/Berlin`. Returns undefined if it is invalid. */
 export function parseHours(text: string): Hours | undefined {
   const match = /^([A-Za-z,-]+) (\d\d):(\d\d)-(\d\d):(\d\d) ([A-Za-z][\w/+-]*)$/.exec(text);
   if (match === null) return undefined;
@@ -39,7 +39,7 @@ function isZone(timeZone: string): boolean {
   }
 }
 
-/** `Mon 08:00 Europe/Berlin`; null: it may begin now. */
+/** Returns when the window next opens, such as `Mon 08:00 Europe/Berlin`, or null if it is open now. */
 export function opensAt({ days, from, to, zone }: Hours, now: Date): string | null {
   const { day, minute } = localTime(now, zone);
   const length = to > from ? to - from : to - from + DAY;

@@ -1,4 +1,4 @@
-/** Runs `work` over all items, at most `limit` at a time; results stand in the order of the items. */
+/** Runs `work` on all items, at most `limit` at a time, and returns the results in the items' order. */
 export async function inParallel<Item, Result>(
   items: readonly Item[],
   limit: number,

@@ -1,12 +1,12 @@
 export interface Turns<Item> {
-  /** At one time, of all. */
+  /** The maximum number of items in progress overall. */
   readonly limit: number;
   readonly groupOf: (item: Item) => string;
-  /** At one time, of one group. */
+  /** Returns the maximum number of items in progress for one group. */
   readonly max: (group: string) => number;
 }
 
-/** Runs `work` over all items in their order, as soon as there is a place for each among all and among its group. */
+/** Runs `work` on all items in order, within both an overall and a per-group concurrency limit. */
 export async function inTurns<Item>(
   items: readonly Item[],
   { limit, groupOf, max }: Turns<Item>,

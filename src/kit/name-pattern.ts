@@ -1,9 +1,6 @@
 type Sign = "*" | ((letter: string) => boolean);
 
-/**
- * A pattern of names as shells take it: `*` is any run of characters, `?` is one, `[a-z]` one of these and `[!a-z]` none of
- * them; all else is itself, and the whole name must fit.
- */
+/** Compiles a shell-style glob with `*`, `?`, `[a-z]` and `[!a-z]` into a predicate that matches whole names. */
 export function namePattern(pattern: string): (name: string) => boolean {
   const signs = (pattern.match(/\[[^\][]+\]|\*+|./gs) ?? []).map(signOf);
   return (name) => fits(signs, name);
@@ -22,7 +19,7 @@ function signOf(text: string): Sign {
   return (letter) => ranges.some((range) => range.charAt(0) <= letter && letter <= range.slice(-1)) !== not;
 }
 
-/** The leftmost place leaves the most room for what follows, so only the last `*` is ever tried again. */
+/** Matches a glob by backtracking only to the last `*`, which is sufficient and avoids exponential time. */
 function fits(signs: readonly Sign[], name: string): boolean {
   let sign = 0;
   let star = -1;

@@ -1,4 +1,4 @@
-/** The value of a JSON text, or undefined if the text is missing or malformed. */
+/** Parses JSON, or returns undefined if the text is missing or malformed. */
 export function parseJson(text: string | undefined): unknown {
   if (text === undefined) return undefined;
   try {

@@ -1,4 +1,4 @@
-/** The folder of an absolute path: `/etc/a` → `/etc`, `/a` → `/`. */
+/** Returns the parent directory of an absolute path, such as `/etc` for `/etc/a`. */
 export function directoryOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/")) || "/";
 }

@@ -1,9 +1,9 @@
-/** JSON with sorted keys, so that equal values have equal bytes (digests, golden files, committed reports). */
+/** Serializes JSON with sorted keys, so that equal values always produce identical bytes. */
 export function stableJson(value: unknown, indent?: number): string {
   return JSON.stringify(sorted(value), null, indent);
 }
 
-/** Copied first: a replacer, which JSON.stringify asks about every value, takes three times as long. */
+/** Returns a deep copy with sorted keys, which is three times faster than a `JSON.stringify` replacer. */
 function sorted(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(sorted);

@@ -3,22 +3,22 @@ import * as z from "zod";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import { finding, KEY_SECRET } from "./repo-findings.ts";
 
-/** A file of .github/workflows. */
+/** A file in .github/workflows. */
 export interface WorkflowFile {
-  /** Its name alone. */
+  /** The file name without its directory. */
   readonly file: string;
   readonly text: string;
 }
 
-/** What `ci` has a verb for, and the file that comes with rollcall. */
+/** The `ci` subcommands, each of which has a generated workflow of the same name. */
 const VERBS = ["pull-request", "reconcile", "audit", "comment"] as const;
 
-/** What pull-request.yml calls itself, and comment.yml waits for. */
+/** The `name` of pull-request.yml, by which comment.yml is triggered. */
 const PULL_REQUEST_NAME = "rollcall pull request";
 
 const WRITE = "run rollcall workflows --write";
 
-/** As much of a workflow as is looked at. */
+/** The parts of a GitHub workflow that are checked. */
 const workflowSchema = z.object({
   name: z.string().optional(),
   on: z.unknown(),
@@ -34,7 +34,7 @@ const workflowSchema = z.object({
 
 type Workflow = z.output<typeof workflowSchema> & WorkflowFile;
 
-/** Whether the workflows of the default branch are there and are what they must be. */
+/** Checks that the required workflows exist and are configured safely. */
 export function workflowFindings(files: readonly WorkflowFile[], mergeQueue: boolean | null): readonly RepoFinding[] {
   const read = files.map((file) => ({ file: file.file, workflow: workflowOf(file) }));
   const workflows = read.flatMap(({ workflow }) => workflow ?? []);
@@ -97,7 +97,7 @@ function calls(workflow: Workflow, verb: string): boolean {
   );
 }
 
-/** The other workflow and the queue find it by its name and its events. */
+/** Checks the pull request workflow's name and events, on which comment.yml and the merge queue depend. */
 function chained(workflow: Workflow | undefined, mergeQueue: boolean | null): readonly RepoFinding[] {
   if (workflow === undefined) return [];
   const events = eventsOf(workflow.on);
@@ -146,7 +146,7 @@ function pinned(workflows: readonly Workflow[]): readonly RepoFinding[] {
   ];
 }
 
-/** Where the key is named in a workflow that a pull request starts. */
+/** Reports a workflow that runs on pull requests and refers to the SSH key secret. */
 function keyOutside(workflow: Workflow): readonly RepoFinding[] {
   const mentions = workflow.text.includes(KEY_SECRET);
   const events = Object.keys(eventsOf(workflow.on)).filter(

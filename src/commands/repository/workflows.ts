@@ -10,22 +10,24 @@ import { type CommandResult, EXIT, refused } from "../result.ts";
 import type { WorkflowFile } from "./workflow-findings.ts";
 
 interface Options extends Pick<WorkflowSetup, "branch" | "directory"> {
-  /** Pushes what the workflows need on the remote, before any file is written. Returns a line for each thing it did. */
+  /** Pushes what the workflows need to the remote before any file is written, and returns one line per action taken. */
   readonly publish?: (observedBranch: string) => Promise<readonly string[]>;
   readonly version: string;
-  /** `OWNER/rollcall@COMMIT`, as the caller named it; null: the release's. */
+  /** The action given with `--action` as `OWNER/rollcall@COMMIT`, or null to use the released one. */
   readonly named: string | null;
-  /** The one of this version; empty: this build belongs to no release. */
+  /** The action of this release, or an empty string for an unreleased build. */
   readonly released: string;
-  /** What .github/workflows has now. */
+  /** The existing files in .github/workflows. */
   readonly present: readonly WorkflowFile[];
-  /** null: they are only shown. */
+  /** Writes a workflow file, or null to only show the changes. */
   readonly write: ((file: string, text: string) => Promise<void>) | null;
 }
 
 const REPORTS = ["deployments", "statuses"] as const;
 
-/** `workflows [--write]` (DESIGN §5): the workflow files of this fleet, for this very version. All are written, or none. */
+/**
+ * Runs `workflows`, which generates the fleet's GitHub workflows for this version. It writes either all files or none.
+ */
 export async function runWorkflows(
   { repository, history }: Pick<Ports, "repository" | "history">,
   { version, named, released, present, write, publish, branch = "main", directory = "" }: Options,
@@ -77,8 +79,8 @@ export async function runWorkflows(
 }
 
 /**
- * The file with this version and these secrets, and otherwise as people made it. What they began from is not kept: between today's
- * text for the old version and for the new one lies all that has to change. `isNewer`: what rollcall writes is another text by now.
+ * Merges the user's edits into a regenerated workflow. The merge base is regenerated from the file's old settings, and
+ * `isNewer` is true if the template has changed since.
  */
 async function withTheirChanges(
   file: string,
@@ -95,7 +97,7 @@ async function withTheirChanges(
   return { after, isNewer: digestOf(text) !== stamp.digest };
 }
 
-/** What a file was written for. */
+/** Recovers the settings from which a workflow file was generated. */
 function setupIn(text: string): WorkflowSetup | null {
   const [, action, version] = /uses: (\S+@\S+) # v(\S+)\n +with:\n +command: /.exec(text) ?? [];
   if (action === undefined || version === undefined) return null;

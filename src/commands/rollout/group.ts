@@ -5,13 +5,16 @@ import { type CommandResult, EXIT } from "../result.ts";
 
 const GOOD: ReadonlySet<GroupStatus["state"]> = new Set(["pending", "running", "completed"]);
 
-/** `rollout status`, `get` and `nodes` of a group. 0 · 1 it is stopped, or part of it failed. */
+/**
+ * Builds the result of `rollout status`, `get` or `nodes` for an upgrade group. It exits with 1 if the group has
+ * stopped or failed.
+ */
 export function groupAnswer(group: GroupStatus): CommandResult {
   const exitCode = GOOD.has(group.state) ? EXIT.ok : EXIT.failed;
   return { exitCode, document: groupJson(group), text: (paint) => renderGroup(group, paint) };
 }
 
-/** A signal to a group goes to each of its components; it is refused where all refuse it. */
+/** Sends a signal to each component of an upgrade group. It fails only if every component refuses. */
 export async function signalGroup(
   { id, components }: GroupStatus,
   say: string,
@@ -19,7 +22,7 @@ export async function signalGroup(
 ): Promise<CommandResult> {
   const units = components.filter(({ status }) => status !== null).map(({ unit }) => unit);
   const answers: CommandResult[] = [];
-  // What was done last goes back first.
+  // Components are rolled back in reverse order.
   for (const unit of say === "rollback" ? units.toReversed() : units) answers.push(await signal(unit));
   const taken = answers.filter(({ exitCode }) => exitCode === EXIT.ok);
   const told = taken.length === 0 ? answers.slice(0, 1) : taken;

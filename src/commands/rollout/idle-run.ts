@@ -2,19 +2,19 @@ import type { RunContext } from "../../engine/node/run-context.ts";
 import type { HeldLock, ObservedFiles, ObservedStore, ObservedWrites } from "../../ports/observed-store.ts";
 import type { Transport } from "../../ports/transport.ts";
 
-/** What a run reads through that holds no lock: it ends where something is to be recorded, or a node to be asked. */
+/** The ports for a trial run without the fleet lock. Any attempt to write state or contact a node aborts the trial. */
 export interface IdleRunPorts {
   readonly store: ObservedStore;
   readonly run: RunContext & { readonly lock: HeldLock };
-  /** Ends the run. */
+  /** Aborts the trial run, so that a real run takes over. */
   somethingIsDue(): Promise<never>;
 }
 
 class SomethingIsDue extends Error {}
 
 /**
- * Most runs find nothing to do: they neither take the fleet's lock nor push. What `work` answers without either; null:
- * something is due, and nothing was done yet.
+ * Tries `work` without taking the lock or pushing, since most runs have nothing to do. Returns null, having changed
+ * nothing, if real work is due.
  */
 export async function idleRun<Answer>(
   store: ObservedStore,
@@ -47,7 +47,7 @@ export async function idleRun<Answer>(
     close: async () => {},
   };
   try {
-    // Whoever holds it is at work, or died: that is for who takes the lock.
+    // A held lock means that another run is active or has died, which only a real run can handle.
     if (((await read()).holder ?? null) !== null) return null;
     if ((await read()).needsSignature) return null;
     return await work({

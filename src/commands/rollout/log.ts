@@ -8,13 +8,13 @@ import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
 export interface LogOptions {
-  /** A node or a unit; null: all of the fleet. */
+  /** The node or unit to show, or null for the whole fleet. */
   readonly about: string | null;
-  /** How many entries at most. */
+  /** The maximum number of entries to show. */
   readonly most: number;
 }
 
-/** `log [NODE|UNIT]`: what happened, newest first: who changed what, where, and how it went. */
+/** Runs `log`, which lists rollout events, newest first. */
 export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
@@ -40,7 +40,7 @@ export async function runLog(ports: BoardPorts, { about, most }: LogOptions): Pr
   };
 }
 
-/** `log --events [NODE|UNIT]`: the same as CloudEvents, as the webhook gets them. */
+/** Runs `log --events`, which prints the history as the CloudEvents that the webhook receives. */
 export async function runEvents(ports: BoardPorts, about: string | null): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
@@ -56,7 +56,7 @@ export async function runEvents(ports: BoardPorts, about: string | null): Promis
   };
 }
 
-/** A node that was renamed has its past under its former names, which are its aliases. */
+/** Returns a node's name and aliases, because the history of a renamed node is under its former names. */
 function namesOf(asked: string, nodes: readonly { readonly name: string; readonly aliases: readonly string[] }[]) {
   const node = nodes.find(({ name, aliases }) => name === asked || aliases.includes(asked));
   return new Set(node === undefined ? [asked] : [node.name, ...node.aliases]);

@@ -4,7 +4,7 @@ import { type MetricsFormat, metricsText } from "../../render/telemetry/metrics.
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT } from "../result.ts";
 
-/** `metrics`: what the record says, for a monitoring system to read. */
+/** Runs `metrics`, which prints the observed state as metrics for a monitoring system. */
 export async function runMetrics(ports: BoardPorts, format?: MetricsFormat): Promise<CommandResult> {
   const read = await readBoard(ports);
   if ("exitCode" in read) return read;
@@ -12,7 +12,9 @@ export async function runMetrics(ports: BoardPorts, format?: MetricsFormat): Pro
   return { exitCode: EXIT.ok, document: { metrics }, text: () => metrics };
 }
 
-/** What metrics call the profile of a unit: of an upgrade the one whose nodes it is for, of all else the unit itself. */
+/**
+ * Returns a lookup for a unit's `profile` metric label: the service profile for an upgrade, and otherwise the unit ID.
+ */
 export function profileOf({ parcels }: Pick<DesiredState, "parcels">): (unit: string) => string {
   return (unit) => {
     const { kind, name = "" } = parseUnit(unit) ?? {};

@@ -6,7 +6,7 @@ import { metricsText } from "../../render/telemetry/metrics.ts";
 import type { MergedState } from "../merged-state.ts";
 import { profileOf } from "./metrics.ts";
 
-/** What people and monitoring read in the record itself, by path. */
+/** Renders the board and metrics files that are committed with the observed state, keyed by path. */
 export function observedPages(
   { state, branch, commit }: Pick<MergedState, "state" | "branch" | "commit">,
   observedState: ObservedState,

@@ -11,7 +11,7 @@ import { type CommandResult, EXIT, refused } from "../result.ts";
 import { type LockOptions, underLock } from "../under-lock.ts";
 
 export interface CompactOptions extends LockOptions {
-  /** Milliseconds for which ended rollouts are kept at least. */
+  /** The minimum time to keep the logs of finished rollouts, in milliseconds. */
   readonly keepMs: number;
 }
 
@@ -21,8 +21,8 @@ interface Dropped {
 }
 
 /**
- * `observed compact`: the observed branch gets a new root with today's files, less the logs of rollouts that ended long ago
- * and what is recorded of nodes that are gone (DESIGN §4, decision 014). Under the lock. 0 · 1 not written · 2 refused.
+ * Runs `observed compact`, which restarts the observed branch's history without old rollout logs and removed nodes
+ * (decision 014). It exits with 1 if the write fails and 2 if refused.
  */
 export async function runCompact(
   ports: Pick<Ports, "repository" | "clock"> & { store: (branch: string) => ObservedStore & ObservedCompaction },
@@ -50,7 +50,7 @@ export async function runCompact(
   });
 }
 
-/** What goes. A log with a line that cannot be read stays: nobody knows what it says. */
+/** Selects the files to drop. A rollout log with an unreadable line is kept, because its state is unknown. */
 function outlived(files: ObservedFiles, nodes: ReadonlySet<string>, before: Date): Dropped {
   const faults: { readonly path: string; readonly message: string }[] = [];
   const logs = readSegments(files, faults);

@@ -13,7 +13,10 @@ interface PromotionRequest {
   readonly runId: string;
 }
 
-/** `rollout promote UNIT`: opens the next stage for exactly what main declares now. With a reason it also overrides the earlier stages. */
+/**
+ * Runs `rollout promote`, which opens the next stage for the unit's current version. With a reason, it also overrides
+ * unfinished earlier stages.
+ */
 export async function promote(
   view: RolloutView,
   { unit: named, reason, by, runId }: PromotionRequest,

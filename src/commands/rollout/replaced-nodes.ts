@@ -5,7 +5,10 @@ import { rekeyedNodes } from "../../plan/trust/host-keys.ts";
 import type { Repository } from "../../ports/repository.ts";
 import type { MergedState } from "../merged-state.ts";
 
-/** Where a merge puts another machine than the last one knew: a look tells that nothing of what was applied counts there. */
+/**
+ * Returns the nodes whose host key has changed since the last reconciled commit. They may be different machines and
+ * must be checked again.
+ */
 export async function replacedNodes(
   { at }: Pick<Repository, "at">,
   recorded: Pick<Reconciled, "commit"> | null,

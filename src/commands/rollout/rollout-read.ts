@@ -22,10 +22,7 @@ import {
   readRollouts,
 } from "./rollout-view.ts";
 
-/**
- * `rollout list [--all]`: list current and unfinished rollouts; with `all` also what is history.
- * 0 (DESIGN §5).
- */
+/** Runs `rollout list`, which shows current and unfinished rollouts, or every rollout with `all`. */
 export async function runRolloutList(ports: RolloutPorts, { all }: { readonly all: boolean }): Promise<CommandResult> {
   const view = await readRollouts(ports);
   const lines = view.rollouts.map((rollout) => lineOf(rollout, view)).sort(currentFirst);
@@ -80,7 +77,10 @@ function currentFirst(a: RolloutLine, b: RolloutLine): number {
   return rank(a) - rank(b) || Date.parse(b.created_at) - Date.parse(a.created_at) || (a.id < b.id ? -1 : 1);
 }
 
-/** `rollout get UNIT`: the folded state as a document (`schemas/rollout.v1.json`). 0 · 1 no rollout yet · 2 unknown. */
+/**
+ * Runs `rollout get`, which prints a rollout as a `rollout.v1` document. It exits with 1 if there is no rollout yet and
+ * 2 for an unknown unit.
+ */
 export async function runRolloutGet(ports: RolloutPorts, written: string): Promise<CommandResult> {
   return ofOne(ports, written, (rollout, view) => {
     const document = documentOf(rollout, view);
@@ -89,8 +89,8 @@ export async function runRolloutGet(ports: RolloutPorts, written: string): Promi
 }
 
 /**
- * `rollout status UNIT`: how it stands, why, and what to type next; also of a unit that has no rollout yet. 0 · 1 it is stopped · 2
- * unknown.
+ * Runs `rollout status`, which shows a unit's status, the reason and the next command. It exits with 1 if the rollout
+ * has stopped and 2 for an unknown unit.
  */
 export async function runRolloutStatus(ports: RolloutPorts, written: string): Promise<CommandResult> {
   const view = await readRollouts(ports);
@@ -102,7 +102,7 @@ export async function runRolloutStatus(ports: RolloutPorts, written: string): Pr
   if (rollout !== null && isRefusal(rollout)) return refused(rollout, EXIT.refused);
   const unit = named.digest === null ? view.statuses.get(named.unit) : undefined;
   const current = rollout === null ? false : isCurrent(rollout, view.wanted);
-  // What main asks for has none yet: the one before is history and says nothing of it.
+  // The version on main has no rollout yet, so the unit's status is shown instead of an older rollout.
   if (
     unit !== undefined &&
     current === false &&
@@ -140,7 +140,7 @@ function statusJson(
   };
 }
 
-/** What the first release printed instead of `status` and `signals`. */
+/** Returns the deprecated JSON fields that the first release printed instead of `status` and `signals`. */
 function deprecatedFields(
   status: UnitStatus | null,
   signals: readonly AllowedSignal[],
@@ -160,8 +160,8 @@ function exitOf(status: UnitStatus | null): number {
 const STOPPED: ReadonlySet<string> = new Set(["paused", "failed", "canceled"]);
 
 /**
- * The plan's word, as every other answer has it: a log alone cannot know who has left the fleet, and counts only where main cannot
- * be read. null: it is history.
+ * Returns a rollout's status, or null for a finished older version. The plan's status is preferred, because the log
+ * does not know which nodes have left the fleet.
  */
 function statusOf(rollout: Rollout, current: boolean | null, view: RolloutView): UnitStatus | null {
   if (current === true) return view.statuses.get(rollout.unit) ?? null;
@@ -175,7 +175,7 @@ function statusOf(rollout: Rollout, current: boolean | null, view: RolloutView):
   return { standing: "due", detail, hint: "rollcall reconcile" };
 }
 
-/** `rollout nodes UNIT`: a line for each node, in wave order, and who was left out before waves were formed. 0 · 1 · 2. */
+/** Runs `rollout nodes`, which lists a rollout's nodes in wave order, along with those that were left out. */
 export async function runRolloutNodes(ports: RolloutPorts, written: string): Promise<CommandResult> {
   return ofOne(ports, written, (rollout, view) => {
     const { id, state, wave, nodes, left_out } = documentOf(rollout, view);

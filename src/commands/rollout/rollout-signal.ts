@@ -24,16 +24,16 @@ import {
   readUnitRollouts,
 } from "./rollout-view.ts";
 
-/** An operator's signal to one rollout (DESIGN §3.4). */
+/** An operator's command to one rollout, such as `pause` or `retry`. */
 export interface OperatorSignal {
-  /** `role:edge`, or one rollout of it, `role:edge@0123456789ab`. */
+  /** A unit such as `role:edge`, or one of its rollouts, such as `role:edge@0123456789ab`. */
   readonly unit: string;
-  /** `start` begins a canceled or failed one again. */
+  /** The signal to send. `start` restarts a canceled or failed rollout. */
   readonly say: Signal | "start";
   readonly nodes: readonly string[];
   readonly reason: string | null;
   readonly acceptAlreadyTrue: boolean;
-  /** Who says it. */
+  /** The name of the operator. */
   readonly by: string;
   readonly runId: string;
 }
@@ -43,9 +43,8 @@ export interface OperatorCommand extends Omit<OperatorSignal, "say"> {
 }
 
 /**
- * `rollout pause|resume|cancel|force|skip|rollback|retry|start UNIT`: one event in the log, refused where the
- * newest state would not take it. No lock is taken: a run at work reads it before its next wave. 0 said, or nothing to
- * say · 1 the record could not be written · 2 refused (DESIGN §5).
+ * Appends an operator's signal to a rollout's log, unless its current state forbids it. No lock is needed, because an
+ * active run reads the log before each wave. It exits with 1 if the write fails and 2 if refused.
  */
 export async function runRolloutSignal(
   ports: RolloutPorts,
@@ -76,7 +75,7 @@ export async function runRolloutSignal(
   return answerOf(heard, verdict, record, view.wanted);
 }
 
-/** A node that was renamed since has its former name in the log. */
+/** Translates node names to those in the rollout's log, which has the former name of a renamed node. */
 function asLogged(signal: OperatorSignal, taker: ReturnType<typeof takerOf>, { aliases }: RolloutView): OperatorSignal {
   if (signal.nodes.length === 0 || taker === null || isRefusal(taker)) return signal;
   const known = new Set([...taker.nodes.keys(), ...namesToRetry(taker), ...taker.skipped]);
@@ -89,7 +88,7 @@ function whyOneWay({ say }: OperatorSignal, { unit }: NamedUnit, { reversible, w
   return wanted?.has(unit) === true ? ONE_WAY : notAsked(unit);
 }
 
-/** Of a parcel with steps of its own nobody but its author knows what it takes to undo them everywhere. */
+/** The refusal to roll back a command parcel, since only its author knows how to undo it on every node. */
 const ONE_WAY: Refusal = {
   code: "not-an-upgrade",
   message: "only upgrades keep a backup on every node",
@@ -102,7 +101,10 @@ const notAsked = (unit: string): Refusal => ({
   hint: "register what should be there instead: rollcall parcel new ID",
 });
 
-/** What holds a unit is taken back where it was said, whichever version main has by now. */
+/**
+ * Selects the rollout that receives a signal. Hold signals go to the rollout that holds the unit, even if main has a
+ * newer version.
+ */
 function takerOf(
   { say }: OperatorSignal,
   named: NamedUnit,
@@ -114,14 +116,14 @@ function takerOf(
   return holdingRollout(rollouts) ?? chosen;
 }
 
-/** What stops a unit as a whole, and what takes that back. */
+/** The signals that place or lift a hold on a whole unit. */
 const HOLDS: ReadonlySet<OperatorSignal["say"]> = new Set(["pause", "cancel", "resume", "start"]);
 
 type Verdict =
   | { readonly kind: "say"; readonly rollout: Rollout }
   /** A manual parcel is started before any run has created its rollout. */
   | { readonly kind: "start-early"; readonly unit: string; readonly digest: string }
-  /** It is so already, or happens by itself. */
+  /** The signal is unnecessary, because its effect is already in place or will happen anyway. */
   | { readonly kind: "needless"; readonly id: string; readonly message: string }
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
@@ -237,7 +239,7 @@ function answerOf(
   };
 }
 
-/** What will happen, and when. */
+/** Describes to the operator what a signal will do, and when. */
 function effectOf({ say, nodes }: OperatorSignal, { failures }: Rollout, current: boolean | null): string {
   if (current === false && !HOLDS.has(say))
     return "main has another version: the next run ends this rollout, unless a run is working on it";

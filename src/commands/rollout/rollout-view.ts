@@ -19,29 +19,32 @@ export type RolloutPorts = Pick<Ports, "repository" | "store" | "clock">;
 
 export interface RolloutView {
   readonly store: ObservedStore;
-  /** null: main is not there or not valid. */
+  /** The plan of each unit on main, or null if main is missing or invalid. */
   readonly plans: readonly UnitPlan[] | null;
-  /** What was last carried out; null: nothing was. */
+  /** The last reconciled commit, or null if there has been no run. */
   readonly reconciled: ObservedState["reconciled"];
-  /** All rollouts of the record, by id. */
+  /** All recorded rollouts, sorted by ID. */
   readonly rollouts: readonly Rollout[];
-  /** The digest that main asks for, by unit; null: main is not there or not valid, which must not keep anybody from pausing. */
+  /**
+   * The digest of each unit on main. It is null if main is missing or invalid, which must not prevent pausing a
+   * rollout.
+   */
   readonly wanted: ReadonlyMap<string, string> | null;
-  /** Of these, units that can be rolled back everywhere; null: nobody knows. */
+  /** The units on main that can be rolled back on every node, or null if main is missing or invalid. */
   readonly reversible: ReadonlySet<string> | null;
-  /** How each unit stands that main asks for; empty where `wanted` is null. */
+  /** The status of each unit on main. It is empty if `wanted` is null. */
   readonly statuses: ReadonlyMap<string, UnitStatus>;
-  /** By id. */
+  /** The status of each upgrade group, by its ID. */
   readonly groups: ReadonlyMap<string, GroupStatus>;
-  /** By the name of a node: those that it had before. */
+  /** The former names of each node, by its current name. */
   readonly aliases: ReadonlyMap<string, readonly string[]>;
-  /** Those units as main declares them. */
+  /** The units declared on main, by ID. */
   readonly units: ReadonlyMap<string, Unit>;
-  /** Of rollouts' logs, `path: what is wrong`. */
+  /** Problems in the rollout logs, each in the form `path: message`. */
   readonly damaged: readonly string[];
 }
 
-/** Reads; writes nothing. */
+/** Loads all rollouts from the observed state, together with the plans for main. */
 export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   const { state, merged } = await desired(ports.repository);
   const store = ports.store(state?.fleet.observedBranch ?? DEFAULT_BRANCH);
@@ -65,10 +68,12 @@ export async function readRollouts(ports: RolloutPorts): Promise<RolloutView> {
   };
 }
 
-/** The branch of a main whose fleet.yaml cannot be read: rollouts must be stoppable then more than ever. */
+/** The observed branch to assume if fleet.yaml is unreadable, so that rollouts can still be stopped. */
 const DEFAULT_BRANCH = "observed";
 
-/** What is merged, as far as it is valid; the working tree, where there is no main, only says where the record is. */
+/**
+ * Loads the desired state from main. Without a main branch, the working tree is used only to find the observed branch.
+ */
 async function desired(repository: RolloutPorts["repository"]) {
   const main = await repository.main();
   const files = main === null ? undefined : await repository.at(main.commit);
@@ -76,7 +81,7 @@ async function desired(repository: RolloutPorts["repository"]) {
   return { state, merged: files !== undefined && !hasErrors(diagnostics) };
 }
 
-/** The rollouts of one unit in files that may be newer than the view. */
+/** Reads one unit's rollouts directly from the observed files, which may be newer than a loaded view. */
 export function readUnitRollouts(files: ObservedFiles, unit: string): readonly Rollout[] {
   const directory = `rollouts/${unit.replace(":", "/")}/`;
   const paths = files.paths.filter((path) => path.startsWith(directory));
@@ -88,10 +93,10 @@ function foldAll(logs: ObservedState["rollouts"]): readonly Rollout[] {
   return folded.sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** What a person named: `role:edge`, or one rollout of it, `role:edge@0123456789ab`. */
+/** A parsed unit argument, such as `role:edge` or `role:edge@0123456789ab`. */
 export interface NamedUnit {
   readonly unit: string;
-  /** The beginning of a digest; null: the rollout that matters. */
+  /** A prefix of the rollout's digest, or null to select the most relevant rollout. */
   readonly digest: string | null;
 }
 
@@ -114,8 +119,8 @@ export function unknownUnit(unit: string, known: readonly string[]): Refusal {
 }
 
 /**
- * The rollout that is meant: of several of one unit the one that main asks for; where it has none yet, one that has not ended, which a
- * run may be at work on; else the newest. null: the unit has none.
+ * Selects the rollout that an argument refers to: the version on main, else an unfinished one, else the newest. Returns
+ * null if the unit has none.
  */
 export function chosenRollout(
   { unit, digest }: NamedUnit,
@@ -137,12 +142,12 @@ function byDigest(unit: string, digest: string, own: readonly Rollout[]): Rollou
   return { code: "unknown-rollout", message, hint: ids.length === 0 ? "it has none yet" : `it has ${ids.join(", ")}` };
 }
 
-/** By the moment when their last round was created; the id decides among equals, so that the order is always the same. */
+/** Sorts rollouts by the creation of their last round, newest first. The generation and ID break ties. */
 function newestFirst(a: Rollout, b: Rollout): number {
   return Date.parse(b.createdAt) - Date.parse(a.createdAt) || b.generation - a.generation || (a.id < b.id ? -1 : 1);
 }
 
-/** Whether main asks for this digest; null: nobody knows. */
+/** Returns true if the rollout is for the version on main, or null if main could not be loaded. */
 export function isCurrent(rollout: Rollout, wanted: RolloutView["wanted"]): boolean | null {
   return wanted === null ? null : wanted.get(rollout.unit) === rollout.digest;
 }

@@ -6,12 +6,12 @@ import { runEdit } from "./edit-result.ts";
 export interface AgentEdit {
   readonly node: string;
   readonly agent: string;
-  /** `key=value`, see `parseAgentChanges`. */
+  /** The changes as `key=value` arguments, in the syntax of `parseAgentChanges`. */
   readonly words: readonly string[];
   readonly generation: number | null;
 }
 
-/** `node agent add|set|remove NODE NAME …` (DESIGN §3.1, §3.6): the edit and the bump, or neither. */
+/** Runs `node agent add`, `set` or `remove`, which edits the node's file and increments the generation atomically. */
 export async function runAgentEdit(
   editor: DesiredEditor,
   verb: AgentEditKind,

@@ -16,15 +16,15 @@ import { runEdit } from "./edit-result.ts";
 export interface BootstrapOptions {
   readonly name: string;
   readonly generation: number | null;
-  /** Who may log in. */
+  /** The public keys that may log in to the new machine. */
   readonly opens: FirstBoot["opens"];
-  /** The new machine's own key, in OpenSSH's format. */
+  /** The new machine's host key pair, in OpenSSH format. */
   readonly hostKey: FirstBoot["hostKey"];
 }
 
 /**
- * `bootstrap NODE`: what a new machine must be told at its first boot, so that everything else can come over SSH. It is given its host key,
- * whose public half goes to known_hosts: nobody has to trust the first answer.
+ * Runs `bootstrap`, which prints cloud-init user data for a new machine. Its host key is generated here and added to
+ * known_hosts, which avoids trust on first use.
  */
 export async function runBootstrap(
   { repository, editor }: Pick<Ports, "repository" | "editor">,
@@ -57,7 +57,9 @@ export async function runBootstrap(
   });
 }
 
-/** A machine that takes the place of another has another id as well. */
+/**
+ * Returns an edit that replaces the node's host key and removes its `machine_id`, which a new machine will not match.
+ */
 function known({ name, address, port }: Node, key: string): (files: DesiredFiles) => EditRequest {
   return (files) => {
     const hosts = new TextDecoder().decode(files.read(KNOWN_HOSTS)?.bytes());

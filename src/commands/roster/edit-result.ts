@@ -7,7 +7,10 @@ import { diagnosticJson } from "../json/diagnostics.ts";
 import { validity } from "../repository/validate.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 
-/** Runs one editing verb under the editor's lock: 0 done or nothing to do, 1 refused, 2 stale or busy (DESIGN §3.1, §5). */
+/**
+ * Applies an edit to the repository under the edit lock. It exits with 1 if the edit is invalid, and 2 if the
+ * generation is stale or the lock is busy.
+ */
 export async function runEdit(
   editor: DesiredEditor,
   guard: EditGuard,
@@ -24,7 +27,7 @@ export async function runEdit(
   return told(answer.result);
 }
 
-/** `next`: what this edit needs besides a merge. */
+/** Builds the command result for an edit. `next` lists the follow-up commands to suggest. */
 export function edited(
   { ok, generation, writes, diagnostics }: EditOutcome,
   next: readonly string[] = [],

@@ -14,7 +14,7 @@ interface IdentityDoors {
   readonly repository: Pick<Repository, "remote">;
 }
 
-/** `fleet identity --new`: a copied repository becomes a fleet of its own, at home where its remote is (DESIGN §3.7). */
+/** Runs `fleet identity --new`, which gives a copied repository a new fleet ID and sets its remote as `home`. */
 export async function runNewIdentity(
   { editor, repository }: IdentityDoors,
   { generation }: { readonly generation: number | null },

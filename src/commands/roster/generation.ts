@@ -7,11 +7,11 @@ import { type CommandResult, refused } from "../result.ts";
 import { runEdit } from "./edit-result.ts";
 
 export interface BumpOptions {
-  /** What the caller believes is current; null to take what is there. */
+  /** The generation that the caller expects to be current, or null to skip that check. */
   readonly generation: number | null;
-  /** Make it greater than this as well. */
+  /** A number that the new generation must also exceed. */
   readonly above: number | null;
-  /** Commits that it must be above, beside main as it is known here. */
+  /** Further commits, besides main, whose generation the new one must exceed. */
   readonly bases?: readonly string[];
 }
 
@@ -20,10 +20,7 @@ export interface BumpPorts {
   readonly repository: Pick<Repository, "at" | "status" | "lineage">;
 }
 
-/**
- * `generation bump [--generation N] [--above N] [--base REF]`: all numbers that a change by hand needs to be merged, and not one other
- * byte (DESIGN §3.1): the generation above main's, and the version of each role that changed since.
- */
+/** Runs `generation bump`, which raises the generation above main's and increments the version of each changed role. */
 export async function runGenerationBump(
   { editor, repository }: BumpPorts,
   { generation, above, bases: asked = [] }: BumpOptions,

@@ -15,16 +15,16 @@ import { runEdit } from "./edit-result.ts";
 
 interface Inventory {
   readonly files: readonly InventoryFile[];
-  /** What Ansible passes over in a folder. */
+  /** The files in the inventory that Ansible would skip. */
   readonly ignored: readonly string[];
   /** Variable directories that only `--playbook-dir` would read. */
   readonly nearby: readonly string[];
-  /** Groups that are classes. */
+  /** The Ansible groups to import as node classes. */
   readonly classes: readonly string[];
   readonly generation: number | null;
 }
 
-/** `node import --ansible`: a node for each host, and a list of all that has no place here. */
+/** Runs `node import --ansible`, which creates a node for each host and lists the settings that it cannot translate. */
 export async function runImportAnsible(editor: DesiredEditor, given: Inventory): Promise<CommandResult> {
   let read: ImportedInventory | null = null;
   let there: readonly OmittedSetting[] = [];
@@ -36,7 +36,7 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
       files.read(nodeFile(name)) === undefined ? [] : [{ what: name, reason: "exists", host: name }],
     );
     if (read.nodes.length === 0) return { diagnostics: [] };
-    // Those that are there stay as they are.
+    // Existing node files are left unchanged.
     const textOf = (path: string, node: ImportedNode) => files.read(path)?.bytes() ?? nodeText(node);
     return {
       writes: read.nodes.map((node) => ({ path: nodeFile(node.name), text: textOf(nodeFile(node.name), node) })),
@@ -67,9 +67,9 @@ export async function runImportAnsible(editor: DesiredEditor, given: Inventory):
   });
 }
 
-/** Each once, with the hosts that it is about. */
+/** Groups identical omitted settings, listing the hosts that each one affects. */
 function ofAll(leftOut: readonly OmittedSetting[]): readonly LeftOutOfAll[] {
-  // Hosts and nodes that are left out are one line together.
+  // Skipped hosts are grouped by reason alone, so that they share one line.
   const own = new Set<LeftOutReason>(["exists", "address", "not-over-ssh"]);
   const groups = groupBy(leftOut, ({ what, reason }) => (own.has(reason) ? reason : `${reason} ${what}`));
   return [...groups.values()].flatMap((group) => {

@@ -28,10 +28,10 @@ import { runEdit } from "./edit-result.ts";
 
 export interface ImportedMachine {
   readonly address: string;
-  /** null: its host name. */
+  /** The name for the node, or null to use the machine's host name. */
   readonly name: string | null;
   readonly class: string | null;
-  /** What it becomes, or is compared with where there is one of this name; null: a role of the node's name. */
+  /** The role to create, or to compare with if it exists. If null, the role is named after the node. */
   readonly role: string | null;
   readonly port: string | null;
   readonly user: string | null;
@@ -41,9 +41,8 @@ export interface ImportedMachine {
 }
 
 /**
- * `node import ADDRESS`: reads a machine and writes a node and a role that only observes. What the role says was compared with
- * the machine once more before it is written, so that the first check finds nothing. A role that is there already stays as it is, and
- * the answer has what differs from it.
+ * Runs `node import ADDRESS`, which reads a machine and writes a node and an observe-only role. The role is checked
+ * against the machine first, so that it shows no drift. An existing role is only compared.
  */
 export async function runImportNode(
   { repository, editor, open }: Pick<Ports, "repository" | "editor" | "open">,
@@ -51,7 +50,7 @@ export async function runImportNode(
 ): Promise<CommandResult> {
   const files = await repository.workingTree();
   const run = open(1);
-  // Its name is only known when it has answered.
+  // A placeholder name is used until the machine has reported its host name.
   const unnamed = wanted.name ?? UNNAMED;
   const first = await workOf(files, [nodeWrite(wanted, unnamed, null)], { name: unnamed, role: unnamed }, run);
   if ("exitCode" in first) return first;
@@ -132,7 +131,7 @@ interface NodeAndRole {
   readonly role: string;
 }
 
-/** The node as a run would know it, once these files are written. */
+/** Loads the node as a run would see it after `writes` are applied. */
 async function workOf(
   files: DesiredFiles,
   writes: readonly FileWrite[],
@@ -147,7 +146,7 @@ async function workOf(
   return "kind" in secrets ? refused(secrets, EXIT.failed) : nodeWork(state, node, new Set([role]), secrets);
 }
 
-/** What a check would find, were the role written as it stands. */
+/** Returns the resources that a check would report as different if the role were written. */
 async function stillDiffering(
   files: DesiredFiles,
   writes: readonly FileWrite[],
@@ -156,7 +155,7 @@ async function stillDiffering(
 ): Promise<readonly Missed[] | CommandResult> {
   const work = await workOf(files, writes, names, run);
   if ("exitCode" in work) return work;
-  // Another fleet may have it: to read it takes nothing from there.
+  // Pretend to adopt the node, because another fleet may manage it and reading it is harmless.
   const adopt = { reason: "", by: "", at: run.clock.now().toISOString() };
   const observation = await observeNode({ ...work, node: { ...work.node, adopt } }, run);
   if (observation.kind === "left") return unread(observation.outcome.outcome, observation.outcome.message);

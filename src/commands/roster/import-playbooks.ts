@@ -23,7 +23,7 @@ interface ImportRequest extends PlaybookRequest {
   readonly generation: number | null;
 }
 
-/** `import ansible`: exits 0 if it wrote files, even if some tasks stay as comments. */
+/** Runs `import ansible`. It exits with 0 if it wrote files, even if some tasks remain as comments. */
 export function runImportPlaybooks(editor: DesiredEditor, request: ImportRequest): Promise<CommandResult> {
   const inventoryFiles = inventoryWithVaultNames(request.inventory, request.source.readVault);
   let report: PlaybookReport | undefined;

@@ -6,14 +6,16 @@ import type { DesiredFiles } from "../../ports/desired-files.ts";
 import { type CommandResult, EXIT, refused } from "../result.ts";
 import { edited, runEdit } from "./edit-result.ts";
 
-/** A change of one node: `words` are `key=value`, `key=`, `list+=item`, `list-=item`, `labels.key=value` (parseNodeChanges). */
+/**
+ * An edit of one node. `words` are changes such as `key=value`, `key=` or `list+=item`, parsed by `parseNodeChanges`.
+ */
 export interface NodeEdit {
   readonly name: string;
   readonly words: readonly string[];
   readonly generation: number | null;
 }
 
-/** `node add NAME …`: a new file, and the bump. */
+/** Runs `node add`, which creates the node's file and increments the generation. */
 export async function runNodeAdd(editor: DesiredEditor, { name, words, generation }: NodeEdit): Promise<CommandResult> {
   const next = [
     `rollcall check ${name}   # or, where nothing is installed yet: rollcall bootstrap ${name} > ../user-data.yaml`,
@@ -22,12 +24,12 @@ export async function runNodeAdd(editor: DesiredEditor, { name, words, generatio
   return withChanges(editor, { words, generation, next }, (changes) => addNode(name, changes));
 }
 
-/** `node set NAME …`: what changes in the node's file, and the bump; nothing when it already is so. */
+/** Runs `node set`, which edits the node's file and increments the generation if anything changed. */
 export async function runNodeSet(editor: DesiredEditor, { name, words, generation }: NodeEdit): Promise<CommandResult> {
   return withChanges(editor, { words, generation }, (changes) => withHostKeys(setNode(name, changes)));
 }
 
-/** `node remove NAME`: the file goes; refused while another node is reached through it. */
+/** Runs `node remove`, which deletes the node's file unless another node uses it as a jump host. */
 export async function runNodeRemove(
   editor: DesiredEditor,
   { name, generation }: Omit<NodeEdit, "words">,
@@ -39,7 +41,7 @@ export async function runNodeRemove(
   return runEdit(editor, { generation }, withHostKeys(removeNode(name)), (outcome) => edited(outcome, next));
 }
 
-/** `node rename OLD NEW`. */
+/** Runs `node rename`, which keeps the old name as an alias. */
 export async function runNodeRename(
   editor: DesiredEditor,
   { from, to, generation }: { readonly from: string; readonly to: string; readonly generation: number | null },
@@ -60,7 +62,7 @@ async function withChanges(
   return runEdit(editor, { generation }, wish(changes), (outcome) => edited(outcome, next));
 }
 
-/** Flags of `node add` and `node set`, as words for {@link NodeEdit}. */
+/** The flags of `node add` and `node set`, which are converted to the changes of a {@link NodeEdit}. */
 export interface NodeFlags {
   readonly class?: string;
   readonly os?: string;
@@ -75,7 +77,7 @@ export interface NodeFlags {
   readonly profile?: readonly string[];
   readonly role?: readonly string[];
   readonly alias?: readonly string[];
-  /** `key=value` each. */
+  /** Labels in the form `key=value`. */
   readonly label?: readonly string[];
   readonly var?: readonly string[];
 }

@@ -21,7 +21,7 @@ import { runEdit } from "./edit-result.ts";
 import { refuseUnknownNode } from "./render-node.ts";
 
 export interface FactsOptions {
-  /** Names or aliases. Empty: every Linux node that is not marked down. */
+  /** Node names or aliases. If empty, every active Linux node that is not marked down is selected. */
   readonly nodes: readonly string[];
   readonly write: boolean;
   readonly generation: number | null;
@@ -30,12 +30,12 @@ export interface FactsOptions {
 interface FactsReading {
   readonly node: string;
   readonly facts: Facts;
-  /** Those that the roster lacks or states differently. */
+  /** The facts that are missing from the roster or have a different value there. */
   readonly changed: Facts;
   readonly error: string | null;
 }
 
-/** `node facts [NODE…] [--write]`: reads facts from the machines, and changes nothing on them. */
+/** Runs `node facts`, which reads facts from machines and can store them in the roster. */
 export async function runNodeFacts(
   { repository, editor, open }: Pick<Ports, "repository" | "editor" | "open">,
   { nodes: names, write, generation }: FactsOptions,

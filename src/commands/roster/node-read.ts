@@ -4,14 +4,14 @@ import { nodeJson } from "../json/nodes.ts";
 import { type BoardPorts, readBoard } from "../plan/read-board.ts";
 import { type CommandResult, EXIT, meant, refused } from "../result.ts";
 
-/** `node list`: a line each. Reads repository and record; no node is asked. */
+/** Runs `node list`, which prints one line per node without contacting any. */
 export async function runNodeList(ports: BoardPorts): Promise<CommandResult> {
   const nodes = await statuses(ports);
   if ("exitCode" in nodes) return nodes;
   return { exitCode: EXIT.ok, document: { nodes: nodes.map(nodeJson) }, text: (paint) => renderNodeList(nodes, paint) };
 }
 
-/** `node show NODE`: all that is known of one machine, by its name or an alias. */
+/** Runs `node show`, which prints everything known about one node, given its name or an alias. */
 export async function runNodeShow(ports: BoardPorts, name: string): Promise<CommandResult> {
   const nodes = await statuses(ports);
   if ("exitCode" in nodes) return nodes;

@@ -18,11 +18,11 @@ import { runEdit } from "./edit-result.ts";
 
 export interface UnitStatementFlags {
   readonly generation: number | null;
-  /** Of a decline. */
+  /** The reason for declining the unit. */
   readonly reason?: string;
-  /** Of a claim. */
+  /** The note that explains a claim. */
   readonly note?: string;
-  /** Takes back what was said. */
+  /** True to remove the decline or claim instead of adding it. */
   readonly remove: boolean;
 }
 
@@ -31,7 +31,7 @@ interface UnitStatementEdit extends UnitStatementFlags, Speaker {
   readonly unit: string;
 }
 
-/** `node decline NODE UNIT --reason …`, `node claim NODE UNIT --note …`; `--remove` takes it back (DESIGN §3, §5). */
+/** Runs `node decline` or `node claim`, which records or removes a statement about one unit on a node. */
 export async function runUnitStatement(
   { editor, repository }: { readonly editor: DesiredEditor; readonly repository: Pick<Repository, "main" | "at"> },
   kind: UnitStatement["kind"],
@@ -42,7 +42,7 @@ export async function runUnitStatement(
   if ((kind === "decline" ? reason : note).trim() === "") return refused(WORDS_MISSING[kind], EXIT.usage);
   if (kind === "decline")
     return runEdit(editor, guard, addUnitStatementEdit(name, { kind, unit, reason: reason.trim(), by, at }));
-  // A claim is about what is merged, whatever a branch makes of it. Without a main branch the working tree is all there is.
+  // A claim refers to the unit's version on main. The working tree is used only if there is no main branch.
   const main = await repository.main();
   const merged = main === null ? undefined : await repository.at(main.commit);
   return runEdit(editor, guard, claimUnit(name, { unit, note: note.trim(), by, at }, digestOf, merged));
@@ -57,7 +57,7 @@ interface DownEdit extends Speaker {
   readonly generation: number | null;
 }
 
-/** `node down NODE --reason … [--recheck reachable|tcp:PORT|URL]`: said again, it counts from now. */
+/** Runs `node down`, which marks a node as down. Repeating it resets the timestamp. */
 export async function runNodeDown(editor: DesiredEditor, edit: DownEdit): Promise<CommandResult> {
   const { name, by, at, generation } = edit;
   const [reason, recheck] = [edit.reason.trim(), edit.recheck.trim()];
@@ -65,7 +65,7 @@ export async function runNodeDown(editor: DesiredEditor, edit: DownEdit): Promis
   return runEdit(editor, { generation }, markDown(name, { reason, recheck, by, at }));
 }
 
-/** `node up NODE`: the verdict goes; nothing to change when there is none. */
+/** Runs `node up`, which removes the node's down mark if it has one. */
 export async function runNodeUp(
   editor: DesiredEditor,
   { name, generation }: { readonly name: string; readonly generation: number | null },
@@ -77,11 +77,11 @@ interface AdoptEdit extends Speaker {
   readonly name: string;
   readonly reason: string;
   readonly generation: number | null;
-  /** Takes the line away, which has no effect any more once it was carried out. */
+  /** True to remove the adoption request, which has no further effect once a run has applied it. */
   readonly remove: boolean;
 }
 
-/** `node adopt NODE --reason …`: the next run takes the node over from the fleet that it obeys (DESIGN §3.7). */
+/** Runs `node adopt`, which lets the next run take the node over from another fleet. */
 export async function runNodeAdopt(editor: DesiredEditor, edit: AdoptEdit): Promise<CommandResult> {
   const { name, by, at, generation, remove } = edit;
   const guard = { generation };

@@ -18,17 +18,19 @@ import { refuseUnknownNode } from "./render-node.ts";
 
 interface ShownVariable {
   readonly name: string;
-  /** Set if the value holds for this role only. */
+  /** The role to which this value is limited, or null if it applies to the whole node. */
   readonly role: string | null;
   readonly value: Value;
   readonly error: string | null;
   readonly file: string;
   readonly line: number;
-  /** The earlier layers that it replaces. */
+  /** The locations of the lower-priority definitions that this one overrides. */
   readonly replaces: readonly { readonly file: string; readonly line: number }[];
 }
 
-/** `vars NODE`: each value with its file and line. It also works while a template has an error. */
+/**
+ * Runs `vars`, which prints each variable of a node with its file and line. It works even if a template has an error.
+ */
 export function runVars(files: DesiredFiles, name: string): CommandResult {
   const draft = readDraft(files);
   const invalid = hasErrors(draft.diagnostics) ? loadState(files) : null;

@@ -16,7 +16,7 @@ import { EXIT, meant, refused } from "../result.ts";
 
 const BY_REFERENCE: SecretValues = { valueOf: secretPlaceholder, hash: () => "hidden" };
 
-/** `render NODE [ROLE]`: the expanded resources with their content. No node is contacted and no secret is read. */
+/** Runs `render`, which prints a node's expanded resources. No node is contacted and no secret is read. */
 export function runRender(files: DesiredFiles, name: string, only: string | undefined): CommandResult {
   const state = loadState(files);
   if ("exitCode" in state) return state;

@@ -9,24 +9,24 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { DesiredFiles } from "../../ports/desired-files.ts";
 import type { Ports } from "../ports.ts";
 
-/** Older changes than so many count as one. */
+/** The maximum number of commits to inspect. Anything older is treated as a single change. */
 const MAX = 100;
 
 interface Taking {
   readonly now: DesiredFiles;
-  /** What a revert would write. */
+  /** The writes that the revert would make so far. */
   readonly writes: readonly FileWrite[];
-  /** Names of nodes that declare the unit. */
+  /** Returns the names of the nodes that have the unit in the given files. */
   readonly having: (files: DesiredFiles) => readonly string[];
   readonly observedState: ObservedState;
-  /** A commit without the unit, and its files. */
+  /** The commit that the unit is being reverted to. `before` holds its files. */
   readonly since: string;
   readonly before: DesiredFiles;
 }
 
 /**
- * The same, and what the unit had taken the place of is back on the nodes that lose it, which would have neither: roles that left in the very
- * change that brought it, and those that are still there, since they wait for it (docs/decisions/038).
+ * Extends a revert so that nodes that lose the unit get back the roles it replaced: those removed by the commit that
+ * added it, and those still applied there (docs/decisions/038).
  */
 export async function withReplacedRoles(taking: Taking, ports: Pick<Ports, "repository" | "history">) {
   const { now, writes, having, observedState, before } = taking;
@@ -55,7 +55,7 @@ export async function withReplacedRoles(taking: Taking, ports: Pick<Ports, "repo
   return withRoles(writes, replaced, now);
 }
 
-/** By node: roles that it lost in the change that brought the unit there. */
+/** Returns, for each node, the roles that it lost in the commit that gave it the unit. */
 async function leftWith(
   losing: ReadonlySet<string>,
   { now, having, since }: Taking,

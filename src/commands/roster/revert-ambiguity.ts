@@ -23,7 +23,7 @@ interface Change {
   readonly after: DesiredFiles;
 }
 
-/** How many changes of the same files are inspected. */
+/** The maximum number of commits to inspect in the history of a set of files. */
 const DEPTH = 12;
 
 async function* changesOf(
@@ -50,7 +50,10 @@ export interface RevertedUnit {
   readonly observedState: ObservedState;
 }
 
-/** A variable or a group can change what a role does while its own files stay the same. Restoring those would not help. */
+/**
+ * Detects a role whose last change came from a variable or a group, in which case restoring its own files would not
+ * help.
+ */
 export async function changedOutside(
   { unit, name, earlier }: RevertedUnit,
   now: DesiredFiles,
@@ -106,8 +109,8 @@ export async function doubtfulVersion(
 }
 
 /**
- * Checks the nodes that would lose the unit. Only a swap of one role for the unit in a single commit says what belongs there instead.
- * `restored` has the roles that the revert would give back, by node.
+ * Detects nodes for which it is unclear which role the reverted unit replaced. Only a one-for-one swap in a single
+ * commit is clear. `restored` maps each node to its roles after the revert.
  */
 export async function doubtfulReplacement(
   { unit, name, earlier }: RevertedUnit,

@@ -24,7 +24,7 @@ import { changedOutside, doubtfulReplacement, doubtfulVersion } from "./revert-a
 type RevertPorts = Pick<Ports, "repository" | "history" | "editor" | "store">;
 
 export interface RevertOptions {
-  /** A commit, or a unit id. */
+  /** The commit or unit ID to revert. */
   readonly what: string;
   readonly generation: number | null;
 }
@@ -32,23 +32,23 @@ export interface RevertOptions {
 interface Source {
   readonly commit: string;
   readonly why: string;
-  /** What the revert does, as its commit says. */
+  /** The subject for the suggested commit message. */
   readonly subject: string;
-  /** Nothing was there before this commit. */
+  /** True if this is the repository's first commit, so there is no earlier state. */
   readonly isFirst?: true;
 }
 
-/** What is to be written, seen from one look at the working tree, and where it comes from, for people. */
+/** The writes of a prepared revert, and a description of the state that it restores. */
 interface Prepared {
   readonly writes: readonly FileWrite[];
   readonly from: Source;
-  /** What else it takes until it is as it was. */
+  /** Further commands that are needed to complete the revert. */
   readonly alsoDue?: readonly string[];
 }
 
 /**
- * `revert COMMIT|UNIT`: in the working tree, with the bump that a plain revert lacks; not committed (DESIGN §3.1). 0 prepared,
- * or nothing to change · 1 refused, with what is in the way · 2 stale.
+ * Runs `revert`, which undoes a commit or unit in the working tree and increments the generation, without committing.
+ * It exits with 1 if refused and 2 for a stale generation.
  */
 export async function runRevert(ports: RevertPorts, { what, generation }: RevertOptions): Promise<CommandResult> {
   const now = await ports.repository.workingTree();
@@ -59,7 +59,7 @@ export async function runRevert(ports: RevertPorts, { what, generation }: Revert
     return refused(refusal, exitCode);
   }
   const writes = incrementVersions(now, prepared.writes);
-  // Without a wish an edit would be a bump alone.
+  // With nothing to write, the edit would only increment the generation, so it is skipped.
   if (writes.length === 0) return answerOf(unchanged(now), prepared, hasRemote);
   const guard = { generation };
   return runEdit(
@@ -74,7 +74,7 @@ function unchanged(now: DesiredFiles): EditOutcome {
   return { ok: true, generation: generationOf(now)?.generation ?? null, writes: [], diagnostics: [] };
 }
 
-/** What was decided from one look is written only where nothing has changed since. */
+/** Returns the writes unless one of their files has changed since the revert was prepared. */
 function wish(tree: DesiredFiles, seen: DesiredFiles, writes: readonly FileWrite[]): EditRequest {
   const moved = writes.filter(({ path }) => tree.read(path)?.sha256 !== seen.read(path)?.sha256);
   if (moved.length === 0) return { writes };
@@ -154,7 +154,7 @@ function ambiguous({ why, commits }: Ambiguity): Refused {
   };
 }
 
-/** The record knows what worked; where it says nothing, history knows what there was before. */
+/** Finds the commit to restore: that of the last completed rollout, or else the one before the unit's latest change. */
 async function sourceOf(
   ports: RevertPorts,
   now: DesiredFiles,
@@ -249,7 +249,7 @@ const NO_HISTORY: Refusal = {
   hint: "run it in a clone of the fleet repository",
 };
 
-/** What a parcel did is past: it can only be kept from the nodes that do not have it yet. */
+/** Refuses to revert a parcel. It has already run, so it can only be withdrawn from the remaining nodes. */
 function notAState(parcel: string): Refusal {
   const message = "a parcel happens once, so there is no earlier state to return to";
   return { code: "not-a-state", message, hint: `rollcall parcel withdraw ${parcel} --reason "…"` };

@@ -27,7 +27,9 @@ export interface SecretPorts extends Pick<Ports, "repository" | "editor"> {
   readonly cipher: SecretCipher;
 }
 
-/** `secret keygen`: a private key outside the repository, and its public key among the recipients. */
+/**
+ * Runs `secret keygen`, which writes a private key outside the repository and adds its public key to the recipients.
+ */
 export async function runSecretKeygen(
   { repository, editor, cipher }: SecretPorts,
   output: string | null,
@@ -52,7 +54,7 @@ export async function runSecretKeygen(
   };
 }
 
-/** `secret set NAME`: needs only the public keys. */
+/** Runs `secret set`, which encrypts a value for the recipients and needs no private key. */
 export async function runSecretSet(
   { repository, editor, cipher }: SecretPorts,
   name: string,
@@ -73,7 +75,10 @@ export async function runSecretSet(
     : result;
 }
 
-/** `secret rekey`: encrypts every secret for the current recipients. Nothing is written unless all can be read. */
+/**
+ * Runs `secret rekey`, which re-encrypts every secret for the current recipients. Nothing is written unless all can be
+ * decrypted.
+ */
 export async function runSecretRekey(
   { repository, editor, cipher }: SecretPorts,
   guard: EditGuard,
@@ -89,7 +94,7 @@ export async function runSecretRekey(
   return runEdit(editor, guard, () => ({ writes }));
 }
 
-/** `secret list`: names, revisions and users. It needs no key. */
+/** Runs `secret list`, which shows each secret's revision and the units that use it. It needs no key. */
 export async function runSecretList({ repository }: Pick<Ports, "repository">): Promise<CommandResult> {
   const files = await repository.workingTree();
   const state = loadState(files);

@@ -1,10 +1,10 @@
 import { NOT_SYSTEMD_TEXT } from "./environment-file.ts";
 import { ENVIRONMENT_NAME } from "./environment-name.ts";
 
-/** Why a variable cannot stand in an environment file. Messages never hold a value. */
+/** The reason why a variable cannot be written to an environment file. Messages never contain its value. */
 export interface EnvironmentProblem {
   readonly code: "invalid-name" | "nul" | "not-text" | "too-long" | "too-large";
-  /** The variable; empty when it is about all of them. */
+  /** The variable's name, or empty if the problem concerns all variables together. */
   readonly name: string;
   readonly message: string;
   readonly hint: string;
@@ -15,12 +15,8 @@ export type EnvironmentFormatting =
   | { readonly kind: "problems"; readonly problems: readonly EnvironmentProblem[] };
 
 /**
- * An environment file that systemd, a shell that sources it and our own parser read as exactly these variables
- * (DESIGN §3.2, pitfalls 41–44), newlines included. One variable after the other in the order given, no comments: the
- * file is ours as a whole, and the same variables give the same bytes.
- *
- * Double quotes are the one notation on which all readers agree: inside, a backslash takes the meaning from `"`, `\`, `$` and
- * back-quote, for each of them. Single quotes cannot hold a single quote in a shell, and could in older systemd.
+ * Formats variables deterministically as an environment file that systemd, a shell and rollcall all read identically.
+ * Values use double quotes, because shells and older systemd versions disagree about single quotes.
  */
 export function formatEnvironmentFile(vars: ReadonlyMap<string, string>): EnvironmentFormatting {
   const problems = [...vars].flatMap(([name, value]) => problemOf(name, value) ?? []);
@@ -33,9 +29,9 @@ export function formatEnvironmentFile(vars: ReadonlyMap<string, string>): Enviro
   return { kind: "formatted", text: [...vars].map(([name, value]) => `${name}=${quoted(value)}\n`).join("") };
 }
 
-/** Bytes that one `NAME=value` may have, its final NUL not counted: MAX_ARG_STRLEN of Linux. */
+/** The maximum size of one `NAME=value` in bytes: Linux's MAX_ARG_STRLEN, less the final NUL. */
 const ASSIGNMENT_LIMIT = 128 * 1024 - 1;
-/** Half of what Linux gives arguments and environment together under the usual stack limit. */
+/** The maximum total size of the variables, half of Linux's usual limit for arguments and environment together. */
 const TOTAL_LIMIT = 1024 * 1024;
 const FILE_HINT = "Put large content into a file resource, and its path into the variable.";
 
@@ -62,7 +58,7 @@ function problemOf(name: string, value: string): EnvironmentProblem | undefined 
   return { code: "too-long", name, message, hint: FILE_HINT };
 }
 
-/** UTF-8 bytes of `NAME=value`. */
+/** Returns the size of `NAME=value` in UTF-8 bytes. */
 function assignmentSize(name: string, value: string): number {
   return new TextEncoder().encode(`${name}=${value}`).length;
 }

@@ -1,23 +1,23 @@
-/** An assignment as it was read: bytes as Latin-1, nothing checked yet. */
+/** An unvalidated assignment from an environment file, with its bytes decoded as Latin-1. */
 export interface RawAssignment {
   readonly name: string;
   readonly value: string;
   readonly line: number;
 }
 
-/** Where systemd's reading is hardly what the writer had in mind. Messages never hold a value. */
+/** A line that systemd probably reads differently from what its author meant. Messages never contain a value. */
 export interface EnvironmentOddity {
-  readonly code: /** systemd leaves the assignment out and starts the unit all the same. */
+  readonly code: /** The name is invalid, so systemd ignores the assignment but still starts the unit. */
     | "invalid-name"
-    /** A line without `=`, which systemd leaves out. */
+    /** The line has no `=`, so systemd ignores it. */
     | "no-assignment"
-    /** `A="x" # id`: for systemd all of it is the value (pitfall 41); `A=x"y"`: the quotes are. */
+    /** Text next to a quote becomes part of the value, as in `A="x" # comment` or `A=x"y"`. */
     | "text-beside-quote"
-    /** The quote reaches to the end of the file. */
+    /** A quote is never closed, so the value extends to the end of the file. */
     | "unclosed-quote"
-    /** A comment ends in a backslash: before systemd 254 the next line is part of the comment. */
+    /** A comment ends in a backslash, which before systemd 254 makes the next line a comment too. */
     | "comment-continues"
-    /** The last one counts, in the place of the first. */
+    /** A name is assigned twice. The last value wins and keeps the position of the first. */
     | "duplicate-name";
   readonly line: number;
   readonly message: string;
@@ -29,8 +29,8 @@ export interface RawReading {
 }
 
 /**
- * systemd's reading of an environment file (its `parse_env_file`, as of version 254), one state a function. All bytes
- * that mean something to it are ASCII, so the text comes as Latin-1, one character a byte; it holds no NUL.
+ * Parses an environment file with the same state machine as `parse_env_file` in systemd 254. The input must be decoded
+ * as Latin-1 and contain no NUL.
  */
 export function readAssignments(latin1: string): RawReading {
   const scan: Scan = {
@@ -70,16 +70,16 @@ type State =
 
 interface Scan {
   line: number;
-  /** The line on which the assignment or comment in hand began. */
+  /** The line on which the current assignment or comment began. */
   begun: number;
   name: string;
-  /** Where trailing blanks of the name begin; null while there are none. */
+  /** The index at which the name's trailing whitespace begins, or null if there is none. */
   nameEnd: number | null;
   value: string;
   valueEnd: number | null;
-  /** A quoted part of the value was closed. */
+  /** True once a quoted part of the value has been closed. */
   quoted: boolean;
-  /** A blank stood after it. */
+  /** True if whitespace followed the closing quote. */
   apart: boolean;
   readonly assignments: RawAssignment[];
   readonly oddities: EnvironmentOddity[];
@@ -198,7 +198,7 @@ function push(scan: Scan, trimmed: boolean): State {
   return "before-name";
 }
 
-/** At most one note of a kind for each assignment. */
+/** Records an oddity, at most once per kind for each assignment. */
 function note(scan: Scan, code: EnvironmentOddity["code"], message: string): void {
   const last = scan.oddities.at(-1);
   if (last?.code !== code || last.line !== scan.begun) scan.oddities.push({ code, line: scan.begun, message });

@@ -4,23 +4,23 @@ import { ENVIRONMENT_NAME } from "./environment-name.ts";
 export interface EnvironmentEntry {
   readonly name: string;
   readonly value: string;
-  /** 1-based, where the assignment begins. */
+  /** The one-based line on which the assignment begins. */
   readonly line: number;
 }
 
 export type EnvironmentReading =
   | {
       readonly kind: "read";
-      /** What a unit gets, in systemd's order: each name once, valid ones only. */
+      /** The valid variables that a unit receives, without duplicates and in systemd's order. */
       readonly entries: readonly EnvironmentEntry[];
       readonly oddities: readonly EnvironmentOddity[];
     }
-  /** systemd takes nothing from such a file, and a unit that names it does not start. */
+  /** systemd rejects the whole file, and a unit that uses it fails to start. */
   | { readonly kind: "refused"; readonly code: "not-text" | "nul"; readonly line: number; readonly message: string };
 
 /**
- * What a unit with this `EnvironmentFile=` gets (DESIGN §3.2): systemd's own reading, which is neither that of
- * `Environment=` nor a shell's. `$` and back-quotes mean nothing in it. Line ends may be CRLF.
+ * Parses a file as systemd's `EnvironmentFile=` does. Unlike in a shell, `$` and backquotes are literal, and CRLF is
+ * accepted.
  */
 export function parseEnvironmentFile(content: Uint8Array | string): EnvironmentReading {
   const bytes = typeof content === "string" ? new TextEncoder().encode(content) : content;
@@ -39,7 +39,7 @@ export function parseEnvironmentFile(content: Uint8Array | string): EnvironmentR
       return { kind: "refused", code: "not-text", line, message: "an assignment holds bytes that are not UTF-8 text" };
     }
     if (entries.has(name)) found.push({ code: "duplicate-name", line, message: `${name} is assigned twice` });
-    // A key that is there keeps its place, as with systemd.
+    // A duplicate name keeps its original position, as it does in systemd.
     entries.set(name, { name, value, line });
   }
   for (const { name, line } of [...entries.values()]) {
@@ -50,7 +50,7 @@ export function parseEnvironmentFile(content: Uint8Array | string): EnvironmentR
   return { kind: "read", entries: [...entries.values()], oddities: found.sort((a, b) => a.line - b.line) };
 }
 
-/** systemd counts code points that are no characters (U+FDD0…FDEF, U+…FFFE, U+…FFFF) as broken UTF-8. */
+/** Matches code points that systemd rejects as invalid UTF-8: noncharacters and surrogates. */
 export const NOT_SYSTEMD_TEXT = /\p{Noncharacter_Code_Point}|\p{Surrogate}/u;
 
 function asSystemdText(latin1: string): string | undefined {

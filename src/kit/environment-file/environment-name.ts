@@ -1,2 +1,2 @@
-/** What systemd and every shell accept as the name of an environment variable. */
+/** Matches the environment variable names that systemd and every shell accept. */
 export const ENVIRONMENT_NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;

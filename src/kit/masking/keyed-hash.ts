@@ -2,13 +2,12 @@ import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 
-/** Bytes of a key; a fresh random one for each run. */
+/** The size in bytes of the random hash key that each run generates. */
 export const HASH_KEY_SIZE = 32;
 
 /**
- * What a report may say of a secret: HMAC-SHA-256 of its UTF-8, as `hmac:` and 32 hex digits (128 bits). Equal values
- * have equal hashes within a run; without the key, which nobody keeps, not even a four-digit PIN can be found by trying
- * (DESIGN §3.2).
+ * Returns a truncated HMAC-SHA-256 of a secret that is safe to show in reports. Equal values match within a run, and
+ * the key is discarded, so even short secrets cannot be guessed.
  */
 export function keyedHash(key: Uint8Array, value: string): string {
   if (key.length !== HASH_KEY_SIZE) throw new Error(`a hash key has ${HASH_KEY_SIZE} bytes, not ${key.length}`);

@@ -1,12 +1,12 @@
-/** Where something was found: indices into what was searched, the end not included. */
+/** The range of a match in the searched text. `end` is exclusive. */
 export interface Span {
   readonly start: number;
   readonly end: number;
 }
 
 /**
- * Finds many patterns at once, in time linear in the text however many there are (Aho–Corasick). Of the patterns that
- * end at one place the longest is given, so that the spans together cover every occurrence of every pattern.
+ * Builds an Aho–Corasick matcher that finds many patterns in linear time. It reports the longest match ending at each
+ * position, so the spans cover every occurrence.
  */
 export function multiSearch(patterns: Iterable<string>): (text: string) => readonly Span[] {
   const root = trieOf(patterns);
@@ -22,12 +22,12 @@ export function multiSearch(patterns: Iterable<string>): (text: string) => reado
   };
 }
 
-/** What has been read that is the beginning of a pattern. */
+/** A node of the trie, representing a prefix of some pattern. */
 interface State {
   readonly next: Map<number, State>;
-  /** The longest shorter one that has been read as well; of the empty one itself. */
+  /** The state for the longest proper suffix of this prefix. The root points to itself. */
   suffix: State;
-  /** Length of the longest pattern that ends here; 0 for none. */
+  /** The length of the longest pattern that ends here, or 0 if there is none. */
   found: number;
 }
 
@@ -52,7 +52,7 @@ function trieOf(patterns: Iterable<string>): State {
   return root;
 }
 
-/** Breadth first, so that the suffixes of a state, which are shorter, have theirs already. */
+/** Computes the suffix links breadth first, so that shorter prefixes are linked before longer ones. */
 function linkSuffixes(root: State): void {
   const queue = [...root.next.values()];
   for (const state of queue) state.suffix = root;
@@ -70,7 +70,7 @@ function advance(from: State, unit: number): State {
   for (;;) {
     const next = state.next.get(unit);
     if (next !== undefined) return next;
-    // Only the empty state is its own suffix.
+    // Only the root is its own suffix.
     if (state.suffix === state) return state;
     state = state.suffix;
   }

@@ -2,19 +2,19 @@ import { multiSearch, type Span } from "./multi-search.ts";
 import { formsWithoutNoise, secretForms } from "./secret-forms.ts";
 import { type DecodedText, percentDecoded, plainReading, withoutNoise } from "./secret-readings.ts";
 
-/**
- * Takes secrets out of a text, in time linear in it. Prepared once, used for everything that leaves a run. `names`: words that
- * stay although a secret is in them.
- */
+/** Masks secrets in a text in linear time. Words in `names` are left intact even if they contain a secret. */
 export type Redactor = (text: string, names?: ReadonlySet<string>) => string;
 
-/** What quoting, wrapping and indenting put between the characters of a secret, without and with escaped line ends. */
+/**
+ * Match the characters that quoting, wrapping and indenting can insert into a secret. The second also matches escapes
+ * such as `\
+ * `.
+ */
 const NOISES = [/[ \t\r\n'"\\]/g, /\\[nrt]|[ \t\r\n'"\\]/g] as const;
 
 /**
- * Masks every secret of at least four characters, and each line of one that has several: as it is, in base64 (also in
- * the middle of something encoded, also wrapped), URL-encoded, escaped as JSON or C would, quoted for a shell, each also within
- * the other's quotes, or broken into lines. It rather masks a few characters too many than one too few.
+ * Builds a redactor that masks each secret of four or more characters, and each line of a multi-line secret. It also
+ * finds base64, URL-encoded, escaped, quoted and wrapped forms, and errs towards masking too much.
  */
 export function redactor(secrets: Iterable<string>): Redactor {
   const known = [...secrets];
@@ -38,7 +38,7 @@ export function redactor(secrets: Iterable<string>): Redactor {
 const NO_NAMES: ReadonlySet<string> = new Set();
 const NAME_LIMIT = 128;
 
-/** It stands in a word that is a name as a whole. What is assigned is a value, whatever it looks like. */
+/** Returns true if the match is inside a word listed in `names`. Text after `=` is always treated as a value. */
 function isInName(text: string, { start, end }: Span, names: ReadonlySet<string>): boolean {
   const isPart = (index: number) => /[\w.-]/.test(text[index] ?? "");
   let [from, to] = [start, end];
@@ -48,7 +48,7 @@ function isInName(text: string, { start, end }: Span, names: ReadonlySet<string>
   return text[from - 1] !== "=" && names.has(text.slice(from, to));
 }
 
-/** Made of a character that no secret has, so that no secret can arise from a mask and what stands beside it. */
+/** Chooses a mask from a character that occurs in no secret, so that masking can never form a secret. */
 function maskFor(secrets: readonly string[]): string {
   const used = new Set(secrets.flatMap((secret) => [...secret]));
   let character = "*";
@@ -63,7 +63,7 @@ function found(reading: DecodedText, search: (bytes: string) => readonly Span[])
   }));
 }
 
-/** One mask for spans that overlap or touch. */
+/** Replaces the spans with the mask, merging spans that overlap or touch. */
 function masked(text: string, spans: readonly Span[], mask: string): string {
   let result = "";
   let done = 0;

@@ -1,11 +1,11 @@
 import { utf8Bytes } from "./secret-readings.ts";
 
-/** Characters; anything shorter is not masked, since it would be found everywhere. */
+/** The minimum length of a masked secret. Shorter strings would match unrelated text everywhere. */
 const SHORTEST_MASKED = 4;
 
 /**
- * What stands for a secret in a text: strings whose characters are bytes. Tools print their output line by line,
- * indented, with other line ends; so each line of a secret is one by itself.
+ * Lists the encodings of a secret to search for, as byte strings. Each line is also listed separately, because tools
+ * reformat multi-line output.
  */
 export function secretForms(secret: string): string[] {
   const parts = [secret, ...secret.split(/[\r\n]+/).map((line) => line.trim())];
@@ -13,7 +13,7 @@ export function secretForms(secret: string): string[] {
   return [...new Set(long.flatMap((part) => [...spellings(part).map(utf8Bytes), ...base64Forms(utf8Bytes(part))]))];
 }
 
-/** Forms as they are in a text without noise; what is too short then would be found everywhere. */
+/** Strips quoting and whitespace characters from each form, and drops forms that become too short to search for. */
 export function formsWithoutNoise(forms: readonly string[], noise: RegExp): string[] {
   return forms.map((form) => form.replace(noise, "")).filter((form) => form.length >= SHORTEST_MASKED);
 }
@@ -40,12 +40,12 @@ function jsonString(text: string): string {
   return JSON.stringify(text).slice(1, -1);
 }
 
-/** What some JSON writers escape beyond what they must: all but ASCII, or what would mean something in HTML. */
+/** Escapes the matching characters as `\uXXXX`, as some JSON encoders do for non-ASCII or HTML characters. */
 function escapedUnits(json: string, units: RegExp): string {
   return json.replace(units, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
-/** As C, git and `ls` write names: `\t`, and octal for what is not printable ASCII. */
+/** Escapes text as C, git and `ls` do, with `\t` and octal codes for unprintable bytes. */
 function escapedBytes(text: string): string {
   return utf8Bytes(text).replace(/[^ !#-[\]-~]/g, (byte) => {
     const code = byte.charCodeAt(0);
@@ -55,7 +55,7 @@ function escapedBytes(text: string): string {
 }
 
 function urlSpellings(text: string): string[] {
-  // A lone surrogate has no encoding; the replacement character is what every encoder of bytes makes of it.
+  // A lone surrogate cannot be URL-encoded, so it becomes the replacement character, as in any UTF-8 encoder.
   const component = encodeURIComponent(new TextDecoder().decode(new TextEncoder().encode(text)));
   const strict = component.replace(/[!'()*]/g, (character) => `%${hex(character)}`);
   const whole = utf8Bytes(text).replace(/[\s\S]/g, (byte) => `%${hex(byte)}`);
@@ -73,8 +73,8 @@ function hex(byte: string): string {
 }
 
 /**
- * Base64 of the bytes wherever they stand in what was encoded (`user:password`): for each of the three places in a group
- * the digits that depend on nothing else. On its own also with the last digit and its padding.
+ * Lists the base64 forms of the bytes, both alone and at each of the three alignments inside a longer value such as
+ * `user:password`.
  */
 function base64Forms(bytes: string): string[] {
   const inside = [0, 1, 2].map((before) => {

@@ -1,6 +1,6 @@
 /**
- * A text as somebody could read it: a string whose characters are UTF-8 bytes, and for each byte the part of the
- * original text (UTF-16 indices) that stands for it.
+ * A decoded view of a text as a UTF-8 byte string. `start` and `end` map each byte back to its range in the original
+ * text.
  */
 export interface DecodedText {
   readonly bytes: string;
@@ -14,7 +14,7 @@ export function utf8Bytes(text: string): string {
   return bytes;
 }
 
-/** The text itself. */
+/** Converts a text to UTF-8 bytes without any other decoding. */
 export function plainReading(text: string): DecodedText {
   const draft = new Draft();
   let index = 0;
@@ -25,12 +25,12 @@ export function plainReading(text: string): DecodedText {
   return draft;
 }
 
-/** `%2F` → `/`, whatever else was thought worth encoding. */
+/** Decodes every percent escape, such as `%2F` to `/`. */
 export function percentDecoded(text: DecodedText): DecodedText {
   return replaced(text, /%[0-9A-Fa-f]{2}/g, (match) => String.fromCharCode(Number.parseInt(match.slice(1), 16)));
 }
 
-/** Without what quoting, wrapping and indenting put in between. */
+/** Removes the characters that quoting, wrapping and indenting may have inserted. */
 export function withoutNoise(text: DecodedText, noise: RegExp): DecodedText {
   return replaced(text, noise, () => "");
 }

@@ -20,14 +20,14 @@ export function formatAuthorizedKey({ options, type, base64, comment }: Authoriz
   return [options.join(","), type, base64, comment].filter((part) => part !== "").join(" ");
 }
 
-/** How many length-prefixed fields the wire format has, including the type. */
+/** The number of length-prefixed fields in each key type's wire format, including the type name. */
 const FIELD_COUNTS: readonly (readonly [RegExp, number])[] = [
   [/^(ssh-rsa|ecdsa-|sk-ssh-)/, 3],
   [/^sk-ecdsa-/, 4],
   [/^ssh-dss/, 5],
 ];
 
-/** False for a key that is truncated, has trailing bytes, or is of another type than its line says. */
+/** Returns false if the key is truncated, has trailing bytes, or does not match its declared type. */
 export function isCompleteKey(line: string): boolean {
   const key = parseAuthorizedKey(line);
   let rest = key === null ? undefined : bytesOf(key.base64);

@@ -1,26 +1,26 @@
 import { bytesOf } from "../base64.ts";
 import { type PublicKey, publicKey } from "./public-key.ts";
 
-/** What an OpenSSH certificate says of itself (PROTOCOL.certkeys). Who signed it is for the node to judge. */
+/** The fields of an OpenSSH certificate (PROTOCOL.certkeys). Its signature is verified by the node, not here. */
 export interface Certificate {
   readonly keyId: string;
-  /** Accounts that it opens; none: as the authority's line on the node says. */
+  /** The users that the certificate may log in as. If empty, the node's CA entry decides. */
   readonly principals: readonly string[];
-  /** Seconds since 1970; infinite when it never ends. */
+  /** The expiry in Unix seconds, or infinity if the certificate never expires. */
   readonly validBefore: number;
-  /** The key that it is for, and the one that signed it. */
+  /** The certified public key. `authority` is the key that signed it. */
   readonly key: PublicKey;
   readonly authority: PublicKey;
 }
 
-/** Strings between the nonce and the serial number: the public key, by its type. */
+/** The number of public key fields between the nonce and the serial number, by certificate type. */
 const KEY_FIELDS: readonly (readonly [RegExp, number])[] = [
   [/^ssh-ed25519-cert-/, 1],
   [/^(ssh-rsa|ecdsa-sha2-\w+|sk-ssh-ed25519)-cert-/, 2],
   [/^sk-ecdsa-sha2-\w+-cert-/, 3],
 ];
 
-/** Reads `TYPE BASE64 COMMENT`, as in a file `…-cert.pub`; undefined when it is none. */
+/** Parses a `TYPE BASE64 COMMENT` line from a `-cert.pub` file. Returns undefined if it is not a certificate. */
 export function readCertificate(line: string): Certificate | undefined {
   const [type = "", base64 = ""] = line.trim().split(/\s+/);
   const fields = KEY_FIELDS.find(([name]) => name.test(type))?.[1];
@@ -34,18 +34,18 @@ export function readCertificate(line: string): Certificate | undefined {
     const before = wire.left();
     for (let field = 0; field < fields; field++) wire.bytes();
     const key = plainKey(type, decoded.subarray(decoded.length - before, decoded.length - wire.left()));
-    // The serial number, and whether it is of an account or of a host.
+    // Skip the serial number and the certificate type.
     wire.number(8);
     wire.number(4);
     const keyId = wire.text();
     const names = reader(wire.bytes());
     const principals: string[] = [];
     while (names.left() > 0) principals.push(names.text());
-    // From when on it holds; the node's clock judges that.
+    // Skip the start of validity, which the node checks against its own clock.
     wire.number(8);
     const end = wire.number(8);
     const validBefore = end === 2n ** 64n - 1n ? Number.POSITIVE_INFINITY : Number(end);
-    // Critical options, extensions and what is reserved.
+    // Skip the critical options, the extensions and the reserved field.
     for (let field = 0; field < 3; field++) wire.bytes();
     const authority = publicKey(wire.bytes());
     return key && authority && { keyId, principals, validBefore, key, authority };
@@ -66,7 +66,7 @@ function plainKey(certificateType: string, fields: Uint8Array): PublicKey | unde
   return publicKey(wire);
 }
 
-/** Throws a RangeError where the bytes end too early. */
+/** Returns a reader for SSH wire fields that throws a RangeError on truncated input. */
 function reader(wire: Uint8Array) {
   const view = new DataView(wire.buffer, wire.byteOffset, wire.byteLength);
   let at = 0;

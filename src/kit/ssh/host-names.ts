@@ -2,13 +2,13 @@ import { hmac } from "@noble/hashes/hmac.js";
 import { sha1 } from "@noble/hashes/legacy.js";
 import { knownHostsLines } from "./known-hosts-line.ts";
 
-/** As known_hosts calls the host at `address` and `port`. */
+/** Formats an address and port as a known_hosts name, such as `[host]:2222`. */
 export function hostName(address: string, port: number): string {
   const plain = address.toLowerCase();
   return port === 22 ? plain : `[${plain}]:${port}`;
 }
 
-/** `|1|salt|hash`: HMAC-SHA1 of the name, keyed by the salt. */
+/** Returns true if a hashed known_hosts name, `|1|salt|hash`, is the HMAC-SHA1 of `name`. */
 export function isHashOf(hashed: string, name: string): boolean {
   const [, , salt, hash] = hashed.split("|");
   if (salt === undefined || hash === undefined) return false;
@@ -20,16 +20,13 @@ export function isHashOf(hashed: string, name: string): boolean {
   }
 }
 
-/**
- * `text` with `key` as the only one of this host. Its earlier keys go, also from lines that it shares with other names; what is
- * revoked, an authority or a pattern stays.
- */
+/** Replaces all of a host's keys in a known_hosts text with `key`. Revocations, CA lines and patterns are kept. */
 export function withOnlyKey(text: string, name: string, key: string): string {
   const before = renamedHost(text, name, null).replace(/\n*$/, "");
   return `${before}${before === "" ? "" : "\n"}${name} ${key}\n`;
 }
 
-/** `text` with this host's keys under another name; null: without them. */
+/** Renames a host in a known_hosts text, or removes its keys if `to` is null. */
 export function renamedHost(text: string, from: string, to: string | null): string {
   const kept = text.split("\n").flatMap((line) => {
     const [read] = knownHostsLines(line);

@@ -1,19 +1,21 @@
 import { type PublicKey, readPublicKey } from "./public-key.ts";
 
-/** One line of a file as sshd(8), SSH_KNOWN_HOSTS FILE FORMAT, has it. */
+/** One parsed line of an OpenSSH known_hosts file. */
 export interface KnownHostsLine {
   readonly marker: "revoked" | "cert-authority" | null;
-  /** Comma separated patterns, or one hashed name. */
+  /** Comma-separated host patterns, or one hashed name. */
   readonly names: string;
   readonly key: PublicKey;
 }
 
-/** As the file has it, and no other way: what a reviewer is shown is all that `ssh` is told. */
+/** Formats a known_hosts line in canonical form, so that `ssh` receives exactly what reviewers are shown. */
 export function writtenLine({ marker, names, key }: KnownHostsLine): string {
   return `${marker === null ? "" : `@${marker} `}${names} ${key.type} ${key.base64}\n`;
 }
 
-/** Lines that cannot be read are left out, as OpenSSH does; and those with letters that programs take for different ones. */
+/**
+ * Parses a known_hosts file. It skips malformed lines, as OpenSSH does, and lines with ambiguous non-ASCII characters.
+ */
 export function knownHostsLines(text: string): readonly KnownHostsLine[] {
   return text.split(/\r?\n/).flatMap((written) => parseLine(written) ?? []);
 }

@@ -1,16 +1,16 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { binaryText, bytesOf } from "../base64.ts";
 
-/** A public key in its wire form, base64; its type is what the wire form says. */
+/** An SSH public key in base64 wire format. `type` is read from the key data itself. */
 export interface PublicKey {
   readonly type: string;
   readonly base64: string;
 }
 
-/** Longer than the name of any type of key. */
+/** An upper bound on the length of an SSH key type's name. */
 const LONGEST_TYPE = 64;
 
-/** Undefined when the bytes are not a public key. */
+/** Parses an SSH public key from its wire format, or returns undefined if it is invalid. */
 export function publicKey(wire: Uint8Array): PublicKey | undefined {
   if (wire.length < 8) return undefined;
   const length = new DataView(wire.buffer, wire.byteOffset).getUint32(0);
@@ -23,7 +23,7 @@ export function readPublicKey(base64: string): PublicKey | undefined {
   return wire === undefined ? undefined : publicKey(wire);
 }
 
-/** `SHA256:…` as OpenSSH prints it. */
+/** Returns the key's `SHA256:…` fingerprint as OpenSSH prints it. */
 export function fingerprint({ base64 }: PublicKey): string {
   return `SHA256:${btoa(binaryText(sha256(bytesOf(base64) ?? new Uint8Array()))).replace(/=+$/, "")}`;
 }
