@@ -23,27 +23,27 @@ import { nodeDurations } from "./expected-duration.ts";
 import { type LeavingNode, planDecisions } from "./plan-decisions.ts";
 import { NO_ITEMS, plannedUnit, type UnitContext } from "./planned-unit.ts";
 
-/** All that a plan is made from; the time is given, and is not in the document. */
+/** The inputs of a plan document. The current time is used for decisions but does not appear in the document. */
 export interface PlanSource {
   readonly plan: FleetPlan;
   readonly state: DesiredState;
   readonly observedState: ObservedState;
   readonly now: Date;
   readonly base: PlanDocument["base"];
-  /** The state that the base declares; null: there is none, or it cannot be read. */
+  /** The desired state at the base revision, or null if there is none or it cannot be read. */
   readonly baseState: DesiredState | null;
   readonly trust: readonly TrustChange[];
   readonly head: PlanDocument["head"];
-  /** By unit, then by node: what the next run is to find. */
+  /** The changes that the next run will make, keyed by unit and then by node. */
   readonly items: ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
-  /** When nodes answered that were asked just now (RFC 3339); null: none was meant to be. */
+  /** The time (RFC 3339) at which each node answered a live read, or null if the plan is not live. */
   readonly asked: ReadonlyMap<string, string> | null;
   readonly blocks: readonly PlanFinding[];
   readonly warnings: readonly PlanFinding[];
   readonly scheduleMs: number | null;
 }
 
-/** `plan.v1` of all that is known (DESIGN §6). Pure, linear, and the same bytes for the same source. */
+/** Builds the `plan.v1` document. It is pure and deterministic, and takes linear time. */
 export function assemblePlan(source: PlanSource): PlanDocument {
   const { plan, state, observedState } = source;
   const shown = plan.units.filter((unit) => isShown(unit, source.baseState));
@@ -66,7 +66,10 @@ export function assemblePlan(source: PlanSource): PlanDocument {
   };
 }
 
-/** Every plan repeats the logins that outlived their declaration, until they are gone or declared again. */
+/**
+ * Warns about accounts that can still log in although they are no longer declared. Every plan repeats the warning until
+ * that is fixed.
+ */
 function loginWarnings({ observedState, state }: PlanSource): readonly PlanFinding[] {
   const reports = state.nodes.flatMap(({ name }) => observedState.reports.get(name) ?? []);
   const removed = reports.map(({ items }) => ({
@@ -81,9 +84,9 @@ function loginWarnings({ observedState, state }: PlanSource): readonly PlanFindi
   }));
 }
 
-/** What the record or the base knows of and the roster does not have any more. */
+/** Returns the nodes that are in observed state or the base revision but no longer in the roster. */
 function leavingNodes({ state, baseState, observedState }: PlanSource): readonly LeavingNode[] {
-  // A node that is renamed keeps its former name as an alias, which git may take back.
+  // A renamed node keeps its former name as an alias, but a git revert may undo the rename.
   const staying = new Set(state.nodes.flatMap(({ name, aliases }) => [name, ...aliases]));
   const base = baseState?.nodes ?? [];
   const renamedBack = formerNames(base, (name) => staying.has(name));
@@ -100,7 +103,7 @@ function leavingNodes({ state, baseState, observedState }: PlanSource): readonly
     });
 }
 
-/** A plan of what cannot be planned: it says what is in the way. */
+/** Builds an empty plan document that lists the errors which prevent planning. */
 export function blockedPlan(
   head: PlanDocument["head"],
   blocks: readonly PlanFinding[],
@@ -123,7 +126,10 @@ export function blockedPlan(
   };
 }
 
-/** Of what is only observed, what the change is about: a reader must not think that something is done about it. */
+/**
+ * Returns whether a unit appears in the plan. An observe-only unit appears if it changed, so that reviewers see that it
+ * will not be applied.
+ */
 function isShown({ unit, next }: UnitPlan, base: DesiredState | null): boolean {
   if (next.kind === "nothing" || unit.targets.length === 0) return false;
   if (next.kind !== "observe") return true;
@@ -150,7 +156,7 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
     scheduleMs: source.scheduleMs,
   };
   const planned = new Map<string, PlannedUnit>();
-  // In the order of the run, which is another one for what leaves.
+  // Process the units in run order, which differs from declared order for units that are being removed.
   for (const plan of [...starting, ...plans.filter(({ unit }) => !due.has(unit.id))]) {
     planned.set(plan.unit.id, plannedUnit(plan, context));
     for (const node of new Set(attemptsOf(plan).flat())) addTo(before, node, plan.unit.id);
@@ -158,7 +164,10 @@ function unitsOf(plans: readonly UnitPlan[], source: PlanSource, nodes: readonly
   return plans.flatMap(({ unit }) => planned.get(unit.id) ?? []);
 }
 
-/** What the base declares; without one, what most of the targets proved, the greater where as many did. */
+/**
+ * Returns a role's version in the base revision. Without a base, it uses the version that most targets have, the higher
+ * on a tie.
+ */
 function versionBefore({ unit, cells }: UnitPlan, { baseState, observedState }: PlanSource): number | null {
   const declared = baseState === null ? undefined : declarationOf(unit.id, baseState)?.version;
   if (declared !== undefined || baseState !== null) return declared ?? null;
@@ -196,7 +205,7 @@ function nodeFacts(node: Node, { observedState, now, state, asked }: PlanSource)
   };
 }
 
-/** Over the whole fleet, since a class stands on all of its nodes; the concerned ones are known already. */
+/** Groups the healthy nodes of the whole fleet by class, reusing the facts already computed for target nodes. */
 function healthyByClass(source: PlanSource, nodes: readonly PlannedNode[]): Map<string, Set<string>> {
   const known = new Map(nodes.map((node) => [node.node, node]));
   const healthy = new Map<string, Set<string>>();
@@ -223,7 +232,7 @@ function worstRisk(units: readonly PlannedUnit[]): PlanDocument["worst_risk"] {
   return risks.includes("risky") ? "risky" : risks.length > 0 ? "safe" : "none";
 }
 
-/** RFC 3339, the newest over the fleet; null: nobody ever answered. */
+/** Returns the latest time (RFC 3339) at which any node answered, or null if none ever did. */
 function newestAnswer({ heartbeats }: ObservedState): string | null {
   let newest: string | null = null;
   for (const { observed_at } of heartbeats.values()) {

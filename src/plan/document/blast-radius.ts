@@ -3,15 +3,18 @@ import { resourceType } from "../../resources/index.ts";
 
 type Wave = PlannedUnit["waves"][number];
 
-/** Healthy nodes of a class, by name: up, read not long ago, and not known to be down. */
+/** The names of the healthy nodes in each class: those that answered recently and are not marked as down. */
 export type HealthyByClass = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** Waves with what restarts in each of them (DESIGN §6). */
+/** Annotates each wave with the services that restart in it. */
 export function wavesWithRestarts(waves: readonly (readonly string[])[], groups: readonly PlannedGroup[]): Wave[] {
   return waves.map((nodes) => ({ nodes: [...nodes], restarts: restartsIn(new Set(nodes), groups) }));
 }
 
-/** What can go wrong before anybody has seen a result: the nodes of the first wave, and what a whole class stands on. */
+/**
+ * Describes what a change can break before any result is known: the first wave's nodes, and classes that lose all
+ * healthy nodes in one wave.
+ */
 export function blastRadius(
   waves: readonly Wave[],
   groups: readonly PlannedGroup[],
@@ -42,7 +45,7 @@ function restartsIn(nodes: ReadonlySet<string>, groups: readonly PlannedGroup[])
   return [...found.values()].sort((a, b) => (`${a.unit} ${a.how}` < `${b.unit} ${b.how}` ? -1 : 1));
 }
 
-/** A class whose healthy nodes all stand in one wave, while something is interrupted there. */
+/** Finds the classes whose healthy nodes are all interrupted in this one wave. */
 function lastHealthy(
   wave: Wave,
   index: number,
@@ -63,7 +66,7 @@ function lastHealthy(
   });
 }
 
-/** Something that serves may be away meanwhile. */
+/** Returns whether a planned item may interrupt a running service. */
 function isInterrupting(item: PlannedItem): boolean {
   const how = resourceType(item.type).interrupts?.(item) ?? null;
   return how !== null && (how !== "stop" || item.basis !== "unknown");

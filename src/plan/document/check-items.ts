@@ -6,8 +6,8 @@ import { resourceType } from "../../resources/index.ts";
 import type { Conduct } from "../../units/contract.ts";
 
 /**
- * Items for the health checks and validators of a role that no other item shows, so that a reviewer sees each new or
- * changed one. `known` are the resources that the node has applied before.
+ * Returns items for a role's new or changed health checks and validators that no other item shows, so that reviewers
+ * see them. `known` are the resources already applied to the node.
  */
 export function checkItems(role: Conduct, known: readonly Declared[], items: readonly PlannedItem[]): PlannedItem[] {
   const shown = new Set([...known.flatMap(checksOf), ...items.flatMap(({ runs }) => runs)].map(({ text }) => text));

@@ -10,20 +10,19 @@ export type EscalationCode = (typeof ESCALATION_CODES)[number];
 
 export interface Escalation {
   readonly code: EscalationCode;
-  /** Empty: it is about whom or what the run trusts. */
+  /** The affected unit, or an empty string for a trust change. */
   readonly unit: string;
-  /** Names, sorted; empty: it is about the unit. */
+  /** The affected nodes, sorted. Empty if the escalation concerns the whole unit. */
   readonly nodes: readonly string[];
-  /** A resource, or the code of a trust change; empty: it is about the unit or its nodes. */
+  /** The resource or the code of a trust change. Empty if the escalation concerns the unit or its nodes. */
   readonly subject: string;
-  /** One line. */
+  /** A one-line description. */
   readonly text: string;
 }
 
 /**
- * What a fresh plan would do that nobody has reviewed (DESIGN §6): another unit, another node, something taken away, something
- * restarted. Whatever else moved is no reason to stop. A node that was reviewed for a unit may be attempted for it later too:
- * that it stays pending was said of the day of the review.
+ * Returns what a fresh plan would do beyond the reviewed one: new units or nodes, removals, restarts and trust changes.
+ * Other differences do not stop a run. A reviewed target counts as approved even if it was pending at review time.
  */
 export function escalations(reviewed: PlanDocument, fresh: PlanDocument): readonly Escalation[] {
   const known = new Map(reviewed.units.map((unit) => [unit.unit, unit]));
@@ -56,7 +55,10 @@ export function escalations(reviewed: PlanDocument, fresh: PlanDocument): readon
   return [...trustEscalations(reviewed, fresh), ...found, ...itemEscalations(reviewed, fresh)];
 }
 
-/** By what comes to be trusted: several merges at once may each have been reviewed from another state. */
+/**
+ * Returns unreviewed trust changes. Only new values are compared, because concurrent merges may have been reviewed
+ * against different bases.
+ */
 function trustEscalations(reviewed: PlanDocument, fresh: PlanDocument): Escalation[] {
   const keyOf = ({ code, subject, to }: TrustChange, node: string) => JSON.stringify([code, subject, to, node]);
   const keys = (change: TrustChange) =>
@@ -100,7 +102,7 @@ interface Grave {
   readonly key: string;
 }
 
-/** What an item takes away or interrupts; one item may be both. */
+/** Lists the removals and restarts that a planned item causes. One item may cause both. */
 function grave({ unit, node, item }: PlannedVisit): Grave[] {
   const { resource: subject, kind, verb, params } = item;
   const unavailable = kind === "remove" || verb === "stop" || (verb === "upgrade" && params.downgrade === true);

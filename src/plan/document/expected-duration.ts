@@ -10,7 +10,7 @@ import { attemptsOf } from "../fleet/attempts.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { turnsOf } from "../fleet/turns.ts";
 
-/** By unit: milliseconds that a node took, the median of all that are on record. */
+/** Returns the median time in milliseconds that each unit has taken per node. */
 export function nodeDurations({ rollouts }: ObservedState): ReadonlyMap<string, number> {
   const taken = new Map<string, number[]>();
   for (const [id, events] of rollouts) {
@@ -21,7 +21,10 @@ export function nodeDurations({ rollouts }: ObservedState): ReadonlyMap<string, 
   return new Map([...taken].flatMap(([unit, values]) => (values.length === 0 ? [] : [[unit, median(values)]])));
 }
 
-/** The turns of all waves, each as long as a node took before and at least its health wait. null: neither is known. */
+/**
+ * Estimates a rollout's duration from its number of batches. Each takes the recorded time per node, and at least the
+ * health wait. Returns null if neither is known.
+ */
 export function expectedDuration(
   plan: UnitPlan,
   groups: readonly PlannedGroup[],

@@ -4,7 +4,7 @@ import type { UnitNext } from "../fleet/fleet-plan.ts";
 
 type Told = Pick<Unit, "onFailure" | "repeats" | "rollback" | "confirmWaitMs">;
 
-/** What becomes of a node where the unit fails, said before the merge (DESIGN §1). */
+/** Describes for reviewers what happens to a node if the unit fails there. */
 export function describeFailurePolicy(
   unit: Told,
   next: UnitNext,
@@ -29,7 +29,7 @@ function plainWords(unit: Told, next: UnitNext, items: readonly PlannedItem[]): 
   return "the node is rolled back";
 }
 
-/** null: all of it can be taken back. */
+/** Returns why a change cannot be rolled back, or null if all of it can. */
 function lastingWords(unit: Told, next: UnitNext, items: readonly PlannedItem[]): string | null {
   if (!unit.repeats && unit.rollback === null) return "it names no rollback";
   if (unit.repeats && next.kind === "start" && next.because === "heal") return "it repairs what was changed there";

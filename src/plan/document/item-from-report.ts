@@ -8,7 +8,10 @@ import { detailOf, irreversibility, itemKind, readAndDiffered } from "./planned-
 
 const LEFT = "left so by the last change, which did not succeed";
 
-/** `now`: as it is declared. `halfway`: by a change that did not end. What an audit saw and a plan cannot work out by itself: the state of a service has causes that no report tells. */
+/**
+ * Builds a planned item from recorded drift that simulation cannot reproduce, such as the state of a service. `now` is
+ * the current declaration, and `halfway` means that an unfinished change caused the drift.
+ */
 export function itemFromReport(
   { role, resource, declared, action_to_apply, severity }: RecordedItem,
   now: Declared,

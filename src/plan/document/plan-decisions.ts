@@ -6,7 +6,7 @@ import {
 } from "../../model/document/plan-document.ts";
 import { isOverwriting, isPurging } from "./planned-item.ts";
 
-/** What a reader has to decide, the gravest first; of one kind in the order of the run (DESIGN §6). */
+/** Lists the risks that a reviewer must decide on, most serious first and otherwise in run order. */
 export function planDecisions(units: readonly PlannedUnit[], leaving: readonly LeavingNode[]): PlanDecision[] {
   const ofUnits = units.flatMap((unit) => [
     ...items(unit, "removes", ({ kind }) => kind === "remove", "will be removed"),
@@ -32,7 +32,7 @@ export function planDecisions(units: readonly PlannedUnit[], leaving: readonly L
     .map(({ decision }) => decision);
 }
 
-/** A node that the roster does not have any more, and what it had. */
+/** A node that was removed from the roster, with the units that were applied to it. */
 export interface LeavingNode {
   readonly node: string;
   readonly units: readonly string[];
@@ -53,7 +53,7 @@ function byWeight(a: Placed, b: Placed): number {
   return DECISION_CODES.indexOf(a.decision.code) - DECISION_CODES.indexOf(b.decision.code) || a.place - b.place;
 }
 
-/** One for each resource, with all nodes on which it is so. */
+/** Builds one decision for each matching resource, listing all nodes on which it matches. */
 function items(
   { unit, groups }: PlannedUnit,
   code: PlanDecision["code"],

@@ -2,18 +2,18 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { PlanDocument, PlannedItem } from "../../model/document/plan-document.ts";
 import { plannedVisits } from "./planned-visits.ts";
 
-/** What is another thing in a fresh plan than in the one that was reviewed. */
+/** One difference between the reviewed plan and a fresh plan. */
 export interface Moved {
   readonly code: "gone" | "new" | "changed";
   readonly unit: string;
   readonly node: string;
-  /** The resource's id. */
+  /** The name of the resource. */
   readonly subject: string;
-  /** `write → none`. */
+  /** The old and new action, such as `write → none`. */
   readonly text: string;
 }
 
-/** All that moved between two plans, whether it escalates or not, by unit, node and resource (DESIGN §6: reported). */
+/** Returns all differences between two plans, whether or not they escalate, sorted by unit, node and resource. */
 export function moved(reviewed: PlanDocument, fresh: PlanDocument): readonly Moved[] {
   const before = byPlace(reviewed);
   const after = byPlace(fresh);
@@ -37,7 +37,7 @@ function byPlace(document: PlanDocument) {
   );
 }
 
-/** How it is known, and what is quoted of a file, is not what is done. */
+/** Serializes what an item does, ignoring its basis, explanation and file diff. */
 function told({ basis: _basis, why: _why, content: _content, ...done }: PlannedItem): string {
   return stableJson(done);
 }

@@ -15,20 +15,20 @@ import type { DriftEntry } from "../drift/drift.ts";
 import { mayLockOut, serviceLoading } from "../drift/lockout.ts";
 import { whyIrreversible } from "../drift/rollback.ts";
 
-/** What is known of the node that an item is about. */
+/** The state of the node for which an item is planned. */
 export interface ItemGround {
   readonly basis: Basis;
   readonly facts: NodeFacts;
-  /** Everything that differs on the node. */
+  /** All drift entries of the node. */
   readonly entries: readonly DriftEntry[];
-  /** Something that the node proved says what this resource is about. */
+  /** Whether a version already applied to the node declared this resource. */
   readonly declaredBefore: boolean;
 }
 
-/** The verbs that run a resource's commands or its validator. */
+/** The actions that run a resource's commands or its validator. */
 const RUNNING_VERBS: ReadonlySet<Verb> = new Set(["run", "start", "write", "chmod", "chown"]);
 
-/** A drift entry as plans show it: without times, hashes of secrets and what was only imagined. */
+/** Converts a drift entry to a plan item, omitting timestamps, hashes of secrets and simulated values. */
 export function plannedItem(entry: DriftEntry, ground: ItemGround, content: PlannedContent | null): PlannedItem {
   const { role, finding } = entry;
   const resource = entry.resource.shown ?? entry.resource;
@@ -65,7 +65,7 @@ function rechecks(
   return later.length === 0 ? {} : { rechecks: later.map(shownName) };
 }
 
-/** The later resources of the role that have no item of their own. */
+/** Returns the role's later resources that have no drift of their own. */
 function unchangedAfter(
   { role, resource }: Pick<DriftEntry, "role" | "resource">,
   entries: readonly DriftEntry[],
@@ -81,7 +81,10 @@ function shownName(resource: Declared): string {
   return resourceName(spec, spec);
 }
 
-/** Asks the rollback planner, so that the plan cannot promise more than a run does. */
+/**
+ * Returns why an item cannot be rolled back, if so. It asks the rollback planner, so that a plan never promises more
+ * than a run does.
+ */
 export function irreversibility(
   { resource, finding, release }: Pick<DriftEntry, "resource" | "finding" | "release">,
   facts: NodeFacts,
@@ -97,7 +100,7 @@ export function detailOf({ spec }: Declared, finding: Finding): Pick<PlannedItem
   return detail === "" ? {} : { detail };
 }
 
-/** An archive or a checkout replaces files that later resources edit or remove. Only the node knows which it contains. */
+/** Notes that later resources are reapplied after an archive or checkout, which may overwrite their files. */
 function reappliedWords({ role, resource, finding }: DriftEntry, entries: readonly DriftEntry[]): string {
   if (finding.verb !== "write" || !resourceType(resource.spec.type).fillsPath?.(resource.spec)) return "";
   const names = unchangedAfter({ role, resource }, entries)
@@ -111,7 +114,7 @@ function loadingWords({ resource, finding }: DriftEntry): string {
   return service === undefined ? "" : `; ${service} loads it at once`;
 }
 
-/** Why nobody can tell whether there is anything to do at all; null: there is. */
+/** Returns why it is unknown whether an item is needed at all, or null if it is certain. */
 function guessAt({ finding, release }: DriftEntry, { basis, declaredBefore }: ItemGround): string | null {
   if (basis === "live" || basis === "audit" || release !== undefined) return null;
   const { verb, params } = finding;
@@ -125,7 +128,7 @@ function shownParams(params: Finding["params"]): Record<string, unknown> {
   return Object.fromEntries(Object.entries(params).filter(([, value]) => value !== SIMULATED_VERSION));
 }
 
-/** Exhaustive over the verbs of host-state §4. */
+/** Classifies a finding as a kind of plan item, such as `create` or `restart`. */
 export function itemKind(finding: Finding, type: ResourceTypeName, released: boolean): ItemKind {
   const { verb, severity, reasons, params } = finding;
   switch (verb) {
@@ -158,7 +161,7 @@ function isOnlyRestart({ params, reasons }: Finding): boolean {
   return due && reasons.every((reason) => DUE_REASONS.has(reason));
 }
 
-/** The resource itself stays, but what it contains is deleted. */
+/** Returns whether an item deletes the contents of a resource while keeping the resource itself. */
 export function isPurging({ params }: Pick<PlannedItem, "params">): boolean {
   return params.purges !== undefined;
 }
@@ -173,7 +176,7 @@ export function readAndDiffered(type: ResourceTypeName): string {
     : "changed on the node since the last run; will be overwritten";
 }
 
-/** One line, the same for nodes that are alike. */
+/** Explains an item in one line. The text is the same for equivalent nodes, so that they can be grouped. */
 function whyOf({ finding, release, resource }: DriftEntry, { basis, declaredBefore }: ItemGround): string {
   const { params, verb } = finding;
   if (typeof params.login === "string") return params.login;

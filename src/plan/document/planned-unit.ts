@@ -20,24 +20,24 @@ import { expectedDuration } from "./expected-duration.ts";
 import { describeFailurePolicy, rollsBackAutomatically } from "./failure-words.ts";
 import { unreadFiles } from "./unread-files.ts";
 
-/** What all units of one plan share. */
+/** The context shared by all units of one plan. */
 export interface UnitContext {
   readonly state: DesiredState;
   readonly baseState: DesiredState | null;
   readonly healthy: HealthyByClass;
   readonly availability: Availability;
-  /** By unit: the version that the base has; null: it has none of it. */
+  /** Returns a unit's version in the base revision, or null if the base lacks the unit. */
   readonly versionBefore: (plan: UnitPlan) => number | null;
-  /** By unit, then by node. */
+  /** The planned items, keyed by unit and then by node. */
   readonly items: ReadonlyMap<string, ReadonlyMap<string, readonly PlannedItem[]>>;
   readonly nodeDurations: ReadonlyMap<string, number>;
-  /** Milliseconds between scheduled runs; null: not known here. */
+  /** The interval between scheduled runs in milliseconds, or null if unknown. */
   readonly scheduleMs: number | null;
-  /** Units in the order of the run. */
+  /** The unit ids in run order. */
   readonly order: readonly string[];
-  /** By node: units that the run takes before. */
+  /** For each node, the units that the run applies earlier. */
   readonly before: ReadonlyMap<string, readonly string[]>;
-  /** By unit; those of which it is the same go to a node in one visit. */
+  /** A grouping key for each unit. Units with the same key are applied to a node in one visit. */
   readonly shared: ReadonlyMap<string, string | null>;
 }
 
@@ -119,13 +119,16 @@ function recheckNotes(groups: readonly PlannedGroup[]): readonly string[] {
   );
 }
 
-/** Of what happens once, the author's own step; of a state to keep, the one before it. */
+/** Describes how to roll a unit back: a parcel's own rollback step, or reverting a role to its previous version. */
 function rollbackOf({ repeats, rollback }: Unit, reverted: string): Pick<PlannedUnit["rollback"], "how" | "tier"> {
   if (repeats) return { how: rollback ?? `rollcall revert ${reverted}`, tier: "declared" };
   return rollback === null ? { how: "it names no rollback", tier: "none" } : { how: rollback.trim(), tier: "declared" };
 }
 
-/** A variable or a secret changes nodes while the role stays the same, so restoring the role would undo nothing. */
+/**
+ * Returns whether only a variable or a secret changed. Reverting the role would then undo nothing, so the commit must
+ * be reverted.
+ */
 function changesOnlyValues({ unit, cells }: UnitPlan, { baseState }: UnitContext): boolean {
   const isOutdated = cells.some((cell) => cell.state === "pending" && cell.reason === "other-digest");
   return isOutdated && baseState !== null && declarationOf(unit.id, baseState)?.digest === unit.digest;
@@ -133,14 +136,14 @@ function changesOnlyValues({ unit, cells }: UnitPlan, { baseState }: UnitContext
 
 export const NO_ITEMS: PlanCounts = { create: 0, change: 0, unknown: 0, remove: 0, restart: 0, keep: 0, obstacle: 0 };
 
-/** Each item once for each node. */
+/** Counts items by kind, once for each node. */
 function countItems(groups: readonly PlannedGroup[]): PlanCounts {
   const counts = { ...NO_ITEMS };
   for (const { nodes, items } of groups) for (const { kind } of items) counts[kind] += nodes.length;
   return counts;
 }
 
-/** Nodes of one class on which the very same is done, the most first. */
+/** Groups nodes of the same class that have identical items, largest group first. */
 function groupsOf(
   { unit }: UnitPlan,
   attempted: ReadonlySet<string>,
@@ -168,7 +171,7 @@ function groupsOf(
   return groups.sort((a, b) => b.nodes.length - a.nodes.length || compareText(a.nodes[0] ?? "", b.nodes[0] ?? ""));
 }
 
-/** Equal for items whose content differs only by the name or address of their node. */
+/** Normalizes an item, so that items differing only by their node's name or address compare as equal. */
 function comparable({ example, ...item }: PlannedItem): object {
   if (example === undefined) return item;
   const lines = JSON.stringify(item.content, (_, value: unknown) =>

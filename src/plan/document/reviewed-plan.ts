@@ -2,8 +2,8 @@ import type { PlanDocument, PlannedUnit } from "../../model/document/plan-docume
 import { isAccess } from "../../model/document/trust-change.ts";
 
 /**
- * What several reviews come to together (DESIGN §6): whatever stands in any of them was reviewed. `documents`: the newest
- * first, whose word counts where two say otherwise of one node. null: there is none.
+ * Merges several reviewed plans, so that anything in any of them counts as reviewed. `documents` are newest first, and
+ * the newest wins a conflict. Returns null if there are none.
  */
 export function unionOfReviews(documents: readonly PlanDocument[]): PlanDocument | null {
   const [first, ...others] = documents;
@@ -26,10 +26,7 @@ function together(newer: PlannedUnit, older: PlannedUnit): PlannedUnit {
   };
 }
 
-/**
- * As if somebody had seen which units go where, and none of what is done there, nor who gets access: what nobody reviewed is
- * measured by it.
- */
+/** Returns the baseline for an unreviewed change: the plan's units and targets, without any items or access changes. */
 export function unseen(fresh: PlanDocument): PlanDocument {
   return {
     ...fresh,

@@ -1,9 +1,9 @@
 import type { SimulatedFault } from "../../model/node/simulated-machine.ts";
 
-/** What goes wrong in a simulation (`plan --simulate`). */
+/** The faults to inject with `plan --simulate`. */
 export interface SimulatedFaults {
   readonly faults: readonly SimulatedFault[];
-  /** The controller dies once this wave of any rollout is through; null: it lives. Counted from 0. */
+  /** The zero-based wave after which the controller is killed, in any rollout. Null if it is never killed. */
   readonly killedAfterWave: number | null;
 }
 
@@ -11,8 +11,7 @@ export const FAULT_HINT =
   'write, separated by commas: "NODE fails", "NODE fails at RESOURCE", "NODE unreachable", "NODE slow", "NODE drops link", "controller killed after wave N"';
 
 /**
- * The small language of `--simulate`: phrases between commas, as {@link FAULT_HINT} lists them. Nothing at all is a simulation in
- * which all goes well.
+ * Parses the comma-separated phrases of `--simulate`, which {@link FAULT_HINT} lists. An empty string means no faults.
  */
 export function parseFaults(text: string, nodes: ReadonlySet<string>): SimulatedFaults | { readonly problem: string } {
   const faults: SimulatedFault[] = [];
@@ -21,7 +20,7 @@ export function parseFaults(text: string, nodes: ReadonlySet<string>): Simulated
     if (phrase === "") continue;
     const killed = /^controller killed after wave ([1-9]\d{0,3})$/.exec(phrase);
     if (killed !== null) {
-      // People count waves from 1.
+      // Users number waves from 1.
       killedAfterWave = Number(killed[1]) - 1;
       continue;
     }

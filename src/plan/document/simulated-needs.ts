@@ -9,14 +9,14 @@ import { directoriesAbove } from "../../resources/paths/unsafe-path.ts";
 import { putDirectories } from "../../simulation/files/file-operations.ts";
 import type { MemoryNode } from "../../simulation/memory-node.ts";
 
-/** A role, as far as it says what is on a machine. */
+/** The part of a role that declares resources. */
 interface Declarations {
   readonly resources: readonly Declared[];
 }
 
 /**
- * What a machine needs so that `before` (what it is taken to have proved) can be made so on it and `after` be compared with
- * it. Pure; see {@link SimulatedPrerequisites} for what is taken for granted.
+ * Computes what a simulated machine needs so that the `before` roles can be applied to it and the `after` roles
+ * compared with it. See {@link SimulatedPrerequisites}.
  */
 export function simulatedPrerequisites(
   { name, machineId }: Pick<SimulatedPrerequisites, "name" | "machineId">,
@@ -27,10 +27,10 @@ export function simulatedPrerequisites(
   const wanted = after.flatMap((role) => role.resources);
   const all = [...known, ...wanted];
   const claimed = new Set(known.flatMap(claimsOf));
-  /** Said to be gone by what comes, and nothing was said of it before. */
+  /** The resources that are now declared absent and were not declared before. */
   const leaving = wanted.filter((resource) => isToGo(resource) && !claimsOf(resource).some((one) => claimed.has(one)));
   const units = unitSources(before, after);
-  /** Not there before the role makes them. */
+  /** The accounts and groups that the roles create, which must not exist in advance. */
   const made = new Set(
     all.filter((one) => (provides(one.spec, "account") || provides(one.spec, "group")) && !isToGo(one)).map(nameOf),
   );
@@ -57,7 +57,7 @@ export function simulatedPrerequisites(
   };
 }
 
-/** Lets each type add what it takes for granted, and what it is going to remove. */
+/** Lets each resource type seed the simulated node with what it assumes to exist and what it will remove. */
 export function seedSimulation(
   node: MemoryNode,
   before: readonly Declarations[],
@@ -70,7 +70,7 @@ export function seedSimulation(
     const isLeaving = isToGo(resource) && !claimsOf(resource).some((claim) => claimed.has(claim));
     resourceType(resource.spec.type).seed?.(node, resource.spec, isLeaving);
   }
-  // What a role ships itself is not there before.
+  // Files that a role ships itself must not be assumed to exist already.
   for (const one of wanted) if (provides(one.spec, "file") && one.content !== null) node.assumed.delete(pathOf(one));
   const creator = wanted.findIndex(({ spec }) => resourceType(spec.type).hasSideEffects || provides(spec, "account"));
   for (const { spec } of known)
@@ -88,7 +88,10 @@ function directoryPaths(resources: readonly Declared[]): readonly string[] {
   return resources.filter(({ spec }) => provides(spec, "directory")).map(pathOf);
 }
 
-/** What a command `creates` is taken for a file, unless another resource treats it as a directory. */
+/**
+ * Assumes that the `creates` path of a command is a directory if another resource treats it as one. Otherwise it is a
+ * file.
+ */
 function assumeCreatedDirectories(node: MemoryNode, resources: readonly Declared[]): void {
   const created = createdPaths(resources);
   if (created.length === 0) return;
@@ -97,7 +100,9 @@ function assumeCreatedDirectories(node: MemoryNode, resources: readonly Declared
   for (const path of created) if (directories.has(path)) node.assumedDirectories.set(path, []);
 }
 
-/** An archive, a package or a command may create directories inside a declared one, which no simulation can know. */
+/**
+ * Assumes that missing parents inside a declared directory exist, since an archive, package or command may create them.
+ */
 function assumeParents(node: MemoryNode, resources: readonly Declared[], among: readonly Declared[]): void {
   const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
   for (const path of resources.filter((one) => !isToGo(one)).flatMap((one) => declaredPath(one) ?? [])) {
@@ -136,8 +141,8 @@ function packagesOf(
 }
 
 /**
- * Of everything that leads to a declared path, what nobody declares; and what is to be taken away as a folder. Where something
- * was proved, its folder stood, though only what comes declares it.
+ * Returns the directories that exist from the start: undeclared parents of declared paths, and directories that are to
+ * be removed. Parents of applied resources exist even if only the new version declares them.
  */
 function directoriesOf(
   known: readonly Declared[],
@@ -153,24 +158,24 @@ function undeclaredParents(resources: readonly Declared[], among: readonly Decla
   const declared = new Set([...directoryPaths(among), ...createdPaths(among)]);
   const paths = resources.flatMap(({ spec }) => ["path", "unit_file"].map((key) => field(spec, key)).filter(isText));
   const parents = paths.map(directoryOf).filter((directory) => !declared.has(directory));
-  // What stands in a declared folder is there only once that folder is.
+  // A directory inside a declared directory cannot exist before that one is created.
   return parents.filter((directory) => ![...declared].some((other) => directory.startsWith(`${other}/`)));
 }
 
 interface UnitSources {
   readonly own: readonly UnitName[];
-  /** By package. */
+  /** The systemd units that each package is assumed to install. */
   readonly packages: ReadonlyMap<string, readonly UnitName[]>;
 }
 
 /**
- * Who brings a unit: a declared file of it; else the package above it in its role that has its name, or the one nearest above;
- * else the machine itself. It is a guess, and only about what is not installed yet.
+ * Guesses where each systemd unit without a declared file comes from: an earlier package of the role with the same
+ * name, else the nearest earlier package, else the machine itself. This matters only for what is not installed yet.
  */
 function unitSources(before: readonly Declarations[], after: readonly Declarations[]): UnitSources {
   const filesOf = (roles: readonly Declarations[]) =>
     new Set(roles.flatMap((role) => role.resources.map(pathOf)).map(lastPart));
-  // A unit that was proved without a declared file had one already.
+  // A unit that was applied without a declared unit file must have had one already.
   const [proved, all] = [filesOf(before), filesOf([...before, ...after])];
   const packages = new Map<string, UnitName[]>();
   const own = new Map<string, UnitName>();
@@ -191,7 +196,7 @@ function unitSources(before: readonly Declarations[], after: readonly Declaratio
   return { own: [...own.values()], packages };
 }
 
-/** `a@b.service` may be read from `a@.service`. */
+/** Returns the possible file names of a systemd unit, since `a@b.service` may come from the template `a@.service`. */
 function fileNames(unit: string): readonly string[] {
   return [unit, unit.replace(/@.+(?=\.[a-z]+$)/, "@")];
 }
@@ -208,12 +213,12 @@ function nameOf({ spec }: Declared): string {
   return field(spec, "name") ?? "";
 }
 
-/** Of an account: they must be there before it. */
+/** Returns the supplementary groups of an account, which must exist before it is created. */
 function groupsOf({ spec }: Declared): readonly string[] {
   return "groups" in spec && Array.isArray(spec.groups) ? (spec.groups as readonly string[]) : [];
 }
 
-/** A scalar of a record, whatever its type is. */
+/** Reads a scalar field of a resource spec as a string, whatever the resource's type. */
 function field(record: object, key: string): string | undefined {
   const value = (record as Readonly<Record<string, unknown>>)[key];
   return value === undefined || typeof value === "object" ? undefined : String(value);
@@ -223,7 +228,7 @@ function isText(value: string | undefined): value is string {
   return value !== undefined;
 }
 
-/** Numbers need no account. */
+/** Returns false for a numeric id, which needs no account. */
 function isName(account: string): boolean {
   return !/^\d+$/.test(account);
 }

@@ -4,8 +4,8 @@ import { parseUnit } from "../../model/unit.ts";
 import { resourceType } from "../../resources/index.ts";
 
 /**
- * Services that go on with the configuration that they had: a file of theirs changes, by its name in /etc, and nothing restarts or
- * reloads them. A proof of the file alone says nothing of whether they accept it.
+ * Warns about services whose configuration file under /etc changes without a restart or reload. Verifying the file
+ * alone does not show that the service accepts it.
  */
 export function unreadFiles(unit: string, { roles }: DesiredState, groups: readonly PlannedGroup[]): readonly string[] {
   const items = groups.flatMap((group) => group.items);

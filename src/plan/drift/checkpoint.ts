@@ -9,9 +9,8 @@ import type { DriftEntry } from "./drift.ts";
 import { actedOn } from "./steps.ts";
 
 /**
- * A package or command may create or overwrite anything. A later resource that needed no step when the node was read
- * may need one afterwards, so the node is read again before it. Returns that resource and all that follow it, or
- * nothing if one pass is enough.
+ * Returns the resources that must wait until the node is read again, or none if one pass is enough. A package or
+ * command may overwrite anything, so a later resource that looked correct may need a step afterwards.
  */
 export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly Conduct[]): readonly Declared[] {
   const acted = new Set(actedOn(entries, roles).map(({ resource }) => resource));
@@ -26,7 +25,10 @@ export function afterCheckpoint(entries: readonly DriftEntry[], roles: readonly 
 
 const ANY_PATH = "*";
 
-/** Edits, archives and checkouts keep the attributes that they find, so they must see what was done to their path. */
+/**
+ * Returns the index of the first edit, archive or checkout whose path an earlier step changes, or -1. They preserve
+ * existing attributes, so they must see the result.
+ */
 function afterPathChange(resources: readonly Declared[], acted: ReadonlySet<Declared>): number {
   const changed: string[] = [];
 
@@ -36,7 +38,7 @@ function afterPathChange(resources: readonly Declared[], acted: ReadonlySet<Decl
     const dependsOnPath = editsPath === true || fillsPath?.(resource.spec) === true;
     if (dependsOnPath && changed.some((earlier) => earlier === ANY_PATH || isWithin(path ?? "", earlier))) return index;
     if (editsPath || !acted.has(resource)) continue;
-    // An account brings its home directory, and entries in several files of /etc.
+    // Creating an account also creates its home directory and changes several files in /etc.
     if (provides === "account") changed.push(ANY_PATH);
     else if (path !== null) changed.push(path);
   }
@@ -48,7 +50,7 @@ function afterSideEffects(resources: readonly Declared[], acted: ReadonlySet<Dec
     (one) => acted.has(one) && (resourceType(one.spec.type).hasSideEffects === true || movesKeyFiles(one)),
   );
   if (first === -1) return -1;
-  // Neighbours of one type stay together, so that adjacent packages remain one transaction.
+  // Keep adjacent resources of one type together, so that adjacent packages remain one transaction.
   const isInBatch = (index: number): boolean => {
     const end = resources.findIndex((one, at) => at > index && acted.has(one));
     return (
@@ -65,7 +67,9 @@ function afterSideEffects(resources: readonly Declared[], acted: ReadonlySet<Dec
   );
 }
 
-/** Later accounts get their keys where the new settings of sshd look for them. */
+/**
+ * Returns whether an sshd configuration sets `AuthorizedKeysFile`, which changes where later accounts need their keys.
+ */
 function movesKeyFiles(resource: Declared): boolean {
   const { content } = resource;
   if (content === null || content.size > TEXT_LIMIT || !declaredPath(resource)?.startsWith("/etc/ssh/sshd_config"))

@@ -5,27 +5,27 @@ import type { Declared } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import type { DriftEntry } from "./drift.ts";
 
-/** An item that changes the content of a file which people may see. */
+/** A drift item that changes the content of a file, for which a diff may be shown. */
 export interface ComparableContent {
   readonly role: string;
   readonly resource: string;
   readonly path: string;
-  /** null: the file is to go. */
+  /** The declared content, or null if the file is to be removed. */
   readonly declared: FileContent | null;
-  /** null: there is no file yet. */
+  /** The file on the node, or null if it does not exist yet. */
   readonly onNode: {
     readonly size: number;
-    /** Null when it was not asked. */
+    /** The file's hash, or null if it was not queried. */
     readonly sha256: string | null;
   } | null;
-  /** Why nobody is shown what the node has, in one line; null: nothing speaks against it so far. */
+  /** A one-line reason why the node's content must not be shown, or null if none is known yet. */
   readonly hidden: string | null;
 }
 
 /**
- * What `--diff` is about: items that write or remove a regular file. What only changes its mode or owner has no other content.
- * What git shows to everybody is never withheld: a line that looks like a secret must not hide the others (DESIGN §6).
- * `isImagined`: the node was made from git alone, so that this holds for what it has too.
+ * Selects the items that `--diff` covers: those that write or remove a regular file. Content from git is never
+ * withheld, since one secret-like line must not hide the rest from review. With `isSimulated`, the node's content also
+ * comes from git.
  */
 export function comparableContents(
   entries: readonly DriftEntry[],
@@ -41,7 +41,7 @@ export function comparableContents(
     const found = facts.paths.get(path)?.found ?? null;
     if (found !== null && found.type !== "file") return [];
     const declared = type.shownContent?.(resource, facts) ?? (finding.verb === "write" ? asInGit(resource) : null);
-    // The rest of an edited file is the node's, and may be secret. Only a simulated one is shown.
+    // The rest of an edited file belongs to the node and may be secret, so it is shown only for a simulated node.
     if (type.editsPath === true && !isSimulated) return editedPart(role.name, resource, path);
     const mayHoldSecrets = before.has(path) || canHoldSecrets(resource);
     return {
@@ -69,7 +69,7 @@ function whyHidden(mayHoldSecrets: boolean, mode: string, resource: Declared): s
   return mayHoldSecrets ? "it may hold secrets" : hiddenByMode(mode, resource);
 }
 
-/** With secrets by reference, also where the run knows them. */
+/** Returns a resource's content with placeholders for its secrets, even if the run knows their values. */
 function asInGit(resource: Declared): FileContent | null {
   const type = resourceType(resource.spec.type);
   if (type.secretRefs === undefined || type.bind === undefined) return resource.content;
@@ -77,13 +77,13 @@ function asInGit(resource: Declared): FileContent | null {
   return type.bind(resource, { secrets, scope: new Map() }).content;
 }
 
-/** Where this node got an environment file before, and now is to get something else. */
+/** Returns the paths at which rollcall wrote an environment file, which may still contain secrets. */
 function pathsWithSecrets({ owned }: NodeFacts): ReadonlySet<string> {
   const secret = owned.resources.filter(({ type }) => resourceType(type).secretRefs !== undefined);
   return new Set(secret.flatMap(({ removal }) => removal?.path ?? []));
 }
 
-/** As it is with keys and passwords: neither its group nor anybody else may read it, now or as declared. */
+/** Hides a file that only its owner can read, now or as declared, because such files usually hold keys or passwords. */
 function hiddenByMode(onNode: string, { spec }: Declared): string | null {
   const modes = [onNode, ...("mode" in spec ? [String(spec.mode)] : [])];
   const isPrivate = modes.some((mode) => (Number.parseInt(mode, 8) & 0o044) === 0);

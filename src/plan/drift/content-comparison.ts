@@ -3,28 +3,28 @@ import { withoutPrivateKeys } from "../../model/secret/private-keys.ts";
 import { secretInText } from "../../model/secret/secret-in-text.ts";
 import { unifiedDiff } from "./unified-diff.ts";
 
-/** The bytes of both sides; null: there is no file. */
+/** The two versions of a file to compare. A side is null if the file does not exist there. */
 export interface ContentSides {
   readonly path: string;
   readonly onNode: Uint8Array | null;
-  /** Why nobody is shown what the node has; null: nothing speaks against it so far. */
+  /** Why the node's content must not be shown, or null if no reason is known yet. */
   readonly hidden: string | null;
   readonly declared: Uint8Array | null;
 }
 
-/** What the two sides are called in a diff. */
+/** The labels of the two sides of a diff. */
 export interface SideLabels {
   readonly before: string;
   readonly after: string;
-  /** Both sides are from git, which shows them to everybody. */
+  /** Whether both sides come from git, so that neither needs to be hidden. */
   readonly isSimulated: boolean;
 }
 
 const NODE_AND_DECLARED: SideLabels = { before: "on the node", after: "declared", isSimulated: false };
 
 /**
- * What may be shown of two contents: a diff of texts, sizes of anything else. What was read from a node is left out where it
- * looks like a secret; what is declared never is.
+ * Compares two file versions, giving a diff for text and sizes for binary data. Content from a node is hidden if it
+ * looks like a secret, but declared content never is.
  */
 export function compareContents(
   { path, onNode, declared, hidden }: ContentSides,
@@ -48,7 +48,7 @@ export function compareContents(
 
 const BINARY = Symbol("binary");
 
-/** Text is UTF-8 without NUL; null stays null. */
+/** Decodes bytes as text, or returns `BINARY` if they contain NUL or invalid UTF-8. */
 function textOf(bytes: Uint8Array | null): string | null | typeof BINARY {
   if (bytes === null) return null;
   if (bytes.includes(0)) return BINARY;

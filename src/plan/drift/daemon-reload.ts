@@ -14,16 +14,15 @@ const UNIT_VERBS = new Set<NodeOperation["do"]>([
 ]);
 
 /**
- * Puts the daemon-reloads where they are due and nowhere else: once before the first unit verb after unit files were
- * written, so once a run as long as units follow their files (DESIGN §3.2). A reload that an earlier run still owes, that
- * the node itself or a resource asks for, comes with the first unit verb too.
+ * Inserts a `systemctl daemon-reload` before the first unit operation that follows a change to unit files. A reload
+ * that an earlier run, systemd or a resource requests is moved to the same place.
  */
 export function withDaemonReloads(steps: readonly Step[], facts: NodeFacts): Step[] {
   let due = facts.pending.size > 0 || [...facts.units.values()].some((unit) => unit.needDaemonReload);
   const users = new Set<string | null>([null]);
   const reloads = (): NodeOperation[] => [...users].map((user) => ({ do: "reload-daemon", user }) as const);
   const result = steps.map((step): Step => {
-    // A step that does nothing else is where it belongs: its failure is told by that name.
+    // Keep a step that only reloads the daemon in place, so that a failure is reported under its name.
     if (step.operations.length > 0 && step.operations.every((operation) => operation.do === "reload-daemon")) {
       due = false;
       return step;

@@ -2,7 +2,7 @@ import type { DriftItem } from "../../model/node/drift-item.ts";
 import type { Declared, Finding, Observed } from "../../resources/contract.ts";
 import { reportable } from "../../resources/marked-secrets.ts";
 
-/** The item that reports carry (host-state §4); `at` (RFC 3339) becomes `discovered_at`. */
+/** Builds the drift item for a report. `at` (RFC 3339) becomes `discovered_at`. */
 export function driftItem(of: {
   readonly host: string;
   readonly role: string;

@@ -11,47 +11,50 @@ import { driftItem } from "./drift-item.ts";
 import { needsOf, unlessInUse } from "./resource-needs.ts";
 import { withSecretHistory } from "./secret-history.ts";
 
-/** One resource that is not as declared: what the plan acts on, and the item that reports carry. */
+/** One resource that differs from its declaration, with the finding to act on and the item to report. */
 export interface DriftEntry {
   readonly role: Conduct;
   readonly resource: Declared;
   readonly finding: Finding;
   readonly item: DriftItem;
-  /** Of a resource that left desired state: its entry in the node's record, and whether it can be taken away yet. */
+  /**
+   * Set for a resource that is no longer declared: its entry in the node's managed list, and whether it can be removed
+   * yet.
+   */
   readonly release?: {
     readonly owned: OwnedResource;
     readonly ready: boolean;
-    /** Its removal is not rolled back. */
+    /** Whether the removal is permanent, so that a rollback does not restore the resource. */
     readonly isFinal: boolean;
   };
 }
 
-/** What every comparison of one node needs. */
+/** The inputs for comparing one node with its roles. */
 export interface NodeComparison {
   readonly host: string;
   readonly facts: NodeFacts;
-  /** Becomes `discovered_at`. */
+  /** The time of the comparison, which becomes `discovered_at`. */
   readonly at: Date;
-  /** All that the node has. */
+  /** All roles assigned to the node. */
   readonly everyRole: readonly Conduct[];
-  /** Names of the roles that no commit has changed since they were applied here. Absent: not known. */
+  /** The names of the roles that have not changed in git since they were applied to this node. Absent if unknown. */
   readonly appliedRoles?: ReadonlySet<string> | undefined;
 }
 
-/** What earlier resources are going to change: claims, and whether there is anything. */
+/** What earlier resources are about to change: their claims, and whether there is any change at all. */
 export interface Changes {
   readonly changing: ReadonlySet<string>;
   readonly earlierDrift: boolean;
 }
 
-/** `released`: what leaves the node before, so that who reads a file of it is told. */
+/** Returns the changes caused by removing released resources, so that services that read their files are restarted. */
 export function changesBy(released: readonly DriftEntry[]): Changes {
   return { changing: new Set(released.flatMap(leavingPaths)), earlierDrift: false };
 }
 
 /**
- * Compares resources of a node, in apply order, with what it answered (host-state §4). Pure: `before` is what was compared already
- * is going to change, and `changes` the same with these.
+ * Compares a node's resources with its facts, in apply order. `before` has the changes of resources compared earlier,
+ * and the returned `changes` add those found here.
  */
 export function compareNode(
   roles: readonly Conduct[],
@@ -102,7 +105,7 @@ export function compareNode(
   return { entries, changes: { changing, earlierDrift } };
 }
 
-/** A package that goes brings no units, so only paths count. */
+/** Returns the claims that removing a resource changes. Packages are ignored, since removing one installs no units. */
 function leavingPaths({ resource, release }: DriftEntry): readonly string[] {
   if (release?.ready !== true) return [];
   return [...pathsOf(resource).map((path) => `path:${path}`), ...noticeClaims(resource.spec)];

@@ -5,7 +5,10 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import { writtenPaths } from "../../shell/operations/index.ts";
 import { claimsOf } from "./ownership.ts";
 
-/** Paths, services and packages that decide who gets in (DESIGN §1): sshd, network, firewall, sudo, PAM, accounts and keys. */
+/**
+ * The paths, services and packages that control access to a node: sshd, network, firewall, sudo, PAM, accounts and
+ * keys.
+ */
 const CLAIMS = [
   /^path:\/etc\/(ssh|network|netplan|NetworkManager|systemd\/network|firewalld|ufw|iptables|nftables\.d|pam\.d|security|sudoers\.d)(\/|$)/,
   /^path:\/etc\/(nftables\.conf|hosts\.(allow|deny)|resolv\.conf|nsswitch\.conf|login\.defs|shells|passwd|group|shadow|sudoers)$/,
@@ -18,14 +21,14 @@ const CLAIMS = [
   /^package:(openssh-server|sudo|sudo-rs|pam|NetworkManager|fail2ban|ifupdown|netplan\.io|network-manager|nftables|iptables|iptables-persistent|firewalld|ufw|libpam-[^:]*|sssd)(:|$)/,
 ];
 
-/** May a change of it lock rollcall out? */
+/** Returns whether changing this resource could lock the controller out of the node. */
 export function mayLockOut(resource: Declared): boolean {
   const { spec } = resource;
   if (spec.confirm === true || resourceType(spec.type).mayLockOut?.(spec) === true) return true;
   return [...claimsOf(resource), `path:${declaredPath(resource)}`].some(controlsAccess);
 }
 
-/** `path:/etc/ssh/sshd_config`, `unit:ssh.service`, `package:sudo`. */
+/** Returns whether a claim such as `path:/etc/ssh/sshd_config` or `package:sudo` affects access to the node. */
 function controlsAccess(claim: string): boolean {
   return CLAIMS.some((own) => own.test(claim));
 }
@@ -36,7 +39,7 @@ const CHECKED = [
   ["nft", /^\/etc\/nftables\.conf$/],
 ] as const;
 
-/** What was written is checked by the program that reads it, before anything is restarted with it. */
+/** Returns operations that validate written sshd, sudo and nftables files before any service restarts with them. */
 export function checksOf(operations: readonly NodeOperation[]): readonly NodeOperation[] {
   const written = operations.flatMap((operation) => (operation.do === "remove-file" ? [] : writtenPaths(operation)));
   return written.flatMap((path) =>
@@ -44,7 +47,7 @@ export function checksOf(operations: readonly NodeOperation[]): readonly NodeOpe
   );
 }
 
-/** Services that decide who gets in and read these files only when told to. */
+/** The services that control access and load these files only on request. */
 const LOADED_BY = [
   [
     "sshd",
@@ -62,8 +65,8 @@ export function serviceLoading(path: string): string | undefined {
 }
 
 /**
- * Loads changed settings of sshd and firewalls after their last file. Otherwise the confirming connection would meet the
- * old settings, and the lockout would come with the next boot.
+ * Adds operations that load changed sshd and firewall settings after their last file is written. Otherwise the
+ * confirming connection would test the old settings, and a lockout would appear only at the next boot.
  */
 export function withConfigLoads(steps: readonly Step[]): readonly Step[] {
   const due = new Map<string, number>();
@@ -92,8 +95,8 @@ export function withConfigLoads(steps: readonly Step[]): readonly Step[] {
 }
 
 /**
- * firewalld dies of a malformed file, and systemctl returns before its rules are in force. So its files are checked and loaded before
- * such an operation, and another load after it waits for the rules.
+ * Returns whether an operation starts or reloads firewalld. It crashes on a malformed file, and systemctl returns
+ * before its rules apply, so its files are loaded before such an operation and again after it.
  */
 function loadsFirewalld(operation: NodeOperation): boolean {
   return (
@@ -104,7 +107,10 @@ function loadsFirewalld(operation: NodeOperation): boolean {
   );
 }
 
-/** A reload kills a socket-activated sshd. A restart keeps open sessions too. */
+/**
+ * Replaces a reload of sshd with a restart, because a reload kills a socket-activated sshd. Open sessions survive a
+ * restart.
+ */
 function withoutSshReload(operation: NodeOperation): NodeOperation {
   const isSshReload = operation.do === "reload-unit" && /^sshd?\.service$/.test(operation.unit.name);
   return isSshReload ? { ...operation, do: "restart-unit" } : operation;

@@ -9,24 +9,24 @@ import { isWatchedLogin, type OwnedReading, ownedResource, watchedLogin } from "
 
 type After = OwnedChange["after"];
 
-/** What a run is about to do, as far as the record of what is rollcall's is concerned. */
+/** The parts of a run's plan that affect the node's list of managed resources. */
 export interface OwnedPlan {
-  /** As read before the run's steps. */
+  /** The node's facts from before the run's steps. */
   readonly facts: NodeFacts;
   readonly reading: OwnedReading;
   readonly release: ReleaseDrift;
-  /** The drift that the run's steps are about, each with the last of them. */
+  /** The index of the last step for each drift entry that the run acts on. */
   readonly lastOf: ReadonlyMap<DriftEntry, number>;
-  /** All that the node has, in apply order. */
+  /** All roles of the node, in apply order. */
   readonly roles: readonly Conduct[];
-  /** Names of the roles that the run is about; null: all. */
+  /** The names of the selected roles, or null for all. */
   readonly only: ReadonlySet<string> | null;
 }
 
 /**
- * The record as a run leaves it. Recorded is what a step of an enforced role creates, and nothing that stood there before;
- * one whose step fails is not recorded anew, and stays where it already was. Before the first step stands everything that
- * may come to be there, so that nothing is lost when the run is cut off, or another one takes over (docs/decisions/011).
+ * Computes the update to a node's list of managed resources. Only resources that an enforced role successfully creates
+ * are added, never existing ones. All candidates are written before the first step, so an interrupted run loses none
+ * (docs/decisions/011).
  */
 export function ownedChange(plan: OwnedPlan): OwnedChange {
   const { reading, release } = plan;

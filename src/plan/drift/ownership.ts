@@ -5,17 +5,17 @@ import { canonicalPath } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 
-/** What the roles of a node say is theirs there, so that nobody takes it away (DESIGN §3.2: released items). */
+/** Looks up what a node's roles declare or need, to protect it from removal. */
 export interface DeclaredClaims {
-  /** The resource that declares what this one is about, whatever its id and its role. */
+  /** Returns the declared resource that manages the same thing as this one, regardless of id and role. */
   declaredBy(resource: Declared): Declared | undefined;
-  /** Something declared needs it to be there, although nothing declares it. */
+  /** Returns whether a declared resource depends on this undeclared one. */
   needs(resource: Declared): boolean;
-  /** Its directory removes whatever is not declared. */
+  /** Returns whether the resource is in a directory with `purge`, which removes everything undeclared. */
   purges(resource: Declared): boolean;
 }
 
-/** `roles`: all that the node has, not only those that a run is about. */
+/** Indexes the claims of a node's resources. Pass all of the node's roles, not only the selected ones. */
 export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
   const byClaim = new Map<string, Declared>();
   const needed = new Set<string>();
@@ -39,7 +39,7 @@ export function declaredClaims(roles: readonly Conduct[]): DeclaredClaims {
   };
 }
 
-/** Claims by which two records of one thing meet. */
+/** Returns a resource's normalized claims, which are equal for two resources that manage the same thing. */
 export function claimsOf({ spec }: Declared): readonly string[] {
   const claims = known.get(spec) ?? resourceType(spec.type).claims(spec).map(meetingPoint);
   known.set(spec, claims);
@@ -57,8 +57,8 @@ function unitFileOf({ spec }: Declared): readonly string[] {
 }
 
 /**
- * Folders that Debian has under two names, what a command creates, and a package of one architecture and of any: in doubt it
- * is one thing, since what is taken for another one would be removed.
+ * Normalizes a claim across Debian's directory aliases, `creates` paths and package architectures. It errs toward
+ * treating two things as one, because a mismatch would remove a declared resource.
  */
 function meetingPoint(claim: string): string {
   return claim

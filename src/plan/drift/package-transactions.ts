@@ -1,9 +1,9 @@
 import type { NodeOperation, PackageChange, Step } from "../../model/node/node-operation.ts";
 
 /**
- * Joins the package changes of adjacent steps into one transaction, because packages that depend on each other's exact
- * version can only move together. The first step runs it, with whatever the others do before their own change. Step
- * numbers stay the same.
+ * Joins the package changes of adjacent steps into one transaction, because packages with exact version dependencies
+ * can only change together. The first step runs it, after the preparations of all the steps. Step indexes do not
+ * change.
  */
 export function withPackageTransactions(steps: readonly Step[]): readonly Step[] {
   const groups: Step[][] = [];
@@ -19,7 +19,10 @@ function isPackageChange(operation: NodeOperation): operation is PackageChange {
   return operation.do === "install-package" || operation.do === "remove-package";
 }
 
-/** Whether recommended packages are installed is an option of the whole transaction. */
+/**
+ * Returns whether two steps can share a transaction. They must agree on `recommends`, which applies to the whole
+ * transaction.
+ */
 function canJoin(first: Step, next: Step): boolean {
   const [one, other] = [first, next].map(({ operations }) => operations.find(isPackageChange));
   const recommends = (change: PackageChange): unknown => ("recommends" in change ? change.recommends : undefined);

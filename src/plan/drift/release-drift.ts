@@ -11,30 +11,32 @@ import { claimsOf } from "./ownership.ts";
 import { isDeclaredUnderOtherName, type OwnedEntry } from "./released.ts";
 import { needsOf, unlessInUse } from "./resource-needs.ts";
 
-/** What is to be known of a fleet to judge what a node's roles have released. */
+/** The context for deciding what happens to a node's released resources. */
 export interface ReleaseScope {
   readonly host: string;
-  /** All that the node has. */
+  /** All roles of the node. */
   readonly roles: readonly Conduct[];
-  /** Every manifest of the repository: a role that only reports takes nothing away. */
+  /** Every manifest in the repository. They are needed because a role in observe mode never removes anything. */
   readonly manifests: ReadonlyMap<string, Conduct>;
-  /** Names of the roles that the run is about; null: all. */
+  /** The names of the selected roles, or null for all. */
   readonly only: ReadonlySet<string> | null;
 }
 
 export interface ReleaseDrift {
-  /** What reports show, in the order in which it is taken away: the reverse of apply. */
+  /** The drift entries of released resources, in removal order, which is the reverse of apply order. */
   readonly entries: readonly DriftEntry[];
-  /** Leaves the record with the next apply: it is kept and was shown, or there is nothing left of it. */
+  /**
+   * The entries that the next apply drops from the node's managed list, because the resource is kept or already gone.
+   */
   readonly settled: readonly OwnedResource[];
 }
 
 const REMOVALS = new Set<Verb>(["remove", "stop", "disable"]);
 
 /**
- * What becomes of released resources (DESIGN §3.2): kept, unless their role said `on_release: remove`. Kept ones
- * are a `warn` that an apply takes out of the record, since the node is then no longer rollcall's in that. What is to go
- * and cannot is a `warn` too, which stays until it can.
+ * Decides what happens to resources that are no longer declared. They are kept unless their role has `on_release:
+ * remove`. A kept resource is a warning until the next apply stops tracking it. One that cannot be removed yet stays a
+ * warning.
  */
 export function releaseDrift(
   released: readonly OwnedEntry[],
@@ -44,7 +46,7 @@ export function releaseDrift(
 ): ReleaseDrift {
   const entries: DriftEntry[] = [];
   const settled: OwnedResource[] = [];
-  /** By role: another one may keep what it has, and go later. */
+  /** The claims being removed, tracked per role because another role may keep its resources or be released later. */
   const changingOf = new Map<string, Set<string>>();
   const kept = keptClaims(released, scope);
   const inScope = released.filter(({ owned }) => scope.only === null || scope.only.has(owned.role));
@@ -62,7 +64,9 @@ export function releaseDrift(
   return { entries, settled };
 }
 
-/** A login stays in the node's record, and so in every report, until it is gone. */
+/**
+ * Returns whether to stop tracking a released resource. An account that can still log in stays tracked and reported.
+ */
 function isSettled(finding: Finding | null, gone: Declared | null, fated: Fate): boolean {
   if (finding === null) return true;
   return fated !== "observe" && (fated === "keep" || gone === null) && finding.params.login === undefined;
@@ -100,14 +104,19 @@ function entryOf(
   return { role, resource, finding, item, release: { owned, ready, isFinal: !isReworded(resource, scope) } };
 }
 
-/** Rewording a line releases the old one, but that is an ordinary change of a file that the role still edits. */
+/**
+ * Returns whether a released line belongs to a file that its role still edits. That is an ordinary change rather than a
+ * removal.
+ */
 function isReworded(gone: Declared, { roles }: ReleaseScope): boolean {
   const editsFile = (one: Declared): boolean =>
     resourceType(one.spec.type).editsPath === true && declaredPath(one) === declaredPath(gone);
   return editsFile(gone) && roles.some(({ name, resources }) => name === gone.role && resources.some(editsFile));
 }
 
-/** Two roles may have had the same thing, and only one of them lets go of it. */
+/**
+ * Returns the claims of released resources that are kept, since two roles may share a resource that only one removes.
+ */
 function keptClaims(released: readonly OwnedEntry[], scope: ReleaseScope): ReadonlySet<string> {
   const kept = released.filter(({ owned }) => fate(owned, scope) !== "remove");
   return new Set(kept.flatMap(({ gone }) => (gone === null ? [] : claimsOf(gone))));
@@ -123,7 +132,10 @@ function isKeptElsewhere({ owned, gone }: OwnedEntry, scope: ReleaseScope, kept:
   return gone !== null && fate(owned, scope) === "remove" && claimsOf(gone).some((claim) => kept.has(claim));
 }
 
-/** `observe`: its role only reports, so that it neither goes nor leaves the record. */
+/**
+ * What happens to a released resource. `observe` means that its role only reports, so it is neither removed nor
+ * untracked.
+ */
 type Fate = OnRelease | "observe";
 
 function fate({ role, on_release }: OwnedResource, { manifests }: ReleaseScope): Fate {
@@ -151,7 +163,10 @@ function difference(
   return unlessInUse(resourceType(gone.spec.type).compare(gone, facts, context), gone, facts, needs);
 }
 
-/** A directory that this run empties is judged again once it is empty: it may hold what is not ours. */
+/**
+ * Returns whether a resource can be removed right now. A directory is rechecked after it is emptied, since it may hold
+ * unmanaged files.
+ */
 function isReady(gone: Declared, scope: ReleaseScope, facts: NodeFacts): boolean {
   const alone = difference(gone, scope, facts, new Set());
   return alone !== null && REMOVALS.has(alone.verb);
@@ -161,13 +176,13 @@ function removed(found: Finding): Finding {
   return { ...found, reasons: ["released", ...found.reasons], params: { ...found.params, on_release: "remove" } };
 }
 
-/** Why it cannot go is of interest only where it was to go. */
+/** Builds the warning for a released resource that stays. Obstacles are listed only if it was meant to be removed. */
 function left(obstacles: readonly string[], fated: Fate): Finding {
   const reasons = fated === "remove" ? obstacles : fated === "observe" ? ["observed-only"] : [];
   return { verb: "noop", severity: "warn", reasons: ["released", ...reasons], params: { on_release: fated } };
 }
 
-/** Stands for a role whose manifest is gone. */
+/** Returns a placeholder for a role whose manifest was deleted. */
 function missingRole(name: string): Conduct {
   return { name, requires: [], mode: "enforce", onRelease: "keep", resources: [] };
 }

@@ -6,30 +6,30 @@ import { resourceType } from "../../resources/index.ts";
 import type { Conduct } from "../../units/contract.ts";
 import { type DeclaredClaims, declaredClaims } from "./ownership.ts";
 
-/** An entry of a record of what is rollcall's, once it is understood. */
+/** A validated entry from a node's list of managed resources. */
 export interface OwnedEntry {
   readonly owned: OwnedResource;
-  /** The resource as one that is to be gone; null: it cannot be taken away. */
+  /** A declaration of the resource as absent, or null if it cannot be removed. */
   readonly gone: Declared | null;
-  /** The `purge` of its directory removes it. */
+  /** Set if the resource's directory has `purge`, which removes it. */
   readonly isPurged?: true;
 }
 
-/** A record beside the roles of its node: whose each entry is now. */
+/** A node's managed resources, classified against its current roles. */
 export interface OwnedReading {
-  /** No role of the node declares it any more (DESIGN §3.2), in the order of the record. */
+  /** The entries that no role of the node declares any more, in stored order. */
   readonly released: readonly OwnedEntry[];
-  /** Declared, by this resource. */
+  /** The entries that are still declared, each with the resource that declares it. */
   readonly declared: readonly { readonly entry: OwnedEntry; readonly by: Declared }[];
-  /** Not declared, and something declared needs it: a folder of declared files. */
+  /** The undeclared entries that a declared resource needs, such as the directory of a declared file. */
   readonly needed: readonly OwnedEntry[];
-  /** Nothing that a record of ours could say. */
+  /** The number of invalid entries. */
   readonly rejected: number;
 }
 
 /**
- * What left desired state (DESIGN §3.2). Pure: `owned` is a record from wherever one is kept, and is not believed; `roles`
- * are all that the node has now. What moved from one role to another, or changed its id, is still declared.
+ * Classifies a node's managed resources as released, declared or needed. `owned` is untrusted, and `roles` are all of
+ * the node's roles. A resource that moved to another role or changed its id is still declared.
  */
 export function releasedItems(owned: readonly OwnedResource[], roles: readonly Conduct[]): OwnedReading {
   const known = readings.get(roles) ?? { names: namesOf(roles) };
@@ -38,13 +38,13 @@ export function releasedItems(owned: readonly OwnedResource[], roles: readonly C
   return reading;
 }
 
-/** What is declared on a node, by what it claims and by its id. */
+/** The resources declared for a node, indexed by claim and by id. */
 interface Names {
   readonly claims: DeclaredClaims;
   readonly byId: ReadonlyMap<string, Declared>;
 }
 
-/** A visit asks several times, of the same lists. */
+/** Caches the classification, because a visit requests it several times with the same lists. */
 const readings = new WeakMap<
   readonly Conduct[],
   { readonly names: Names; readonly owned?: readonly OwnedResource[]; readonly reading?: OwnedReading }
@@ -76,14 +76,14 @@ function readOwned(owned: readonly OwnedResource[], { claims, byId }: Names): Ow
   return { released, declared, needed, rejected };
 }
 
-/** What has to be asked of the node to know what became of them. */
+/** Returns the queries needed to read the current state of released resources. */
 export function releaseQueries(released: readonly OwnedEntry[]): NodeQueries {
   return mergeQueries(
     released.flatMap(({ gone }) => (gone === null ? [] : resourceType(gone.spec.type).queries(gone.spec))),
   );
 }
 
-/** How a resource stands in a record, should it be rollcall's; null: nothing of it is there to be owned. */
+/** Returns a resource's entry for the node's managed list, or null if it leaves nothing on the node to manage. */
 export function ownedResource({ spec }: Declared, role: Pick<Conduct, "name" | "onRelease">): OwnedResource | null {
   const known = owning.get(spec);
   if (known?.role === role.name && known.on_release === role.onRelease) return known;
@@ -96,7 +96,10 @@ export function ownedResource({ spec }: Declared, role: Pick<Conduct, "name" | "
   return owned;
 }
 
-/** A removal restarts and reloads what a change would. The node's record holds only text, so the lists are joined there. */
+/**
+ * Converts a resource's `restarts` and `reloads` lists, which also apply to its removal. The node stores them as joined
+ * strings.
+ */
 function mapNotices<From, To>(
   { restarts, reloads }: { readonly restarts?: From | undefined; readonly reloads?: From | undefined },
   convert: (units: From) => To,
@@ -108,8 +111,8 @@ function mapNotices<From, To>(
 const WATCHED = "login:";
 
 /**
- * The entry for a login that rollcall manages but did not create. It has no removal, so no release of rollcall ever
- * deletes the account. It only makes the login known once it is no longer declared.
+ * Returns the entry for a login account that rollcall manages but did not create. It has no removal, so the account is
+ * never deleted; it only lets rollcall warn once the account is undeclared.
  */
 export function watchedLogin({ spec }: Declared, own: OwnedResource, facts: NodeFacts): OwnedResource | null {
   const type = resourceType(spec.type);
@@ -123,14 +126,11 @@ export function isWatchedLogin({ id, type, removal, on_release }: OwnedResource)
   return isMarked && resourceType(type).admitsLogin !== undefined;
 }
 
-/** One value for one record, so that what it says is understood once. */
+/** Caches one entry per resource spec, so that each is validated only once. */
 const owning = new WeakMap<ResourceSpec, OwnedResource>();
 const understood = new WeakMap<OwnedResource, OwnedEntry | null>();
 
-/**
- * A unit may be declared under another of its names than it was, which only the node knows: then it is not the released one
- * that is to be stopped.
- */
+/** Returns whether a released systemd unit is still declared under an alias, in which case it must not be stopped. */
 export function isDeclaredUnderOtherName(gone: Declared, roles: readonly Conduct[], facts: NodeFacts): boolean {
   const own = unitIds(gone, facts);
   return roles.some((role) =>
@@ -150,8 +150,8 @@ function unitIds({ spec }: Declared, facts: NodeFacts): readonly string[] {
 }
 
 /**
- * The record comes from a node: only what the type's own schema and rules would admit, and only what says that a thing is to
- * be gone, is ever acted on. Neither a file to write nor a command to run can come that way.
+ * Validates an untrusted entry from a node. It must pass the type's schema and declare something absent, so that a node
+ * cannot inject a file to write or a command to run.
  */
 function understand(owned: OwnedResource): OwnedEntry | null {
   const known = understood.get(owned);

@@ -4,7 +4,7 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Conduct } from "../../units/contract.ts";
 import type { DriftEntry } from "./drift.ts";
 
-/** The role and, transitively, what it requires, of the roles that the node has. */
+/** Returns the names of a role and all that it transitively requires, limited to the node's roles. */
 export function requirementsOf(role: Conduct, roles: readonly Conduct[]): string[] {
   const byName = new Map(roles.map((other) => [other.name, other]));
   const needed = new Set<string>();
@@ -18,15 +18,15 @@ export function requirementsOf(role: Conduct, roles: readonly Conduct[]): string
   return [...needed];
 }
 
-/** A role that is not acted on because of one that it requires (DESIGN §3.2). */
+/** A role that is not applied because of a role that it requires. */
 export interface BlockedRole {
   readonly role: string;
   readonly because: string;
-  /** `failed`: it has what cannot be made as declared · `observed`: it differs, and its `mode` forbids to act on it. */
+  /** `failed` if the required role has an error, or `observed` if it has drift but is in observe mode. */
   readonly why: "failed" | "observed";
 }
 
-/** An error that keeps its whole unit from being begun. */
+/** Returns whether an entry is an error that prevents its whole unit from starting. */
 export function isGuarding({ resource, finding, release }: DriftEntry): boolean {
   return (
     release === undefined &&
@@ -36,8 +36,8 @@ export function isGuarding({ resource, finding, release }: DriftEntry): boolean 
 }
 
 /**
- * Edits that cannot be made, such as one with an ambiguous `match`. Their roles are not begun, because later steps
- * would run against the unedited file. An earlier step that may change that file gets its chance first.
+ * Returns the file edits that cannot be made, such as one with an ambiguous `match`. Their roles do not start, because
+ * later steps would run against the unedited file. An edit is exempt if an earlier step may still change that file.
  */
 export function impossibleEdits(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   return entries.filter(({ resource, finding, release }, index) => {
@@ -53,8 +53,8 @@ function mayChange({ resource, finding }: DriftEntry, path: string | null): bool
 }
 
 /**
- * Roles that are not begun at all, because what they require will not be there. A role that is only observed is good
- * enough as long as it is as declared: that is how a fleet is taken in, a role at a time.
+ * Returns the roles that cannot start because a requirement is unmet. A role in observe mode satisfies a requirement if
+ * it has no drift, which allows adopting a fleet one role at a time.
  */
 export function blockedRoles(roles: readonly Conduct[], entries: readonly DriftEntry[]): readonly BlockedRole[] {
   const unmet = new Map<string, BlockedRole["why"]>();

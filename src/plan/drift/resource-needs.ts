@@ -5,7 +5,9 @@ import { pathInside } from "../../resources/paths/canonical-path.ts";
 import { declaredPath, isDeclaredPresent } from "../../resources/paths/declared-path.ts";
 import { unsatisfiable } from "../../resources/unsatisfiable.ts";
 
-/** Returns a function that lists what these resources declare or depend on. Few comparisons ask, so it is lazy. */
+/**
+ * Returns a function that lists what these resources declare or depend on. It is lazy because few comparisons need it.
+ */
 export function needsOf(resources: readonly Declared[], facts: NodeFacts): () => readonly Need[] {
   let needs: readonly Need[] | undefined;
   return () => {
@@ -34,7 +36,7 @@ function ownNeeds(by: Declared, facts: NodeFacts): readonly Need[] {
   ];
 }
 
-/** Refuses a removal that would take something which another resource declares or needs. */
+/** Replaces a removal with an error if another resource declares or needs what would be removed. */
 export function unlessInUse(
   finding: Finding | null,
   resource: Declared,
@@ -62,7 +64,7 @@ function isTaken({ kind, name, by }: Need, removed: Declared, facts: NodeFacts):
   return resourceType(spec.type).sparesNeeded?.(spec) !== true;
 }
 
-/** Whether the path is the target of a link or the shell of an account. */
+/** Returns whether the path is the target of a link or the shell of an account. */
 function pointsTo(path: string, resource: Declared): boolean {
   const { spec } = resource;
   return "target" in spec ? declaredPath(resource) !== path : Reflect.get(spec, "shell") === path;

@@ -10,11 +10,14 @@ import type { Unit } from "../../units/contract.ts";
 import { LEAVING } from "./steps.ts";
 
 interface RollbackPlan extends Pick<UnitRollback, "operations" | "keep"> {
-  /** Resources that nothing takes back, each with the reason: then the rest stays too, unless it is guarded. */
+  /**
+   * The resources that cannot be rolled back, with reasons. If there are any, nothing is rolled back unless the change
+   * is guarded.
+   */
   readonly lasting: readonly { readonly resource: string; readonly why: string }[];
 }
 
-/** From what will be done and what was found, the operations that restore it. */
+/** Computes the operations that restore the node's current state after these steps. */
 function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
   const found: (RollbackStep & { readonly step: number })[] = [];
   const lasting = new Map<string, string>();
@@ -42,32 +45,35 @@ function undoOf(steps: readonly Step[], facts: NodeFacts): RollbackPlan {
   };
 }
 
-/** Why a change with these actions cannot be rolled back, as the predicate of a sentence; null if it can. */
+/** Returns why these actions cannot be rolled back, as a phrase such as "runs a command", or null if they can. */
 export function whyIrreversible(actions: readonly Action[], facts: NodeFacts): string | null {
   const operations = actions.flatMap((action) => (action.undo === null ? action.operations : []));
   return operations.map((operation) => inverse(operation, facts)).find((back) => typeof back === "string") ?? null;
 }
 
-/** What of a unit decides how a visit for it is taken back. */
+/** The settings that decide how a unit's visit is rolled back. */
 interface UndoPolicy {
   readonly unit: Pick<Unit, "id" | "onFailure" | "confirmWaitMs" | "reversible">;
-  /** Of this target: what it is asked to be. */
+  /** The digest that is being applied to this node. */
   readonly digest: string;
-  /** How its last visit ended, before this one began. */
+  /** The result of the unit's previous visit to the node. */
   readonly earlier: Pick<Marker, "result" | "digest"> | undefined;
 }
 
-/** An upgrade whose run has died in the middle is taken back by its node after so many milliseconds: its service may be down. */
+/**
+ * The milliseconds after which a node rolls back an upgrade whose run died. It is short because the service may be
+ * down.
+ */
 const DEAD_RUN_MS = 5000;
 
-/** null: this visit cannot be taken back, and the node is left as it is. */
+/** Plans the rollback of a visit, or returns null if it cannot be rolled back. */
 export function planRollback(
   steps: readonly Step[],
   facts: NodeFacts,
   { unit, digest, earlier }: UndoPolicy,
 ): UnitRollback | null {
   const { operations, keep, lasting } = undoOf(steps, facts);
-  // Neither repaired drift nor a resource that is no longer declared should come back.
+  // A rollback must restore neither repaired drift nor a resource that is no longer declared.
   const isHeal = earlier?.result === "converged" && earlier.digest === digest;
   const isWhole = lasting.length === 0 && !isHeal && !steps.some(({ role }) => role.startsWith(LEAVING));
   const isGuarded = steps.some(({ confirm }) => confirm === true);

@@ -13,15 +13,15 @@ import type { Declared, Finding } from "../../resources/contract.ts";
 import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 
-// Observed state may hold no hash of a secret, so the node keeps them: one root-only file for each path or command with
-// secrets, written and rolled back together with it. It tells a rotation from an edit on the node, and a new value from
-// an earlier one.
+// Observed state must not contain hashes of secrets, so each node keeps them in one root-only file per path or command,
+// written and rolled back together with it. This history distinguishes a rotation from a manual edit, and a new value
+// from an old one.
 
 interface History {
   readonly v: 1;
-  /** By resource and reference: short hashes of the values that it was given, the current one last. */
+  /** Short hashes of the values received, oldest first, keyed by resource and secret reference. */
   readonly values: Readonly<Record<string, readonly string[]>>;
-  /** The hash of the file as it was before it had a history. */
+  /** The hash of the file from before its history began. */
   readonly before: string | null;
 }
 
@@ -73,7 +73,7 @@ function currentValues(resource: Declared, facts: NodeFacts): { reference: strin
   });
 }
 
-/** Says which secrets are the cause of a difference, and refuses one that would return to an earlier value. */
+/** Adds the rotated secrets to a finding, or turns it into an error if a secret would revert to an earlier value. */
 export function withSecretHistory(finding: Finding | null, resource: Declared, facts: NodeFacts): Finding | null {
   const history =
     finding === null || finding.verb === "noop" || resource.secrets === undefined ? null : readHistory(resource, facts);
@@ -86,7 +86,7 @@ export function withSecretHistory(finding: Finding | null, resource: Declared, f
   const stale = changed
     .filter(({ key, hash }) => isOriginal || history.values[key]?.includes(hash))
     .map(({ reference }) => reference)
-    // A secret of the repository changes by a reviewed commit.
+    // A secret stored in the repository may revert, because it changes only through a reviewed commit.
     .filter(
       (reference) => reference === withoutRevision(reference) && resource.secrets?.mayRestore?.(reference) !== true,
     );
@@ -99,7 +99,10 @@ export function withSecretHistory(finding: Finding | null, resource: Declared, f
   };
 }
 
-/** The write that notes the values which a resource is given. `siblings` that edit the same file share its history. */
+/**
+ * Returns the operation that records a resource's secret values in its history. `siblings` that edit the same file
+ * share one history.
+ */
 export function historyOperations(
   resource: Declared,
   siblings: readonly Declared[],

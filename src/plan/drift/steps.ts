@@ -13,19 +13,19 @@ import { withPackageTransactions } from "./package-transactions.ts";
 import { blockedRoles, impossibleEdits, isGuarding, requirementsOf } from "./requirements.ts";
 import { historyOperations } from "./secret-history.ts";
 
-/** Before the name of a role, in steps that let go of what it left. */
+/** The prefix of the role name in steps that remove released resources. */
 export const LEAVING = "released:";
 
 export interface PlannedSteps {
   readonly steps: readonly Step[];
-  /** The last step of each entry that is acted on: once it is done, all of them are. */
+  /** The index of the last step of each entry that is acted on. Once that step is done, the entry is complete. */
   readonly lastOf: ReadonlyMap<DriftEntry, number>;
 }
 
 /**
- * The steps that make a node as declared, one per action of {@link actedOn}, in order (host-state §4). Before an effect that
- * makes a unit's restart due stands the record of it, so that a run killed in between loses no restart. What is released
- * goes first, since what comes in its place may need its port or its name; when it cannot go, no role has failed.
+ * Converts drift entries to ordered steps. A pending restart is recorded before the operation that triggers it, so that
+ * a killed run loses none. Released resources are removed first, since their replacements may need the same port or
+ * name; a failed removal fails no role.
  */
 export function stepsFor(entries: readonly DriftEntry[], roles: readonly Conduct[], facts: NodeFacts): PlannedSteps {
   const pending = new PendingNotes(roles, facts);
@@ -42,7 +42,7 @@ export function stepsFor(entries: readonly DriftEntry[], roles: readonly Conduct
   return { steps: withDaemonReloads(withConfigLoads(withPackageTransactions(steps)), facts), lastOf };
 }
 
-/** An edit of a file builds on what earlier steps of the same run have made of it. */
+/** Updates the facts after a file write, so that later edits of that file build on the new content. */
 function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
   if (operation.do !== "write-file" || !facts.texts.has(operation.path) || operation.content.size > TEXT_LIMIT)
     return facts;
@@ -66,7 +66,10 @@ function afterWriting(facts: NodeFacts, operation: NodeOperation): NodeFacts {
   };
 }
 
-/** Of neighbours that are independent first what each has first, so that sixty of them cost little more than one: files, then services. */
+/**
+ * Interleaves adjacent independent roles, such as all files and then all services, so that sixty take little longer
+ * than one.
+ */
 function sideBySide(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   const isLoose = ({ role, release }: DriftEntry) => role.independent === true && release === undefined;
   const from = entries.findIndex(isLoose);
@@ -78,7 +81,10 @@ function sideBySide(entries: readonly DriftEntry[]): readonly DriftEntry[] {
   return [...entries.slice(0, from), ...turns, ...entries.slice(to)];
 }
 
-/** How often its role has gone over to something else by then; all that lies at a path is alike. */
+/**
+ * Returns how often the resource type changes within a role up to this resource. All resources with a path count as one
+ * type.
+ */
 function turnOf({ role, resource }: DriftEntry): number {
   const until = role.resources.slice(0, role.resources.indexOf(resource) + 1);
   const kinds = until.map((one) => (declaredPath(one) === null ? one.spec.type : "path"));
@@ -116,7 +122,10 @@ function stepsOf(
   }));
 }
 
-/** Acted on: what has a verb that does something, in a role that is enforced and not blocked. An error never has one. */
+/**
+ * Returns the entries that will be acted on: those with a real action, in an enforced role that is not blocked. Errors
+ * never are.
+ */
 export function actedOn(entries: readonly DriftEntry[], roles: readonly Conduct[]): DriftEntry[] {
   const refused = new Set(impossibleEdits(entries).map(({ role }) => role.name));
   const left = new Set([
@@ -129,11 +138,11 @@ export function actedOn(entries: readonly DriftEntry[], roles: readonly Conduct[
   });
 }
 
-/** Collects, over one run, which resources made which unit's restart due, beginning with what the node remembers. */
+/** Tracks which resources have triggered a restart of which systemd unit, starting from those pending on the node. */
 class PendingNotes {
   readonly #because = new Map<string, Set<string>>();
   readonly #restart = new Set<string>();
-  /** For each resource that others may trigger: whether this one does. */
+  /** One function for each resource that can be triggered, which tests whether a changed resource triggers it. */
   readonly #triggers: readonly ((changed: Declared) => Trigger | null)[];
 
   constructor(roles: readonly Conduct[], facts: NodeFacts) {
@@ -151,7 +160,7 @@ class PendingNotes {
     }
   }
 
-  /** The records to leave before this entry's effects: of every unit, of any role, that it makes due. */
+  /** Returns the operations that record the restarts and reloads that this entry triggers, in any role. */
   before(entry: DriftEntry): NodeOperation[] {
     return this.#triggers.flatMap((triggerOf) => {
       const trigger = triggerOf(entry.resource);

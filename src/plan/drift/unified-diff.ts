@@ -1,22 +1,22 @@
 import { formatPatch, structuredPatch } from "diff";
 
-/** Lines on either side of a change. */
+/** The number of context lines on each side of a change. */
 const CONTEXT = 3;
 
 /**
- * Lines removed and added together; with more of them nobody reads the diff, and its cost grows with their square
- * (20,000 lines on both sides, none of them the same: 0.4 s).
+ * The maximum number of added and removed lines in a diff. Larger diffs are unreadable and their cost is quadratic:
+ * 20,000 entirely different lines take 0.4 s.
  */
 const MAX_CHANGES = 1000;
 
-/** One side of a comparison; no text: there is no file. */
+/** One side of a diff. `text` is null if the file does not exist. */
 export interface DiffSide {
   readonly text: string | null;
-  /** Stands behind the path in the header: `on the node`. */
+  /** The label after the path in the diff header, such as `on the node`. */
   readonly label: string;
 }
 
-/** A unified diff as `patch` reads it; null when more lines differ than are worth showing. */
+/** Returns a unified diff that `patch` can read, or null if too many lines differ. */
 export function unifiedDiff(path: string, before: DiffSide, after: DiffSide): string | null {
   const options = { context: CONTEXT, maxEditLength: MAX_CHANGES };
   const name = (side: DiffSide): string => (side.text === null ? "/dev/null" : path);

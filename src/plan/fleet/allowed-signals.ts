@@ -5,11 +5,14 @@ import { isSettled, type UnitStatus } from "./unit-status.ts";
 /** A signal that an operator can send to a rollout now. */
 export interface AllowedSignal {
   readonly command: string;
-  /** What it comes to, in a few words. */
+  /** A short description of what the signal does. */
   readonly effect: string;
 }
 
-/** Signals that are of use beside what `status` says to do next. Asked of the reducer itself, so that none of them is refused. */
+/**
+ * Returns the useful signals other than those in the status hint. Each is checked with `signalAnswer`, so none will be
+ * refused.
+ */
 export function allowedSignals(
   rollout: Rollout,
   status: Pick<UnitStatus, "standing" | "hint">,

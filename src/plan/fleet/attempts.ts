@@ -2,22 +2,28 @@ import { stableJson } from "../../kit/stable-json.ts";
 import type { Marker } from "../../model/observed/marker.ts";
 import type { UnitNext, UnitPlan } from "./fleet-plan.ts";
 
-/** A unit whose next wave a run carries out. */
+/** The plan of a unit whose next wave is ready to run. */
 export type StartingPlan = UnitPlan & { readonly next: Extract<UnitNext, { kind: "start" }> };
 
-/** Nodes that the next run attempts for a unit, wave by wave. */
+/** Returns the nodes that the next run attempts for a unit, grouped by wave. */
 export function attemptsOf({ next }: UnitPlan): readonly (readonly string[])[] {
   return next.kind === "start" ? next.waves : [];
 }
 
-/** The nodes whose changes a plan shows: those of the next run, and those of stages that open later without another review. */
+/**
+ * Returns the nodes whose changes a plan shows: those of the next run, and those of stages that open later without
+ * another review.
+ */
 export function reviewedNodes(plan: UnitPlan): readonly string[] {
   const later =
     plan.next.kind === "stopped" ? [] : plan.stages.flatMap(({ state, nodes }) => (state === "open" ? [] : nodes));
   return [...new Set([...attemptsOf(plan).flat(), ...later])];
 }
 
-/** In the order of a run: what nodes are to have, then what leaves them, in reverse, so that what others require goes last. */
+/**
+ * Returns the units that are ready to start, in run order. Removals come last and in reverse, so that requirements
+ * outlast their dependents.
+ */
 export function startingPlans(plans: readonly UnitPlan[]): readonly StartingPlan[] {
   const due = plans.filter((plan): plan is StartingPlan => plan.next.kind === "start");
   // Every unit finishes a stage before any goes on to the next.
@@ -29,7 +35,7 @@ export function startingPlans(plans: readonly UnitPlan[]): readonly StartingPlan
   ];
 }
 
-/** By what they required when they were applied: nothing declares it any more. */
+/** Orders removals so that dependents go first, using the requirements recorded when they were applied. */
 function requiringFirst(leaving: readonly StartingPlan[]): readonly StartingPlan[] {
   if (leaving.every(({ after }) => after.size === 0)) return leaving;
   const left = new Map(leaving.map((plan) => [plan.unit.id, plan]));
@@ -49,9 +55,9 @@ function isLeaving({ next }: StartingPlan): boolean {
 }
 
 /**
- * Units for which this gives the same may share the visits of their first wave; null: it goes alone. They are of one kind, were never on
- * the nodes of that wave, and require none of the units that are due: ten new roles or sixty new agents take one visit, and are recorded
- * together. A failure is attributed by the step, service or health check that shows it, and a node that is cut off stops them all.
+ * Returns a key that is equal for units that can share the visits of their first wave, or null if the unit must run
+ * alone. Such units are of one kind, are new on those nodes, and require no due unit, so ten new roles need only one
+ * visit.
  */
 export function sharedVisits(
   { unit, next, asked }: StartingPlan,

@@ -5,31 +5,31 @@ import type { Unit, UnitTarget } from "../../units/contract.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
 /**
- * A unit waits on a node for those that it requires (DESIGN §3.4): until they were applied there once, or, where they are only
- * observed, as long as they differ. A unit that failed later holds back nobody, and neither does one that nobody requires.
+ * Tracks the nodes on which a unit must wait for its requirements. It waits until each has been applied there once or,
+ * in observe mode, has no drift. A requirement that fails later blocks nothing.
  */
 export class BlockedUnits {
-  /** By unit: nodes that do not have it. */
+  /** For each unit, the nodes that lack it. */
   readonly #missing = new Map<string, ReadonlySet<string>>();
 
-  /** Units that must come first there. */
+  /** Returns the required units that are still missing on a node. */
   before(node: string, requires: readonly string[]): readonly string[] {
     return requires.filter((unit) => this.#missing.get(unit)?.has(node));
   }
 
-  /** To be called of all units in the order of the run. */
+  /** Records the nodes that lack a unit. Call it for every unit, in run order. */
   add(unit: string, missing: readonly string[]): void {
     if (missing.length > 0) this.#missing.set(unit, new Set(missing));
   }
 }
 
-/** By node: units that come first there, and do not in this run. */
+/** For each node, the units that must be applied first but will not be in this run. */
 export type Earlier = ReadonlyMap<string, readonly string[]>;
 
 /**
- * A unit leaves a node after those that rest on it there. What is to be removed stays until all that is new there has come, and until another
- * node has it where it only moves: else a successor that fails on its canary would cost all nodes what they had. `again`: plans a unit anew, with
- * those nodes on which it waits.
+ * Delays the removal of a unit from a node until its dependents are gone, the node's new units are applied, and, if the
+ * unit only moves, another node has it. Otherwise a failing replacement would leave nodes with neither. `again` replans
+ * a unit with these delays.
  */
 export function leavingLast(
   plans: readonly UnitPlan[],
@@ -42,7 +42,7 @@ export function leavingLast(
   const coming = new Map(plans.map((plan) => [plan.unit.id, nodesOf(plan)]));
   const isComing = (unit: string, node: string) => coming.get(unit)?.has(node) === true;
   const waiting = new Map<UnitPlan, number>();
-  // Whoever waits may be what another one waits for.
+  // Repeat until stable, because delaying one unit may delay others.
   for (let hasChanged = true; hasChanged; ) {
     hasChanged = false;
     for (const [index, plan] of now.entries()) {
@@ -62,7 +62,10 @@ function isLeaving({ next, unit }: UnitPlan): boolean {
   return unit.repeats && next.kind === "start" && next.targets.some(({ action }) => action === "release");
 }
 
-/** Pending units by node. Parcels count too, because one may have to save what a leaving role deletes. */
+/**
+ * Returns the pending units of each node. Parcels count too, because one may have to save data that a removed role
+ * deletes.
+ */
 function pendingByNode(plans: readonly UnitPlan[]): ReadonlyMap<string, readonly PendingUnit[]> {
   const pending = new Map<string, PendingUnit[]>();
   for (const { unit, cells } of plans) {
@@ -105,7 +108,10 @@ function earlierOn(
   return earlier;
 }
 
-/** Where it is to be and is not yet, while no node has it that keeps it. Who declines or claims it is waited for in vain. */
+/**
+ * Returns the nodes that a unit is moving to, if no remaining target has it yet. Nodes that decline or claim it are not
+ * awaited.
+ */
 function movingTo({ unit, cells }: UnitPlan, { states }: Pick<ObservedState, "states">): readonly string[] {
   const staying = unit.targets.flatMap(({ node, action }, index) =>
     action === "converge" ? [{ node, state: cells[index]?.state }] : [],
@@ -118,25 +124,28 @@ function movingTo({ unit, cells }: UnitPlan, { states }: Pick<ObservedState, "st
 
 const isThere = ({ result }: Marker): boolean => result === "converged";
 
-/** What stands there as it is declared rests on what is declared now. */
+/**
+ * Returns whether a pending unit depends on `on`, using its current requirements if it is up to date and the recorded
+ * ones otherwise.
+ */
 function restsOn({ unit, target }: PendingUnit, on: string, marker: Marker | undefined): boolean {
   if (marker === undefined || marker.result === "released") return false;
   const isAsDeclared = target.action === "converge" && isThere(marker) && marker.digest === target.digest;
   return (isAsDeclared ? unit.requires : marker.requires)?.includes(on) === true;
 }
 
-/** Some version of it was applied there, and has not left. */
+/** Returns whether some version of the unit was applied to the node and not released. */
 function wasThere(marker: Marker | undefined): boolean {
   return marker !== undefined && marker.result !== "released" && marker.proved !== null;
 }
 
-/** On which a run may begin with it. */
+/** Returns the nodes on which a run may start this unit. */
 function nodesOf({ next, asked }: UnitPlan): ReadonlySet<string> {
   if (next.kind !== "start") return new Set();
   return new Set(asked?.attempt ?? next.targets.map(({ node }) => node));
 }
 
-/** Units that rest on it there, as they were applied. */
+/** Returns the units on a node that required the given unit when they were applied. */
 export function unitsRequiring(unit: string, node: string, states: ObservedState["states"]): readonly string[] {
   const markers = states.get(node)?.markers ?? [];
   return markers.flatMap((one) => (one.requires?.includes(unit) === true ? [one.unit] : []));

@@ -9,7 +9,7 @@ import { overridesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
 import { currentPlan, unitStatus } from "./unit-status.ts";
 import { unreachableNodes } from "./unreachable-nodes.ts";
 
-/** The four states of every unit that some node is asked for (DESIGN §5), as they stand at this moment. */
+/** Builds the board: the current state of every unit on each of its target nodes. */
 export function boardOf(
   state: DesiredState,
   observedState: ObservedState,
@@ -32,8 +32,9 @@ export function boardOf(
 }
 
 /**
- * 0: every unit is applied. 1: some target is pending or claimed, or nothing is applied anywhere: zero is never success (DESIGN
- * §3.4). 4: all is applied, and some node is silent for too long. What is only observed, or declined everywhere, does not count.
+ * Returns the board's exit code: 0 if every unit is applied, 1 if a target is pending or claimed or nothing is applied
+ * at all, and 4 if all is applied but a node has been unreachable too long. Units that are only observed or declined
+ * everywhere do not count.
  */
 export function boardExit({ units, silent }: Board): 0 | 1 | 4 {
   const counted = units.filter(isCounted);
@@ -84,13 +85,13 @@ function unitOf(plan: UnitPlan): BoardUnit {
 
 type PendingCell = Extract<Cell, { state: "pending" }>;
 
-/** No run has tried to reach a new node whose stage is still closed, so it has not failed to answer. */
+/** Shows a new node in a closed stage as due rather than unreachable, since no run has tried to contact it. */
 function behindGate(cell: PendingCell, next: UnitPlan["next"]): PendingCell {
   const isUntried = next.kind === "waiting" && next.stage !== undefined && cell.reason === "never-reported";
   return isUntried ? { ...cell, reason: "due", hint: "rollcall reconcile" } : cell;
 }
 
-/** What holds all of them, and what to do about it, is said of the unit once. */
+/** Builds a pending node's board entry, omitting reasons and hints that are already shown for the whole unit. */
 function pendingOf(
   { node, reason, since, detail, hint }: PendingCell,
   { next, rollout }: Pick<UnitPlan, "next" | "rollout">,
@@ -99,7 +100,7 @@ function pendingOf(
 ): BoardUnit["pending"][number] {
   if (next.kind === "waiting" && hint === "rollcall reconcile") return { node, reason, since, detail: why, hint: "" };
   if (next.kind === "start" && wave !== undefined) {
-    // Others have failed, and their proof is not needed for this one.
+    // Other nodes have failed, but this node does not depend on their success.
     const isDue = reason === "paused" || reason === "due";
     const isLater = wave > 0 && rollout?.state === "running";
     const words = [
@@ -111,7 +112,7 @@ function pendingOf(
   }
   if (next.kind !== "stopped" || rollout === null) return { node, reason, since, detail, hint };
   const own = detail.replace(stopWords(rollout), "").replace(/^; |; $/, "");
-  // An operator has paused it, or it waits for the proof of others.
+  // Without an operator's hold, a paused node is only waiting for other nodes to be verified.
   const isLater = reason === "paused" && rollout.hold === null;
   return { node, reason: isLater ? "waiting" : reason, since, detail: own, hint: "" };
 }
@@ -128,7 +129,7 @@ function rolloutOf(rollout: Rollout): BoardUnit["rollout"] {
   return { id, round, strategy, state, reason, wave, waves: waves.length };
 }
 
-/** Of the waves that are at work or come next; those of a rollout that is over are history. */
+/** Returns the warnings about current or upcoming waves. Those of a finished rollout are dropped. */
 function warningsOf(next: UnitNext, rollout: Rollout | null): string[] {
   const standing = rollout !== null && !TERMINAL.has(rollout.state) ? rollout.reasons : null;
   const reasons = next.kind === "start" ? next.reasons : standing;

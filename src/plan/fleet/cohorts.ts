@@ -5,7 +5,7 @@ import type { Unit } from "../../units/contract.ts";
 // Nodes of one role that are rendered from the same values form a cohort. A canary proves those values only, so each
 // cohort needs one of its own.
 
-/** The cohort of each node whose cohort has no successful canary yet. */
+/** Maps each node to its cohort, for the cohorts that have no successful canary yet. */
 export function unprovenCohorts({ targets, strategy }: Unit, proved: readonly Kin[]): ReadonlyMap<string, string> {
   if (strategy === "safe") return new Map();
   const provenNodes = new Set(proved.map(({ node }) => node));
@@ -15,7 +15,10 @@ export function unprovenCohorts({ targets, strategy }: Unit, proved: readonly Ki
   );
 }
 
-/** Where a cohort first appears, `canaries` of its nodes stay in that wave and the others move to the next. */
+/**
+ * Limits each cohort to `canaries` nodes in the first wave that contains it, and moves its other nodes to the next
+ * wave.
+ */
 export function withCohortCanaries(
   waves: readonly (readonly string[])[],
   cohorts: ReadonlyMap<string, string>,

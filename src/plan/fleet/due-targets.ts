@@ -9,17 +9,20 @@ import type { OpenVisits } from "../status/open-visits.ts";
 import type { ProofStatus } from "../status/proof-status.ts";
 
 /**
- * Why a target is due. `joined`: it never had the unit · `changed`: it had something else · `heal`: it had just this, and it is gone,
- * or nobody has read it since · `leaving`: it is to be released.
+ * Why a target is due: it never had the unit (`joined`), had another version (`changed`), had this version but drifted
+ * or was not checked (`heal`), or must release it (`leaving`).
  */
 export type DueBecause = "joined" | "changed" | "heal" | "leaving";
 
 export interface DueTarget {
   readonly candidate: Candidate;
   readonly because: DueBecause;
-  /** It had this very spec itself, so that it needs no other node's proof. */
+  /** Whether the node had this same spec before, so that it needs no canary. */
   readonly isOwn: boolean;
-  /** A visit for just this began and no run knows its end: the change itself may have cut the way there. */
+  /**
+   * Whether a visit for this change started and its result is unknown. The change itself may have made the node
+   * unreachable.
+   */
   readonly isOpen: boolean;
 }
 
@@ -29,14 +32,14 @@ export interface LeftOutTarget {
   readonly detail: string;
 }
 
-/** What is known of a target beside its cell. */
+/** The facts about a target that are not in its board cell. */
 export interface TargetState {
   readonly proof: ProofStatus;
-  /** Marked down, or it did not answer in this run. */
+  /** Whether the node is marked as down or did not answer in this run. */
   readonly unavailable: boolean;
   readonly observedAt: string | null;
   readonly missedLastContact: boolean;
-  /** It has all of it, and nobody knows whether it is healthy with it. */
+  /** Whether the change is fully applied but its health was never confirmed. */
   readonly unseen: boolean;
 }
 
@@ -45,15 +48,15 @@ export interface DueOptions {
   readonly heal: boolean;
   readonly isExplicit: boolean;
   readonly open: OpenVisits;
-  /** Node digests that some node has proved. */
+  /** The node digests that have been verified on at least one node. */
   readonly provenDigests: ReadonlySet<string>;
-  /** Somebody applies just this node: then it is the one that is tried again. */
+  /** Whether the operator selected this node, which makes it the first to be retried. */
   readonly isNamed: boolean;
 }
 
 /**
- * A target on which something is to be done; undefined when there is nothing, or nothing may be. What changed on the node is
- * repaired only where `heal` says so (DESIGN §3.2); everything else is due by itself.
+ * Returns a target if work is due on it, or undefined if none is needed or allowed. Drift is repaired only with `heal`;
+ * all other changes are always due.
  */
 export function dueTarget(
   unit: Unit,
@@ -77,7 +80,8 @@ export function dueTarget(
   const isOpen = open.has(node);
   const hasFailedOften = "marker" in proof && proof.marker.failures > 1;
   const isFirst = isOpen || unseen || (isNamed && marker !== null);
-  // What it failed at works elsewhere: the machine is at fault, or lies, and no other waits for it again.
+  // The change that failed here works elsewhere, so this machine is at fault and other nodes must not wait for it
+  // again.
   const isOdd = marker !== null && provenDigests.has(marker.digest);
   const halfway = isFirst || (marker !== null && !isSame && !missedLastContact && !hasFailedOften && !isOdd);
   const unfit = !isFirst && (isSame || hasFailedOften || isOdd);
@@ -116,7 +120,7 @@ export function digestsProved({ id, targets }: Unit, { states }: Pick<ObservedSt
   return new Set(markers.flatMap(({ proved }) => proved?.digest ?? []));
 }
 
-/** A target that leaves before waves are formed (DESIGN §3.4), with the words that were said of it. */
+/** Returns why a target is excluded before waves are formed, or undefined if it is not. */
 export function leftOut(cell: Cell): LeftOutTarget | undefined {
   const reason = skipReasonOf(cell);
   return reason === null ? undefined : { node: cell.node, reason, detail: words(cell) };

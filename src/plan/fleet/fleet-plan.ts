@@ -7,43 +7,49 @@ import type { Cell } from "../status/cell.ts";
 import type { OpenVisits } from "../status/open-visits.ts";
 
 /**
- * What a run would do (DESIGN §1): a pure function of desired state, the record and the time, that leaves no meaningful
- * choice to whoever carries it out. `reconcile`, `plan`, `board` and the pull request comment all read this.
+ * What a run would do, computed purely from desired state, observed state and the time. It leaves no decisions to the
+ * executor. `reconcile`, `plan`, `board` and the pull request comment all use it.
  */
 export interface FleetPlan {
   readonly generation: number;
-  /** In the order in which a run takes them. Of a run that was asked for some units only, these. */
+  /** The plans of the selected units, in run order. */
   readonly units: readonly UnitPlan[];
-  /** Rollouts that are not over and whose unit nobody is asked for any more: a run ends them. */
+  /** Unfinished rollouts of units that are no longer declared. A run ends them. */
   readonly ownerless: readonly OwnerlessRollout[];
 }
 
 export interface PlanOptions {
-  /** When the run began. Absent: it is about to. */
+  /** When the run began. Absent if it has not started yet. */
   readonly startedAt?: Date;
-  /** What changed on nodes is repaired: `drift.heal` for a reconcile, always for an apply (DESIGN §3.2). */
+  /** Whether to repair drift. A reconcile takes this from `drift.heal`, and an apply always sets it. */
   readonly heal: boolean;
-  /** An operator asked for this run with `apply`. */
+  /** Set if an operator requested this run with `apply`. */
   readonly isExplicit?: true;
-  /** Only these nodes may be visited, and only when their turn has come; left out: all. */
+  /** Limits the run to these nodes, which must still wait for their wave. Defaults to all nodes. */
   readonly nodes?: ReadonlySet<string>;
-  /** Only these units; left out: all. */
+  /** Limits the run to these units. Defaults to all units. */
   readonly units?: ReadonlySet<string>;
-  /** `visitKey` of what this run has visited already: the next run does it again. */
+  /** The `visitKey` of each visit that this run has made. Any repeat is left to the next run. */
   readonly visited?: ReadonlySet<string>;
-  /** `visitKey` of parcel targets that were finished when the run began. Its plan did not show them, so they wait for the next run. */
+  /**
+   * The `visitKey` of parcel targets that were finished when the run began. Its plan did not show them, so they wait
+   * for the next run.
+   */
   readonly finished?: ReadonlySet<string>;
-  /** This is the first run of its generation, although observed state may already name that as reconciled. */
+  /**
+   * Whether this is the first run of its generation, even if observed state already records that generation as
+   * reconciled.
+   */
   readonly isFirstRun?: boolean;
-  /** Secrets that this run does not have; left out: as the last run recorded it. */
+  /** The secrets that this run lacks. Defaults to those that the last run lacked. */
   readonly missingSecrets?: ReadonlySet<string>;
-  /** Without waves and gates: an operator applies what was never merged. */
+  /** Whether to skip waves and gates, as when an operator applies unmerged changes. */
   readonly atOnce?: boolean;
-  /** Further nodes wait for `rollout.hours`, as a scheduled run does it. */
+  /** Whether new nodes must wait for `rollout.hours`, as in a scheduled run. */
   readonly keepsHours?: boolean;
-  /** How things stand, not what a run tries next: who did not answer the last time is taken to stay silent. */
+  /** Whether to assume that unreachable nodes stay unreachable. Used to report status rather than to plan a run. */
   readonly silentStay?: boolean;
-  /** Nodes that never answered, and that the run reads before it plans. */
+  /** The nodes that have never answered and that the run reads before it plans. */
   readonly readFirst?: ReadonlySet<string>;
 }
 
@@ -54,44 +60,44 @@ export interface OwnerlessRollout {
 }
 
 export interface UnitPlan {
-  /** Empty in a fleet without stages, and when nothing is due. */
+  /** The unit's status in each stage. Empty if the fleet has no stages or nothing is due. */
   readonly stages: readonly UnitStage[];
   readonly unit: Unit;
-  /** One of each target, by node name. */
+  /** The unit's state on each target, sorted by node name. */
   readonly cells: readonly Cell[];
-  /** The rollout of this digest so far; null: there was none. */
+  /** The rollout of the current version, or null if none has started. */
   readonly rollout: Rollout | null;
-  /** Nodes that this change may have cut off. */
+  /** The nodes with unfinished visits, which this change may have made unreachable. */
   readonly open: OpenVisits;
-  /** The rollout, of whichever version, in which an operator holds the unit; null: nobody does. */
+  /** The rollout, of any version, that an operator paused or canceled. Null if there is none. */
   readonly held: Holder | null;
   readonly next: UnitNext;
-  /** Nodes that have what they are to have, of this very spec. */
+  /** The nodes on which this exact spec is verified. */
   readonly proved: readonly Kin[];
-  /** Units that required it on nodes that it is to leave, and leave these before it. */
+  /** The units that required this one on the nodes it is leaving, and so must be removed first. */
   readonly after: ReadonlySet<string>;
-  /** Nodes that a run reads before it goes by this plan. */
+  /** The nodes that a run must read before it acts on this plan. */
   readonly unread: readonly string[];
-  /** Nodes that applied this version, but whose last observation does not tell whether they still match it. */
+  /** The nodes that applied this version, but whose last check does not show whether they still match it. */
   readonly uncompared: readonly string[];
-  /** Of a run that was asked for some nodes only; null: all that `next` says, wave by wave. */
+  /** Which of the selected nodes may be attempted, or null if the run is not limited to certain nodes. */
   readonly asked: AskedNodes | null;
-  /** Rollouts of other digests that this one takes the place of. */
+  /** The rollouts of other versions that this one replaces. */
   readonly supersedes: readonly { readonly id: string; readonly state: RolloutState }[];
 }
 
-/** Of its registration and of its rollout so far: shown wherever the unit is. */
+/** Returns the gate overrides from a unit's registration and its rollout, which are shown wherever the unit is. */
 export function overridesOf({ unit, rollout }: Pick<UnitPlan, "unit" | "rollout">): GateOverride[] {
   return [...unit.escapes, ...(rollout?.escapes ?? [])].map(({ gate, reason, by, at }) => ({ gate, reason, by, at }));
 }
 
-/** What the next run does about a unit. */
+/** What the next run will do with a unit. */
 export type UnitNext =
-  /** Every target is applied, or none is asked for. */
+  /** The unit is applied on every target, or has no targets. */
   | { readonly kind: "nothing" }
-  /** It is only observed. */
+  /** The unit is only observed. */
   | { readonly kind: "observe" }
-  /** A run carries out the first of these waves, then plans anew. */
+  /** The run applies the first of these waves and then plans again. */
   | {
       readonly kind: "start";
       readonly round: number;
@@ -100,16 +106,19 @@ export type UnitNext =
       readonly reasons: WaveReasons;
       readonly targets: Rollout["targets"];
       readonly leftOut: readonly { readonly node: string; readonly reason: SkipReason; readonly detail: string }[];
-      /** `first`: this digest is new · `changed`: its nodes render it otherwise now. */
+      /**
+       * Why the rollout starts. `first` means that the digest is new, and `changed` that it now renders differently for
+       * its nodes.
+       */
       readonly because: "first" | "changed" | "joined" | "heal" | "leaving";
     }
-  /** A scheduled run begins with these nodes when `rollout.hours` open. */
+  /** A scheduled run will start these nodes once `rollout.hours` allows it. */
   | { readonly kind: "out-of-hours"; readonly opens: string; readonly nodes: readonly string[] }
-  /** It waits for an operator, or for a fix. */
+  /** The rollout waits for an operator or for a fix. */
   | { readonly kind: "stopped"; readonly state: RolloutState; readonly detail: string; readonly hint: string }
-  /** Some target is behind and no node can be visited: all are declined or down. Never green. */
+  /** Some targets are pending, but all are declined or down. This never counts as success. */
   | { readonly kind: "no-node"; readonly detail: string }
-  /** Another unit must come first, or the last run did not have a secret. */
+  /** The unit waits for another unit, or for a secret that the last run lacked. */
   | {
       readonly kind: "waiting";
       readonly on: readonly string[];
@@ -118,32 +127,32 @@ export type UnitNext =
     };
 
 /**
- * What a run that was asked for some nodes only (`apply NODE…`) may attempt now. The waves stay those of all candidates, and
- * what is left of them is for the next run.
+ * The nodes that a limited run (`apply NODE…`) may attempt now. Waves are still formed from all candidates, and the
+ * rest are left to the next run.
  */
 export interface AskedNodes {
-  /** By name: those of the first wave that is not through. Empty: `next` is `nothing`, or whatever keeps the unit back. */
+  /** The selected nodes in the first unfinished wave, sorted. Empty if nothing is due or the unit is blocked. */
   readonly attempt: readonly string[];
-  /** Their turn has not come (exit 2). */
+  /** The selected nodes that may not be changed yet (exit code 2). */
   readonly refused: readonly RefusedNode[];
 }
 
 export interface RefusedNode {
   readonly node: string;
-  /** Number of its wave, from 1; null: it is marked down. */
+  /** The node's wave, starting at 1, or null if the node is marked as down or unreachable. */
   readonly wave: number | null;
-  /** One line: who must come first. */
+  /** A one-line reason, such as the nodes that must go first. */
   readonly why: string;
 }
 
-/** Where one stage stands with a unit's change. */
+/** The status of a unit's change in one stage. */
 export interface UnitStage {
   readonly name: string;
-  /** Its due nodes. */
+  /** The stage's nodes on which the change is due. */
   readonly nodes: readonly string[];
   readonly state: "skipped" | "open" | "blocked" | "soaking" | "approval";
-  /** Completes a sentence that begins with the stage's name. */
+  /** A description that completes a sentence beginning with the stage's name. */
   readonly detail: string;
-  /** The digest of what its nodes are to get, which a promotion names. */
+  /** The digest of the change for this stage's nodes, which a promotion refers to. */
   readonly version: string;
 }

@@ -6,19 +6,19 @@ import { damageHint } from "../../observed/damage.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { Lineage } from "../../ports/repository.ts";
 
-/** Why a merge is not carried out: before any node is touched, exit 2 (DESIGN §3.1). */
+/** The reason why a merge is refused before any node is contacted (exit code 2). */
 export interface MergeRefusal {
   /**
-   * `not-descending`: main has been rewritten. `shallow-clone`: git cannot tell. `record-damaged`: what was last reconciled
-   * cannot be read. `record-newer`: a newer rollcall keeps the record.
+   * `not-descending` means that main was rewritten, and `shallow-clone` that git cannot tell. `record-damaged` means
+   * that the last reconciled state is unreadable, and `record-newer` that a newer rollcall wrote it.
    */
   readonly code: typeof STALE_GENERATION | "not-descending" | "shallow-clone" | "record-damaged" | "record-newer";
   readonly message: string;
-  /** The one line that mends it. */
+  /** A one-line instruction that fixes the problem. */
   readonly hint: string;
 }
 
-/** Refuses observed state of which a newer rollcall wrote any part. */
+/** Returns a refusal if a newer rollcall wrote any part of observed state. */
 export function newerStateRefusal({ damaged }: Pick<ObservedState, "damaged">, branch: string): MergeRefusal | null {
   const newer = damaged.find((file) => file.newer === true);
   if (newer === undefined) return null;
@@ -26,8 +26,8 @@ export function newerStateRefusal({ damaged }: Pick<ObservedState, "damaged">, b
 }
 
 /**
- * Whether what was last reconciled cannot be read, so that nobody can tell whether a merge is stale (DESIGN §3.1); or a newer
- * rollcall keeps this record, whose proofs an older one would write over.
+ * Returns a refusal if the last reconciled state is unreadable, so that a stale merge cannot be detected, or if a newer
+ * rollcall wrote observed state, which this build would overwrite.
  */
 export function fenceDamage({ damaged }: Pick<ObservedState, "damaged">, branch: string): MergeRefusal | null {
   const newer = newerStateRefusal({ damaged }, branch);
@@ -42,8 +42,8 @@ export function fenceDamage({ damaged }: Pick<ObservedState, "damaged">, branch:
 }
 
 /**
- * DESIGN §3.1 "Merge". `head`: the commit that is to be carried out and the number that its fleet.yaml has. `recorded`: what
- * was last begun; null: nothing was yet. The same content once more, as a scheduled run has it, is no merge.
+ * Refuses a commit that does not descend from the last reconciled one or has a stale generation. `head` is the commit
+ * to apply, and `recorded` the last one started, if any. Reapplying the same content, as scheduled runs do, is allowed.
  */
 export function mergeFence(
   lineage: Lineage,
@@ -66,13 +66,15 @@ export function mergeFence(
   return staleness(lineage, head);
 }
 
-/** Never the commit's id: who can write the record could name one that nobody reviewed. */
+/**
+ * The override command. It names no commit, because anyone who can write observed state could plant an unreviewed one.
+ */
 const REWRITTEN = 'rollcall reconcile --main-rewritten --reason "…"';
 
 function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly generation: number }): MergeRefusal | null {
   const last = generationIn(recordedFleetFile)?.generation ?? 0;
   const before = generationIn(newest?.parentFleetFile)?.generation ?? 0;
-  // What its own file says there is what head's says, unless that file could not be read then.
+  // The newest change has the same generation as head, unless its fleet.yaml was unreadable.
   const after = generationIn(newest?.fleetFile)?.generation ?? head.generation;
   const above = Math.max(before, last);
   const stale = (message: string): MergeRefusal => ({
@@ -87,7 +89,10 @@ function staleness({ newest, recordedFleetFile }: Lineage, head: { readonly gene
   return null;
 }
 
-/** Whether the generation equals the last reconciled one without having fallen to it, as after two branches chose the same number. */
+/**
+ * Returns whether the generation equals the last reconciled one without having been lowered, as when two branches chose
+ * the same number.
+ */
 export function sharesGeneration({ newest, recordedFleetFile }: Lineage, generation: number): boolean {
   const before = generationIn(newest?.parentFleetFile)?.generation ?? 0;
   return generation === generationIn(recordedFleetFile)?.generation && generation >= before;

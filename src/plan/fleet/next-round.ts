@@ -12,26 +12,29 @@ import { unprovenCohorts, withCohortCanaries } from "./cohorts.ts";
 import type { DueTarget, LeftOutTarget } from "./due-targets.ts";
 import type { UnitNext, UnitPlan } from "./fleet-plan.ts";
 
-/** What the decision about one unit rests on. `cells` are those of its targets. */
+/** The inputs for deciding what happens next with one unit. `cells` has the state of each target. */
 export interface UnitSituation extends Pick<UnitPlan, "unit" | "cells" | "rollout" | "held" | "proved"> {
-  /** Nothing keeps them back but the unit itself. */
+  /** The due targets that no other unit or missing secret blocks. */
   readonly due: readonly DueTarget[];
   readonly leftOut: readonly LeftOutTarget[];
-  /** Nodes that released this very version. */
+  /** The nodes that have released this exact version. */
   readonly released: readonly Kin[];
-  /** Visited already in this run: the next run asks again. */
+  /** The nodes already visited in this run, which are left for the next run. */
   readonly visited: ReadonlySet<string>;
-  /** When a scheduled run may begin with further nodes; null: now. */
+  /** When a scheduled run may start more nodes, or null if it may now. */
   readonly opens: string | null;
-  /** All in one wave: an operator applies what was never merged. */
+  /** Whether to use a single wave, as when an operator applies unmerged changes. */
   readonly atOnce: boolean;
-  /** The commands that help where these nodes have failed, the best first. */
+  /** Returns the commands that help after these nodes failed, best first. */
   readonly remedies: (failed: readonly DueTarget[]) => readonly string[];
 }
 
 type Start = Extract<UnitNext, { kind: "start" }>;
 
-/** What comes next of a unit (DESIGN §3.4): derived anew each time from signals, proofs and failures. Pure. */
+/**
+ * Decides what the next run does with a unit. The result is derived each time from signals, verified state and
+ * failures.
+ */
 export function nextOf(given: UnitSituation): UnitNext {
   const situation = withApprovedClaims(given);
   const { unit, rollout, held, visited } = situation;
@@ -48,7 +51,7 @@ export function nextOf(given: UnitSituation): UnitNext {
   const isUnclear = [...failures.values()].some(({ outcome }) => holdsAll(outcome, unit));
   const isForced = rollout?.forced === true;
   const hold = isForced ? null : isUnclear ? "unproved" : holdOf([...failures.keys(), ...unreachable], situation);
-  // Who had it itself waits for no proof that is missing, only for a threshold that was passed.
+  // A node that had this spec before needs no canary, and is stopped only by the failure threshold.
   const cohorts = unprovenCohorts(unit, situation.proved);
   const failedCohorts = new Set(
     [...failures.keys(), ...unreachable].flatMap(({ candidate }) => cohorts.get(candidate.node) ?? []),
@@ -89,30 +92,33 @@ function waitingForUnreachable(
   return { kind: "stopped", state: "paused", detail, hint };
 }
 
-/** Whatever share of nodes may fail: a person looks before another one gets what nobody knows to be well. */
+/**
+ * Returns whether an outcome stops the rollout regardless of the failure threshold. Unknown health needs an operator's
+ * review.
+ */
 export function holdsAll(outcome: OutcomeCode, { policy }: Pick<Unit, "policy">): boolean {
   return outcome === "health-unknown" && policy.batch?.force !== true;
 }
 
-/** No run installs it again: main still asks for it, and somebody decides whether it should. */
+/** Stops a rolled-back unit. Main still declares it, so an operator must decide whether to apply it again. */
 function afterRollback(rollout: Rollout | null): UnitNext | null {
   if (rollout === null || rollout.rolledBack === null) return null;
   const detail = `${describeRollback(rollout.rolledBack)}; main still declares it`;
   return { kind: "stopped", state: "rolled_back", detail, hint: recoveryCommands(rollout.unit).join(", or ") };
 }
 
-/** When a scheduled run may begin with further nodes of it; null: now. */
+/** Returns when a scheduled run may start more nodes of a unit, or null if it may now. */
 export function opensFor(unit: Unit, now: Date): string | null {
   const hours = hoursOf(unit);
   return hours === null ? null : opensAt(hours, now);
 }
 
-/** In which a scheduled run may begin with it; null: always, as with what is safe. */
+/** Returns the hours in which a scheduled run may start a unit, or null if there is no limit, as for safe changes. */
 export function hoursOf({ risk, pace }: Pick<Unit, "risk" | "pace">): Unit["pace"]["hours"] {
   return risk === "safe" ? null : pace.hours;
 }
 
-/** What an earlier run has begun on a node is brought to an end at any time. */
+/** Starts a wave if `rollout.hours` allows it. Visits that an earlier run left unfinished are completed at any time. */
 function startInHours(situation: UnitSituation, due: readonly DueTarget[], able: readonly DueTarget[]): UnitNext {
   const { opens } = situation;
   const now = opens === null ? able : able.filter(({ isOpen }) => isOpen);
@@ -120,7 +126,10 @@ function startInHours(situation: UnitSituation, due: readonly DueTarget[], able:
   return { kind: "out-of-hours", opens, nodes: able.map(({ candidate: { node } }) => node) };
 }
 
-/** Claims that an operator approved stand in for verified canaries when waves are formed. They still never count as applied. */
+/**
+ * Treats claims that an operator approved as verified canaries when waves are formed. They still never count as
+ * applied.
+ */
 function withApprovedClaims(situation: UnitSituation): UnitSituation {
   const { unit, rollout } = situation;
   if (unit.provable || rollout === null) return situation;
@@ -128,13 +137,18 @@ function withApprovedClaims(situation: UnitSituation): UnitSituation {
   return { ...situation, proved: kinOf(unit, [...accepted]) };
 }
 
-/** A node that has left the roster since still counts: removing the canary must not open the next wave. */
+/**
+ * Looks up targets by name. A node that has left the roster still counts, since removing the canary must not open the
+ * next wave.
+ */
 function kinOf({ targets }: Unit, names: readonly string[]): readonly Kin[] {
   const byName = new Map(targets.map((target) => [target.node, target]));
   return names.map((node) => byName.get(node) ?? { node, class: "", os: "" });
 }
 
-/** A canary that is only claimed blocks the next wave wherever a failed one would, until a person has checked it. */
+/**
+ * Pauses the rollout at a canary that is only claimed, wherever a failed one would, until an operator has checked it.
+ */
 function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): UnitNext | null {
   if (unit.provable || rollout === null || rollout.forced || atOnce) return null;
   if (due.every(({ candidate }) => rollout.succeeded.has(candidate.node))) return null;
@@ -145,7 +159,10 @@ function claimedCanary({ unit, rollout, proved, due, atOnce }: UnitSituation): U
   return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
 }
 
-/** A state that the old version cannot read any more is worth a look by a person. */
+/**
+ * Pauses an upgrade after its canary if it needs approval, for example because the old version cannot read the new
+ * data.
+ */
 function unapproved({ unit, rollout, proved }: UnitSituation): UnitNext | null {
   const { batch } = unit.policy;
   if (batch?.approval !== true || rollout === null || rollout.approved || rollout.rolledBack !== null) return null;
@@ -155,7 +172,7 @@ function unapproved({ unit, rollout, proved }: UnitSituation): UnitNext | null {
   return { kind: "stopped", state: "paused", detail, hint: commands.join(", or ") };
 }
 
-/** Whether failures keep others back: of nodes that are to have it and of those that release it, each for its like. */
+/** Returns why these failures block other nodes, or null. Applies and releases are evaluated separately. */
 function holdOf(inTheWay: readonly DueTarget[], { unit, proved, released, atOnce }: UnitSituation): HoldReason | null {
   if (atOnce) return null;
   const { holds } = strategy(unit.strategy);
@@ -164,7 +181,7 @@ function holdOf(inTheWay: readonly DueTarget[], { unit, proved, released, atOnce
   return holds(of(false), proved, unit.policy) ?? holds(of(true), released, unit.policy);
 }
 
-/** With exactly what is asked now, and since the last `retry`. */
+/** Returns the failures since the last `retry` that concern exactly the version now due. */
 function failuresOf(due: readonly DueTarget[], rollout: Rollout | null): ReadonlyMap<DueTarget, Failure> {
   return new Map(
     due.flatMap((one) => {
@@ -174,12 +191,15 @@ function failuresOf(due: readonly DueTarget[], rollout: Rollout | null): Readonl
   );
 }
 
-/** The visit itself may have cut the way there: that is no silence like any other, and marking it down does not end it. */
+/**
+ * Returns whether a node stopped answering during this change. The change may be the cause, so marking the node as down
+ * does not clear this.
+ */
 function isCutOff({ candidate: { node, unavailable }, isOpen }: DueTarget, visited: ReadonlySet<string>): boolean {
   return isOpen && (unavailable || visited.has(node));
 }
 
-/** First who is to have it, then who releases it: one proves nothing of the other. */
+/** Forms the next round of waves. Applies come before releases, and neither serves as a canary for the other. */
 function start(situation: UnitSituation, due: readonly DueTarget[], able: readonly DueTarget[]): Start {
   const { unit, rollout, leftOut } = situation;
   const isAble = new Set(able);
@@ -200,7 +220,7 @@ function start(situation: UnitSituation, due: readonly DueTarget[], able: readon
   return { kind: "start", round: (rollout?.round ?? 0) + 1, strategy: name, waves, reasons, targets, leftOut, because };
 }
 
-/** Nodes that had this very spec themselves need no other node's proof and come first. */
+/** Forms the waves for due targets. Nodes that had this same spec before need no canary and go first. */
 function wavesOf(
   { unit, proved, released }: UnitSituation,
   now: readonly DueTarget[],
@@ -243,7 +263,10 @@ function becauseOf(due: readonly DueTarget[], rollout: Rollout | null): Start["b
   return kinds.has("leaving") ? "leaving" : "heal";
 }
 
-/** No node is to be visited: all is well only where one proved it (DESIGN §3.4: zero applied is not success). */
+/**
+ * Returns the result when no node can be visited. It counts as success only if the unit is applied somewhere or has no
+ * targets.
+ */
 function settled({ unit, cells }: UnitSituation): UnitNext {
   if (unit.targets.length === 0 || cells.some(({ state }) => state === "applied")) return { kind: "nothing" };
   const counts = new Map<string, number>();
@@ -259,7 +282,9 @@ function stopped({ state }: Rollout, detail: string, commands: readonly string[]
   return { kind: "stopped", state, detail, hint: commands.join(", or ") };
 }
 
-/** Where their silence may hold others, those whom the change may have cut off are asked before these. */
+/**
+ * Moves nodes that the change may have cut off into a wave before all others, if their failure would block the rollout.
+ */
 function openFirst(waves: Start["waves"], now: readonly DueTarget[], situation: UnitSituation): Start["waves"] {
   const open = now.filter(({ isOpen }) => isOpen);
   const hasCanaryWave = situation.proved.length === 0 && situation.unit.strategy !== "safe";

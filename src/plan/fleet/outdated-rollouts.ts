@@ -9,7 +9,7 @@ import { type Rollout, TERMINAL } from "../rollout/rollout.ts";
 import { withFailuresWhereTheyAre } from "../status/open-visits.ts";
 import type { FleetPlan, UnitPlan } from "./fleet-plan.ts";
 
-/** All rollouts of each unit, by id. A log that lies in the place of another one says nothing. */
+/** Groups all rollouts by unit, sorted by id. A log stored under the wrong rollout id is ignored. */
 export function rolloutsByUnit(
   observedState: Pick<ObservedState, "rollouts">,
 ): ReadonlyMap<string, readonly Rollout[]> {
@@ -21,13 +21,16 @@ export function rolloutsByUnit(
   return groupBy(folded, ({ unit }) => unit);
 }
 
-/** `own`: all rollouts of the unit, `current` the one of its digest. */
+/** Returns the open rollouts that the current one replaces. `own` has all rollouts of the unit. */
 export function supersededOf(unit: Unit, own: readonly Rollout[], current: Rollout | null): UnitPlan["supersedes"] {
   const others = unit.enforced ? own.filter((one) => one.id !== current?.id && isOpen(one)) : [];
   return others.map(({ id, state }) => ({ id, state }));
 }
 
-/** Of units that left desired state and that no node has to release; what it cannot read it leaves alone. */
+/**
+ * Returns the open rollouts of units that are no longer declared and that no node must release. Unknown kinds of unit
+ * are left alone.
+ */
 export function ownerless(
   units: readonly Unit[],
   rollouts: ReadonlyMap<string, readonly Rollout[]>,
@@ -39,12 +42,12 @@ export function ownerless(
     .map(({ id, unit, digest }) => ({ id, unit, digest }));
 }
 
-/** No run ends what an operator holds. */
+/** Returns whether a run may end this rollout: it is unfinished, and no operator has paused or canceled it. */
 function isOpen({ state, hold }: Rollout): boolean {
   return hold === null && !TERMINAL.has(state);
 }
 
-/** By unit, of the version that is declared. A conflict with what nobody wants any more is decided. */
+/** Returns the rollout of each unit's declared version. Conflicts with units that are no longer wanted are dropped. */
 export function currentRollouts(
   units: readonly Unit[],
   rollouts: ReadonlyMap<string, readonly Rollout[]>,
@@ -60,7 +63,7 @@ export function currentRollouts(
   );
 }
 
-/** By node, the upgrade that failed there and could not be taken back, until somebody retries or skips it. */
+/** Maps each node to an upgrade whose rollback failed there and that has not been retried or skipped since. */
 export function nodesBrokenBy(
   units: readonly Unit[],
   current: ReadonlyMap<string, Rollout>,

@@ -36,8 +36,8 @@ export function visitKey(unit: string, node: string): string {
 }
 
 /**
- * What a run would do (DESIGN §1, §3.4). Pure; the same state, record and time give the same plan, in whatever order they
- * came; linear in nodes, units and events.
+ * Computes what a run would do. It is pure, independent of input order, and linear in the number of nodes, units and
+ * events.
  */
 export function planFleet(
   state: DesiredState,
@@ -96,17 +96,17 @@ interface Context
   readonly seen: ReadonlyMap<string, SeenNode>;
   readonly units: ReadonlyMap<string, Unit>;
   readonly rollouts: ReadonlyMap<string, readonly Rollout[]>;
-  /** By unit, of the version that is declared. */
+  /** The rollout of each unit's declared version. */
   readonly current: ReadonlyMap<string, Rollout>;
-  /** By unit. */
+  /** The damage to rollout logs, keyed by unit. */
   readonly damaged: ReadonlyMap<string, LogDamage>;
   readonly blocked: BlockedUnits;
   readonly order: RoleOrder;
   readonly staging: StageContext;
   readonly availability: Availability;
-  /** By group: the component that the others wait for. */
+  /** For each upgrade group, the component that the others wait for. */
   readonly unfinished: Map<string, string>;
-  /** Units that others require. */
+  /** The ids of the units that other units require. */
   readonly required: ReadonlySet<string>;
   readonly missingSecrets: ReadonlySet<string>;
 }
@@ -128,7 +128,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     (missing.length + (unit.policy.after?.length ?? 0) + unit.requires.length + earlier.size === 0 ? [] : all).flatMap(
       ({ candidate }) => {
         const { node, action, unavailable } = candidate;
-        // It waits for nothing but its own return.
+        // An unavailable node waits only for its own recovery, not for other units.
         if (unavailable) return [];
         const on =
           action === "release"
@@ -170,7 +170,7 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
     ...unreadOn(unit, cells, context),
     ...movedSince(open, context),
     ...witnesses,
-    // A budget is only as good as the knowledge of who is healthy.
+    // Read the peers first, because an availability budget needs current health data.
     ...(next.kind === "start" ? context.availability.peers(unit, next.waves.flat()) : []),
     ...(next.kind === "waiting" && next.stage === undefined ? context.availability.peers(unit, next.nodes) : []),
     ...moved.map(({ node }) => node),
@@ -202,7 +202,10 @@ function planUnit(declared: Unit, context: Context, earlier: Earlier = new Map()
   };
 }
 
-/** Earlier releases left macOS nodes out. Updating rollcall alone must not start their parcels: that takes a commit or an `apply`. */
+/**
+ * Holds back parcels on macOS nodes that earlier releases skipped. Upgrading rollcall alone must not start them; that
+ * takes a commit or an `apply`.
+ */
 function withSkippedMacs(
   unit: Unit,
   proofs: readonly ProofStatus[],
@@ -228,14 +231,14 @@ function needsCheck(proof: ProofStatus | undefined): boolean {
   return proof?.kind === "unread" || (proof?.kind === "elsewhere" && proof.isUnread);
 }
 
-/** The value for `PlanOptions.finished`. */
+/** Returns the finished parcel targets, for use as `PlanOptions.finished`. */
 export function finishedParcels({ units }: FleetPlan): ReadonlySet<string> {
   const cells = units.flatMap((plan) => (plan.unit.repeats ? [] : plan.cells));
   const finished = cells.filter((cell) => cell.state !== "pending" || cell.reason === "proof-lost");
   return new Set(finished.map(({ unit, node }) => visitKey(unit, node)));
 }
 
-/** Due nodes that this run does not reach. Nobody waits for one that is marked down or that an operator has skipped. */
+/** Returns the due nodes that this run will not reach, excluding those that are marked as down or were skipped. */
 function leftBehind(
   { id, enforced }: Unit,
   due: readonly DueTarget[],
@@ -261,7 +264,7 @@ function requiringOf(
   return new Set(leaving.flatMap(({ candidate }) => unitsRequiring(id, candidate.node, observedState.states)));
 }
 
-/** Not on the machine that stands there now, and this run does not bring it there either. */
+/** Returns the nodes whose current machine never had the unit and will not get it in this run. */
 function neverAppliedOn({ id }: Unit, { cells, proofs }: Known, coming: ReadonlySet<string>, context: Context) {
   return cells.flatMap(({ node, state }, index) => {
     const hadIt = (markerOf(id, node, context)?.proved ?? null) !== null && proofs[index]?.kind !== "other-machine";
@@ -269,14 +272,14 @@ function neverAppliedOn({ id }: Unit, { cells, proofs }: Known, coming: Readonly
   });
 }
 
-/** Of what is only observed: where the last look found it otherwise, or there was none. */
+/** Returns the nodes on which an observe-only unit has drift or was never checked. */
 function differingOn(unit: Unit, context: Context): readonly string[] {
   return unit.targets.flatMap(({ node, digest }) => (lookAt(unit, node, digest, context)?.length === 0 ? [] : [node]));
 }
 
 /**
- * Nodes to read before anything is planned: a changed secret shows nowhere else (DESIGN §3.2), and neither does whether
- * something that is only observed, and that others require, is there.
+ * Returns the nodes to read before planning. Only a read reveals a changed secret, or whether a required observe-only
+ * unit is in place.
  */
 function unreadOn(unit: Unit, cells: readonly Cell[], context: Context): readonly string[] {
   if (unit.reversible)
@@ -293,7 +296,7 @@ function unreadOn(unit: Unit, cells: readonly Cell[], context: Context): readonl
   return unit.targets.flatMap(({ node, digest }) => (lookAt(unit, node, digest, context) === null ? [node] : []));
 }
 
-/** Whether it qualifies for an upgrade is told by a look alone. */
+/** Returns whether a node must be read to learn if it qualifies for an upgrade. */
 function isUnjudged(unit: Unit, { node, digest }: UnitTarget, cell: Cell | undefined, context: Context): boolean {
   if (cell?.state !== "pending") return false;
   if (cell.reason === "not-qualified") return true;
@@ -315,7 +318,7 @@ function isVisited({ id }: Unit, node: string, { options, facts }: Context): boo
   return options.visited?.has(visitKey(id, node)) === true;
 }
 
-/** Of each target, in their order. */
+/** The board cell and verification status of each target, in target order. */
 interface Known {
   readonly cells: readonly Cell[];
   readonly proofs: readonly ProofStatus[];
@@ -328,7 +331,7 @@ function provedOn({ targets, spec }: Unit, { cells, proofs }: Known): readonly K
   });
 }
 
-/** Nodes that released the very version that others are to release now. */
+/** Returns the nodes that already released the same version that others must release now. */
 function releasedOn(due: readonly DueTarget[], { id }: Unit, context: Context): readonly Kin[] {
   const versionOn = (node: string) => markerOf(id, node, context)?.proved?.unit_digest;
   const leaving = due.filter(({ because }) => because === "leaving");
@@ -339,7 +342,7 @@ function releasedOn(due: readonly DueTarget[], { id }: Unit, context: Context): 
     .map(({ name, class: ofClass, os }) => ({ node: name, class: ofClass, os }));
 }
 
-/** Nothing is done by a log that may lack the very line that stopped it. */
+/** Stops a unit whose log is damaged, because the unreadable line may be a pause or a cancel. */
 function stoppedBy(damage: LogDamage | null, next: UnitNext, rollout: Rollout | null): UnitNext {
   if (damage === null || (next.kind !== "start" && next.kind !== "stopped")) return next;
   return { kind: "stopped", state: rollout?.state ?? "paused", ...damage };
@@ -377,7 +380,7 @@ function dueOf(
 ): readonly DueTarget[] {
   const { options } = context;
   if (cells.every(({ state }) => state !== "pending")) return [];
-  // What changed on a node that was not asked for is not repaired because another one was.
+  // Drift from a parcel is repaired only if the operator selected that parcel explicitly.
   const isAsked = unit.repeats || options.units?.has(unit.id) === true;
   const provenDigests = digestsProved(unit, context.observedState);
   const known: DueOptions = {
@@ -392,13 +395,13 @@ function dueOf(
     if (cell?.state !== "pending") return [];
     if (!isAsked && target.action === "converge" && options.finished?.has(visitKey(unit.id, target.node))) return [];
     const isNamed = options.nodes?.has(target.node) === true;
-    // What was never merged goes there, whoever else would come first.
+    // Unmerged changes go only to the selected nodes, ignoring the usual wave order.
     if (options.atOnce === true && options.nodes !== undefined && !isNamed) return [];
     const own = options.nodes === undefined ? known : { ...known, heal: known.heal && isNamed, isNamed };
     const proof = proofs[index] ?? { kind: "none" };
     return dueTarget(unit, target, cell, targetFacts(unit, target, proof, context), own) ?? [];
   });
-  // Whom this very change may have cut off is asked before anybody else whom an earlier one left halfway.
+  // Nodes that this change may have cut off take priority over nodes that an earlier change left unfinished.
   if (!due.some(({ isOpen }) => isOpen)) return due;
   return due.map((one) => (one.isOpen ? one : { ...one, candidate: { ...one.candidate, halfway: false } }));
 }
@@ -411,7 +414,7 @@ function targetFacts(unit: Unit, { node: name, digest }: UnitTarget, proof: Proo
   return { proof, unavailable, missedLastContact: facts.missedLastContact, observedAt: facts.observedAt, unseen };
 }
 
-/** Nothing begins for nodes of which none may be visited. */
+/** Turns a unit's plan into "nothing to do" if none of the selected nodes may be visited. */
 function narrowed(plan: UnitPlan): UnitPlan {
   const { asked, next } = plan;
   return asked !== null && asked.attempt.length === 0 && next.kind === "start"

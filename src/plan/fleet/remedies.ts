@@ -8,15 +8,15 @@ import type { DueTarget } from "./due-targets.ts";
 
 interface Surroundings {
   readonly observedState: ObservedState;
-  /** All that are declared. */
+  /** All declared units, keyed by id. */
   readonly units: ReadonlyMap<string, Unit>;
-  /** Some node has it as it is declared. */
+  /** Whether the declared version is verified on at least one node. */
   readonly isSomewhere: boolean;
 }
 
 /**
- * The commands that help where a unit has failed, the best first. The change is fixed or taken back first; the same again helps where
- * the node was at fault (DESIGN §3.4), which is likelier where it had just this before.
+ * Returns the commands that help after a unit failed, best first. Fixing or reverting the change normally comes first.
+ * A retry helps if the node was at fault, which is likelier if it had this version before.
  */
 export function remediesOf(
   { id, digest, repeats, reversible, rollback }: Unit,
@@ -27,23 +27,24 @@ export function remediesOf(
   if (rollout?.reason?.code === "inconclusive") return [acceptCommand(id)];
   const retry = `rollcall rollout retry ${id}`;
   if (rollout?.rolledBack) return [retry, `rollcall rollout force ${id} --reason "…"`];
-  // Its health is asked again, and the service goes on running.
+  // A retry checks the health again while the service keeps running.
   if (rollout?.reason?.code === "health-unknown") return [retry];
   if (!repeats) {
     const undone = rollout === null ? [] : contestedBy(rollout);
-    // Withdrawn, an upgrade stays where it is.
+    // Withdrawing an upgrade would leave it installed, so suggest a rollback instead.
     if (undone.length === 0)
       return [reversible && isSomewhere ? `rollcall rollout rollback ${id}` : withdrawCommand(id), retry];
-    // The same again would undo them on the next node too: one of them is not meant any more.
+    // A retry would cause the same conflict on the next node, so one of the parcels must be withdrawn.
     return [id, ...undone.filter((unit) => units.get(unit)?.repeats === false)].map(withdrawCommand);
   }
   const before = lastCompletedBefore(observedState.rollouts, id, digest);
   const hasWorked = wasCompleted(observedState.rollouts, id, digest);
   const isRequired = () => [...units.values()].some(({ requires }) => requires.includes(id));
-  // It is in no file, as it last worked, or new and not to be missed.
+  // Reverting cannot help a unit that has no file of its own, is unchanged since it last worked, or is new and required
+  // by others.
   if (rollback !== null || before?.isSame === true || (before === null && (hasWorked || isRequired()))) return [retry];
   const revert = `rollcall revert ${id}`;
   if (failed.every(({ isOwn }) => isOwn)) return [retry, revert];
-  // Where only nodes have failed that joined, the others would lose what works.
+  // If the version has worked before, only new nodes failed, and a revert would take a working version from the others.
   return hasWorked ? [retry] : [revert, retry];
 }

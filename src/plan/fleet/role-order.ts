@@ -2,7 +2,9 @@ import { groupBy } from "../../kit/group-by.ts";
 import { abbreviateList } from "../../kit/text.ts";
 import type { Unit } from "../../units/contract.ts";
 
-/** `rollout.after`: which roles still have due nodes that this run will not reach before their successors. */
+/**
+ * Implements `rollout.after` by tracking the roles with due nodes that this run will not reach before their successors.
+ */
 export class RoleOrder {
   readonly #unfinished = new Map<string, ReadonlyMap<number | undefined, readonly string[]>>();
   readonly #stageOf: ReadonlyMap<string, number>;
@@ -11,7 +13,7 @@ export class RoleOrder {
     this.#stageOf = stageOf;
   }
 
-  /** To be called for all units in the order of the run. */
+  /** Records a unit's unfinished nodes. Call it for every unit, in run order. */
   add(unit: string, nodes: readonly string[]): void {
     if (nodes.length > 0)
       this.#unfinished.set(
@@ -20,7 +22,7 @@ export class RoleOrder {
       );
   }
 
-  /** What a unit waits for in the stage of this node, such as `role:db on db-1`. */
+  /** Returns what a unit waits for in this node's stage, such as `role:db on db-1`. */
   blockers({ policy: { after = [] } }: Unit, node: string): readonly string[] {
     return after.flatMap((earlier) => {
       const nodes = this.#unfinished.get(earlier)?.get(this.#stageOf.get(node));

@@ -2,7 +2,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { DueTarget } from "./due-targets.ts";
 import type { AskedNodes, RefusedNode, UnitNext } from "./fleet-plan.ts";
 
-/** What a run that was asked for some nodes may visit now, of a unit that would otherwise go on as `next` says (DESIGN §5). */
+/** Splits the selected nodes of a limited run into those that may be visited now and those that must wait. */
 export function askedOf(next: UnitNext, nodes: ReadonlySet<string>, due: readonly DueTarget[]): AskedNodes {
   if (next.kind !== "start") return { attempt: [], refused: [] };
   const [first = [], ...later] = next.waves;

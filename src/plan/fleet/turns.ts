@@ -2,7 +2,10 @@ import { cached } from "../../kit/cached.ts";
 import type { Turns } from "../../kit/in-turns.ts";
 import type { Unit } from "../../units/contract.ts";
 
-/** How many nodes of a wave change at once: a quarter of each class where services are interrupted. */
+/**
+ * Returns the concurrency limits of a wave. If services are interrupted, at most a quarter of each class changes at
+ * once.
+ */
 export function turnsOf(
   units: readonly Unit[],
   parallel: number,

@@ -3,22 +3,24 @@ import type { RolloutState } from "../rollout/rollout.ts";
 import { overridesOf, type UnitNext, type UnitPlan } from "./fleet-plan.ts";
 import { type UnitStatus, unitStatus } from "./unit-status.ts";
 
-/** How a unit stands when a run has ended. */
+/** The status of a unit at the end of a run. */
 export interface ReconciledUnit extends UnitStatus {
   readonly unit: string;
   readonly title: string;
-  /** Rollout id; null: there never was one. */
+  /** The id of the unit's rollout, or null if it never had one. */
   readonly rollout: string | null;
   readonly round: number | null;
   readonly state: RolloutState | null;
-  /** What the next run would do about it. */
+  /** What the next run would do with the unit. */
   readonly next: UnitNext["kind"];
   readonly applied: number;
   readonly targets: number;
   readonly escapes: readonly GateOverride[];
 }
 
-/** `plan`: with `silentStay`, so that nobody is sent to run again what would only meet silence. */
+/**
+ * Summarizes a unit after a run. Plan with `silentStay`, so that users are not told to rerun against unreachable nodes.
+ */
 export function unitAfter(plan: UnitPlan): ReconciledUnit {
   const { unit, rollout, next, cells } = plan;
   return {
@@ -35,7 +37,7 @@ export function unitAfter(plan: UnitPlan): ReconciledUnit {
   };
 }
 
-/** Nodes of a unit that is begun, due or waiting, whose turn was not or is not over. */
+/** Returns the nodes on which a started, due or waiting unit is not finished. */
 export function unfinishedNodes({
   unit,
   rollout,

@@ -9,23 +9,26 @@ import { missingSecretsText } from "../status/missing-secrets.ts";
 import type { FleetPlan, UnitNext, UnitPlan, UnitStage } from "./fleet-plan.ts";
 import { planFleet } from "./planner.ts";
 
-/** How a unit stands and what to do next. Whoever tells people of a unit prints this value and adds no words of its own. */
+/** A unit's status and next step. Every output prints these values unchanged, so that all outputs agree. */
 export interface UnitStatus {
   readonly standing: UnitStatusCode;
-  /** One line: why, and which nodes; may be empty. */
+  /** One line with the reason and the affected nodes, or an empty string. */
   readonly detail: string;
-  /** The command that moves it on, or two joined by ", or "; empty where none is needed or none helps. */
+  /** The next command, or two alternatives joined by ", or ". Empty if no command is needed or would help. */
   readonly hint: string;
 }
 
 type Pending = Extract<Cell, { state: "pending" }>;
 
-/** How all units stand now. Who did not answer is taken to stay silent: a run that would only meet silence is no progress. */
+/**
+ * Plans the fleet for status reports. Unreachable nodes are assumed to stay unreachable, since rerunning against them
+ * is no progress.
+ */
 export function currentPlan(state: DesiredState, observedState: ObservedState, now: Date): FleetPlan {
   return planFleet(state, observedState, now, { heal: state.fleet.drift.heal, silentStay: true, keepsHours: true });
 }
 
-/** `plan`: of a {@link currentPlan}. */
+/** Returns the status of a unit from a {@link currentPlan}. */
 export function unitStatus({ unit, cells, next }: Pick<UnitPlan, "unit" | "cells" | "next">): UnitStatus {
   if (!unit.enforced) return { standing: "observed", detail: "", hint: "" };
   switch (next.kind) {
@@ -51,7 +54,7 @@ function stageStatus(unit: string, { name, state, detail }: UnitStage): UnitStat
   };
 }
 
-/** Runs have nothing more to do about it as things are. */
+/** Returns whether runs have nothing more to do for a unit in its current status. */
 export function isSettled({ standing }: Pick<UnitStatus, "standing">): boolean {
   return SETTLED.has(standing);
 }
@@ -79,7 +82,9 @@ function stoppedAs(state: string): UnitStatusCode {
   return state === "paused" || state === "canceled" ? state : "failed";
 }
 
-/** What comes first may fail just because this is still there. */
+/**
+ * Adds advice for a role whose removal waits for its replacement, which may fail because the old role is still there.
+ */
 function besideNote({ id, kind, targets }: Unit, { on, nodes }: Extract<UnitNext, { kind: "waiting" }>): string {
   const waiting = new Set(nodes);
   const isLeaving = targets.every(({ node, action }) => action === "release" || !waiting.has(node));
@@ -88,7 +93,7 @@ function besideNote({ id, kind, targets }: Unit, { on, nodes }: Extract<UnitNext
   return `; if both cannot run side by side, remove ${id} in a pull request of its own`;
 }
 
-/** Units that must come first, nodes that must recover, and secrets that the last run did not have. */
+/** Describes what a unit waits for: other units, nodes that must recover, and missing secrets. */
 function waitsFor(on: readonly string[], unit: Unit): string {
   const units = on.filter((one) => parseUnit(one) !== undefined);
   const secrets = on.filter((one) => unit.secrets.includes(one));
@@ -100,7 +105,7 @@ function waitsFor(on: readonly string[], unit: Unit): string {
   ].join("; ");
 }
 
-/** No node of it is to be visited: what is left is told by its most telling nodes. */
+/** Returns the status of a unit with no node to visit, taken from its most significant pending nodes. */
 function settled(unit: string, cells: readonly Cell[]): UnitStatus {
   const pending = cells.filter((cell): cell is Pending => cell.state === "pending");
   const [first, ...others] = LEFT.flatMap((standing) => {
@@ -118,7 +123,7 @@ function settled(unit: string, cells: readonly Cell[]): UnitStatus {
   return { standing: "no-targets", detail: cells.length === 0 ? "" : "every node declines it", hint: "" };
 }
 
-/** The most telling first. */
+/** The statuses that pending nodes can give a unit, most significant first. */
 const LEFT = [
   "failed",
   "drift",
@@ -150,11 +155,11 @@ function detailOf({ standing, own }: { readonly standing: UnitStatusCode; readon
   const names = abbreviateList(own.map(({ node }) => node));
   const [only = "", ...others] = new Set(own.map(({ detail }) => detail));
   if (others.length > 0 || only === "") return names;
-  // As a run tells of it: `n1 unreachable: no route to host`.
+  // Match the format of run output, as in `n1 unreachable: no route to host`.
   return standing === "silent" ? `${names} ${only}` : `${names}: ${only}`;
 }
 
-/** One command for all of them, where theirs differ in the node alone. */
+/** Combines the hints of several nodes into one command if they differ only in the node name. */
 function hintOf(unit: string, cells: readonly Pending[]): string {
   const [{ node, hint } = { node: "", hint: "" }] = cells;
   if (cells.length === 1 || !hint.endsWith(` ${node}`)) return hint;
@@ -167,9 +172,9 @@ function hintOf(unit: string, cells: readonly Pending[]): string {
   );
 }
 
-/** It runs as it is printed: `head` is all of it but the nodes. */
+/** Builds a runnable command for several nodes. `head` is the command without the node names. */
 export function commandFor(head: string, nodes: readonly string[], unit: string): string {
-  // `node show` takes one.
+  // `node show` accepts only one node.
   if (head.split(" ")[1] === "node") return `${head} ${nodes[0]}`;
   if (nodes.length <= MAX_NAMED) return [head, ...nodes].join(" ");
   return head.endsWith(` ${unit}`) ? head : `${head} --unit ${unit}`;

@@ -6,20 +6,26 @@ import { downStatus } from "../status/down-verdict.ts";
 import { type Unreachability, unreachabilityOf, unreachableCause } from "../status/reachability.ts";
 import type { UnitPlan } from "./fleet-plan.ts";
 
-/** A node of which nothing is known as it is now. What was applied there stays applied (DESIGN §3.3). */
+/** A node whose current state is unknown because it does not answer. Its applied units still count as applied. */
 export interface UnreachableNode extends Unreachability {
   readonly node: string;
-  /** `unreachable`: not the last time · `stale`: longer than `heartbeat_stale` · `never-reported`: not once. */
+  /**
+   * `unreachable` if the last attempt failed, `stale` if the last answer is older than `heartbeat_stale`, or
+   * `never-reported`.
+   */
   readonly reason: Unreachability["reason"];
-  /** RFC 3339; when it last answered, null: never. */
+  /** When the node last answered (RFC 3339), or null if it never has. */
   readonly since: string | null;
-  /** Empty where something is due there: what to do about that says it. */
+  /** The next step for the operator. Empty if a unit is pending on the node, since that unit's hint covers it. */
   readonly hint: string;
-  /** Nodes that are reached through it, and for that reason do not answer either: they are told here alone. */
+  /** The nodes that are unreachable because they use this node as a jump host. They get no entries of their own. */
   readonly behind: readonly string[];
 }
 
-/** Who was asked, did not answer, and is not marked down. Pure. `units`: how they stand at that moment. */
+/**
+ * Returns the nodes that were contacted, did not answer, and are not marked as down. `units` are the current unit
+ * plans.
+ */
 export function unreachableNodes(
   nodes: readonly Node[],
   heartbeats: ReadonlyMap<string, Heartbeat>,
@@ -54,7 +60,7 @@ export function unreachableNodes(
 
 const GRAVITY: readonly Unreachability["reason"][] = ["unreachable", "stale", "never-reported"];
 
-/** One dead jump host is one finding (DESIGN §7): as grave as the worst behind it. */
+/** Folds the nodes behind an unreachable jump host into its entry, which takes the most serious reason among them. */
 function withoutThoseBehind(
   unreachable: readonly UnreachableNode[],
   nodes: readonly Node[],

@@ -2,9 +2,9 @@ import type { GroupPlace } from "../../units/contract.ts";
 import type { UnitPlan } from "../fleet/fleet-plan.ts";
 import { isSettled, type UnitStatus, unitStatus } from "../fleet/unit-status.ts";
 
-/** A group of upgrades as its components stand (DESIGN §3.5): computed each time, stored nowhere. */
+/** The status of a group of upgrades, computed from its components and never stored. */
 export interface GroupStatus {
-  /** `parcel:autumn`. */
+  /** The group's id, such as `parcel:autumn`. */
   readonly id: string;
   readonly state: "pending" | "running" | "paused" | "canceled" | "partial" | "failed" | "rolled_back" | "completed";
   readonly failure_policy: GroupPlace["policy"];
@@ -15,10 +15,10 @@ export interface GroupStatus {
     readonly index: number;
     readonly targets: number;
     readonly applied: number;
-    /** null: a newer upgrade took its place, it was withdrawn, or it has no node. */
+    /** The component's status, or null if it was superseded or withdrawn or has no nodes. */
     readonly status: UnitStatus | null;
   }[];
-  /** What moves it on; empty: nothing is needed, or the next run does. */
+  /** The next command for the operator. Empty if none is needed or the next run continues the group. */
   readonly next: string;
 }
 
@@ -54,7 +54,7 @@ function statusOf({ id, policy, components }: GroupPlace, plans: readonly UnitPl
   return { id, state, failure_policy: policy, components: all, next };
 }
 
-/** A node that the change may have cut off keeps the others back as one that failed does. */
+/** The pending reasons that block a group. A node that the change may have cut off counts like a failed one. */
 const IN_THE_WAY: ReadonlySet<string> = new Set(["failed", "cut-off"]);
 
 function stateOf(all: GroupStatus["components"], policy: GroupPlace["policy"]): GroupStatus["state"] {
@@ -65,7 +65,7 @@ function stateOf(all: GroupStatus["components"], policy: GroupPlace["policy"]): 
   if (has("failed")) return policy === "manual" ? "paused" : policy === "partial_ok" && isBegun ? "partial" : "failed";
   if (has("paused")) return "paused";
   if (has("canceled")) return "canceled";
-  // Where every node of a component is down it was brought nowhere.
+  // A component whose nodes are all down was applied nowhere, so it is not done.
   const isDone = all.every(
     ({ applied, status }) => status === null || (isSettled(status) && (applied > 0 || status.standing !== "down")),
   );

@@ -5,16 +5,16 @@ import type { UnitNext, UnitPlan } from "../fleet/fleet-plan.ts";
 import type { Rollout } from "../rollout/rollout.ts";
 
 interface Surroundings {
-  /** The rollout of what is declared, by unit. */
+  /** The rollout of each unit's declared version. */
   readonly current: ReadonlyMap<string, Rollout>;
   readonly observedState: Pick<ObservedState, "states" | "heartbeats">;
-  /** By group, the first component that is not done, of those that were planned already. */
+  /** For each group, the first unfinished component among those planned so far. */
   readonly unfinished: Map<string, string>;
 }
 
 /**
- * What a run does about a component of a group (DESIGN §3.5): forward, it waits for one before it that is not done; backward, for one after it
- * that is still there. To be called of all units in the order of the run.
+ * Makes a component of an upgrade group wait for earlier unfinished components or, during a rollback, for later ones
+ * that are still installed. Call it for every unit, in run order.
  */
 export function inItsTurn(unit: Unit, next: UnitNext, context: Surroundings): UnitNext {
   const { id, group } = unit;
@@ -34,7 +34,7 @@ export function inItsTurn(unit: Unit, next: UnitNext, context: Surroundings): Un
   return { ...next, reasons: { ...next.reasons, warnings: [...next.reasons.warnings, mixed] } };
 }
 
-/** Who does not answer keeps nobody else new. */
+/** Returns whether a unit is still installed on a reachable node. Unreachable nodes do not delay a rollback. */
 function isThere(unit: string, { states, heartbeats }: Surroundings["observedState"]): boolean {
   return [...states].some(
     ([node, { markers }]) =>
@@ -49,7 +49,9 @@ export interface RolledBack {
   readonly event: Extract<RolloutEventBody, { event: "signal" }>;
 }
 
-/** `rollback_all`: a component has failed, and all that had begun go back, the last first. */
+/**
+ * Implements `rollback_all`: once a component fails, returns rollback signals for all started components, last first.
+ */
 export function groupsRolledBack(plans: readonly UnitPlan[]): readonly RolledBack[] {
   return plans.flatMap(({ unit: { id, group }, next }) => {
     if (group?.policy !== "rollback_all" || next.kind !== "stopped" || next.state !== "failed") return [];

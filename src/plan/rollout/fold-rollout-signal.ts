@@ -7,14 +7,14 @@ import type { RolloutDraft } from "./rollout-draft.ts";
 
 type Refused = Extract<SignalAnswer, { allowed: false }>;
 
-/** May a rollout take this signal now (DESIGN §3.4)? The reducer and the command that sends it ask the same. Pure. */
+/** Returns whether a rollout accepts a signal now. The CLI and the log replay both use this check. */
 export function signalAnswer(rollout: Rollout | null, wanted: WantedSignal): SignalAnswer {
   if (rollout === null) return refuse("no-rollout", "there is no rollout yet", "rollcall reconcile");
   return GUARDS[wanted.signal](rollout, wanted) ?? { allowed: true };
 }
 
 const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted: WantedSignal) => Refused | null>> = {
-  // One that is over takes them too: they hold the versions that main has next.
+  // A finished rollout accepts pause and cancel too, because they also block later versions.
   pause: (rollout) => (rollout.hold === null ? null : wrongState(rollout, "pause")),
   cancel: (rollout) => (rollout.hold?.signal !== "cancel" ? null : wrongState(rollout, "cancel")),
   resume: (rollout, { acceptAlreadyTrue }) => {
@@ -36,7 +36,7 @@ const GUARDS: Readonly<Record<WantedSignal["signal"], (rollout: Rollout, wanted:
     return wrong === undefined ? null : refuse("wrong-node-state", `${wrong} has not failed`, nodesHint(rollout));
   },
   skip: (rollout, { nodes }) => {
-    // What is kept is mended in git: it has no gate that `force` or `skip` could pass.
+    // Roles and agents are fixed in git, so they have no gate for `force` or `skip` to bypass.
     if (isContinuous(rollout.unit))
       return refuse("parcels-only", "only parcels skip nodes", `rollcall node decline NODE ${rollout.unit}`);
     if (nodes.length === 0) return refuse("node-missing", "skip needs node names", nodesHint(rollout));
@@ -70,14 +70,14 @@ function hasUnapprovedClaim({ succeeded, approvedNodes }: Rollout, { mayBeClaime
   return mayBeClaimed === true && succeeded.size > approvedNodes.size;
 }
 
-/** Who failed, or may have been cut off. */
+/** Returns the nodes that failed or that the change may have cut off. */
 export function namesToRetry({ failures, openVisits }: Pick<Rollout, "failures" | "openVisits">): readonly string[] {
   return [...new Set([...failures.keys(), ...[...openVisits.values()].map(({ node }) => node)])];
 }
 
 type SignalEvent = Extract<RolloutEvent, { event: "signal" }>;
 
-/** What an allowed signal does. */
+/** Applies an accepted signal to a rollout's state. */
 export function applySignal(draft: RolloutDraft, event: SignalEvent): void {
   const { signal, nodes, reason, actor, at } = event;
   const bypassed = (gate: string) => draft.escapes.push({ gate, reason: reason ?? "", by: actor, at });
@@ -122,7 +122,7 @@ function retry(draft: RolloutDraft, nodes: readonly string[]): void {
   for (const node of nodes.length === 0 ? namesToRetry(draft) : nodes) rollBack(draft, node);
 }
 
-/** It is due again. */
+/** Clears a node's failure, unfinished visit and skip, so that it is due again. */
 function rollBack(draft: RolloutDraft, node: string): void {
   draft.failures.delete(node);
   for (const [address, open] of draft.openVisits) if (open.node === node) draft.openVisits.delete(address);
@@ -130,7 +130,7 @@ function rollBack(draft: RolloutDraft, node: string): void {
   draft.due.add(node);
 }
 
-/** A bypass of a gate is taken only with a reason (DESIGN §2, escape). */
+/** Returns whether a signal bypasses a gate, and so requires a reason. */
 export function needsReason({
   signal,
   acceptAlreadyTrue,
@@ -146,7 +146,7 @@ function nodesHint({ unit }: Rollout): string {
   return `rollcall rollout nodes ${unit}`;
 }
 
-/** The signal that moves a rollout on; empty: it needs none. */
+/** Returns the command that unblocks a rollout, or an empty string if it needs none. */
 export function wayOn({ unit, hold, state, reason }: Rollout): string {
   if (hold !== null) return `rollcall rollout ${hold.signal === "pause" ? "resume" : "start"} ${unit}`;
   if (reason?.code === "inconclusive") return acceptCommand(unit);
@@ -165,7 +165,7 @@ function refuse(code: string, message: string, hint: string): Refused {
   return { allowed: false, code, message, hint };
 }
 
-/** For a parcel that undoes what another unit keeps: the same again would undo it on the next node. */
+/** Returns the command that withdraws a parcel. */
 export function withdrawCommand(unit: string): string {
   return `rollcall parcel withdraw ${parseUnit(unit)?.name} --reason "…"`;
 }

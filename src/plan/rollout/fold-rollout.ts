@@ -11,7 +11,10 @@ export { signalAnswer } from "./fold-rollout-signal.ts";
 type Created = Extract<RolloutEvent, { event: "created" }>;
 type NodeEvent = Extract<RolloutEvent, { event: `node-${string}` }>;
 
-/** The rollout that an event log tells of (DESIGN §3.4): total, pure and linear. null: no waves were ever formed. */
+/**
+ * Replays an event log into the rollout's state, in linear time and without throwing. Returns null if no waves were
+ * ever formed.
+ */
 export function foldRollout(events: readonly RolloutEvent[]): Rollout | null {
   const known = folded.get(events);
   if (known?.length === events.length) return known.rollout;
@@ -20,7 +23,10 @@ export function foldRollout(events: readonly RolloutEvent[]): Rollout | null {
   return rollout;
 }
 
-/** Status, board and metrics ask for the same logs, which only ever grow. */
+/**
+ * Caches replayed logs, which status, board and metrics all request. Logs only grow, so their length identifies the
+ * version.
+ */
 const folded = new WeakMap<readonly RolloutEvent[], { readonly length: number; readonly rollout: Rollout | null }>();
 
 function fold(events: readonly RolloutEvent[]): Rollout | null {
@@ -30,7 +36,7 @@ function fold(events: readonly RolloutEvent[]): Rollout | null {
   return { ...rollout, ...rolloutState(draft, supersededBy) };
 }
 
-/** Changes the draft that it is given. */
+/** Applies one event to a rollout draft, modifying the draft in place. */
 export function draftAfter(before: RolloutDraft | null, event: RolloutEvent): RolloutDraft | null {
   const draft = event.event === "created" ? withWaves(event, before) : before;
   if (draft === null || event.event === "drift-found") return draft;
@@ -38,7 +44,9 @@ export function draftAfter(before: RolloutDraft | null, event: RolloutEvent): Ro
   return Object.assign(draft, { lastSeq: Math.max(draft.lastSeq, event.seq), lastAt: event.at });
 }
 
-/** Waves were formed: signals and failures stay, the waves before are history. Records are untrusted. */
+/**
+ * Starts a new round of waves, keeping signals and failures. The log is untrusted, so an inconsistent event is ignored.
+ */
 function withWaves(event: Created, before: RolloutDraft | null): RolloutDraft | null {
   const { unit, digest, round, generation, commit, strategy, waves, reasons, targets } = event;
   const listed = waves.flat();
@@ -160,7 +168,7 @@ function advance(draft: RolloutDraft, event: Exclude<RolloutEvent, Created | { e
 function moveNode(draft: RolloutDraft, event: NodeEvent): void {
   const node = draft.nodes.get(event.node);
   const digest = draft.digests.get(event.node);
-  // What a node of earlier waves proved may not have lasted.
+  // A node from an earlier round can still fail later, so its failures are recorded too.
   if (digest === undefined || (node === undefined && event.event !== "node-failed")) return;
   if (event.event === "node-started") begin(draft, event);
   const address = draft.begun.get(event.node)?.address ?? null;
@@ -175,7 +183,8 @@ function moveNode(draft: RolloutDraft, event: NodeEvent): void {
 
 function begin(draft: RolloutDraft, event: Extract<NodeEvent, { event: "node-started" }>): void {
   const { node, address, machine, run_id: run } = event;
-  // The machine that was left open answers, elsewhere. Two that one run visits are two, whatever ids they have.
+  // The machine with the unfinished visit has answered, possibly at another address. Nodes visited in the same run are
+  // distinct even if their ids match.
   for (const [at, open] of draft.openVisits)
     if (machine !== null && open.machine === machine && draft.begun.get(open.node)?.run !== run)
       draft.openVisits.delete(at);
@@ -183,7 +192,9 @@ function begin(draft: RolloutDraft, event: Extract<NodeEvent, { event: "node-sta
   draft.begun.set(node, { run, address });
 }
 
-/** Also what it had failed at under another name. */
+/**
+ * Marks a node as succeeded and clears its failures, including those recorded under another name at the same address.
+ */
 function fixed(draft: RolloutDraft, node: string, address: string | null): void {
   for (const [name, failure] of draft.failures)
     if (name === node || (address !== null && failure.address === address)) draft.failures.delete(name);
@@ -191,7 +202,7 @@ function fixed(draft: RolloutDraft, node: string, address: string | null): void 
   draft.succeeded.set(node, address);
 }
 
-/** A later run that is not answered either does not know what became of an open visit. */
+/** Returns whether an event settles an unfinished visit. A later run that cannot reach the node does not settle it. */
 function isEnd({ begun }: RolloutDraft, event: NodeEvent): boolean {
   if (event.event !== "node-failed") return true;
   return hasEnded(event.outcome) || (!OUTCOMES[event.outcome].open && begun.get(event.node)?.run === event.run_id);
@@ -216,7 +227,7 @@ function moved({ node, wave, attempts }: RolloutNode, event: NodeEvent): Rollout
   }
 }
 
-/** The one word for people, and why. */
+/** Derives a rollout's state and the reason for it. */
 export function rolloutState(draft: RolloutDraft, supersededBy: string | null): Pick<Rollout, "state" | "reason"> {
   const { hold, failures, skipped, openVisits, nodes } = draft;
   if (hold !== null) {
@@ -239,7 +250,7 @@ export function rolloutState(draft: RolloutDraft, supersededBy: string | null): 
   return { state: progressOf(draft), reason: null };
 }
 
-/** All that had it have what was there before. */
+/** Returns `rolled_back` once every node has been restored, and `running` until then. */
 function backState({ targets, nodes }: RolloutDraft): RolloutState {
   const isBack = targets.every(({ action }) => action === "release");
   return isBack && [...nodes.values()].every(({ state }) => state === "succeeded") ? "rolled_back" : "running";

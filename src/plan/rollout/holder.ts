@@ -3,8 +3,8 @@ import { foldRollout } from "./fold-rollout.ts";
 import type { Rollout } from "./rollout.ts";
 
 /**
- * The rollout whose log has an operator's `pause` or `cancel` in force: it holds the whole unit, whichever version main has
- * (DESIGN §3.4). Only that log can take it back, so no clock has to order the logs. null: nobody holds the unit.
+ * Returns the rollout with an active `pause` or `cancel`, or null. It blocks every version of the unit. Only that
+ * rollout's log can lift the hold, so logs need no ordering by time.
  */
 export function holdingRollout(own: readonly Rollout[]): Holder | null {
   return own.find(isHolder) ?? null;
@@ -18,7 +18,7 @@ function isHolder(rollout: Rollout): rollout is Holder {
 
 type Logs = Pick<ObservedState, "rollouts">;
 
-/** How many words of operators the record has, to whichever unit; this run's own do not count. */
+/** Counts the operator signals in all rollout logs, excluding those written by this run. */
 export function countSignals({ rollouts }: Logs, runId: string): number {
   let words = 0;
   for (const events of rollouts.values())
@@ -27,7 +27,7 @@ export function countSignals({ rollouts }: Logs, runId: string): number {
   return words;
 }
 
-/** Signals that came before this rollout began are in the log of an earlier one. */
+/** Returns whether an operator has paused or canceled any version of a unit, including an earlier one. */
 export function isOnHold(unit: string, { rollouts }: Logs): boolean {
   const own = [...rollouts].filter(([rollout]) => rollout.startsWith(`${unit}@`));
   return holdingRollout(own.flatMap(([, events]) => foldRollout(events) ?? [])) !== null;

@@ -5,18 +5,17 @@ export interface CompletedRollout {
   readonly digest: string;
   readonly generation: number;
   readonly commit: string;
-  /** RFC 3339. */
+  /** The completion time, in RFC 3339 format. */
   readonly at: string;
-  /** It asked the same of nodes as `current` does. */
+  /** Whether the rollout required the same of its nodes as the current version does. */
   readonly isSame: boolean;
 }
 
 type Created = Extract<RolloutEvent, { event: "created" }>;
 
 /**
- * The newest completed rollout of a unit that had another digest than `current`, and, where `current` itself was rolled out,
- * came before it: where `revert` of a unit goes back to (DESIGN §3.1). One that asked for the same counts only where there is no
- * other. null: the record knows of none.
+ * Finds the version that `revert` returns to: the newest completed rollout before `current` with a different digest.
+ * One with the same effect on nodes is chosen only as a last resort. Returns null if there is none.
  */
 export function lastCompletedBefore(
   rollouts: ReadonlyMap<string, readonly RolloutEvent[]>,
@@ -34,7 +33,7 @@ export function lastCompletedBefore(
   return before.find(({ isSame }) => !isSame) ?? before[0] ?? null;
 }
 
-/** Whether all nodes that were to have this very version once had it. */
+/** Returns whether this exact version was once applied on all of its nodes. */
 export function wasCompleted(
   rollouts: ReadonlyMap<string, readonly RolloutEvent[]>,
   unit: string,
@@ -43,14 +42,14 @@ export function wasCompleted(
   return completedRound(rollouts.get(rolloutId(unit, digest)) ?? [], new Map()) !== null;
 }
 
-/** The first time that all nodes had it, and only what was merged. */
+/** Returns the first round in which a merged version was completed on all its nodes, or null. */
 function completedRound(events: readonly RolloutEvent[], asked: ReadonlyMap<string, string>): CompletedRollout | null {
   let begin: Created | null = null;
   for (const event of events) {
     if (event.event === "created") begin = event;
     if (event.event !== "completed" || begin === null || begin.commit === null) continue;
     const { digest, generation, commit, targets } = begin;
-    // To be released everywhere is no state to go back to.
+    // A round that only removed the unit is not a version to revert to.
     if (!targets.some(({ action }) => action === "converge")) continue;
     const shared = targets.filter(({ node }) => asked.has(node));
     const isSame = shared.length > 0 && shared.every((target) => target.digest === asked.get(target.node));

@@ -4,27 +4,27 @@ import type { RolloutEvent } from "../../model/observed/rollout-event.ts";
 import { SECRET_CHANGE } from "../../observed/recorded-items.ts";
 import { isContinuous } from "../../units/kinds.ts";
 
-/** One line of what happened. */
+/** One line of rollout history. */
 export interface LogEntry {
   readonly at: string;
-  /** Id of the rollout, `role:edge@0123456789ab`. */
+  /** The id of the rollout, such as `role:edge@0123456789ab`. */
   readonly rollout: string;
   readonly actor: string;
-  /** null: it is about the rollout as a whole. */
+  /** The node that the entry concerns, or null for the rollout as a whole. */
   readonly node: string | null;
   readonly event: RolloutEvent["event"];
-  /** One line for people. */
+  /** A human-readable description in one line. */
   readonly what: string;
 }
 
-/** Newest first. `names`: of one node, what was done there, and the rollouts' own words where that node was a target. */
+/** Returns rollout history, newest first, optionally limited to one unit and to the events of the nodes in `names`. */
 export function logEntries(
   rollouts: ReadonlyMap<string, readonly RolloutEvent[]>,
   { unit, names }: { readonly unit: string | null; readonly names: ReadonlySet<string> | null },
 ): readonly LogEntry[] {
   const entries = [...rollouts].flatMap(([rollout, events]) => {
     if (unit !== null && rollout !== unit && !rollout.startsWith(`${unit}@`)) return [];
-    // The same log tells how the unit came to nodes and how it left them.
+    // One log covers both applying and removing the unit, so track which nodes the current round removes it from.
     let leaving: ReadonlySet<string> = new Set();
     return events.flatMap((event) => {
       if (event.event === "created")
@@ -33,7 +33,7 @@ export function logEntries(
     });
   });
   const asked = names === null ? entries : entries.filter(({ node }) => node !== null && names.has(node));
-  // Of one moment, what came later in its log stands first.
+  // Reverse first, so that later events come first among those with equal timestamps.
   return asked.toReversed().sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
 }
 
@@ -49,7 +49,10 @@ function entryOf(rollout: string, event: RolloutEvent, leaving: ReadonlySet<stri
   return { at, rollout, actor, node, event: event.event, what: told };
 }
 
-/** null: nothing that a reader of the history looks for. `left`: what became of the unit where it was to leave; null: it was to come. */
+/**
+ * Describes an event, or returns null if it is not worth showing. `left` is the word for a removal, or null if the unit
+ * is being applied.
+ */
 function wordsOf(event: RolloutEvent, left: "released" | "rolled back" | null): string | null {
   switch (event.event) {
     case "created":

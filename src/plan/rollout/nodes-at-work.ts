@@ -9,8 +9,8 @@ export interface NodeAtWork {
 }
 
 /**
- * Who is at work follows from the record and the fleet's lock (DESIGN §3.5), and is stored nowhere: a visit that began, of the run that
- * holds the lock. So a run that died keeps no node in it.
+ * Returns the nodes with a visit started by the run that holds the fleet lock. This is derived rather than stored, so a
+ * dead run leaves no node marked as busy.
  */
 export function nodesAtWork({ states }: ObservedState, holder: LockHolder | null, now: Date): readonly NodeAtWork[] {
   if (holder === null || !(Date.parse(holder.until) > now.getTime())) return [];
