@@ -9,13 +9,13 @@ export type { Judgement, Verdict };
 export interface AnalysedStep {
   readonly text: string;
   readonly field: "apply" | "verify" | "rollback";
-  /** The shell that will run it; `sh` is dash or busybox. */
+  /** The shell that runs the step. `sh` means dash or busybox. */
   readonly shell: "sh" | "bash" | "powershell";
 }
 
 /**
- * Whether a step can prove or do what it claims (DESIGN §3.3), told from its text alone: a verify's exit status must depend on
- * a fact of the node, an apply must change the node and fail when it cannot. Never throws.
+ * Statically checks that a step does what its field promises: a `verify` must depend on the node's state, and an
+ * `apply` must change the node and fail when it cannot. It never throws.
  */
 export function judgeStep({ text, field, shell }: AnalysedStep): Judgement {
   const fault = pasted(text) ?? unfilledPlaceholder(text) ?? prose(text);
@@ -24,10 +24,10 @@ export function judgeStep({ text, field, shell }: AnalysedStep): Judgement {
   return shell === "powershell" ? judgePowerShell(text, kind) : judgeShell(text, kind, shell).judgement;
 }
 
-/** `$ `, `% `, `root@web:~# `, `[root@web ~]# `, `PS C:\> ` */
+/** Matches a pasted shell prompt, such as `$ `, `% `, `root@web:~# ` or `PS C:\> `. */
 const PROMPT = /^\s*([$%]|\[?[\w.-]+@[\w.-][^$#\n]*[$#]|(PS )?[A-Z]:\\[^>\n]*>)\s+\S/;
 
-/** What comes along when a step is copied from somewhere else. */
+/** Detects empty steps and copy-and-paste artifacts, such as prompts, carriage returns and Markdown. */
 function pasted(text: string): Judgement | undefined {
   if (text.trim() === "") return judgement("empty", { reason: "the step is empty", hint: "write a command" });
   if (text.includes("\r"))

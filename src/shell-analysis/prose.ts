@@ -2,43 +2,43 @@ import { programNamed } from "./programs/catalogue.ts";
 import { isBuiltin, missingInSh } from "./shell/builtins.ts";
 import { type Judgement, judgement } from "./verdict.ts";
 
-/** Words of sentences that are seldom words of commands. */
+/** Matches English words that are common in sentences and rare in commands. */
 const SENTENCE =
   /^(the|a|an|is|are|was|were|be|been|should|must|will|would|could|can|has|have|had|not|no|we|you|your|our|my|it|its|this|that|these|those|please|needs?|someone|somebody|everyone|everything|again|manually|afterwards|still|now|with|by|hand)$/i;
 const LINKING =
   /^(to|of|on|in|into|with|from|for|and|or|at|by|all|if|when|after|before|until|then|as|sure|new|old|same|via|per|every|each|back|out|below|above|under|over|than|between|during|while)$/i;
-/** What follows the name of a thing in a sentence: "curl returns 200". */
+/** Matches verbs that follow a sentence's subject, as in "curl returns 200". */
 const TELLS =
   /^(is|are|was|has|should|must|can|will|does|returns|shows|works|runs|responds|answers|says|reports|listens|exists|fails|starts|passes|loads|needs|looks|seems|still|not)$/;
-/** What people tell each other to do. */
+/** Matches words that start a written instruction, such as "restart" or "ask". */
 const TOLD =
   /^(restart|reboot|check|verify|ensure|confirm|ask|call|contact|see|remove|delete|copy|open|edit|add|enable|disable|update|upgrade|deploy|run|use|create|change|move|replace|look|tell|remember|follow|log|login|reload|configure|start|stop|put|get|do|wait|set|apply|review|test|make|let|done|manual|nothing|none|same|already|as|install|rotate|notify|inform|talk|fix|clean|switch|turn|click|press|read|raise|lower|increase|decrease|email|expect|close|execute|go|order|join|login|reinstall)$/i;
 const TO_DO = /^(todo|tbd|tba|fixme|xxx)\b(?![.=/])/i;
 const PLACEHOLDER =
   /^(n\/?a|n\.a|none|nothing|manual|manually|pending|unknown|-+|\?+|\.\.\.|x|done|ok|okay|yes|no|see above|as above)(\s*[.!?:(].*)?$/i;
 const INVISIBLE = /[\u00a0\u00ad\u2000-\u200f\u2028-\u202f\u205f-\u206f\u3000\ufeff]/;
-/** Dashes, curly quotes, …, arrows and ticks that a word processor puts in. */
+/** Matches typographic characters that word processors insert, such as dashes, curly quotes and arrows. */
 const TYPESET = /[\u2010-\u2015\u2018-\u201f\u2026\u2192\u2713\u2714\u00ab\u00bb]/;
-/** Unquoted, these are words of sentences even after the name of a program. */
+/** Matches words that indicate a sentence even when they follow a program's name, unless they are quoted. */
 const SPOKEN = /^(returns|shows|works|responds|should|please|needed|and|then|if)$/;
-/** What people write in the place of a check. */
+/** Matches status words that people write instead of a check, such as "works" or "green". */
 const REPORTS =
   /^(works|working|fine|good|green|healthy|idem|ditto|passed|success|successful|monitoring|visual|email)$/i;
 const STANDS =
   /^(\w{2,}(ed|ly)|open|ready|green|red|healthy|ok|fine|good|correct|active|running|present|missing|empty|low|high|normal|inspection|review|alerts|errors|issues|problems)$/i;
 const SEARCHES = /^([a-z]*grep|rg|ag|find|locate|tcpdump|tshark|ngrep|expr|xargs|sudo|env)$/;
-/** Their operands are paths or numbers, never words. */
+/** Matches programs whose operands are paths or numbers, never plain words. */
 const WANTS_PATHS = /^(install|kill|mount|umount|patch|split|link|shred|truncate|renice)$/;
-/** Commands whose operands may be a sentence. */
+/** Matches commands whose operands may legitimately form a sentence. */
 const SPEAKS =
   /^(echo|printf|logger|wall|say|:|export|local|readonly|unset|declare|test|\[|\[\[|if|for|while|until|case)$/;
-/** Commands with "to", "in" and "on" in their grammar. */
+/** Matches commands whose syntax includes words such as "to", "in" and "on". */
 const HAS_LINKING =
   /^(ip|ufw|tc|nft|apt|apt-get|git|at|tmux|iptables|firewall-cmd|systemctl|docker|kubectl|npm|psql|mysql|virsh|pcs|crm|tar|zfs|lvs)$/;
 
 /**
- * What stands in quotes. An apostrophe within a word, as in "don't", opens no quote; one after an option does, as in -F','.
- * An escaped letter is taken along, so that a quote in it is never tried as the beginning.
+ * Matches quoted text and escaped characters. An apostrophe inside a word, as in "don't", does not open a quote, but
+ * one after an option does, as in -F','.
  */
 const QUOTED = /\\.|(?<!(?:^|\s)\p{L}+)'[^']*'|"(?:\\.|[^"\\])*"/gsu;
 
@@ -47,10 +47,13 @@ const SAYS = {
   hint: "write the command, or record the work by hand with node claim",
 };
 
-/** The judgement on text for people, which a shell would read as a command; over words, since no parser can tell. */
+/**
+ * Returns a verdict if a step is natural language rather than a command. It uses word lists, because the shell parser
+ * accepts both.
+ */
 export function prose(step: string): Judgement | undefined {
   const text = step.trim();
-  // What stands in quotes and comments is no part of the grammar.
+  // Quoted text and comments may contain anything, so they are removed first.
   const bare = text.replace(QUOTED, (part) => (part.startsWith("\\") ? part : ' "" ')).replace(/(^|\s)#.*$/gm, "");
   const odd = INVISIBLE.exec(text) ?? TYPESET.exec(bare);
   if (odd !== null) {
@@ -75,13 +78,13 @@ function pastedText(text: string): typeof SAYS | undefined {
   return undefined;
 }
 
-/** The first command's words, without punctuation at their ends. */
+/** The words of a step's first command, without trailing punctuation. */
 interface Words {
   readonly head: string;
   readonly rest: readonly string[];
-  /** Words of letters alone. */
+  /** The words that consist only of letters. */
   readonly plain: readonly string[];
-  /** An option, a value or a redirection is among them. */
+  /** True if any word is an option, an assignment, a variable or a redirection. */
   readonly technical: boolean;
 }
 
@@ -107,7 +110,7 @@ const isProgram = (head: string): boolean =>
   programNamed(head.replace(/^.*\//, "")) !== undefined ||
   isBuiltin(head) ||
   missingInSh(head) ||
-  /^[A-Z][a-z]+-[A-Z]/.test(head); // a cmdlet
+  /^[A-Z][a-z]+-[A-Z]/.test(head); // This matches a PowerShell cmdlet.
 const isPlain = (word: string): boolean => /^[\p{L}'’][\p{L}'’-]*$/u.test(word);
 const isAscii = (text: string): boolean => [...text].every((letter) => letter < "\u0080");
 
@@ -121,7 +124,7 @@ function speaks({ head, rest }: Words, bare: string): boolean {
   return head !== "test" || !/^(that|the|if|whether)$/.test(rest[0] ?? "");
 }
 
-/** "a" counts before a word only, since it may be a name. */
+/** Counts the words that are typical of sentences. "a" counts only before another word, since it may be a name. */
 function sentenceWords({ head, rest }: Words): number {
   const words = [head, ...rest];
   return words.filter((word, at) => {
@@ -134,7 +137,10 @@ const mostlyPlain = ({ plain, rest }: Words): boolean => plain.length >= 2 && pl
 const allPlain = ({ plain, rest }: Words): boolean => plain.length === rest.length;
 const hasLinking = ({ rest }: Words): boolean => rest.slice(0, -1).some((word) => LINKING.test(word));
 
-/** "curl returns 200", "reboot if needed", "kill the process": the name of a program in a sentence. */
+/**
+ * Returns whether words that start with a program's name are really a sentence, such as "curl returns 200" or "reboot
+ * if needed".
+ */
 function tellsAboutProgram(words: Words): boolean {
   const { head, rest, plain, technical } = words;
   const sentence = sentenceWords(words);
@@ -146,7 +152,7 @@ function tellsAboutProgram(words: Words): boolean {
   return hasLinking(words) && plain.length >= 3 && allPlain(words) && !HAS_LINKING.test(head);
 }
 
-/** Text whose first word is no program that anybody here knows. */
+/** Returns whether words that do not start with a known program are a sentence. */
 function tells(words: Words): boolean {
   const { head, rest, technical } = words;
   const capital = /^[A-Z][a-z]+$/.test(head);
@@ -158,7 +164,7 @@ function tells(words: Words): boolean {
   if (capital || TOLD.test(head) || TELLS.test(rest[0] ?? "")) return true;
   if ((sentence > 0 || hasLinking(words)) && mostlyPlain(words)) return true;
   if (allPlain(words) && (SENTENCE.test(head) || LINKING.test(head))) return true;
-  // "backup finished", "port 443 open": words and numbers that end with how things stand.
+  // Plain words and numbers that end in a status, as in "backup finished" or "port 443 open", are a sentence.
   const spoken = rest.every((word) => isPlain(word) || /^\d+%?$/.test(word));
   return spoken && STANDS.test(rest.at(-1) ?? "");
 }

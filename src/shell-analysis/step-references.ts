@@ -3,19 +3,21 @@ import { noReferences, type References } from "./references/found.ts";
 import { powerShellReferences } from "./references/powershell-references.ts";
 import { shellReferences } from "./references/shell-references.ts";
 
-/** What a step needs from outside itself. Each list is sorted and names a thing once. */
+/** The external files and programs that a step uses. Each list is sorted and has no duplicates. */
 export interface StepReferences {
-  /** Files of the payload, relative to it: `$PAYLOAD/app.conf` gives `app.conf`. */
+  /** The payload files that the step uses, as relative paths: `$PAYLOAD/app.conf` gives `app.conf`. */
   readonly payload: readonly string[];
-  /** Relative paths that the step reads and did not write itself. */
+  /** The relative paths that the step reads without having written them. */
   readonly relative: readonly string[];
-  /** Paths in somebody's home: `/home/x/…`, `/Users/x/…`, `C:\Users\x\…`. */
+  /** The paths inside a user's home directory, such as `/home/x/…`, `/Users/x/…` or `C:\Users\x\…`. */
   readonly home: readonly string[];
-  /** Programs that it calls, builtins of the shell and its own functions apart. */
+  /** The programs that the step calls, excluding shell builtins and its own functions. */
   readonly programs: readonly string[];
 }
 
-/** For the gates of registration (DESIGN §3.3). A step that the shell cannot read refers to nothing. */
+/**
+ * Returns the files and programs that a step uses, for the registration checks. A step with a syntax error yields none.
+ */
 export function referencesOf({ text, shell }: AnalysedStep): StepReferences {
   const found = noReferences();
   if (shell === "powershell") powerShellReferences(text, found);

@@ -15,7 +15,7 @@ export type Verdict =
 
 export interface Judgement extends Advice {
   readonly verdict: Verdict;
-  /** The step counts: `provable`, or `weak`, which is accepted with a warning. */
+  /** True if the step is accepted: its verdict is `provable`, or `weak`, which gives a warning. */
   readonly provable: boolean;
 }
 

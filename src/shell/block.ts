@@ -1,9 +1,8 @@
 import type { NodeOperation } from "../model/node/node-operation.ts";
 
 /**
- * One kind of question as shell (host-state §3: read-only, deterministic). `render` gives lines that print the answer to
- * stdout and start a fixed number of processes, however many names there are; a name may hold anything but control
- * characters. `parse` turns the bytes between the section's marks, decoded as Latin-1 so that none is lost, into facts.
+ * One kind of read-only node query. `render` returns shell that prints the answer using a fixed number of processes,
+ * for names without control characters. `parse` converts that output, decoded as Latin-1, to facts.
  */
 export interface QueryBlock<Name, Fact> {
   render(names: readonly Name[]): string;
@@ -11,13 +10,15 @@ export interface QueryBlock<Name, Fact> {
 }
 
 /**
- * One kind of effect as shell: the lines of a function's body. It runs as root with stdin closed, `LC_ALL=C`, umask 022
- * and both outputs in the step's log; its exit status decides, and it must be safe to run again after it was cut off
- * anywhere. Beside POSIX sh it may use the library that `script.ts` puts before it:
- * `rc_timed CMD …` runs a program under the step's time-out (124: it ran out, and `step-timeout` is already named),
- * `rc_fail CODE [DETAIL]` names the failure with a code of EFFECT_FAILURES and returns 1 (`rc_fail … ; return 1`); without
- * DETAIL the end of the step's log stands for it. Both only in the body's own shell, not in a subshell or a pipe.
- * `$rc_state` is the folder of state-folder.ts, `rc_store FILE TEXT` writes a line to a file in it atomically,
- * making its folder. Names that start with `rc_` are ours, but for `rc_my_…`, which is the body's own.
+ * Renders one kind of operation as the body of a shell function. The body runs as root with stdin closed, `LC_ALL=C`
+ * and umask 022, and its output goes to the step's log. It must be safe to run again after an interruption.
+ *
+ * Besides POSIX sh, the body may use:
+ * - `rc_timed CMD…`, which runs a program under the step's timeout, and records `step-timeout` on status 124.
+ * - `rc_fail CODE [DETAIL]`, which records the failure and returns 1. DETAIL defaults to the end of the log.
+ * - `rc_store FILE TEXT`, which atomically writes a line to a file in `$rc_state`, the state directory.
+ *
+ * `rc_timed` and `rc_fail` do not work in a subshell or a pipe. Names that start with `rc_` are reserved, except for
+ * `rc_my_…`.
  */
 export type OperationBlock<Do extends NodeOperation["do"]> = (operation: Extract<NodeOperation, { do: Do }>) => string;

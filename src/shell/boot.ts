@@ -6,7 +6,7 @@ export const BOOT_SECONDS = 300;
 /** A shell condition that holds while systemd still has jobs of the boot queued. */
 export const IS_BOOTING = "systemctl is-system-running 2>/dev/null | grep -qE '^(initializing|starting)'";
 
-/** The section that the answer has while the node is booting. */
+/** The name of the output section that is present while the node is still booting. */
 export const BOOTING = "booting";
 
 export function bootScript(setting: ScriptSetting): string {

@@ -8,17 +8,17 @@ import { longestStepSeconds, renderRunner } from "./runner.ts";
 import { renderHealthWait } from "./services/health-wait.ts";
 import { quote } from "./text.ts";
 
-/** Sections of a change's answer. */
+/** The names of the output sections of a change script. */
 const VERDICT = "verdict";
 const OUTCOME = "outcome";
 
-/** Without these no step is begun. */
+/** The programs that a node must have before any step is started. */
 const PROGRAMS = ["flock", "timeout", "sync", "mkdir", "mv", "rm", "ls", "tail", "sleep"];
 
-/** What the node says about a change as a whole. */
+/** The node's overall result for a change request. */
 export type ChangeVerdict =
   | { readonly kind: "ran"; readonly outcome: RunOutcome }
-  /** Nothing was done; `by` is the run that came in between. */
+  /** No step ran, because the run `by` changed the node after it was read. */
   | { readonly kind: "stale"; readonly by: NodeFence | null }
   | { readonly kind: "fenced"; readonly by: NodeFence | null }
   | { readonly kind: "busy" }
@@ -27,9 +27,8 @@ export type ChangeVerdict =
   | { readonly kind: "unwritable" };
 
 /**
- * The part of a change's script that claims the node, waits for whoever is still at work on it, and runs the steps (DESIGN
- * §7). `observation` is the shell of the questions, asked again at the end. Whoever had to wait for another run to stop has
- * stale steps, and so has whoever finds that it has gone on since: they were decided from what that run went on to change.
+ * Renders the part of a change script that claims the node, waits for other runs, runs the steps, and then runs the
+ * queries in `observation` again. If another run was active in between, the steps are stale and are not run.
  */
 export function renderChange(request: ChangeRequest, observation: string): string {
   const seconds = Math.ceil(request.stepTimeoutMs / 1000);
@@ -82,7 +81,7 @@ rc_observe
 ${request.leaves ? `${LEAVE}\n` : ""}rc_leave ran`;
 }
 
-/** What was applied stays; all that is rollcall's own goes: its state, and guards of ways back that nobody waits for. */
+/** Shell that removes rollcall's state directory and rollback services from a node. Applied resources are kept. */
 const LEAVE = `rm -f /etc/systemd/system/rollcall-undo-*.service /etc/systemd/system/multi-user.target.wants/rollcall-undo-*.service
 rm -rf -- "$rc_state"`;
 
@@ -92,7 +91,10 @@ function compareProgress({ fence }: ChangeRequest): string {
 [ "$rc_progress" = ${quote(runProgress(fence.lastRun))} ] || rc_stale=yes`;
 }
 
-/** Undefined when the section is not there or says nothing known: then nothing is known. */
+/**
+ * Parses the verdict of a change script. Returns undefined if it is missing or unrecognized, which leaves the outcome
+ * unknown.
+ */
 export function parseVerdict(sections: ReadonlyMap<string, string>): ChangeVerdict | undefined {
   const line = (sections.get(VERDICT) ?? "").trim();
   const word = line.split(" ")[0] ?? "";

@@ -3,14 +3,13 @@ import { RUN_ID } from "../model/node/state-directory.ts";
 import { quote } from "./text.ts";
 
 /**
- * The fence (DESIGN §7): the newest run that claimed the node, so that an orphan of a killed controller, or an older run,
- * finds that the node is no longer its own. It is compared and swapped under a short lock before a run does anything.
- * The fleet that the node obeys (DESIGN §3.7) stands in the same line: it can only change hands together with the fence.
+ * A node's fence records the newest run that claimed the node, so that older or orphaned runs stop changing it. It is
+ * compared and swapped under a short lock. The node's fleet is stored on the same line, so both change atomically.
  */
 
 /**
- * `rc_read_fence`: sets `rc_fence` to `EPOCH RUN`, or to nothing when no run has claimed the node, and `rc_authority` to what
- * follows: `FLEET SINCE HOME`.
+ * Defines `rc_read_fence`, which sets `rc_fence` to `EPOCH RUN` (empty if no run has claimed the node) and
+ * `rc_authority` to `FLEET SINCE HOME`.
  */
 export const READ_FENCE = `rc_read_fence() {
 rc_fence='' rc_fence_epoch='' rc_fence_run='' rc_authority=''
@@ -22,8 +21,9 @@ rc_fence="$rc_fence_epoch $rc_fence_run"
 }`;
 
 /**
- * Sets `rc_claim` to `claimed` and writes the fence, or to why not: `stale` (the node changed hands since the steps were
- * decided), `fenced` (by an epoch that is not below ours), `busy` or `unwritable`. Needs `rc_store`.
+ * Returns shell that claims the node and sets `rc_claim` to `claimed`, or to the reason for failure: `stale` (another
+ * run claimed it since it was read), `fenced` (by an equal or newer epoch), `busy` or `unwritable`. It needs
+ * `rc_store`.
  */
 export function claimFence(own: NodeFence, seen: NodeFence | null, authority?: NodeAuthority): string {
   return `rc_run=${fenceWord(own)} rc_epoch=${own.epoch}
@@ -40,7 +40,7 @@ fi
 rc_claim=\${rc_claim:-unwritable}`;
 }
 
-/** Reads `EPOCH RUN`; null when it is not a fence. */
+/** Parses a fence in the form `EPOCH RUN`. Returns null if the text is malformed. */
 export function parseFence(words: string): NodeFence | null {
   const [, epoch, runId] = /^(0|[1-9]\d{0,14}) (\S+)$/.exec(words) ?? [];
   if (epoch === undefined || runId === undefined || !RUN_ID.test(runId)) return null;
@@ -49,7 +49,7 @@ export function parseFence(words: string): NodeFence | null {
 
 const AUTHORITY = /^([0-9a-f]{16,64}) (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)(?: ([\w./~+-]{1,200}))?$/;
 
-/** Reads `FLEET SINCE HOME`; null when it is nothing that a run of ours left. */
+/** Parses a node's managing fleet in the form `FLEET SINCE HOME`. Returns null if the text is malformed. */
 export function parseAuthority(words: string): NodeAuthority | null {
   const [, fleet, since, home = null] = AUTHORITY.exec(words) ?? [];
   return fleet === undefined || since === undefined || Number.isNaN(Date.parse(since)) ? null : { fleet, since, home };

@@ -11,49 +11,58 @@
  * answer without its end mark is of unknown outcome.
  */
 export interface Frame {
-  /** The login shell printed {@link GREETING}. */
+  /** True if the login shell printed {@link GREETING}. */
   readonly greeted: boolean;
-  /** The script ran: its begin mark was seen. */
+  /** True if the script started, as shown by its begin mark. */
   readonly begun: boolean;
-  /** Latin-1, by name; complete only when `status` is not null. */
+  /** The content of each section by name, decoded as Latin-1. It is complete only if `status` is not null. */
   readonly sections: ReadonlyMap<string, string>;
-  /** The exit status that the end mark carries; null while there is none. */
+  /** The exit status from the end mark, or null if that mark has not been read. */
   readonly status: number | null;
 }
 
 export interface FrameReader {
-  /** Takes the next piece of the answer, decoded as Latin-1. */
+  /** Consumes the next chunk of output, decoded as Latin-1. */
   push(piece: string): void;
-  /** The begin mark was read: whatever comes now is the answer, not noise. */
+  /** Returns whether the begin mark has been read, after which all output belongs to the script. */
   hasBegun(): boolean;
-  /** The end mark was read; nothing more is looked at. */
+  /** Returns whether the end mark has been read, after which further output is ignored. */
   isComplete(): boolean;
   frame(): Frame;
 }
 
-/** What the login shell is told to print before it gives way to /bin/sh, so that its own failure is told from later ones. */
+/**
+ * The text that the login shell prints before it starts /bin/sh, which distinguishes login failures from script
+ * failures.
+ */
 export const GREETING = "rollcall-login-shell";
 
-/** Characters; what goes on for longer without a line's end is no mark. */
+/** The maximum length of a mark's line, in characters. */
 const LONGEST_MARK = 200;
 
-/** Functions and variables for `rc_section NAME` and `rc_end STATUS`, and the begin mark itself. */
+/** Returns shell that defines `rc_section NAME` and `rc_end STATUS`, and prints the begin mark. */
 export function openFrame(boundary: string): string {
-  // In two halves: something that only echoes the script, as a login "shell" may, does not produce a mark.
+  // The boundary is split in two, so that a login shell that merely echoes the script cannot produce a mark.
   return `rc_mark=${boundary.slice(0, 16)}''${boundary.slice(16)}
 rc_section() { printf '\\n%s section %s\\n' "$rc_mark" "$1"; }
 rc_end() { printf '\\n%s end %s\\n' "$rc_mark" "$1"; exit "$1"; }
 printf '\\n%s begin\\n' "$rc_mark"`;
 }
 
-/** Where the line ends, or is cut off: each piece of one that never ends would be searched anew. */
+/**
+ * Returns the end of a mark's line, or -1 if it is incomplete. The length limit keeps an endless line from being
+ * rescanned for every chunk.
+ */
 function endOfMark(text: string, from: number): number {
   const end = text.slice(from, from + LONGEST_MARK).indexOf("\n");
   if (end !== -1) return from + end;
   return text.length - from < LONGEST_MARK ? -1 : from + LONGEST_MARK;
 }
 
-/** Reads an answer piece by piece, in time and memory linear in it; `onStep` hears of progress marks as they come. */
+/**
+ * Creates an incremental parser for a script's framed output, with linear time and memory. It calls `onStep` for each
+ * progress mark.
+ */
 export function frameReader(boundary: string, onStep: (index: number) => void = () => {}): FrameReader {
   const mark = `\n${boundary} `;
   const sections = new Map<string, string[]>();
@@ -61,7 +70,7 @@ export function frameReader(boundary: string, onStep: (index: number) => void = 
   let greeted = false;
   let begun = false;
   let status: number | null = null;
-  /** What may still turn out to be a mark. */
+  /** The unprocessed end of the output, which may be the start of a mark. */
   let rest = "";
 
   const take = (line: string): void => {

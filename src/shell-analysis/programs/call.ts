@@ -12,11 +12,14 @@ import { changing, type World } from "../world/world.ts";
 import { alwaysPrints } from "./always-prints.ts";
 import { type Arguments, readArguments } from "./arguments.ts";
 
-/** A program with what it is given, in one world. */
+/** A program call with its arguments, in one possible execution of a step. */
 export interface Call extends Arguments {
-  /** The words after the name; `args` are the same as text, with what only a node knows as it is made. */
+  /**
+   * The arguments as shell values. `args` has the same words as text, with unknown values shown as their source
+   * expressions.
+   */
   readonly words: readonly ShellValue[];
-  /** The whole command as text. */
+  /** The whole command line as text. */
   readonly line: string;
   readonly advice: Advice | undefined;
   readonly world: World;
@@ -30,7 +33,7 @@ export function callOf(name: string, words: readonly ShellValue[], world: World,
   return { ...given, words, line: [name, ...given.args].join(" "), advice: undefined, world, scope };
 }
 
-/** Programs that ask a daemon or another machine: they also fail when nobody answers. */
+/** Matches programs that query a daemon or another machine, and so also fail when it does not respond. */
 const ASKS_SOMEBODY =
   /^(systemctl|loginctl|service|docker|podman|nerdctl|docker-compose|kubectl|curl|wget|nc|ncat|ssh|psql|mysql|mariadb|mysqladmin|redis-cli|pg_isready|supervisorctl|virsh|nmcli|host|dig|nslookup)$/;
 
@@ -42,20 +45,20 @@ export const outputOf = (call: Call, more: Partial<ShellValue> = {}): ShellValue
   ...(alwaysPrints(call.line) && { filled: true }),
 });
 
-/** The program succeeds or not, by what it finds on the node. */
+/** Models a read-only program whose exit status depends on the node's state. */
 export function asks(call: Call, kind: QuestionKind = "fact", advice = call.advice, output = outputOf(call)): World[] {
   const question = { kind, advice, mayNotAnswer: ASKS_SOMEBODY.test(call.name) };
   const worlds = askNode(call.world, call.scope, call.line, question);
   return alwaysPrints(call.line) ? worlds.map((world) => printing(world, output)) : printingAnyway(worlds, output);
 }
 
-/** The program changes the node, and fails when it cannot. */
+/** Models a program that changes the node and fails if it cannot. */
 export function changes(call: Call): World[] {
   const after = branchOn(changing(call.world, call.line), call.scope, call.line, { kind: "change" });
   return printingAnyway(after, outputOf(call));
 }
 
-/** Nobody here knows the program. */
+/** Models an unknown program, which may succeed or fail. */
 export function unknown(call: Call, advice: Advice): World[] {
   const world = { ...call.world, ranUnknown: true };
   return printingAnyway(branchOn(world, call.scope, call.line, { kind: "unknown", advice }), outputOf(call));

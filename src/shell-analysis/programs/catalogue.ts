@@ -10,11 +10,11 @@ import { SERVERS } from "./table/servers.ts";
 import { SERVICES } from "./table/services.ts";
 import { USERS } from "./table/users.ts";
 
-/** What a program's exit status says, by what it is given. */
+/** The rules that determine a known program's behaviour from its arguments. */
 export interface KnownProgram {
-  /** Options whose value stands in the next word. */
+  /** The options that take the next word as their value. */
   readonly valued: readonly string[];
-  /** The first that fits decides. */
+  /** The program's rules. The first matching rule applies. */
   readonly rules: readonly ProgramRule[];
 }
 
@@ -28,11 +28,11 @@ export const TABLES: readonly string[] = [
   ...[FILES, USERS, SERVICES, PACKAGES, CONTAINERS, NETWORK, HARDWARE, SERVERS, DATABASES, DEVELOPMENT],
 ];
 
-/** Names → the lines about them. */
+/** Maps each program name to its unparsed lines in the tables. It is built on first use. */
 let index: ReadonlyMap<string, string> | undefined;
 const programs = new Map<string, KnownProgram>();
 
-/** The program of this name, or undefined when the tables do not have it. */
+/** Returns the rules for a program, or undefined if no table lists it. */
 export function programNamed(name: string): KnownProgram | undefined {
   const known = programs.get(name);
   if (known !== undefined) return known;
@@ -44,7 +44,10 @@ export function programNamed(name: string): KnownProgram | undefined {
   return program;
 }
 
-/** Each name of a table with the lines about it (table/README.md). A step needs few of them, so that they are read when asked for. */
+/**
+ * Splits a table into program names and their unparsed rule lines (see table/README.md). Rules are parsed on demand,
+ * because a step needs few of them.
+ */
 export function entriesOf(table: string): (readonly [name: string, lines: string])[] {
   return table
     .trim()

@@ -8,10 +8,10 @@ const CHANGES =
 const READS_ONLY =
   /^--?(dry-run|check|noop|no-act|simulate|test|validate|detail|list|show|status|query.*|configtest|check-?config|verify)$/;
 
-/** A word that many programs take first. */
+/** Returns whether a word is a common subcommand, such as `list` or `install`. */
 const isVerb = (word: string): boolean => READS.test(word) || CHANGES.test(word);
 
-/** What the program does when it is given this, by its table, or else by the first word after its name. */
+/** Returns the rule that matches a call. Without one, the behaviour is guessed from the subcommand. */
 export function ruleFor(call: Arguments): ProgramRule {
   const program = programNamed(call.name);
   if (program === undefined) return { behaviour: guess(call), patterns: [], advice: undefined };
@@ -21,7 +21,10 @@ export function ruleFor(call: Arguments): ProgramRule {
   return otherwise && rule.behaviour === "changes" && guess(call) === "reads" ? { ...rule, behaviour: "reads" } : rule;
 }
 
-/** `tool sync`, `tool app sync`, `tool cache:clear`: the first verb decides. */
+/**
+ * Guesses whether a call reads or changes the node from its first known subcommand, as in `tool app sync` or `tool
+ * cache:clear`.
+ */
 export function guess({ args }: Pick<Arguments, "args">): "reads" | "changes" | "unknown" {
   if (args.some((arg) => READS_ONLY.test(arg))) return "reads";
   const words = args.filter((arg) => !arg.startsWith("-")).slice(0, 2);

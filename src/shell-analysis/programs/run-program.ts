@@ -30,7 +30,7 @@ const STARTS = {
   hint: "compare the version, such as with | grep -q 1.2",
 };
 
-/** Runs a program in thought: in each world where the node answers otherwise, it ends otherwise. */
+/** Evaluates a program call symbolically, and returns one shell state for each possible result. */
 export function evaluateProgram(name: string, words: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   const call = callOf(name, words, world, scope);
   if (/^[A-Z][a-z]+-[A-Z]\w+$/.test(name))
@@ -52,7 +52,7 @@ export function evaluateProgram(name: string, words: readonly ShellValue[], worl
 
 const OTHER_MEANING = /^(grep|test|\[|sh|bash|dash|iptables|echo|pkill|pgrep|ps|lsof|php)$/;
 
-/** These do their work without any operand, so that `-v` makes them tell more of it. */
+/** Matches programs that do their work without operands, for which `-v` means verbose rather than version. */
 const WORKS_ALONE = /^(update-.*|ldconfig|depmod|newaliases|updatedb|mandb|freshclam|certbot|unattended-upgrades?)$/;
 
 function asksVersion(name: string, args: readonly string[]): boolean {

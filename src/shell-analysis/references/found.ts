@@ -14,7 +14,7 @@ export const noReferences = (): References => ({
 
 const HOME = /(?:\/(?:home|Users)\/[\w.-]+|\b[A-Za-z]:[\\/]Users[\\/][\w.-]+)[\\/][^\s"'`;:,|)]*/g;
 
-/** A path in a home counts wherever it stands: in an option, in an assignment, in quotes. */
+/** Collects paths inside home directories from anywhere in a text, including options, assignments and quotes. */
 export function addHomes(text: string, found: References): void {
   for (const match of text.matchAll(HOME)) if (!/[\w.~]/.test(text.charAt(match.index - 1))) found.home.add(match[0]);
 }

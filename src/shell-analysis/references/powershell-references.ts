@@ -4,7 +4,10 @@ import { addHomes, type References } from "./found.ts";
 const PAYLOAD = /\$\{?env:PAYLOAD\}?[\\/]([\w.\\/-]+)/gi;
 const RELATIVE = /(?<![\w.\\/:$}])\.{1,2}[\\/][\w.\\/-]+/g;
 
-/** PowerShell has no parser here: paths are found by their form, programs at the start of statements. */
+/**
+ * Collects the paths and programs that a PowerShell step uses. There is no PowerShell parser, so this relies on
+ * patterns.
+ */
 export function powerShellReferences(text: string, found: References): void {
   addHomes(text, found);
   for (const [, path = ""] of text.matchAll(PAYLOAD)) found.payload.add(path.replaceAll("\\", "/"));

@@ -1,9 +1,9 @@
-/** Operands that are all files, the last being where they go. */
+/** Matches programs whose operands are all files, with the destination last. */
 const COPIES = /^(cp|mv|install|ln|rsync|scp)$/;
 const READS_ALL = /^(cat|diff|cmp|patch|source|\.|head|tail|wc|stat|sha256sum|md5sum|dpkg|unzip|gunzip|gpg|zcat)$/;
 const READS_FIRST = /^(sh|bash|dash|ash|zsh|python|python3|perl|ruby|node|php|source|\.)$/;
 const WRITES_ALL = /^(touch|mkdir|tee|truncate)$/;
-/** `-f FILE` and its like. */
+/** Matches options that name an input file, such as `-f FILE`. */
 const FILE_OPTION = /^(-f|--file|--filename|--values|--from-file|-i|--env-file)$/;
 const TAKES_FILE =
   /^(docker|docker-compose|kubectl|helm|psql|sqlite3|ansible-playbook|nft|tar|podman|crontab|envsubst)$/;
@@ -14,7 +14,7 @@ export interface Files {
   readonly written: readonly string[];
 }
 
-/** The files that a program is given, where its arguments tell. */
+/** Returns the files that a program reads and writes, as far as its arguments show. */
 export function filesOf(name: string, args: readonly string[]): Files {
   const operands = args.filter((arg, at) => !arg.startsWith("-") && !/^-[mogtS]$/.test(args[at - 1] ?? ""));
   const saved = args.filter((_, at) => SAVES.test(args[at - 1] ?? ""));

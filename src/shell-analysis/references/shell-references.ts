@@ -14,21 +14,23 @@ import { parseShell } from "../syntax/parse-shell.ts";
 import { addHomes, type References } from "./found.ts";
 import { filesOf } from "./read-files.ts";
 
-/** What is known at a place in the script. */
+/** The context at one point of the script while references are collected. */
 interface Place {
   readonly dialect: "sh" | "bash";
-  /** Where relative paths lead: into the payload after `cd "$PAYLOAD"`, elsewhere after another `cd`. */
+  /**
+   * The working directory: the initial one, the payload after `cd "$PAYLOAD"`, or somewhere else after another `cd`.
+   */
   directory: "start" | "payload" | "elsewhere";
-  /** Files that the step wrote before, and functions that it defined. */
+  /** The files that the step has written so far, and the functions that it has defined. */
   readonly own: Set<string>;
-  /** How many commands run this one: `sudo env timeout 5 …`. */
+  /** The number of wrappers around this command, as in `sudo env timeout 5 …`. */
   readonly callers: number;
 }
 
-/** Nobody writes more of them. */
+/** The maximum depth of wrapper commands to follow, which real steps never reach. */
 const MAX_CALLERS = 12;
 
-/** A program from here is found by its name alone. */
+/** Matches the standard `PATH` directories, whose programs are identified by name alone. */
 const ON_PATH = /^(\/usr)?(\/local)?\/s?bin\//;
 
 export function shellReferences(text: string, dialect: "sh" | "bash", found: References): void {
@@ -43,7 +45,7 @@ function inText(text: string, place: Place, found: References): void {
 function visit(node: SyntaxNode, place: Place, found: References): void {
   if (node.type === "Word") addPaths(node, found);
   if (node.type === "Function") place.own.add(node.name.value);
-  // What a subshell changes to is left when it ends.
+  // A `cd` inside a subshell does not affect the rest of the script.
   const inside = node.type === "Subshell" || node.type === "CommandExpansion" ? { ...place } : place;
   if (node.type === "Command") command(node, inside, found);
   forEachChild(node, (child) => visit(child, inside, found));
@@ -92,7 +94,7 @@ function call(words: readonly string[], place: Place, found: References): void {
   for (const file of written) place.own.add(file);
 }
 
-/** Absolute paths, `-`, and names that only the node knows are no business of the payload. */
+/** Records a relative path that the step reads. Absolute paths, `-` and computed names cannot refer to the payload. */
 function readFile(file: string, place: Place, found: References): void {
   if (
     !/^[\w.][\w./@+-]*$/.test(file) ||
@@ -105,7 +107,7 @@ function readFile(file: string, place: Place, found: References): void {
   else found.relative.add(file);
 }
 
-/** A word without its quotes: what is known stands as it is, `$NAME` and `${NAME}` as `$NAME`, all else as `$…`. */
+/** Returns a word without its quotes. `$NAME` and `${NAME}` become `$NAME`, and other expansions become `$…`. */
 function writtenWord(word: CommandArgument): string {
   if (word.type === "Assignment") return `${word.name}=${word.value.type === "Word" ? writtenWord(word.value) : ""}`;
   return word.parts === undefined ? word.value : word.parts.map(writtenPart).join("");
@@ -134,7 +136,10 @@ type InnerCommand =
   | { readonly kind: "words"; readonly words: readonly string[] }
   | { readonly kind: "text"; readonly text: string };
 
-/** The command that `sudo`, `timeout`, `sh -c` and their like run on this node; undefined: none is known. */
+/**
+ * Returns the command that a wrapper such as `sudo`, `timeout` or `sh -c` runs on this node, or undefined if there is
+ * none.
+ */
 function innerCommand(name: string, args: readonly string[]): InnerCommand | undefined {
   if (name === "eval") return { kind: "text", text: args.join(" ") };
   if (name === "exec" || name === "command")

@@ -6,7 +6,7 @@ import { printed } from "./print.ts";
 
 type Builtin = (operands: readonly ShellValue[], world: World, scope: ShellScope, name: string) => World[];
 
-/** Commands that act on the shell itself. */
+/** The models of the shell's builtin commands, by name. */
 export const BUILTINS: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   ["exit", (operands, world, scope) => leave(operands, world, scope, "exit")],
   ["return", returnFrom],
@@ -31,7 +31,7 @@ export const BUILTINS: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
 
 export const isBuiltin = (name: string): boolean => BUILTINS.has(name) || /^(test|\[|:|true|false)$/.test(name);
 
-/** What bash has and sh has not: there it is a program that does not exist. */
+/** Matches bash builtins that sh lacks and treats as missing programs. */
 const BASH_ONLY =
   /^(source|declare|typeset|shopt|let|pushd|popd|dirs|mapfile|readarray|enable|disown|compgen|complete|caller|logout)$/;
 
@@ -47,7 +47,7 @@ function leave([status]: readonly ShellValue[], world: World, scope: ShellScope,
   return branchOn(world, scope, `exit ${shown(status)}`, { kind: status.source }).map((at) => ({ ...at, ending }));
 }
 
-/** Outside a function, dash ends the script and bash goes on with an error. */
+/** Models `return`. Outside a function, dash exits the script, while bash reports an error and continues. */
 function returnFrom(operands: readonly ShellValue[], world: World, scope: ShellScope): World[] {
   if (world.inFunction) return leave(operands, world, scope, "return");
   return scope.dialect === "sh" ? leave(operands, world, scope, "exit") : [withStatus(world, 2)];
@@ -140,13 +140,13 @@ function read(operands: readonly ShellValue[], world: World, scope: ShellScope):
   return branchOn({ ...world, variables: set(line) }, scope, "read a line", { kind: "count" });
 }
 
-/** `export X=$(…)` is 0 whatever the substitution said. */
+/** Models `export`, `local` and similar builtins, which exit 0 even if a command substitution in the value fails. */
 function declare(operands: readonly ShellValue[], world: World): World[] {
   const variables = new Map(world.variables);
   let after = world;
   for (const operand of operands) {
     const [, name, rest] = /^(\w+)=(.*)$/s.exec(shown(operand)) ?? [];
-    // export $(cat FILE): the names are the node's.
+    // In `export $(cat FILE)`, the variable names come from the node, as if a file had been sourced.
     if (operand.text === undefined && name === undefined) after = { ...after, sourced: true };
     if (name === undefined) continue;
     variables.set(name, operand.text === undefined ? { ...NODE_TEXT, origin: rest } : constant(rest ?? ""));

@@ -4,13 +4,13 @@ import { type ShellValue, shown } from "../world/value.ts";
 import { hangs, type World, withStatus } from "../world/world.ts";
 import { BUILTINS, missingInSh } from "./builtins.ts";
 
-/** Deeper than this, a function or a script calls itself. */
+/** The call depth beyond which a function or script is assumed to recurse endlessly. */
 export const MAX_CALL_DEPTH = 12;
 
-/** A program from here is the one of the tables that has its name. */
+/** Matches the system directories whose programs are looked up in the behaviour tables by name. */
 const PROGRAM_DIRECTORY = /^\/(usr|lib)\/(.*\/)?|^\/(.*\/)?s?bin\//;
 
-/** Runs what the words call: a function, a builtin, or a program. */
+/** Evaluates the function, builtin or program that a command's words name. */
 export function callCommand(words: readonly ShellValue[], world: World, around: ShellScope): World[] {
   const scope = { ...around, callers: around.callers + 1 };
   checkWork(1, scope);

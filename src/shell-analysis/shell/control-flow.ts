@@ -14,7 +14,7 @@ import { simpleCommand } from "./simple-command.ts";
 
 type Node = PipelineNode | AndOr | CompoundList;
 
-/** Commands one after the other. */
+/** Evaluates a list of commands in sequence. */
 export function runList(list: CompoundList | ParsedScript, world: World, scope: ShellScope): World[] {
   let worlds = [world];
   for (const statement of list.commands) worlds = onward(worlds, scope, (at) => runStatement(statement, at, scope));
@@ -65,7 +65,7 @@ export function runNode(node: Node, world: World, scope: ShellScope): World[] {
   }
 }
 
-/** Commands after which `set -e` may end the shell. */
+/** Evaluates the kinds of command after which `set -e` may exit the shell. */
 function runCommand(
   node: Exclude<CommandNode, If | While | Case | { type: "For" | "BraceGroup" | "Redirected" | "Function" }>,
   world: World,
@@ -100,11 +100,11 @@ const missing = (world: World, what: string, hint: string): World =>
     hint: `${hint}, or run it with bash`,
   });
 
-/** After a loop's body: `break` and `continue` have done their work. */
+/** Clears a pending `break` or `continue` after a loop's body. */
 const leaveLoop = (world: World): World =>
   world.ending === "break" || world.ending === "continue" ? { ...world, ending: undefined } : world;
 
-/** `set -e`, which does not count in conditions. */
+/** Applies `set -e`, which has no effect inside conditions or after `!`. */
 function stopOnError(worlds: readonly World[], scope: ShellScope, negation: boolean): World[] {
   if (scope.condition || negation) return [...worlds];
   return worlds.map((at) => (at.errexit && at.status !== 0 && !at.ending ? { ...at, ending: "exit" } : at));
@@ -139,7 +139,7 @@ function runCase(node: Case, world: World, scope: ShellScope): World[] {
   const start = expandWhole(node.word, { ...world, substitution: undefined }, scope);
   return start.flatMap(({ world: at, value }) => {
     if (at.ending) return [at];
-    // `$?` in a branch: dash keeps the one from before, bash has that of a substitution in the word.
+    // Inside a branch, dash keeps the earlier `$?`, while bash uses the status of a substitution in the `case` word.
     const status = scope.dialect === "sh" ? world.status : (at.substitution ?? world.status);
     const done: World[] = [];
     let open = [at];

@@ -4,7 +4,7 @@ import { type World, withStatus } from "../world/world.ts";
 import { callCommand, endless, MAX_CALL_DEPTH } from "./call-command.ts";
 import { runList, runNode } from "./control-flow.ts";
 
-/** The shell, put together: its parts call each other through this. */
+/** The shell interpreter's entry points. Its modules call each other through this object. */
 export const EVALUATOR: Evaluator = {
   list: runList,
   compound: runNode,
@@ -41,7 +41,7 @@ function subshell(world: World, scope: ShellScope, body: (world: World) => World
   }));
 }
 
-/** `trap … EXIT`: an `exit N` in it has the last word; else the status from before stays. */
+/** Runs the `trap … EXIT` handlers. An `exit N` in the handler overrides the status, which is otherwise preserved. */
 export function runExitTraps(worlds: readonly World[], scope: ShellScope): World[] {
   return worlds.flatMap((world) => {
     const { exitTrap, status, ending } = world;

@@ -4,10 +4,10 @@ import { onward, type ShellScope } from "../world/evaluation.ts";
 import { type ShellValue, strongerSource } from "../world/value.ts";
 import { hangs, type World } from "../world/world.ts";
 
-/** More words than these are taken together, as one word that nobody knows. */
+/** The most words for which a `for` loop is unrolled. Longer lists are treated as one unknown word. */
 const WORDS_APART = 4;
 
-/** `for name in words`. */
+/** Evaluates a `for name in words` loop. */
 export function forLoop(node: For, world: World, scope: ShellScope): World[] {
   const set = (at: World, value: ShellValue): World => ({
     ...at,
@@ -40,8 +40,8 @@ const afterBreak = (world: World): World =>
   world.ending === "break" ? { ...world, ending: undefined, status: 0 } : world;
 
 /**
- * `while` and `until`: one turn, with what the body assigns taken as counted. The loop ends when something counted ends it, or
- * `timeout` does; what only a fact can end may never end.
+ * Evaluates one iteration of a `while` or `until` loop, treating assigned variables as counters. A loop that is bounded
+ * by neither a counter nor `timeout` may hang.
  */
 export function whileLoop(node: While, world: World, scope: ShellScope): World[] {
   const start = { ...world, status: 0, variables: new Map([...world.variables, ...counters(node)]) };
@@ -66,7 +66,7 @@ export function whileLoop(node: While, world: World, scope: ShellScope): World[]
   ];
 }
 
-/** What the loop assigns changes from turn to turn. */
+/** Returns the variables that a loop assigns, as unknown counter values. */
 function counters(loop: While): Map<string, ShellValue> {
   const found = new Map<string, ShellValue>();
   const visit = (node: SyntaxNode): void => {
@@ -78,7 +78,7 @@ function counters(loop: While): Map<string, ShellValue> {
   return found;
 }
 
-/** `n=…`, `$((n=…))`, `$((n+=1))` and `$((n++))`. */
+/** Returns the variable that a syntax node assigns, as in `n=…`, `$((n+=1))` or `$((n++))`. */
 function assignedName(node: SyntaxNode): string | undefined {
   if (node.type === "Assignment") return node.name;
   const target =

@@ -5,18 +5,18 @@ import { negated, succeeded, type World } from "../world/world.ts";
 
 type RunNode = (node: CommandNode, world: World, scope: ShellScope) => World[];
 
-/** `one | two`: each member is a shell of its own, and the last one decides. */
+/** Evaluates a pipeline. Each command runs in a subshell, and the last sets the exit status. */
 export function pipeline(node: Pipeline, world: World, scope: ShellScope, run: RunNode): World[] {
   const negation = node.prefixes.filter((prefix) => prefix.type === "Negation").length % 2 === 1;
   const inside = negation ? { ...scope, condition: true } : scope;
   const [first, ...readers] = node.commands;
-  // `!` alone, which only bash reads.
+  // This is a lone `!`, which only bash accepts.
   if (first === undefined) return [{ ...world, status: negation ? 1 : 0 }];
   const worlds = readers.length === 0 ? run(first, world, inside) : piped(node.commands, world, inside, run);
   return negation ? negated(worlds) : worlds;
 }
 
-/** A world in the middle of a pipe, with what the next member reads. */
+/** The shell state between two commands of a pipeline, with the input for the next command. */
 interface Flow {
   readonly world: World;
   readonly input: ShellValue | undefined;
@@ -51,7 +51,10 @@ function write(member: CommandNode, flow: Flow, scope: ShellScope, run: RunNode)
   return [together(apart, before, scope)];
 }
 
-/** Without pipefail a writer's status is lost: only what it wrote goes on, known to no one. */
+/**
+ * Merges the possible results of a pipeline stage. Without `pipefail` its exit status is lost, and only its output
+ * matters.
+ */
 function together(flows: readonly Flow[], before: World, scope: ShellScope): Flow {
   const worlds = flows.map((flow) => flow.world);
   const best = worlds.find(succeeded) ?? worlds[0] ?? before;
@@ -79,7 +82,7 @@ function together(flows: readonly Flow[], before: World, scope: ShellScope): Flo
   };
 }
 
-/** The question that failed last was a download or a change, and not whether something is there. */
+/** Returns whether the last failure was a download or a change, rather than a test for a condition. */
 function failedToDeliver(at: World, before: World, scope: ShellScope): boolean {
   const last = [...at.answers.keys()].at(-1);
   if (last === undefined || before.answers.has(last)) return false;

@@ -2,7 +2,7 @@ import { printing, type ShellScope } from "../world/evaluation.ts";
 import { constant, type ShellValue, shown, strongerSource } from "../world/value.ts";
 import type { World } from "../world/world.ts";
 
-/** `echo` and `printf`: 0, and what they print. */
+/** Models `echo` and `printf`, which print their arguments and exit 0. */
 export function printed(operands: readonly ShellValue[], world: World, _scope: ShellScope, name: string): World[] {
   const text = name === "printf" ? format(operands) : line(operands);
   if (text !== undefined) return [printing({ ...world, status: 0 }, constant(text))];
@@ -25,7 +25,7 @@ function line(operands: readonly ShellValue[]): string | undefined {
 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", "\\": "\\" };
 
-/** Undefined: a part is not known, or a conversion is not %s. */
+/** Evaluates `printf`. Returns undefined if an argument is unknown or a conversion other than `%s` is used. */
 function format(operands: readonly ShellValue[]): string | undefined {
   const [pattern, ...words] = known(operands) ?? [];
   if (pattern === undefined || /%[^s%]/.test(pattern)) return undefined;

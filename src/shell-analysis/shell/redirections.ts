@@ -4,7 +4,10 @@ import { askNode, branchOn, checkWork, onward, type ShellScope } from "../world/
 import { constant, NODE_TEXT, NOTHING, type ShellValue } from "../world/value.ts";
 import { changing, type World } from "../world/world.ts";
 
-/** A command's redirections that worked, or that did not: then it never runs. */
+/**
+ * The result of applying a command's redirections. If `opened` is false, one of them failed and the command does not
+ * run.
+ */
 export interface Redirected {
   readonly world: World;
   readonly input: ShellValue | undefined;
@@ -13,7 +16,7 @@ export interface Redirected {
 
 const WRITES = /^(>|>>|>\||&>|&>>|<>)$/;
 
-/** Standard output goes elsewhere, so that a pipe or `$(…)` gets nothing. */
+/** Returns whether standard output is redirected, so that a pipe or `$(…)` receives nothing. */
 export const divertsOutput = (redirections: readonly Redirection[]): boolean =>
   redirections.some(
     (one) =>
@@ -54,12 +57,12 @@ function hereDocument(one: HereDoc, before: Redirected, scope: ShellScope): Redi
 function open(one: Redirect, target: ShellValue, before: Redirected, scope: ShellScope): Redirected[] {
   const name = target.text ?? one.target?.text ?? "a file";
   const { world } = before;
-  // bash connects to a port this way.
+  // In bash, redirecting to /dev/tcp or /dev/udp opens a network connection.
   if (/^\/dev\/(tcp|udp)\//.test(name))
     return settled(askNode(world, scope, `connect to ${name}`, { kind: "fact" }), before, NODE_TEXT);
   if (one.operator === "<") {
     if (name === "/dev/null") return [{ ...before, input: NOTHING }];
-    // A file that is missing ends the command; the status that comes of it is a fact as weak as any.
+    // A missing input file fails the command, but that alone is only a weak check.
     const advice = {
       reason: "it fails only when the file is missing",
       hint: "ask for something in the file, such as with grep -q",
@@ -74,14 +77,17 @@ function open(one: Redirect, target: ShellValue, before: Redirected, scope: Shel
   );
 }
 
-/** The status is the one from before, unless the file could not be opened. */
+/**
+ * Converts the results of opening a file to redirection results. The previous exit status is kept unless the open
+ * failed.
+ */
 const settled = (worlds: readonly World[], before: Redirected, input: ShellValue | undefined): Redirected[] =>
   worlds.map((world) => {
     const opened = world.status === 0;
     return { world: opened ? { ...world, status: before.world.status } : world, input, opened };
   });
 
-/** A redirection around `if`, `{ }` and their like. */
+/** Evaluates a compound command, such as `if` or `{ }`, with redirections applied to it. */
 export function redirectAround(
   redirections: readonly Redirection[],
   world: World,

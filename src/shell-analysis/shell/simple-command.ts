@@ -5,7 +5,7 @@ import { NOTHING, type ShellValue } from "../world/value.ts";
 import type { World } from "../world/world.ts";
 import { divertsOutput, redirect } from "./redirections.ts";
 
-/** `NAME=value command words >file`: assignments, redirections, and what the words call. */
+/** Evaluates a simple command such as `NAME=value command words >file`. */
 export function simpleCommand(node: Command, world: World, scope: ShellScope): World[] {
   if (scope.dialect === "sh" && node.redirects.some(isBothOutputs)) return ampersand(node, world, scope);
   return commandWith(node, node.redirects, world, scope);
@@ -47,7 +47,7 @@ function assignedValue(
   return [{ world, value: { text: undefined, source: "constant", filled: value.elements.length > 0 } }];
 }
 
-/** Runs the words; what was assigned before them holds for this command alone. */
+/** Expands and runs a command's words. Assignments before the command apply only to that command. */
 function called(node: Command, before: World, world: World, scope: ShellScope): World[] {
   if (node.name === undefined) return [world];
   const set = assignments(node).map(({ name }) => name);
@@ -73,7 +73,10 @@ function restored(after: World["variables"], before: World["variables"], names: 
 
 const isBothOutputs = (one: Redirection): boolean => one.type === "Redirect" && one.operator.startsWith("&>");
 
-/** dash reads `x &>file` as `x &` and `>file`: the command runs in the background, and the step goes on with 0. */
+/**
+ * Models `x &>file` in dash, which reads it as `x &` followed by `>file`: the command runs in the background and the
+ * status is 0.
+ */
 function ampersand(node: Command, world: World, scope: ShellScope): World[] {
   const others = node.redirects.filter((one) => !isBothOutputs(one));
   const advice = { reason: "sh reads &> as & and >, so the command runs in the background", hint: "write >FILE 2>&1" };

@@ -3,21 +3,21 @@ import { forEachChild, type ParsedScript, type SyntaxNode } from "unbash";
 const NAME = /^[A-Za-z_]\w*$/;
 
 /**
- * What dash refuses although bash, and so the parser, reads it: the first fault with what to write instead, or undefined.
- * What dash accepts and takes to mean something else (`&>`, `[[`) is no fault of syntax; running the step shows it.
+ * Returns a hint for the first bash construct that dash rejects, or undefined. Constructs that dash merely misreads,
+ * such as `&>` and `[[`, are found during evaluation.
  */
 export function dashRefuses(node: SyntaxNode, source: string): string | undefined {
   const own = refusal(node, source);
   if (own !== undefined) return own;
   let found: string | undefined;
-  // The tree's lazy getters are seen by forEachChild alone.
+  // Only `forEachChild` visits the syntax tree's lazy getters.
   forEachChild(node, (child) => {
     found ??= dashRefuses(child, sourceOf(child) ?? source);
   });
   return found;
 }
 
-/** A script in back-quotes has a source of its own, in which its positions count. */
+/** Returns the source text of a nested script. Positions inside backquotes are relative to that text. */
 const sourceOf = (node: SyntaxNode): string | undefined =>
   node.type === "Script" ? (node as ParsedScript).source : undefined;
 

@@ -6,7 +6,7 @@ export type Parsed =
   | { readonly kind: "script"; readonly script: ParsedScript }
   | { readonly kind: "fault"; readonly fault: Advice };
 
-/** Reads shell text as `sh` (dash) or bash would, with every script nested in it. */
+/** Parses a shell script and its nested scripts as dash or bash would. */
 export function parseShell(text: string, dialect: "sh" | "bash"): Parsed {
   const script = parse(text);
   const fault = firstError(script);
@@ -25,7 +25,8 @@ function firstError(node: SyntaxNode): Advice | undefined {
     if (error !== undefined)
       return { reason: `the shell cannot read it: ${error.message}`, hint: "check quotes, brackets and keywords" };
   }
-  // Both shells run it with what is there, so the parser takes it for no error; the text is cut off all the same.
+  // Both shells accept an unterminated here-document, so the parser reports no error, but the text is almost certainly
+  // truncated.
   if (node.type === "HereDoc" && node.closing === undefined)
     return {
       reason: `the text after <<${node.delimiter?.value ?? ""} has no end`,

@@ -4,50 +4,50 @@ import { joined, type ShellValue, type Source } from "./value.ts";
 import { reading, type World } from "./world.ts";
 
 /**
- * Something that only a node can answer, by the exit status of a command. `weak`: a fact that says too little. `download`:
- * whether a server answered. `change`: whether a change succeeded. `unknown`: a program that nobody here knows.
+ * The kind of condition that only a node can decide. `weak` is an uninformative fact, `download` and `change` are
+ * whether one succeeded, and `unknown` is the status of an unknown program.
  */
 export type QuestionKind = Source | "download" | "change";
 
 export interface Question {
   readonly kind: QuestionKind;
   readonly advice?: Advice | undefined;
-  /** "No" may also mean that nobody answered. */
+  /** True if a failure may also mean that a daemon or server did not respond. */
   readonly mayNotAnswer?: boolean;
 }
 
-/** What surrounds a command: it holds for all that runs inside. */
+/** The context in which a command is evaluated, inherited by the commands inside it. */
 export interface ShellScope {
   readonly evaluator: Evaluator;
-  /** All that was asked, in any world. */
+  /** Every condition that any possible execution has branched on. */
   readonly questions: Map<string, Question>;
   readonly work: Work;
   readonly field: "apply" | "verify";
-  /** `sh`: dash or busybox, which lack what bash has. */
+  /** The shell dialect. `sh` means dash or busybox, without bash's extensions. */
   readonly dialect: "sh" | "bash";
-  /** `set -e` does not count here: a condition, or left of `||`. */
+  /** True where `set -e` does not apply, such as in a condition or on the left of `||`. */
   readonly condition: boolean;
-  /** Standard input; undefined: closed. */
+  /** The standard input, or undefined if it is closed. */
   readonly input: ShellValue | undefined;
-  /** `timeout` ends what would not end by itself. */
+  /** True if the command runs under `timeout`, and so cannot hang. */
   readonly bounded: boolean;
   readonly inLoop: boolean;
-  /** How many commands run this one: `sudo env timeout 5 …`. */
+  /** The number of wrappers around this command, as in `sudo env timeout 5 …`. */
   readonly callers: number;
 }
 
-/** The parts of the shell that call each other. */
+/** The mutually recursive entry points of the shell interpreter. */
 export interface Evaluator {
   readonly list: (list: CompoundList | ParsedScript, world: World, scope: ShellScope) => World[];
   readonly compound: (node: CompoundCommand | Redirected | CompoundList, world: World, scope: ShellScope) => World[];
-  /** Runs text as a script of its own, as `eval` and `sh -c` do. */
+  /** Parses and evaluates text as a script, as `eval` and `sh -c` do. */
   readonly text: (text: string, world: World, scope: ShellScope) => World[];
   readonly command: (words: readonly ShellValue[], world: World, scope: ShellScope) => World[];
-  /** Runs `body` in a shell of its own: only its changes, answers and output come back. */
+  /** Evaluates `body` in a subshell, whose variables and options do not affect the caller. */
   readonly subshell: (world: World, scope: ShellScope, body: (world: World) => World[]) => World[];
 }
 
-/** Counts what is done, so that no step takes long. */
+/** A counter of evaluation steps, which bounds the time spent on one script. */
 export interface Work {
   steps: number;
 }
@@ -55,10 +55,10 @@ const MAX_WORLDS = 600;
 const MAX_STEPS = 20_000;
 const MAX_CALLERS = 100;
 
-/** Thrown out of the deepest command when a step has too many branches, or commands within commands. */
+/** Thrown when a script has too many branches or too deeply nested commands to analyze. */
 export class TooManyBranches extends Error {}
 
-/** Goes on in each world that has not ended. Worlds that can no longer go different ways are folded into one when they are many. */
+/** Continues each execution that has not ended. If there are many, equivalent executions are merged. */
 export function onward(worlds: readonly World[], scope: ShellScope, next: (world: World) => World[]): World[] {
   let after = worlds.flatMap((world) => (world.ending ? [world] : next(world)));
   if (after.length > MAX_WORLDS / 2) after = folded(after);
@@ -66,7 +66,9 @@ export function onward(worlds: readonly World[], scope: ShellScope, next: (world
   return after;
 }
 
-/** To be called wherever worlds may have become more. */
+/**
+ * Counts evaluation work and throws `TooManyBranches` at the limits. Call it wherever executions may have multiplied.
+ */
 export function checkWork(worlds: number, scope: ShellScope): void {
   scope.work.steps += worlds;
   if (worlds > MAX_WORLDS || scope.work.steps > MAX_STEPS || scope.callers > MAX_CALLERS) throw new TooManyBranches();
@@ -84,13 +86,15 @@ function folded(worlds: readonly World[]): World[] {
   return [...alike.values()];
 }
 
-/** Forgets the answers in which the two differ. */
+/** Merges two executions, keeping only the conditions on which they agree. */
 function common(one: World, other: World): World {
   const answers = new Map([...one.answers].filter(([key, answer]) => other.answers.get(key) === answer));
   return { ...one, answers, read: one.read ?? other.read };
 }
 
-/** Splits the run in two, unless it has the answer already: the question succeeds, and it fails. */
+/**
+ * Splits an execution into one where a condition holds and one where it fails, unless the condition is already decided.
+ */
 export function branchOn(world: World, scope: ShellScope, text: string, question: Question): World[] {
   const key = `${text}@${world.epoch}`;
   const known = world.answers.get(key);
@@ -103,7 +107,7 @@ export function branchOn(world: World, scope: ShellScope, text: string, question
   }));
 }
 
-/** Asks for something that is read from the node. */
+/** Branches on a condition, and records that the step has read the node's state. */
 export const askNode = (world: World, scope: ShellScope, text: string, question: Question): World[] =>
   branchOn(reading(world, text), scope, text, question);
 
@@ -112,10 +116,10 @@ export const printing = (world: World, output: ShellValue): World => ({
   output: joined(world.output, output),
 });
 
-/** What is printed whether or not the command succeeds; after a failure it may be nothing. */
+/** Appends output that a command prints whether or not it succeeds. After a failure, the output may be empty. */
 export const printingAnyway = (worlds: readonly World[], output: ShellValue): World[] =>
   worlds.map((world) => printing(world, world.status === 0 ? output : { ...output, filled: false }));
 
-/** What is printed on success alone. */
+/** Appends output that a command prints only when it succeeds. */
 export const printingOnSuccess = (worlds: readonly World[], output: ShellValue): World[] =>
   worlds.map((world) => (world.status === 0 ? printing(world, output) : world));

@@ -1,53 +1,53 @@
-/** Exit status; `failed`: not 0, and the number depends on the node. */
+/** An exit status. `failed` is a non-zero status whose number depends on the node. */
 export type Status = number | "failed";
 
-/** Where a value comes from. What says more about the node stands later. */
+/** The possible sources of a value, ordered from least to most informative about the node. */
 const SOURCES = ["constant", "environment", "count", "unknown", "weak", "fact"] as const;
 export type Source = (typeof SOURCES)[number];
 
-/** What a word, a variable or a command's output holds, as far as that is known without a node. */
+/** The statically known properties of a word, a variable or a command's output. */
 export interface ShellValue {
-  /** Undefined: only a node can tell. */
+  /** The exact text, or undefined if it depends on the node. */
   readonly text: string | undefined;
   readonly source: Source;
-  /** Not empty, although the text is unknown. */
+  /** True if the value is known to be non-empty, even though its text is unknown. */
   readonly filled?: boolean;
-  /** Not quoted: it may become no word, or several. */
+  /** True if the value is unquoted, so it may split into any number of words. */
   readonly splits?: boolean;
-  /** An absolute path, so it equals no plain word. */
+  /** True if the value is an absolute path, and so cannot equal a plain word. */
   readonly path?: boolean;
-  /** A file from mktemp: writing to it leaves the node as it was. */
+  /** True if the value names a file from mktemp, so writing to it does not count as changing the node. */
   readonly temporary?: boolean;
-  /** `$?` after a failure, or a count of output that is never empty. */
+  /** True if the value is a non-zero number, such as `$?` after a failure. */
   readonly nonzero?: boolean;
-  /** A pattern for file names, such as `/etc/*.conf`. */
+  /** True if the value is a glob pattern, such as `/etc/*.conf`. */
   readonly pattern?: boolean;
-  /** What it was made of, such as `$(cat /x)`: equal values have equal origins. */
+  /** The expression that produced the value, such as `$(cat /x)`. Values with the same origin are equal. */
   readonly origin?: string | undefined;
-  /** Empty also when nobody answered: no bus, no daemon, no network. */
+  /** True if the value is also empty when a bus, daemon or server does not respond. */
   readonly mayNotAnswer?: boolean;
-  /** What wrote it may have failed, and a pipe hides that. */
+  /** True if the command that produced the value may have failed unnoticed in a pipeline. */
   readonly writerFailed?: boolean;
-  /** `all`: a process list that holds the reader itself. `others`: one that `grep -v grep` went over. */
+  /** For a process list: `all` if it includes the process that reads it, and `others` after `grep -v grep`. */
   readonly processes?: "all" | "others" | undefined;
-  /** `$!`: how the background command ended. */
+  /** For `$!`, the exit status of the background command. */
   readonly job?: Status | undefined;
 }
 
 export const constant = (text: string): ShellValue => ({ text, source: "constant" });
 export const NOTHING = constant("");
-/** Text that the node decides, possibly empty. */
+/** An unknown, possibly empty value that depends on the node. */
 export const NODE_TEXT: ShellValue = { text: undefined, source: "fact" };
-/** At least one line that the node decides. */
+/** An unknown, non-empty value that depends on the node. */
 export const NODE_LINE: ShellValue = { text: undefined, source: "fact", filled: true };
-/** Text that is the same on every node, though not worked out here. */
+/** A non-empty value that is the same on every node, but whose text is not computed. */
 export const SOME_TEXT: ShellValue = { text: undefined, source: "constant", filled: true };
 
 export function strongerSource(one: Source, other: Source): Source {
   return SOURCES.indexOf(one) >= SOURCES.indexOf(other) ? one : other;
 }
 
-/** One value after the other, as in `a$b`, or two outputs in a row. */
+/** Concatenates two shell values, as in `a$b` or two consecutive outputs. */
 export function joined(one: ShellValue, other: ShellValue): ShellValue {
   const { text: first } = one;
   const { text: second } = other;
@@ -69,5 +69,5 @@ export function joined(one: ShellValue, other: ShellValue): ShellValue {
 export const isFilled = (value: ShellValue): boolean =>
   value.text === undefined ? Boolean(value.filled) : value.text !== "";
 
-/** The text, or what it is made of where only a node knows it. */
+/** Returns a value's text, or its source expression if the text is unknown. */
 export const shown = (value: ShellValue): string => value.text ?? value.origin ?? "…";

@@ -4,10 +4,10 @@ import type { ShellValue, Status } from "./value.ts";
 
 export type Ending = "exit" | "return" | "break" | "continue" | "hangs";
 
-/** One possible run of a step: the answers that the node gave so far, and what the shell made of them. */
+/** One possible execution of a step: the conditions assumed about the node so far, and the resulting shell state. */
 export interface World {
   readonly status: Status;
-  /** Undefined: it goes on with the next command. */
+  /** How control flow has left the current command list, or undefined if it continues with the next command. */
   readonly ending: Ending | undefined;
   readonly variables: ReadonlyMap<string, ShellValue>;
   readonly positional: readonly ShellValue[];
@@ -15,30 +15,30 @@ export interface World {
   readonly errexit: boolean;
   readonly pipefail: boolean;
   readonly exitTrap: string | undefined;
-  /** Status with which the shell ended, while its trap runs. */
+  /** The status with which the shell is exiting, set while its EXIT trap runs. */
   readonly statusAtExit: Status | undefined;
   readonly inFunction: boolean;
-  /** How many shells and functions are around this command. */
+  /** The number of shells and functions that enclose the current command. */
   readonly depth: number;
-  /** A file was sourced: a variable that the step did not set may come from there. */
+  /** True if a file was sourced, which may define variables that the step did not set. */
   readonly sourced: boolean;
-  /** Question → whether its command succeeded. */
+  /** Maps each condition decided so far to whether its command succeeded. */
   readonly answers: ReadonlyMap<string, boolean>;
-  /** How often the node was changed: earlier answers are of an earlier epoch and no longer bind. */
+  /** The number of changes made to the node so far. Conditions decided before a change no longer hold after it. */
   readonly epoch: number;
   readonly changes: readonly string[];
-  /** The first thing that it read from the node. */
+  /** The first command that read the node's state, or undefined if none has. */
   readonly read: string | undefined;
-  /** What was written to standard output so far. */
+  /** The standard output so far. */
   readonly output: ShellValue;
-  /** Status of the last command substitution, which a bare assignment takes over. */
+  /** The exit status of the last command substitution, which becomes the status of a bare assignment. */
   readonly substitution: Status | undefined;
   readonly lastJob: Status | undefined;
-  /** Why its end does not depend on the node, or never comes. */
+  /** An explanation of why this execution's result does not depend on the node, or why it hangs. */
   readonly advice: Advice | undefined;
-  /** A program ran that nobody here knows. */
+  /** True if an unknown program has run. */
   readonly ranUnknown: boolean;
-  /** `possible`: the writer of a pipe may have failed unnoticed. `used`: its empty output was put to use. */
+  /** `possible` if a pipeline stage may have failed unnoticed, and `used` if its empty output was then consumed. */
   readonly lostFailure: "possible" | "used" | undefined;
 }
 
@@ -67,7 +67,7 @@ export const FIRST_WORLD: World = {
   lostFailure: undefined,
 };
 
-/** The step wrote the file itself, so that it is there. */
+/** Returns whether the step itself has written a file, which therefore exists. */
 export const hasWritten = ({ changes }: World, path: string): boolean => changes.includes(`writes ${path}`);
 
 export const succeeded = (world: World): boolean => world.status === 0;
@@ -92,6 +92,6 @@ export const changing = (world: World, what: string): World => ({
   epoch: world.epoch + 1,
 });
 
-/** `!` before a command. */
+/** Inverts the exit status of each execution, as `!` before a command does. */
 export const negated = (worlds: readonly World[]): World[] =>
   worlds.map((world) => (world.ending ? world : { ...world, status: succeeded(world) ? 1 : 0, advice: undefined }));

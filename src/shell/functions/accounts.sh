@@ -1,6 +1,6 @@
 # $rc_state/accounts/NAME records a removed account as "UID MODE HOME", so that its files never pass to someone else.
 
-# Sets rc_my_uid, rc_my_gid and rc_my_home. Fails if the node has no such local account.
+# Sets rc_my_uid, rc_my_gid and rc_my_home for the account $1. Fails if the node has no such local account.
 rc_my_account() {
   while IFS=: read -r rc_my_login _ rc_my_uid rc_my_gid _ rc_my_home _; do
     [ "$rc_my_login" != "$1" ] || return 0
@@ -50,7 +50,7 @@ rc_my_check_uid() {
     rc_fail command-failed "uid $1 owns the files of a removed account in $rc_my_kept; choose another uid or delete them"
 }
 
-# NAME UID HOME SYSTEM GROUP OPTION...
+# NAME UID HOME SYSTEM GROUP OPTION...: creates an account with useradd, avoiding the uids of removed accounts.
 rc_my_add_account() {
   rc_my_user=$1 rc_my_wanted=${2:-$(rc_my_choose_uid "$1" "$3" "$4")}
   rc_my_check_uid "$2" "$3" || return 1
@@ -78,7 +78,7 @@ rc_my_reopen_home() {
   rm -f -- "$rc_state/accounts/$1"
 }
 
-# NAME KEEPS_HOME_OPEN KEEPS_GROUP
+# NAME KEEPS_HOME_OPEN KEEPS_GROUP: expires and deletes an account, and restricts its home directory to root.
 rc_my_remove_account() {
   rc_my_account "$1" || return 0
   # An expired account cannot log in by any method, whatever fails below.

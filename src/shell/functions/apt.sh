@@ -1,4 +1,4 @@
-# Waiting, repairing and retrying share the time of two programs, which is how long other runs wait for the node.
+# Waiting, repairing and retrying share a budget of two step timeouts, which is how long other runs wait for the node.
 rc_my_end=''
 rc_my_spend() {
   rc_clock
@@ -9,7 +9,7 @@ rc_my_spend() {
   if [ "$rc_timeout" -lt 1 ]; then rc_timeout=1; fi
 }
 
-# These are exported here because sudo would drop them.
+# Exports the variables that keep apt and dpkg from prompting. They are set here because sudo would drop them.
 rc_my_unattended() {
   export DEBIAN_FRONTEND=noninteractive DEBCONF_NONINTERACTIVE_SEEN=true NEEDRESTART_MODE=l UCF_FORCE_CONFFOLD=1
   export APT_LISTCHANGES_FRONTEND=none APT_LISTBUGS_FRONTEND=none
@@ -25,7 +25,8 @@ rc_my_apt() {
   case " $* " in *' -s '*) timeout "$rc_timeout" "$@" ;; *) rc_my_unlocked rc_timed "$@" ;; esac
 }
 
-# No shell tool can take these fcntl locks, so the kernel's list is read. Sets rc_my_lock.
+# Succeeds if a package manager lock is held, and sets rc_my_lock. No shell tool can take fcntl locks, so this reads
+# /proc/locks.
 rc_my_locked() {
   for rc_my_lock in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock \
     /var/lib/rpm/.rpm.lock; do
@@ -70,7 +71,7 @@ rc_my_interrupted() {
   return 1
 }
 
-# An interrupted dpkg refuses everything until it is told to finish.
+# Finishes an interrupted dpkg run, because dpkg refuses all other work until then.
 rc_my_finish() {
   rc_my_unattended
   rc_my_await_locks || return 1
@@ -82,7 +83,7 @@ rc_my_sources_digest() {
   cat /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/dpkg/arch 2>/dev/null | sha256sum
 }
 
-# Whether the sources changed since the last refresh. Before rollcall's first refresh, timestamps decide.
+# Succeeds if the apt sources changed since the last refresh. Before rollcall's first refresh, timestamps are compared.
 rc_my_sources_changed() {
   if [ -e "$rc_state/apt-sources" ]; then
     [ "$(cat "$rc_state/apt-sources")" != "$(rc_my_sources_digest)" ]

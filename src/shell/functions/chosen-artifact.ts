@@ -1,6 +1,6 @@
 import type { Artifact } from "../../model/upgrade-operation.ts";
 
-/** The one for this machine; each node needs only its own. */
+/** Returns shell that selects the artifact for the node's architecture and runs the code that `then` renders for it. */
 export function chosen(artifacts: readonly Artifact[], then: (artifact: Artifact) => string): string {
   const [only] = artifacts;
   if (only?.architecture === "any") return then(only);

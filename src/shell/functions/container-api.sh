@@ -39,7 +39,7 @@ rc_ct_keep_mac() {
   [ "${rc_ct_api#1.}" -ge 44 ] || [ "$rc_ct_net" != "$rc_ct_first" ] || rc_ct_set="$rc_ct_set,\"MacAddress\":\"$1\""
 }
 
-# CONTAINER: reads its image and host configuration into variables.
+# CONTAINER: reads the container's image and host configuration into variables.
 rc_ct_read_host() {
   rc_ct_said=$(rc_ct_ask "$1" '{{$m := print .HostConfig.NetworkMode}}{{println .Image -}}
 {{range $k, $v := .HostConfig.PortBindings}}{{json (print $k)}} {{end}}{{println -}}
@@ -81,7 +81,7 @@ RC_ALL
   )
 }
 
-# DIRECTORY NAME IMAGE
+# DIRECTORY NAME IMAGE: creates a container from a stored definition, and connects it to its networks.
 rc_ct_create() {
   rc_ct_read_api_version || return 1
   (
@@ -95,7 +95,7 @@ rc_ct_create() {
     printf '{"Container":"%s","EndpointConfig":%s}' "$2" "$rc_ct_end" >"$1/body" && rc_ct_post "/networks/$rc_ct_net/connect" "$1/body" || return 1
   done <"$1/networks"
   rm -f -- "$1/body"
-  # The network that it was made for, and has left since.
+  # Disconnect any network that the old container was created with but had since left.
   ! grep -q ' -$' "$1/networks" || return 0
   for rc_ct_net in $(rc_ct_ask "$2" '{{range $n, $e := .NetworkSettings.Networks}}{{$n}} {{end}}'); do
     grep -q "^$rc_ct_net " "$1/networks" || rc_ct network disconnect "$rc_ct_net" "$2" || return 1

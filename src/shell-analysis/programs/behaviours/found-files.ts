@@ -23,7 +23,7 @@ function changesNode({ world, scope }: Call, command: readonly ShellValue[]): bo
   return ends.some((end) => end.changes.length > world.changes.length || end.ranUnknown);
 }
 
-/** Runs the command once for all that it reads: 0 when each run was. */
+/** Models xargs as one run of its command with the whole input as an operand. */
 const xargs: Behaviour = (call) => {
   const { world, scope } = call;
   const command = call.words.slice(innerCommandAt(call, 0));

@@ -6,7 +6,7 @@ import { ALWAYS_PRINTS_ADVICE } from "../always-prints.ts";
 import { hasOption } from "../arguments.ts";
 import type { Behaviour, Call } from "../call.ts";
 
-/** `grep`: 0 when a line fits, 1 when none does. */
+/** Models grep, which exits 0 if a line matches and 1 if none does. */
 export const grep: Behaviour = (call) => {
   const { operands, scope, world } = call;
   const given = call.args.findIndex((arg) => /^(-[a-zA-Z]*[ef]|--regexp|--file)$/.test(arg));
@@ -44,7 +44,10 @@ function constantMatch(call: Call, pattern: string, input: ShellValue): World[] 
   return [quiet(call) ? after : printing(after, SOME_TEXT)];
 }
 
-/** Repeats within repeats, or one after the other: some of these take for ever. */
+/**
+ * Matches patterns with nested or adjacent repetition, which are not evaluated because they could take exponential
+ * time.
+ */
 const REPEATS = /\)[*+{]|[^\\][*+{].*[^\\][*+{]/;
 
 function lineFits(call: Call, pattern: string, line: string): boolean {
@@ -63,7 +66,10 @@ const ANY_OTHER_LINE: Advice = {
 };
 const EVERY_LINE: Advice = { reason: "an empty pattern fits every line", hint: "write the text that must be there" };
 const FINDS_ITSELF: Advice = { reason: "ps … | grep finds its own process", hint: "write pgrep -x NAME" };
-/** `systemctl is-active api | grep active` finds "inactive" too. */
+/**
+ * The advice for a pattern that also matches its opposite, as `systemctl is-active api | grep active` matches
+ * "inactive".
+ */
 const IN_ITS_OPPOSITE: Advice = {
   reason: "the opposite contains this word too: inactive, not running",
   hint: "compare the whole line with grep -qx, or ask for the exit status alone",

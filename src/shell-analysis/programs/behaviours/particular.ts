@@ -11,7 +11,7 @@ const CHANGES_DATA =
 const ASKS_ROWS = /\b(from|where|show|like|pragma|describe)\b|^\s*\\d/i;
 const NO_ROWS = { reason: "a query without rows exits 0 too", hint: "compare the answer, such as with | grep -qx 1" };
 
-/** `psql -c QUERY`, `mysql -e QUERY`, `sqlite3 FILE QUERY`. */
+/** Models database clients, such as `psql -c QUERY`, `mysql -e QUERY` and `sqlite3 FILE QUERY`. */
 const sql: Behaviour = (call) => {
   const { args, operands, name, scope, world } = call;
   const given = args.flatMap((arg, at) => {
@@ -40,7 +40,7 @@ const logs: Behaviour = (call) => {
   return call.scope.bounded ? asks(call) : [hangs(call.world, "logs -f does not end", "leave out -f")];
 };
 
-/** `kubectl get KIND` lists; `kubectl get KIND NAME` fails without the object. */
+/** Models `kubectl get`, which fails for a missing named object but always succeeds when it lists a kind. */
 const kubernetesGet: Behaviour = (call) => {
   const { args, operands } = call;
   if (args.some((arg) => arg.startsWith("--raw"))) return asks(call);
@@ -69,30 +69,30 @@ const gitDiff: Behaviour = (call) =>
     ? asks(call)
     : listing({ ...call, advice: { reason: "git diff exits 0 when files differ", hint: "add --quiet" } });
 
-/** Makes a key or random bytes: into a file, or onto standard output. */
+/** Models a program that generates a key or random bytes. It changes the node only if it writes to a file. */
 const generates: Behaviour = (call) =>
   hasOption(call, "-out", "-keyout")
     ? changes(call)
     : [printing(withStatus(call.world, 0), { text: undefined, source: "environment", filled: true })];
 
-/** Changes files when it is given some, and is a filter otherwise. */
+/** Models a compressor, which changes the files that it is given and otherwise acts as a filter. */
 const packs: Behaviour = (call) => {
   if (call.operands.some((operand) => operand !== "-")) return changes(call);
   return [printing(reading(withStatus(call.world, 0), call.line), outputOf(call))];
 };
 
-/** gpg refuses empty input. */
+/** Models gpg, which changes the files that it is given and otherwise fails on empty input. */
 const decodes: Behaviour = (call) => {
   if (call.operands.length > 0) return changes(call);
   const { input } = call.scope;
   return asks(call, input === undefined || input.source === "constant" ? "environment" : "fact");
 };
 
-/** `expr` reads its words and nothing else. */
+/** Models `expr`, whose result depends only on its arguments. */
 const expression: Behaviour = (call) =>
   call.words.every((word) => word.text !== undefined) ? [printing(withStatus(call.world, 0), SOME_TEXT)] : asks(call);
 
-/** `ip link show eth0`: fails without it, and says no more than that. */
+/** Models a command such as `ip link show eth0`, whose success shows only that the object exists. */
 const exists: Behaviour = (call) =>
   asks(call, "weak", {
     reason: "it proves only that the thing exists",

@@ -20,7 +20,7 @@ const lists: Behaviour = (call) => {
   return [printing(reading(withStatus(call.world, 0, advice), call.line), outputOf(call, { filled }))];
 };
 
-/** With the word that says what the program does: `docker ps`. */
+/** Returns a program's name with its subcommand, such as `docker ps`, for use in messages. */
 const shortName = ({ name, operands: [verb = ""] }: Call): string =>
   /^[a-z][a-z-]+$/.test(verb) && !/^(ps|ls|df|du|last|id|w)$/.test(name) ? `${name} ${verb}` : name;
 
@@ -49,7 +49,9 @@ const reads: Behaviour = (call) =>
     },
   );
 
-/** What is done to a file of mktemp leaves the node as it was. */
+/**
+ * Models a program that changes files. Changing only temporary files from mktemp does not count as changing the node.
+ */
 const changing: Behaviour = (call) => {
   const files = call.words.filter((word) => word.text === undefined || !isFlag(word.text));
   if (files.length > 0 && files.every((file) => file.temporary)) return [withStatus(call.world, 0)];
@@ -107,7 +109,7 @@ const clock: Behaviour = ({ world, line }) => [printing(withStatus(world, 0), { 
 
 const nothing: Behaviour = ({ world }) => [printing(withStatus(world, 0), constant(""))];
 
-/** A list of processes that shows their arguments holds the `grep` that reads it. */
+/** Models `ps`. A listing that shows arguments also contains the `grep` that reads it. */
 const processes: Behaviour = (call) => {
   const { args } = call;
   if (hasOption(call, "-p", "-C", "--pid", "-q")) return asks(call);

@@ -5,8 +5,8 @@ import { asks, type Behaviour, type Call, changes, unknown } from "../call.ts";
 import { guess } from "../classify.ts";
 
 /**
- * One-line programs of other languages: `python3 -c TEXT`, `node -e TEXT`. They are not run in thought: the names that they
- * call tell whether they read, change, or always end the same way.
+ * Models inline programs such as `python3 -c TEXT` and `node -e TEXT`. They are not interpreted: the functions that
+ * they call indicate whether they read or change the node.
  */
 export const script: Behaviour = (call) => {
   const { name, args, words, scope, world } = call;
@@ -21,12 +21,12 @@ export const script: Behaviour = (call) => {
   if (at < 0 && scope.input?.text === undefined) return scriptFile(call);
   const code = at >= 0 ? words[at + 1] : scope.input;
   if (code?.text === undefined) return asks(call);
-  // `perl -ne TEXT FILE` runs for each line.
+  // `perl -ne TEXT FILE` runs the program for each line, so its exit status depends on the file.
   const readsLines = /^(perl|ruby)$/.test(name) && args.some((arg) => /^-\w*[np]\w*$/.test(arg));
   return readsLines && ENDS_BY_ITSELF.test(code.text) ? asks(call) : programText(call, code.text);
 };
 
-/** `perl -c FILE` checks the syntax; `perl -MName -e 1` loads a module. */
+/** Returns whether a call only checks syntax (`perl -c FILE`) or loads a module (`perl -MName -e 1`). */
 function checksOnly({ name, args }: Call): boolean {
   if (!/^(perl|ruby|php)$/.test(name)) return false;
   return /^-[cl]$/.test(args[0] ?? "") || args.some((arg) => /^-[Mr]\w/.test(arg));
@@ -47,7 +47,7 @@ function scriptFile(call: Call): World[] {
   }
   const [file, ...words] = operands;
   if (file === undefined) return [withStatus(world, 0)];
-  // python3 manage.py migrate
+  // The script's arguments may reveal a change, as in `python3 manage.py migrate`.
   return guess({ args: words }) === "changes" ? changes(call) : unknown(call, NOT_READ);
 }
 
@@ -69,21 +69,21 @@ const WRITES_WHERE = /open|os\.|fs\.|shutil|Path|unlink|File|system|Sync/;
 const READS =
   /\b(open|urlopen|connect\w*|stat|exists|isfile|isdir|is_file|requests?|httpx|http|fetch|get|readFile\w*|existsSync|subprocess|\w*Socket\w*|popen|check_output|check_call|socket|environ|platform|getpwnam|file_get_contents|fsockopen|Net|IO|File|getaddrinfo|gethostbyname|disk_usage|version_info)\b|-[efdrsx]\s+["$]/;
 const ENDS_BY_ITSELF = /\b(exit|die|abort|raise)\b/;
-/** `exit(extension_loaded("redis") ? 0 : 1)`: what is called decides. */
+/** Matches an exit status that depends on a function call, as in `exit(extension_loaded("redis") ? 0 : 1)`. */
 const EXIT_BY_CALL = /\bexit\s*\(?\s*!?\s*(?!(?:int|len|bool|str|not)\b)[a-z]\w*\s*\(/i;
 const COMES_WITH_LANGUAGE =
   /^(node:.*|sys|os|time|date|json|yaml|re|math|datetime|strict|warnings|socket|url|urllib(\.request)?|https?|http\.client|net|net\/http|open-uri|subprocess|child_process|path|pathlib|platform|shutil|fileutils|fs|util|crypto|dns|tls)$/;
 
-/** Functions that answer with false, and never with an error. */
+/** Matches calls to functions that return false instead of raising an error. */
 const ANSWERS = /\b(?:os\.path\.(?:exists|isfile|isdir)|(?:fs\.)?existsSync)\s*\(/g;
-/** What may fail beside them. */
+/** Matches code that can end a program with a failure. */
 const ENDS = new RegExp(`\\b(?:exit|_exit|assert|raise|die|throw|exitCode)\\b|${READS.source}`);
 const ONLY_SAID = {
   reason: "the program asks, and exits 0 whatever the answer is",
   hint: "end it with the answer: sys.exit(not FACT)",
 };
 
-/** `text` without its strings and comments says which functions it calls. */
+/** Classifies an inline program by the functions that it calls, ignoring its strings and comments. */
 function programText(call: Call, text: string): World[] {
   const { world, line } = call;
   const code = text.replace(/(["'])(?:\\.|(?!\1).)*\1/gs, '""').replace(/#.*$/gm, "");

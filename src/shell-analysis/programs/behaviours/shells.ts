@@ -14,7 +14,7 @@ const NOT_KNOWN = {
   hint: "write the commands into the step",
 };
 
-/** `sh -c TEXT`, `sh FILE`, `… | sh`. */
+/** Models a nested shell, as in `sh -c TEXT`, `sh FILE` or `… | sh`. */
 export const shell: Behaviour = (call) => {
   const { name, words, args, operands, scope, world } = call;
   const dialect = /^(bash|zsh|ksh)$/.test(name) ? "bash" : "sh";
@@ -42,7 +42,7 @@ const restoring = (after: World, before: World): World => ({
   positional: before.positional,
 });
 
-/** Runs text in a shell of its own. */
+/** Evaluates a script in a separate shell. */
 export function shellText(text: ShellValue | undefined, world: World, scope: ShellScope): World[] {
   if (text?.text === undefined) return unknownText(text, world, scope);
   const inside: ShellScope = { ...scope, condition: false, inLoop: false };
@@ -61,7 +61,7 @@ function unknownText(text: ShellValue | undefined, world: World, scope: ShellSco
   );
 }
 
-/** `su -c TEXT`, `flock FILE -c TEXT`. */
+/** Models programs that pass their `-c` argument to a shell, such as `su` and `flock`. */
 export const shellOption: Behaviour = (call) => {
   const at = call.args.findIndex((arg) => arg === "-c" || arg.startsWith("--command"));
   const inline = call.words[at]?.text?.split("=").slice(1).join("=");

@@ -5,7 +5,7 @@ import { hasOption, innerCommandAt } from "../arguments.ts";
 import { asks, type Behaviour, type Call, changes, unknown } from "../call.ts";
 import { shell, shellOption, shellText } from "./shells.ts";
 
-/** `sudo`, `env`, `timeout` and their like end with the status of the command that follows. */
+/** Models wrappers such as `sudo`, `env` and `timeout`, which exit with the status of their inner command. */
 const wraps =
   (skipped: number): Behaviour =>
   (call) => {
@@ -54,10 +54,13 @@ const ssh: Behaviour = (call) => {
   );
 };
 
-/** First whether the place answers, then what the command there says. */
+/**
+ * Models a command that runs in another place, such as a container: the place must be reachable, and then the command
+ * runs.
+ */
 function reached(call: Call, kind: "fact" | "weak", command: (world: World) => World[]): World[] {
   const inside = command(call.world);
-  // A command that reads and always succeeds throws its answer away, wherever it runs.
+  // If the inner command reads the node but always succeeds, reachability must not make it look like a real check.
   if (inside.every((end) => end.status === 0 && end.read !== undefined)) return inside;
   return onward(asks(call, kind), call.scope, (at) =>
     at.status === 0 ? command({ ...at, output: call.world.output }) : [at],
@@ -71,7 +74,7 @@ const CONTAINER_VALUES =
 const CONTAINER_RUNS = { reason: "it only proves that the container runs", hint: "ask for the fact in the container" };
 const DEFAULT_COMMAND = { reason: "what the container runs by default is not known", hint: "name the command" };
 
-/** `docker exec NAME COMMAND`, `kubectl exec POD -- COMMAND`, `docker run --rm IMAGE COMMAND`. */
+/** Models `docker exec NAME COMMAND`, `kubectl exec POD -- COMMAND` and `docker run --rm IMAGE COMMAND`. */
 const inContainer: Behaviour = (call) => {
   const { name, args, words, scope, world } = call;
   const verb = args.findIndex((arg) => arg === "exec" || arg === "run");
@@ -94,7 +97,7 @@ const inContainer: Behaviour = (call) => {
   );
 };
 
-/** `docker compose …` is `docker-compose …`. */
+/** Models `docker compose …` by evaluating it as `docker-compose …`. */
 const compose: Behaviour = (call) => {
   const at = call.args.indexOf("compose");
   return call.scope.evaluator.command(

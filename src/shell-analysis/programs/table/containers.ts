@@ -1,4 +1,4 @@
-/** Containers, clusters, virtual machines, and clouds. */
+/** The behaviour table for container, cluster, virtual machine and cloud tools. */
 export const CONTAINERS = `
 docker podman nerdctl:
   values -H --context --log-level --config -c

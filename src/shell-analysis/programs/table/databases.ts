@@ -1,4 +1,4 @@
-/** Databases and caches. */
+/** The behaviour table for database and cache tools. */
 export const DATABASES = `
 changes createdb dropdb createuser dropuser vacuumdb reindexdb clusterdb initdb pg_basebackup pg_rewind mongorestore mongodump
 changes mysql_upgrade mariadb-upgrade mysqlimport mysql_install_db mariadb-install-db mongoimport pgbench

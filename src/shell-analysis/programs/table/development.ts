@@ -1,4 +1,4 @@
-/** Version control, builds, interpreters, and tests. */
+/** The behaviour table for version control, build tools, interpreters and test runners. */
 export const DEVELOPMENT = `
 changes cmake ninja meson gcc g++ clang cc ld autoreconf
 fact shellcheck yamllint jsonlint eslint pytest hadolint actionlint markdownlint flake8 pylint mypy tsc json_verify

@@ -1,4 +1,4 @@
-/** Files, text, archives, and what every shell brings along. The form is told in README.md. */
+/** The behaviour table for file, text and archive tools and basic utilities. README.md describes the format. */
 export const FILES = `
 nothing true : sync tput clear reset stty times
 constant yes seq tty basename dirname alias jobs factor cal shuf figlet cowsay

@@ -1,4 +1,4 @@
-/** Disks, volumes, file systems, kernel modules, and what a machine is made of. */
+/** The behaviour table for disk, volume, file system, kernel module and hardware tools. */
 export const HARDWARE = `
 lists df du lsblk lscpu lspci lsusb lsmod lsmem lsirq lshw lsscsi lsdev lsns lsipc inxi dmidecode biosdecode uname arch getconf acpi
 lists sensors hwinfo numastat hostid cpuid x86info lsinitramfs lstopo sysbench

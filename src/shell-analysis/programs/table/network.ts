@@ -1,4 +1,4 @@
-/** Networks: interfaces, names, ports, firewalls, downloads, and VPNs. */
+/** The behaviour table for network, DNS, firewall, download and VPN tools. */
 export const NETWORK = `
 curl:
   values -o -X -H -u -A -b -m -T -e -F -K -w -d -x --output --request --header --user --max-time --connect-timeout --retry --data --write-out

@@ -1,4 +1,4 @@
-/** Packages of distributions and of programming languages. */
+/** The behaviour table for the package managers of distributions and programming languages. */
 export const PACKAGES = `
 apt apt-get aptitude:
   values -o -t -c --target-release --option

@@ -1,4 +1,4 @@
-/** Web, mail, name, proxy and monitoring servers, with the checks that come with them. */
+/** The behaviour table for web, mail, DNS, proxy and monitoring servers and their configuration checks. */
 export const SERVERS = `
 fact named-checkconf named-checkzone testparm unbound-checkconf pg_isready checkrestart
 fact rabbitmq-diagnostics varnishtest chkrootkit rkhunter lynis debsecan opendkim-testkey

@@ -1,4 +1,4 @@
-/** Services, timers, processes, logs, the boot, and the clock. */
+/** The behaviour table for tools that manage services, timers, processes, logs, booting and the clock. */
 export const SERVICES = `
 systemctl:
   values -H -M -t -p -n -o -s -P --type --property --state --lines --output --host --machine --signal --kill-who

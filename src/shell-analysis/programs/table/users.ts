@@ -1,4 +1,4 @@
-/** Accounts, groups, rights, and programs that run another command as somebody. */
+/** The behaviour table for account and permission tools, and for wrappers that run another command. */
 export const USERS = `
 lists w who whoami users last lastb lastlog groups logname locale finger faillog lslogins pwdx
 changes useradd userdel usermod groupadd groupdel groupmod deluser addgroup delgroup gpasswd chpasswd newusers
