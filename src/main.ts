@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 export {};
 
-/** Put in by build.mjs. */
+/** The package version, which build.mjs substitutes. */
 declare const __ROLLCALL_VERSION__: string;
 
-// When stderr's reader has left there is nobody to tell, and a run must not end halfway: `rollcall apply 2>&1 | head`.
+// Errors on stderr are ignored, so that a closed pipe, as in `rollcall apply 2>&1 | head`, cannot abort a run midway.
 process.stderr.on("error", () => {});
 let stdoutBroke = false;
 process.stdout.on("error", () => {
@@ -19,14 +19,14 @@ if (process.argv.length === 3 && process.argv[2] === "--version") {
   await runProgram(process.argv, __ROLLCALL_VERSION__);
 }
 
-/** What was thrown outside of every promise, as by a stdout on a full disk: exit 70, never the 1 that means drift. */
+/** Reports an uncaught exception and exits with 70, because Node's default of 1 would be mistaken for drift. */
 async function endWithoutTrace(error: unknown): Promise<void> {
   const { printFailure } = await import("./cli/program.ts").catch(unloadable);
   printFailure(error, process.argv.includes("--json") && !stdoutBroke);
   process.exit();
 }
 
-/** The program itself is not there or not whole, as while it is being installed. */
+/** Reports that the program bundle is missing or incomplete, as during an installation. */
 function unloadable(error: unknown): never {
   console.error(`error internal-error: rollcall cannot be loaded: ${error}\n  Install it again: npm ci`);
   process.exit(70);

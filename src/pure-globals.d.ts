@@ -1,5 +1,5 @@
-// The few globals that the pure folders may use. They are compiled with `types: []` (tsconfig.pure.json), so that
-// the compiler itself refuses `process`, `fetch`, `console`, timers and everything else there.
+// These are the only globals that pure code may use. It is compiled with `types: []` (tsconfig.pure.json), so the
+// compiler rejects `process`, `fetch`, `console` and timers.
 interface TextEncoder {
   encode(text: string): Uint8Array;
 }
@@ -11,7 +11,7 @@ declare var TextDecoder: { new (label?: string, options?: { fatal?: boolean; ign
 declare function btoa(binary: string): string;
 declare function atob(base64: string): string;
 
-// For the template sandbox alone, which has to stop a runaway template. The architecture test limits who imports them.
+// Only the template sandbox may import these modules, to stop runaway templates. The architecture test enforces that.
 declare module "node:vm" {
   export function compileFunction(code: string, parameters: readonly string[]): (...args: unknown[]) => unknown;
   export function createContext<Context extends object>(context: Context): Context;

@@ -22,7 +22,7 @@ type Path = readonly (string | number)[];
 export interface FileChange {
   readonly file: string;
   readonly change: string;
-  /** False if the file's layout cannot be edited without losing part of it, so that a person has to make the change. */
+  /** False if the file cannot be edited without losing its layout, so that the user must make the change by hand. */
   readonly done: boolean;
 }
 
@@ -38,7 +38,7 @@ export interface FileConversion {
   readonly secretDirectory?: string | null;
 }
 
-/** The defaults of 6bb5089 that have changed since. */
+/** The defaults of the first release (6bb5089) that have changed since. */
 const OLD_DEFAULTS = [
   ["rollout", "health_wait", "60s"],
   ["rollout", "on_failure", "print"],
@@ -47,7 +47,7 @@ const OLD_DEFAULTS = [
 
 const ABSOLUTE_SECRET = "file:/";
 
-/** Rewrites the files of a 6bb5089 fleet so that they mean the same today. Converting them twice changes nothing more. */
+/** Rewrites the files of a first-release fleet so that they keep their meaning. The conversion is idempotent. */
 export function convertFiles(files: DesiredFiles, { now, secretDirectory }: FileConversion): ConvertedFiles {
   const editorsOf = (kind: string): readonly FileEditor[] =>
     files.paths.flatMap((path) => {
@@ -118,7 +118,7 @@ function listSecrets(fleet: FileEditor, users: readonly FileEditor[], knownDirec
       editor.set(place, `file:${reference.slice(prefix.length)}`, "relative to secrets.folder");
 }
 
-/** The deepest directory that contains all referenced files, or an empty string if that is the root. */
+/** Returns the deepest directory that contains all referenced files, or an empty string if that is the root. */
 function commonDirectory(references: readonly string[]): string {
   const [first = [], ...others] = references.map((reference) =>
     reference.slice(ABSOLUTE_SECRET.length).split("/").slice(0, -1),
@@ -149,7 +149,7 @@ function convertRecheck(node: FileEditor): void {
     node.set(["down", "recheck"], "reachable", "a recheck is no longer a shell command");
 }
 
-/** 6bb5089 accepted agents but never started them. They are declined, so that the upgrade does not start them either. */
+/** Declines all agents. The first release accepted but never started them, so upgrading must not start them either. */
 function convertAgents(node: FileEditor, now: Date): void {
   const agents = itemPaths(node.source, "agents");
   if (agents.length === 0) return;
@@ -186,7 +186,7 @@ class FileEditor {
     return valueAt(this.source, path);
   }
 
-  /** A null removes the key. */
+  /** Sets the value at `path`, or removes the key if `value` is null. */
   set(path: Path, value: YamlValue | null, why: string): void {
     const name = path.join(".");
     const change = value === null ? `remove ${name}` : `set ${name} to ${JSON.stringify(value)}`;

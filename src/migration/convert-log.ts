@@ -16,27 +16,27 @@ export interface LogContext {
 const MIGRATION_ACTOR = "rollcall migrate";
 
 /**
- * Converts the event log of one rollout. 6bb5089 recorded its own decisions, such as stopping at a failed canary, which are derived
- * today. The log is folded while it is written, so that it gets only signals that take effect.
+ * Converts the event log of one rollout from the first release, which stored decisions that are now derived. The log is
+ * replayed as it is written, so that only effective signals are kept.
  */
 export class ConvertedLog {
   readonly events: RolloutEvent[] = [];
-  /** Events that fit neither format. They are kept, and block the unit. */
+  /** Events that match neither the old nor the new format. They are preserved, and they block the unit. */
   readonly unreadable: AnyEvent[] = [];
-  /** The start of the last round, or null if a later release started it. */
+  /** The `created` event of the last round, or null if a later release wrote it. */
   created: LegacyCreated | null = null;
   readonly #context: LogContext;
   #draft: RolloutDraft | null = null;
   #stop: string | null = null;
   #skipped: readonly string[] = [];
-  /** Why the last round passed over a node, such as one that was marked down. */
+  /** The nodes that the last round skipped, such as those marked down, with the reasons. */
   readonly #passedOver = new Map<string, LegacyCreated["left_out"][number]>();
 
   constructor(context: LogContext) {
     this.#context = context;
   }
 
-  /** Why 6bb5089 would not have continued by itself, apart from an operator's pause or cancel. */
+  /** The reason why the first release had stopped this rollout, other than a pause or cancel, or null. */
   get stoppedBy(): string | null {
     return this.#stop ?? (this.#skipped.length === 0 ? null : `an operator skipped ${this.#skipped.join(", ")}`);
   }
@@ -52,7 +52,10 @@ export class ConvertedLog {
       if (!this.#append(body, old)) this.unreadable.push(old);
   }
 
-  /** In 6bb5089 a pause or cancel ended with its version. Today it would block every later one. */
+  /**
+   * Lifts a pause or cancel from a replaced version. It used to end with that version, but would now block every later
+   * one.
+   */
   supersede(by: string, stamp: AnyEvent): void {
     if (this.#draft?.hold)
       for (const body of [...this.#liftHold(), { event: "superseded", by, actor: MIGRATION_ACTOR }])
@@ -116,7 +119,10 @@ export class ConvertedLog {
     }
   }
 
-  /** Today a round is complete only if all its targets succeeded, so those that it passed over are listed as left out. */
+  /**
+   * Moves skipped nodes from a round's targets to `left_out`, because a round now completes only if all targets
+   * succeed.
+   */
   #leaveOutPassedOver(created: LegacyCreated): void {
     const leftOut = [...this.#passedOver.values()].filter(
       ({ node }) => this.#draft?.nodes.get(node)?.state !== "succeeded",
@@ -142,7 +148,7 @@ export class ConvertedLog {
     if (old.signal === "pause" || old.signal === "cancel") return [old];
     const nodes = Array.isArray(old.nodes) ? old.nodes.map(String) : [];
     const reason = typeof old.reason === "string" ? old.reason : null;
-    // Roles no longer take `skip` and `force`, so those remain in the log as overrides.
+    // Roles no longer support `skip` and `force`, so these signals are recorded as overrides.
     const override = { event: "escape", gate: [old.signal, ...nodes].join(" ").slice(0, 200), reason: reason ?? "" };
     if (old.signal === "skip") {
       this.#skipped = [...this.#skipped, ...nodes];
@@ -150,7 +156,7 @@ export class ConvertedLog {
     }
     this.#stop = null;
     if (old.signal === "force") return [override];
-    // `resume` and `retry` each lifted a pause and also retried failed nodes.
+    // In the first release, both `resume` and `retry` lifted a pause and retried failed nodes.
     const failed = this.#draft === null ? [] : namesToRetry(this.#draft);
     const retried = nodes.length === 0 ? failed : failed.filter((node) => nodes.includes(node));
     return [

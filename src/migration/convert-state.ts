@@ -39,20 +39,22 @@ export interface Branches<Value> {
 export interface ConvertedState extends Branches<ObservedWrites> {
   readonly nodes: number;
   readonly rollouts: number;
-  /** Units that were stopped, and that only a pause keeps stopped today. */
+  /** The units that were stopped before the migration and are now paused to keep them stopped. */
   readonly paused: readonly string[];
   /** Recorded commits that the repository does not have. */
   readonly missingCommits: readonly string[];
 }
 
 export interface StateConversion {
-  /** The fleet after its files were converted. */
+  /** The desired state after the fleet's files were converted. */
   readonly current: DesiredState;
   readonly repository: Pick<Repository, "at">;
   readonly now: Date;
 }
 
-/** The writes that convert observed state of 6bb5089. Files of a later release, and files that cannot be read, stay as they are. */
+/**
+ * Computes the writes that convert the first release's observed state. Newer or unreadable files are left unchanged.
+ */
 export async function convertState(
   old: Branches<ObservedFiles>,
   { current, repository, now }: StateConversion,
@@ -69,13 +71,13 @@ export async function convertState(
   ];
   const digests = await DigestMap.of(current, sightings, async (commit) => {
     const files = await repository.at(commit);
-    // Today's rules are not applied, because they may reject what was valid at that commit.
+    // The commit is not validated, because current rules may reject what was valid at the time.
     return files === undefined
       ? null
       : assemble(readDraft(convertFiles(files, { now, secretDirectory: current.fleet.secrets.folder }).files));
   });
 
-  // 6bb5089 recorded no addresses, and identified a machine by its id alone.
+  // The first release recorded no addresses, and identified a machine by its ID alone.
   const addresses = addressesOf(current.nodes);
   const states = new Map(documents(old.observed, isStatePath, nodeStateSchema).map(([, state]) => [state.node, state]));
   const context: LogContext = {
@@ -166,7 +168,7 @@ function reportWrites(
 ): readonly Write[] {
   return documents(files, isReportPath, legacyReport).map(([path, report]) => {
     const all = states.get(report.node)?.markers ?? [];
-    // An old report said nothing about a node's last result unless both had the same digest.
+    // An old report applies to a node's last result only if both have the same digest.
     const compared = Object.fromEntries(
       Object.entries(report.digests)
         .map(([unit, digest]) => [unit, digests.node(unit, digest)] as const)
@@ -192,7 +194,7 @@ interface OldLog {
   readonly directory: string;
   readonly paths: readonly string[];
   readonly events: readonly AnyEvent[];
-  /** Lines that are not events. */
+  /** The lines that could not be parsed as events. */
   readonly corrupt: readonly string[];
   readonly rounds: readonly LegacyCreated[];
 }
@@ -214,7 +216,7 @@ function readLogs(files: ObservedFiles): readonly OldLog[] {
   });
 }
 
-/** By the directory of the converted log. */
+/** The converted rollout logs, keyed by their new directory. */
 type Logs = ReadonlyMap<string, { readonly log: ConvertedLog; readonly sources: readonly OldLog[] }>;
 
 function convertLogs(oldLogs: readonly OldLog[], context: LogContext): Logs {

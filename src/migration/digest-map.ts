@@ -11,7 +11,7 @@ import { nodeScope } from "../templates/node-scope.ts";
 import type { Assignment } from "../units/contract.ts";
 import { assignmentsOf, unitsOf } from "../units/index.ts";
 
-/** Old digests as they were recorded together with a commit. */
+/** The first release's digests for a unit, and the commit that they were recorded with. */
 export interface Sighting {
   readonly commit: string;
   readonly unit: string;
@@ -19,14 +19,17 @@ export interface Sighting {
   readonly targets: readonly { readonly node: string; readonly digest: string }[];
 }
 
-/** Translates the digests of 6bb5089 into today's. A digest that is not known stays as it is, and then counts as an older version. */
+/**
+ * Translates the first release's digests to current ones. An unknown digest is kept, and then counts as an older
+ * version.
+ */
 export class DigestMap {
   /** Commits whose files could not be read. */
   readonly missing: string[] = [];
   readonly #units = new Map<string, { readonly digest: string; readonly spec: string }>();
   readonly #nodes = new Map<string, string>();
 
-  /** Reads each recorded commit again and computes today's digests from it. */
+  /** Builds the map by loading each recorded commit and computing its current digests. */
   static async of(
     current: DesiredState,
     sightings: readonly Sighting[],
@@ -38,7 +41,8 @@ export class DigestMap {
       if (state === null) map.missing.push(commit);
       else map.#learn(state, seen);
     }
-    // Audits and unmerged applies recorded no commit. The old digest also ignored `on_release`, so the current role has the last word.
+    // Audits and unmerged applies recorded no commit, and old digests ignored `on_release`, so the current roles take
+    // precedence.
     for (const node of current.nodes)
       for (const assignment of assignmentsOf(node, current).filter(({ unit }) => parseUnit(unit)?.kind === "role"))
         map.#nodes.set(`${assignment.unit} ${legacyNodeDigest(assignment, node)}`, assignment.digest);
@@ -72,7 +76,7 @@ export class DigestMap {
   }
 }
 
-/** The node digest of a role as 6bb5089 computed it. */
+/** Computes a role's digest on a node as the first release did. */
 function legacyNodeDigest({ resources }: Assignment, node: Node): string {
   const parts = resources.flatMap((resource) => {
     const record = { ...digestedSpec(resource.spec), create_only: undefined, reason: undefined };

@@ -11,7 +11,7 @@ import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
 
 type Edit = (files: ObservedFiles) => ObservedWrites;
 
-/** Presents commits from before the migration in converted form, for plans, reverts and boards of the past. */
+/** Wraps a repository so that commits from before the migration are converted when they are read. */
 export function withConvertedCommits(repository: Repository, directory: string): Repository {
   return {
     ...repository,
@@ -24,7 +24,7 @@ export function withConvertedCommits(repository: Repository, directory: string):
   };
 }
 
-/** Refuses observed state that `migrate` has not converted, and converts past state in memory. */
+/** Wraps a store so that it refuses unmigrated observed state and converts historical state in memory. */
 export function withMigrationGuard<Store extends ObservedStore & Partial<ObservedCompaction>>(
   store: Store,
   repository: Repository,
@@ -76,7 +76,7 @@ function needsMigration(message: string, hint: string): Refused {
   return new Refused({ code: "migration-needed", message, hint });
 }
 
-/** The text of the working tree's fleet.yaml if it has the `migrated` key, or null. */
+/** Returns the text of the working tree's fleet.yaml if it has the `migrated` key, and null otherwise. */
 function migratedFleetFile(directory: string): string | null {
   try {
     const text = readFileSync(`${directory}/${FLEET_FILE}`, "utf8");

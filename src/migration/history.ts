@@ -15,7 +15,7 @@ import type { Repository } from "../ports/repository.ts";
 import { convertFiles, yamlSourceOf } from "./convert-files.ts";
 import { convertState } from "./convert-state.ts";
 
-/** The files of a commit, converted if the commit precedes the migration that `fleetFile` records. */
+/** Converts a commit's files if the commit precedes the migration that `fleetFile` records. */
 export function convertedCommit(files: DesiredFiles, fleetFile: string): DesiredFiles {
   const then = yamlSourceOf(files, FLEET_FILE);
   const today = readYaml(FLEET_FILE, textContent(fleetFile)).source;
@@ -26,7 +26,7 @@ export function convertedCommit(files: DesiredFiles, fleetFile: string): Desired
     .files;
 }
 
-/** Observed state from before the migration. The branch keeps its old commits unchanged. */
+/** Converts observed state from before the migration in memory. The old commits are not changed. */
 export async function convertedPast(
   observed: ObservedFiles,
   repository: Repository,

@@ -2,7 +2,7 @@ import { parseJson } from "../kit/parse-json.ts";
 import { HEARTBEATS } from "../model/observed/observed-layout.ts";
 import type { ObservedFiles } from "../ports/observed-store.ts";
 
-/** On the observed branch of a migrated fleet. It lists the commits that the old refs pointed to. */
+/** The file on the observed branch that marks a migrated fleet and lists the commits of the old refs. */
 export const MIGRATION_RECORD = "migration.json";
 
 export function isStatePath(path: string): boolean {
@@ -14,8 +14,8 @@ export function isReportPath(path: string): boolean {
 }
 
 /**
- * Whether release 6bb5089 wrote these files. It also declared them as version 1, so they are recognised by their fields. This runs on
- * every read, and therefore samples one state and one report.
+ * Returns true if the first release wrote these files. It also used version 1, so they are recognised by their fields.
+ * Only one state and one report are sampled, because this runs on every read.
  */
 export function isLegacyState(files: ObservedFiles): boolean {
   const { paths } = files;

@@ -31,7 +31,7 @@ const BACKUP: RefNames = {
 };
 const LEGACY_LOCK = "refs/rollcall/lock";
 
-/** Three refs, and where they pointed when they were fetched. */
+/** The observed, live and lock refs, with their tips at the time of the fetch. */
 interface RefSet {
   readonly refs: ObservedRefs;
   readonly tips: Tips;
@@ -41,7 +41,7 @@ interface RefSet {
 export interface StoredState extends Branches<ObservedFiles> {
   readonly directory: string;
   readonly current: RefSet;
-  /** The same branches, with the lock of 6bb5089. */
+  /** The same branches, combined with the first release's lock ref. */
   readonly legacy: RefSet;
 }
 
@@ -121,7 +121,7 @@ async function fetchSet(directory: string, names: RefNames): Promise<RefSet> {
   return { refs, tips: answer.tips, lock: await readLock(directory, answer.tips.lock) };
 }
 
-/** Moves the refs for which `to` has a commit, unless one of them has moved since it was fetched. */
+/** Atomically moves each ref for which `to` has a commit, and fails if any has changed since the fetch. */
 async function move({ refs, tips }: RefSet, to: Tips): Promise<void> {
   const answer = await refs.swap(
     OBSERVED_REFS.flatMap((ref) => (to[ref] === null ? [] : { ref, from: tips[ref], to: to[ref] })),

@@ -43,7 +43,10 @@ export const legacyReport = nodeReportSchema.pick({
   items: true,
 });
 
-/** Events are read loosely. What is converted is then checked against today's schema, and kept as it was if it does not fit. */
+/**
+ * A loose schema for old events. Converted events are checked against the current schema, and kept unchanged if they
+ * fail.
+ */
 export const anyEvent = z.looseObject({
   event: z.string(),
   seq: z.int(),

@@ -29,7 +29,10 @@ export interface MigratePorts extends Pick<Ports, "repository" | "clock"> {
   readonly signing: StateSigning;
 }
 
-/** Converts a fleet of release 6bb5089. The working tree and observed state are converted separately, each only if it still needs it. */
+/**
+ * Runs `migrate`, which converts a fleet of the first release. The files and the observed state are each converted only
+ * if needed.
+ */
 export async function runMigrate(ports: MigratePorts, dryRun: boolean): Promise<CommandResult> {
   const { repository, directory } = ports;
   const now = ports.clock.now();
@@ -81,7 +84,10 @@ async function prepareWrites(
   };
 }
 
-/** Observed state tells which release a fleet comes from. Only a fleet that has none is judged by its files. */
+/**
+ * Decides from the observed state whether the files need converting. The files themselves are inspected only if there
+ * is no state.
+ */
 function needsConversion(tree: DesiredFiles, stored: StoredState | null, isLegacy: boolean): boolean {
   if (yamlSourceOf(tree, FLEET_FILE)?.value.migrated !== undefined) return false;
   if (stored === null || (stored.observed.commit ?? stored.live.commit) === null) return mayBeLegacy(tree);

@@ -8,7 +8,7 @@ import type { FileChange } from "./convert-files.ts";
 import type { ConvertedState } from "./convert-state.ts";
 import { BACKUP_PREFIX } from "./legacy-refs.ts";
 
-/** A null means that this part needed no conversion. */
+/** The outcome of a migration. `changes` or `state` is null if that part needed no conversion. */
 interface Migration {
   readonly dryRun: boolean;
   readonly changes: readonly FileChange[] | null;

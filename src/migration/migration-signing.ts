@@ -7,8 +7,8 @@ import { Refused } from "../kit/expected-error.ts";
 import type { DesiredFiles } from "../ports/desired-files.ts";
 
 /**
- * Signs converted state so that it counts both under main's rules and under those of `files`, which the migration
- * commit brings to main. Refuses if this machine's key does not satisfy both.
+ * Returns a signer whose signatures are valid both under main's rules and under those in the migrated `files`. Throws
+ * if this machine's key does not satisfy both.
  */
 export async function migrationSigner(
   directory: string,
@@ -28,7 +28,10 @@ export async function migrationSigner(
   return signerWith(directory, signing, merged);
 }
 
-/** The fleet id for which an earlier migration signed `tip`. If its file changes were lost, the same id must be written again. */
+/**
+ * Returns the fleet ID for which an earlier migration signed `tip`. If its file changes were lost, the same ID must be
+ * reused.
+ */
 export async function signedFleetId(
   directory: string,
   signing: StateSigning,

@@ -11,7 +11,9 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
 import { convertFiles, yamlSourceOf } from "./convert-files.ts";
 import { MIGRATION_RECORD } from "./legacy-format.ts";
 
-/** The top-level keys of fleet.yaml in 6bb5089. Later releases add `fleet:` on `init` and on the first edit. */
+/**
+ * The top-level keys of fleet.yaml in the first release. Later releases add `fleet` on `init` and on the first edit.
+ */
 const LEGACY_KEYS = [
   "version",
   "generation",
@@ -30,8 +32,8 @@ export function mayBeLegacy(files: DesiredFiles): boolean {
 }
 
 /**
- * Adjusts the result of a command that rejected the files of a 6bb5089 fleet. For `validate`, errors that `migrate` fixes become
- * warnings. Other commands still refuse, and name `migrate`.
+ * Points to `migrate` when a command rejects a first-release fleet. For `validate`, errors that `migrate` would fix
+ * become warnings.
  */
 export async function withMigrationAdvice(
   result: CommandResult,
@@ -68,7 +70,10 @@ function nameOf({ code, file, key }: Diagnostic): string {
   return [code, file, key].join("\n");
 }
 
-/** Decides without the network. Every later release has a lock branch beside the observed branch. */
+/**
+ * Detects a first-release fleet without network access. Only later releases have a lock branch next to the observed
+ * branch.
+ */
 async function isLegacyFleet(tree: DesiredFiles, directory: string): Promise<boolean> {
   const fleet = readFleet(tree).value;
   if (fleet === null || "migrated" in fleet.source.value) return false;

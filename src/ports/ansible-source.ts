@@ -1,9 +1,14 @@
-/** The names of the variables in an encrypted file. It gives null without a password, or if the file holds something else. */
+/**
+ * Returns the variable names in an Ansible Vault file, or null if there is no password or the file holds no variables.
+ */
 export type VaultReader = (path: string, text: string) => readonly string[] | null;
 
-/** Read-only access to an Ansible project. Paths are absolute. Whatever lies outside the project and its role paths does not exist. */
+/**
+ * Read-only access to an Ansible project by absolute paths. Files outside the project and its role paths appear not to
+ * exist.
+ */
 export interface AnsibleSource {
-  /** Reports name files relative to this directory. */
+  /** The project's root directory. Reports show paths relative to it. */
   readonly root: string;
   readonly rolePaths: readonly string[];
   /** The settings of ansible.cfg. */
@@ -11,7 +16,7 @@ export interface AnsibleSource {
   readonly readVault?: VaultReader;
   resolve(directory: string, path: string): string;
   kind(path: string): "file" | "directory" | null;
-  /** All files below a directory, relative to it and sorted. */
+  /** Lists all files below a directory as sorted relative paths. */
   list(directory: string): readonly string[];
   read(path: string): Uint8Array;
 }

@@ -1,13 +1,15 @@
 import type { FileContent } from "../model/file-content.ts";
 import type { DesiredFiles } from "./desired-files.ts";
 
-/** Writes to the working tree: all files or none, each by rename (DESIGN §3.1). */
+/** Edits the fleet's files atomically: either all writes succeed or none does. */
 export interface DesiredEditor {
-  /** fleet.yaml at the commit where this branch left the default branch. Without it, every edit increments the generation. */
+  /**
+   * Reads fleet.yaml at this branch's merge base with main. Without this method, every edit increments the generation.
+   */
   branchPoint?(): Promise<FileContent | undefined>;
   /**
-   * Runs `edit` alone: a second editor of the same repository waits, and is told `busy` after a while. Files are written in the
-   * order given, the generation first, so that a crash can leave a gap but never an edit without its bump. `freshId`: random hex.
+   * Runs `edit` under a lock, or returns `busy` after a timeout. Writes are applied in order with the generation first,
+   * so a crash never leaves an edit without its increment. `freshId` is a random hex ID.
    */
   exclusively<T>(
     edit: (files: DesiredFiles, freshId: string) => { readonly writes: readonly FileWrite[]; readonly result: T },
@@ -16,14 +18,14 @@ export interface DesiredEditor {
 
 export interface EditorBusy {
   readonly kind: "busy";
-  /** Who holds the repository, in one line. */
+  /** A one-line description of the process that holds the edit lock. */
   readonly message: string;
   readonly hint: string;
 }
 
 /**
- * Of a branch of the remote: an edit is a commit on top of `head`, its newest. What `main` has and the branch lacks is merged into it first,
- * or the same lines raised on both sides would conflict. `alike`: writes after which `files` has the numbers of main.
+ * Creates an editor that commits to a remote branch after merging `main` into it. `alike` returns writes that copy
+ * main's generation and versions, which avoids conflicts on those lines.
  */
 export type BranchEditor = (
   branch: { readonly name: string; readonly head: string },
@@ -34,6 +36,6 @@ export type BranchEditor = (
 
 export interface FileWrite {
   readonly path: string;
-  /** Bytes for what may be no text; null removes the file. */
+  /** The new content as text or bytes, or null to delete the file. */
   readonly text: string | Uint8Array | null;
 }

@@ -1,21 +1,24 @@
 import type { FileContent } from "../model/file-content.ts";
 
-/** A set of files of a fleet repository: the working tree, or what a commit holds. Paths are `/` separated and sorted. */
+/** The desired-state files of a working tree or commit. Paths are sorted and use `/` as the separator. */
 export interface DesiredFiles {
-  /** Where they come from, for messages: a folder or a commit. */
+  /** The directory or commit that the files come from, for use in messages. */
   readonly origin: string;
   readonly paths: readonly string[];
   read(path: string): FileContent | undefined;
-  /** What stands in these folders and is not a file: links that lead out, sockets, submodules. Not among `paths`. */
+  /**
+   * Entries that are not regular files, such as sockets, submodules and links that point outside. They are not in
+   * `paths`.
+   */
   readonly refused?: readonly RefusedFile[];
-  /** Manifests that are stored as `.yml`, by the `.yaml` path under which they are listed. */
+  /** Maps the `.yaml` path under which a manifest is listed to the `.yml` path where it is stored. */
   readonly storedAs?: ReadonlyMap<string, string> | undefined;
-  /** Sets with the same `of` have the very same contents, but for these paths. */
+  /** A cache hint: file sets with the same `of` have identical contents, except for the paths in `but`. */
   readonly alike?: { readonly of: object; readonly but: ReadonlyMap<string, unknown> };
 }
 
 export interface RefusedFile {
   readonly path: string;
-  /** One line for the diagnostic. */
+  /** A one-line reason for the diagnostic. */
   readonly reason: string;
 }

@@ -11,49 +11,50 @@ interface ReportedState<State> {
 }
 
 /**
- * Where pull requests live (DESIGN §6). Every answer is a value and nothing here throws; limits are waited for only as long as
- * the adapter was told. A write whose answer was lost is looked for before it is made again. "Ours" is what has the mark as
- * its first line AND was written by who this run writes as.
+ * The interface to the git hosting service, currently GitHub. Methods return failures instead of throwing. A comment or
+ * issue counts as rollcall's only if it starts with the marker and this run's identity wrote it.
  */
 export interface Forge extends RepositoryAdmin {
   setCommitStatus(commit: string, status: ReportedState<CommitState>): forge.Answered<unknown>;
   /** Updates the deployment of this commit and task, and creates it if needed. */
   setDeployment(commit: string, task: string, status: ReportedState<DeploymentState>): forge.Answered<unknown>;
-  /** Of an issue or pull request, the oldest comment that is ours; null: none. */
+  /** Finds rollcall's oldest comment with this marker on an issue or pull request, or returns null. */
   findComment(number: number, mark: string): forge.Answered<forge.ForgeComment | null>;
   createComment(number: number, body: string): forge.Answered<forge.ForgeComment>;
-  /** `gone` or `not-found` when somebody deleted it. */
+  /** Edits a comment. It fails with `gone` or `not-found` if the comment was deleted. */
   updateComment(id: number, body: string): forge.Answered<forge.ForgeComment>;
   react(commentId: number, reaction: forge.ForgeReaction): forge.Answered<null>;
 
-  /** A completed one that neither passes nor fails, by the app whose token this is. */
+  /** Creates a completed check run with a neutral conclusion. */
   createCheck(check: forge.NewCheck): forge.Answered<null>;
-  /** On a commit, newest first: those of this app alone. */
+  /** Lists this app's check runs of the given name on a commit, newest first. */
   findChecks(commit: string, name: string): forge.Answered<readonly forge.ForgeCheck[]>;
 
-  /** Ours only, oldest first, no pull requests. */
+  /** Lists rollcall's own issues, oldest first, excluding pull requests. */
   findIssues(search: forge.IssueSearch): forge.Answered<readonly forge.ForgeIssue[]>;
   createIssue(issue: forge.NewIssue): forge.Answered<forge.ForgeIssue>;
   updateIssue(number: number, change: forge.IssueChange): forge.Answered<forge.ForgeIssue>;
-  /** Makes the label where it is missing; `color` six hex digits. */
+  /** Creates the label if it does not exist. `color` is six hex digits. */
   ensureLabel(label: forge.NewLabel): forge.Answered<null>;
 
   permission(login: string): forge.Answered<forge.ForgePermission>;
   pullRequest(number: number): forge.Answered<forge.PullRequest>;
-  /** Those that were not taken back, of people who may write here: whoever can see a pull request can approve it. */
+  /** Lists the current approvals from users with write access, since any reader can submit an approval. */
   approvals(number: number): forge.Answered<readonly forge.Approval[]>;
-  /** Those that a commit of the base branch came from. */
+  /** Lists the pull requests that introduced a commit to the base branch. */
   pullRequestsOf(commit: string): forge.Answered<readonly forge.PullRequest[]>;
-  /** Open ones from that branch, of this repository or a fork: GitHub finds none by a commit that only a fork has. */
+  /**
+   * Lists open pull requests from a branch of this repository or a fork. GitHub cannot find those of a fork by commit.
+   */
   pullRequestsFrom(repository: string, branch: string): forge.Answered<readonly forge.PullRequest[]>;
-  /** Newest first, at most `limit`, those into `base`, with what they change. */
+  /** Lists up to `limit` open pull requests into `base` with their changed files, newest first. */
   openPullRequests(base: string, limit: number): forge.Answered<readonly forge.OpenPullRequest[]>;
 
   settings(): Promise<forge.RepositorySettings>;
-  /** Names of an environment's secrets, sorted; values are never told. */
+  /** Lists the names of an environment's secrets in sorted order. */
   environmentSecrets(environment: string): forge.Answered<readonly string[]>;
   guard(branch: string): Promise<forge.BranchGuard>;
 
-  /** Starts a workflow, by file name. Never sent twice. */
+  /** Starts a workflow by its file name. The request is never retried. */
   dispatch(workflow: string, ref: string, inputs: forge.WorkflowInputs): forge.Answered<forge.StartedRun>;
 }

@@ -1,18 +1,25 @@
-/** The past of a fleet repository, for what goes back (DESIGN §3.1). Read only. */
+/** Read-only access to the git history of a fleet repository. */
 export interface History {
-  /** The commit that a name stands for; undefined: there is none here. `firstParent` is null of a first commit. */
+  /** Resolves a ref to a commit, or returns undefined if it does not exist. `firstParent` is null for a root commit. */
   commit(ref: string): Promise<{ readonly id: string; readonly firstParent: string | null } | undefined>;
-  /** The newest commit of `head`'s first-parent line that was there at that moment; null: there was none. */
+  /** Returns the newest first-parent commit of `head` that existed at `moment`, or null if there is none. */
   before(head: string, moment: Date): Promise<string | null>;
-  /** The newest commit on the first-parent line of `head` (HEAD by default) that changed a file at or under one of these paths; null: none did. */
+  /**
+   * Returns the newest first-parent commit of `head` (default HEAD) that changed any of the paths, or null if none did.
+   */
   newestChange(paths: readonly string[], head?: string): Promise<string | null>;
-  /** Commits of `head`'s first-parent line, after `since`, that changed desired files: newest first, at most `most`, full ids. */
+  /** Lists up to `max` first-parent commits in `since..head` that changed the desired state, newest first. */
   changes(since: string, head: string, max: number): Promise<readonly string[]>;
-  /** The files that `head` changed since it left `since`, in a directory named from the repository's root. Null if git cannot tell. */
+  /**
+   * Lists the files under `directory`, a path from the repository root, that `head` changed since diverging from
+   * `since`. Returns null if git fails.
+   */
   changedFiles(since: string, head: string, directory: string): Promise<readonly ChangedFile[] | null>;
-  /** A commit that merges `head` into `base`, made anew and on no branch; null: they conflict, or this git cannot (before 2.38). */
+  /**
+   * Creates a merge commit of `head` into `base` on no branch. Returns null on a conflict or with git older than 2.38.
+   */
   merged(base: string, head: string): Promise<string | null>;
-  /** `ours` with what leads from `base` to `theirs`, line by line; null where both changed the same lines, or it is no text. */
+  /** Performs a three-way merge of one file. Returns null on a conflict or for binary content. */
   merge(texts: MergeTexts): Promise<Uint8Array | null>;
 }
 

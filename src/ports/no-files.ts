@@ -1,4 +1,4 @@
 import type { ObservedFiles } from "./observed-store.ts";
 
-/** Of a branch that is not there. */
+/** The empty file set of an observed-state branch that does not exist. */
 export const NO_FILES: ObservedFiles = { commit: null, paths: [], read: () => undefined };

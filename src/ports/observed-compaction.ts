@@ -1,7 +1,7 @@
 import type { ObservedFiles, ObservedWrites, WriteOptions, WriteResult } from "./observed-store.ts";
 
-/** What `rollcall observed compact` needs besides (DESIGN §4). */
+/** The additional store operation that `rollcall observed compact` needs. */
 export interface ObservedCompaction {
-  /** As `record`, but the new commit has nothing before it: the history of `observed` ends. */
+  /** Like `record`, but creates a root commit, which discards the history of the observed branch. */
   reroot(edit: (files: ObservedFiles) => ObservedWrites, options: WriteOptions): Promise<WriteResult>;
 }

@@ -1,29 +1,28 @@
 import type { ForeignCommit } from "../model/observed/foreign-commit.ts";
 import type { LockHolder } from "../model/observed/lock-record.ts";
 
-/** The files of the observed refs (DESIGN §4), as one read saw them. Contents are UTF-8 text. */
+/** A snapshot of the files on an observed-state branch. Contents are UTF-8 text. */
 export interface ObservedFiles {
-  /** Commit of the observed branch; null: the branch is not there yet. */
+  /** The commit of the snapshot, or null if the branch does not exist yet. */
   readonly commit: string | null;
-  /** Sorted. */
+  /** The paths of all files, in sorted order. */
   readonly paths: readonly string[];
   read(path: string): string | undefined;
-  /** Newer commits that count for nothing, the newest first: nobody who may write the record has signed them. */
+  /** Newer commits that were ignored because they lack a valid signature, newest first. */
   readonly foreign?: readonly ForeignCommit[];
 }
 
-/** path → new text; null removes the file. */
+/** Maps each path to its new text, or to null to delete the file. */
 export type ObservedWrites = ReadonlyMap<string, string | null>;
 
 /**
- * The record (DESIGN §4): three refs, on the remote where there is one and else in the local repository. All writes are
- * compare-and-swap; a lost race reads again and asks `edit` again, so `edit` must say what it wants of any files it is
- * given. No write leaves half of itself.
+ * Stores observed state in three git refs. Writes are atomic compare-and-swap operations, so `edit` may be called again
+ * with newer files after a lost race.
  */
 export interface ObservedStore {
   /**
-   * Both branches, newest; or the record as it was then. `holder`: the run that holds the fleet's lock, or died with it. `isOpen`: no
-   * signature is asked for. `begins`: the record of then is not kept, its history starts here (RFC 3339).
+   * Reads both branches, now or as of `then`. `holder` is the run that has the fleet lock, `isOpen` means that no
+   * signature is required, and `begins` is set if the history starts after `then`.
    */
   read(then?: Date): Promise<{
     readonly observed: ObservedFiles;
@@ -35,58 +34,74 @@ export interface ObservedStore {
     readonly begins?: string;
   }>;
   /**
-   * One commit on `observed`; none when `edit` changes nothing. With `lock`, only while that is still held: it is renewed
-   * in the same atomic push.
+   * Commits to the observed branch unless `edit` changes nothing. With a `lock`, the write requires it and renews it in
+   * the same push.
    */
   record(edit: (files: ObservedFiles) => ObservedWrites, options: WriteOptions): Promise<WriteResult>;
-  /** Replaces `observed-live` by one commit without history. `ending`: it is the last that this run writes, so that its lock may go free with it. */
+  /**
+   * Replaces `observed-live` with a single commit. If the lock `ending` is given, it may be released in the same push.
+   */
   publish(edit: (files: ObservedFiles) => ObservedWrites, ending?: HeldLock | null): Promise<WriteResult>;
   lock(request: LockRequest): Promise<LockAnswer>;
-  /** Why this process cannot write the record, asked before it does what would have to be recorded; null: it can. */
+  /**
+   * Returns the reason why this process cannot write observed state, or null. Callers check it before changing any
+   * node.
+   */
   objection(): Promise<{ readonly code: string; readonly message: string; readonly hint: string } | null>;
 }
 
 export interface WriteOptions {
-  /** The commit's subject, conventional. */
+  /** The commit subject, in Conventional Commits style. */
   readonly message: string;
   readonly lock: HeldLock | null;
 }
 
 export type WriteResult =
-  /** `files` are as they stand now, what others wrote included. */
+  /** The write succeeded. `files` is the new state, including changes by other writers. */
   | { readonly kind: "recorded"; readonly files: ObservedFiles }
   | { readonly kind: "unchanged"; readonly files: ObservedFiles }
-  /** Somebody else holds the lock now; nothing was written. */
+  /** Another run now holds the lock, and nothing was written. */
   | { readonly kind: "lock-lost"; readonly by: string }
-  /** The remote refuses or cannot be reached; nothing was written, or `hint` says that this is not certain. Codes are stable. */
+  /** The remote refused or was unreachable. Nothing was written unless `hint` says that this is uncertain. */
   | { readonly kind: "failed"; readonly code: string; readonly message: string; readonly hint: string };
 
 export interface LockRequest {
-  /** Who, for people: `octocat, run 17 of reconcile.yml`. */
+  /** A human-readable description of the holder, such as `octocat, run 17 of reconcile.yml`. */
   readonly holder: string;
   readonly runId: string;
-  /** Milliseconds that it lasts unless renewed. */
+  /** How long the lock lasts unless it is renewed, in milliseconds. */
   readonly leaseMs: number;
-  /** The reason to take it from a holder who still has it; null: only when it is free, expired or its holder is known to be dead. */
+  /**
+   * The reason for taking the lock from an active holder, or null to acquire it only if it is free, expired or
+   * abandoned.
+   */
   readonly takeOver: string | null;
 }
 
 export type LockAnswer =
-  /** `tookOver`: from whom and why, to be said loudly; null: it was free. */
+  /** The lock was acquired. `tookOver` names the previous holder and the reason, or is null if the lock was free. */
   | { readonly kind: "held"; readonly lock: HeldLock; readonly tookOver: string | null }
-  /** Codes: `locked`, `lock-clock` (its expiry is further ahead than any lease is: some clock is wrong). */
+  /**
+   * The lock was not acquired. The code is usually `locked`, or `lock-clock` if its expiry is implausibly far ahead.
+   */
   | { readonly kind: "refused"; readonly code: string; readonly message: string; readonly hint: string };
 
 export interface HeldLock {
   readonly runId: string;
-  /** The fencing token for nodes (DESIGN §4, §7). */
+  /** The fencing token, which increases with each acquisition so that nodes can reject older runs. */
   readonly epoch: number;
-  /** Before every node that is to be changed: renews when it is time. Who has it now, when it is lost. */
+  /**
+   * Renews the lock if that is due, and is called before each node is changed. `lost` names the new holder if the lock
+   * was lost.
+   */
   keep(): Promise<{ readonly lost: string | null }>;
-  /** Asks the record itself whether the lock is still held, whenever it was renewed last. */
+  /** Checks with the store that the lock is still held, however recently it was renewed. */
   confirm(): Promise<boolean>;
-  /** It stays for so long with the run, which other processes carry on; one that asks under the run's id gets it. False: it is lost. */
+  /**
+   * Keeps the lock reserved for `leaseMs`, so that another process with the same run ID can take it. Returns false if
+   * it was lost.
+   */
   leave(leaseMs: number): Promise<boolean>;
-  /** Frees it, unless it was left. The epoch stays in the ref. Never throws. */
+  /** Releases the lock unless `leave` was called. It keeps the epoch and never throws. */
   release(): Promise<void>;
 }

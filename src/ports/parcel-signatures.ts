@@ -1,24 +1,24 @@
-/** Signatures of parcels (DESIGN §3.3): OpenSSH's, in the namespace `rollcall-parcel`. */
+/** Verifies the OpenSSH signatures of parcels, in the namespace `rollcall-parcel`. */
 export interface SignatureVerifier {
-  /** `signers` is an allowed_signers file. */
+  /** Verifies a signature against `signers`, the content of an allowed_signers file. */
   verify(statement: string, signature: Uint8Array, signers: Uint8Array): Promise<SignatureVerdict>;
 }
 
 export type SignatureVerdict =
-  /** `signer` as allowed_signers names them. */
+  /** The signature is valid. `signer` is the principal listed in allowed_signers. */
   | { readonly kind: "good"; readonly signer: string }
-  /** `hint` null: it is to be signed again. */
+  /** The signature is invalid. A null `hint` means that signing again is the fix. */
   | { readonly kind: "problem"; readonly detail: string; readonly hint: string | null };
 
 export interface SignatureProblem {
   readonly kind: "problem";
-  /** One line without a full stop. */
+  /** A one-line description without a final period. */
   readonly detail: string;
   readonly hint: string;
 }
 
 export interface ParcelSigner {
-  /** `keyFile`: a private key, or a public one whose other half an agent has; null: whatever this machine offers. */
+  /** Signs a statement. `keyFile` is a private key, the public half of an agent key, or null to use the default key. */
   sign(statement: string, keyFile: string | null, signers: Uint8Array): Promise<Signed | SignatureProblem>;
 }
 

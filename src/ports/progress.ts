@@ -1,8 +1,8 @@
 import type { ProgressEvent } from "../model/progress-event.ts";
 
-/** What a person sees while nodes are at work; called often. */
+/** Displays the progress of a run to the user. `event` is called frequently. */
 export interface Progress {
   event(event: ProgressEvent): void;
-  /** Leaves the terminal as it should stay. */
+  /** Ends the display and removes any temporary lines from the terminal. */
   end(): void;
 }

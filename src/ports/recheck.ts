@@ -1,4 +1,4 @@
-/** Sends the probe of a down verdict from this machine (DESIGN §3): `tcp:443` to the node's address, or a URL. */
+/** Probes a node that is marked down, from the controller. The probe is a URL or a port such as `tcp:443`. */
 export interface Recheck {
   run(probe: string, address: string): Promise<{ readonly passed: boolean; readonly message: string }>;
 }

@@ -1,30 +1,35 @@
 import type { FileContent } from "../model/file-content.ts";
 import type { DesiredFiles } from "./desired-files.ts";
 
-/** The git side of a fleet repository, read only. Methods return undefined where git says that the thing is not there. */
+/** Read-only access to the git repository of a fleet. */
 export interface Repository {
-  /** Desired files of the working tree, untracked ones included. */
+  /** Reads the desired-state files of the working tree, including untracked ones. */
   workingTree(): Promise<DesiredFiles>;
-  /** Desired files at a commit, branch or tag. */
+  /** Reads the desired-state files at a commit, branch or tag. Returns undefined if the ref does not exist. */
   at(ref: string): Promise<DesiredFiles | undefined>;
-  /** What `apply` must know before it acts (DESIGN §5). `tree`: the working tree, where it was read already. */
+  /** Compares the working tree and HEAD with main. Pass `tree` to reuse a working tree that was already read. */
   status(tree?: DesiredFiles): Promise<RepositoryStatus>;
-  /** The tip of the main branch, fetched anew where there is a remote (DESIGN §3.6). null: there is no main branch. */
+  /** Fetches the main branch and returns its tip, or null if there is no main branch. */
   main(): Promise<{ readonly branch: string; readonly commit: string } | null>;
-  /** Stable name of the remote (model/remote-name.ts); null: there is none. */
+  /** Returns the remote's normalized name (see model/remote-name.ts), or null if there is no remote. */
   remote(): Promise<string | null>;
-  /** How git reaches the remote; null: there is none. Absent in a repository that is not git's. */
+  /**
+   * Describes how git reaches the remote, or returns null if there is none. Only git-backed repositories implement it.
+   */
   origin?(): Promise<Origin | null>;
-  /** How `head` (a full commit id) stands to the commit last reconciled (DESIGN §3.1); null: none was yet. */
+  /** Compares the commit `head` with `recorded`, the last reconciled commit, which is null before the first run. */
   lineage(head: string, recorded: string | null): Promise<Lineage>;
-  /** The commits in `since..head` that edit fleet.yaml, those of merged branches included. Absent in a repository without branches. */
+  /** Lists the commits in `since..head` that edit fleet.yaml, including those on merged branches. */
   fleetFileEdits?(since: string, head: string): Promise<readonly FleetFileEdit[]>;
-  /** The last reconciled commit according to this clone's copy of the observed branch. It is unverified, so it only serves for advice. */
+  /**
+   * Returns the last reconciled commit from this clone's copy of the observed branch. It is unverified, so use it only
+   * for advice.
+   */
   lastReconciled?(observedBranch: string): Promise<string | null>;
 }
 
 export interface Origin {
-  /** The stable name comes first. An SSH host alias adds a second. */
+  /** The remote's normalized name, followed by a second name if it uses an SSH host alias. */
   readonly names: readonly [string, ...string[]];
   readonly usesSsh: boolean;
 }
@@ -34,38 +39,41 @@ export interface FleetFileEdit {
   readonly parents: readonly (FileContent | undefined)[];
 }
 
-/** What git knows for the generation's fence at a merge (DESIGN §3.1). Files are fleet.yaml at that commit. */
+/** How a commit relates to the last reconciled one, as needed for the generation check. */
 export interface Lineage {
-  /** The clone lacks history that the answer needs. */
+  /** True if the clone lacks history that the comparison needs. */
   readonly shallow: boolean;
-  /** `head` is the recorded commit or descends from it; true when none is recorded. */
+  /** True if `head` is or descends from the last reconciled commit, or if there is none. */
   readonly descends: boolean;
-  /** Desired files of both are the same bytes: there is nothing new to fence. */
+  /** True if both commits have identical desired-state files. */
   readonly same: boolean;
-  /** The newest commit on head's first-parent line that changed desired files, and what it changed them from. */
+  /** The newest first-parent commit that changed the desired state, with fleet.yaml before and after it. */
   readonly newest: {
     readonly commit: string;
     readonly fleetFile: FileContent | undefined;
-    /** Of its first parent; undefined also when it has none. */
+    /** The content of fleet.yaml in the commit's first parent, or undefined if there is none. */
     readonly parentFleetFile: FileContent | undefined;
   } | null;
-  /** fleet.yaml at the recorded commit: the record itself is not asked for what git can tell. */
+  /** The content of fleet.yaml at the last reconciled commit, read from git rather than from observed state. */
   readonly recordedFleetFile: FileContent | undefined;
 }
 
 export interface RepositoryStatus {
-  /** False: the folder is not in a git repository. */
+  /** False if the directory is not in a git repository. */
   readonly git: boolean;
-  /** Full commit id; null before the first commit. */
+  /** The full commit ID of HEAD, or null before the first commit. */
   readonly head: string | null;
-  /** Desired files whose bytes differ from HEAD's, untracked ones included. */
+  /** The desired-state files that differ from HEAD, including untracked ones. */
   readonly dirty: readonly string[];
-  /** The branch that counts as merged: `origin/main`, or the local default branch without a remote; null if unknown. */
+  /** The branch that counts as merged, such as `origin/main`, or null if it is unknown. */
   readonly mainBranch: string | null;
-  /** HEAD is on that branch. */
+  /** True if HEAD is contained in the main branch. */
   readonly merged: boolean;
-  /** That branch has since changed desired files, so that to apply HEAD would take nodes back: the commit where HEAD left it. null: it has not. */
+  /**
+   * The merge base if main has desired-state changes that HEAD lacks, and null otherwise. Applying HEAD would then undo
+   * them.
+   */
   readonly behind: string | null;
-  /** HEAD is the local copy of that branch with newer commits, or there is a remote without one: `git push` is all that is missing. */
+  /** True if only a `git push` is needed to get HEAD onto the remote's main branch. */
   readonly unpushed: boolean;
 }

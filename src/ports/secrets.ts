@@ -1,29 +1,32 @@
 import type { SecretReach } from "../model/secret/secret-ref.ts";
 
-/** The door to secrets (host-state §2, DESIGN §3.2): references as written, `env:API_TOKEN`. */
+/** Resolves secret references such as `env:API_TOKEN`, and redacts their values from output. */
 export interface Secrets {
-  /** Each reference is looked up once a run, so that one run sees one value of it. `reach`: what it may name. `committed`: its encrypted file in the commit that is applied. */
+  /**
+   * Resolves a reference once per run. `reach` limits what it may refer to, and `committed` is its encrypted file in
+   * the commit being applied.
+   */
   resolve(reference: string, reach: SecretReach, committed?: Uint8Array): Promise<SecretResolution>;
   /** Finds the earlier values of `age:` secrets in git, and redacts them from now on. */
   recallEarlier?(): Promise<readonly string[]>;
-  /** The operator allows this secret to return to an earlier value. */
+  /** Returns true if the operator has allowed this secret to return to an earlier value. */
   mayRestore?(reference: string): boolean;
-  /** Adds a filtered form of a secret to what is redacted. */
+  /** Adds a transformed form of a secret, such as a template filter's output, to the redacted values. */
   maskAlso?(form: string): void;
-  /** What a report may say of a value; keyed anew in each run. */
+  /** Returns a keyed hash of a secret that is safe to show in reports. The key changes with each run. */
   hash(value: string): string;
-  /** A text of somebody else in which every value handed out so far is masked, whatever form it took. */
+  /** Masks every resolved secret, in any known encoding, in text from an external source. */
   redact(text: string): string;
-  /** The same of an answer that rollcall wrote: names that stand in git stay in it, though one may be a secret's value too. */
+  /** Like `redact`, but for rollcall's own output. Names from the repository are kept even if they equal a secret. */
   redactAnswer(text: string): string;
-  /** Names of nodes and units, for {@link redactAnswer}. */
+  /** Registers node and unit names that {@link redactAnswer} must not mask. */
   allow(names: Iterable<string>): void;
 }
 
-/** What became of a reference. Messages name places, never values. */
+/** The result of resolving a secret reference. Messages never contain the secret's value. */
 export type SecretResolution =
   | { readonly kind: "value"; readonly value: string }
-  /** This machine does not have it: what depends on it is deferred, and nothing is broken. */
+  /** The secret is not available on this machine. This is no error; resources that need it are deferred. */
   | { readonly kind: "absent"; readonly why: string }
-  /** It is there and must not or cannot be used. */
+  /** The secret exists but cannot or must not be used. */
   | { readonly kind: "problem"; readonly code: string; readonly message: string; readonly hint: string };

@@ -6,19 +6,19 @@ import type { ObservedFiles, ObservedStore } from "./observed-store.ts";
 import type { Transport } from "./transport.ts";
 
 /**
- * Machines that are only imagined (DESIGN §1): the loop runs over them as it does over real ones, so that nothing decides a
- * second time what would happen. Nothing real is touched; the same needs give the same machine.
+ * Provides deterministic simulated machines, so that plans run the same engine as real rollouts without touching any
+ * node.
  */
 export interface Simulator {
   assume(needs: SimulatedPrerequisites): SimulatedMachine;
-  /** Reaches them by name. */
+  /** Returns a transport to the given simulated machines, which are keyed by node name. */
   transport(machines: ReadonlyMap<string, SimulatedMachine>, faults: readonly SimulatedFault[]): Transport;
-  /** A record that begins as these refs and is kept nowhere. */
+  /** Returns an in-memory store that starts from the given observed state. */
   store(observed: ObservedFiles, live: ObservedFiles, clock: Clock): ObservedStore;
 }
 
 export interface SimulatedMachine {
-  /** Its own record of what is rollcall's says these too, and nothing of what was adopted. */
+  /** Adds `resources` to the machine's list of owned resources, and removes the `adopted` ones from it. */
   owns(resources: readonly OwnedResource[], adopted: readonly Pick<OwnedResource, "role" | "type" | "id">[]): void;
   readonly node: MemoryNode;
 }

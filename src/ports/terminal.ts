@@ -1,11 +1,14 @@
 import type { NodeTarget } from "../model/node/node.ts";
 import type { NodeFailure } from "./transport.ts";
 
-/** A person in front of one node (DESIGN §5: `agent attach`, `agent logs`). Lines are for the login's shell, and hold no text of others. */
+/**
+ * Runs commands on a node for `agent attach` and `agent logs`. `line` goes to the login shell and must not contain
+ * untrusted text.
+ */
 export interface Terminal {
-  /** This process's own terminal becomes that of the program, to its end. Gives its exit status. */
+  /** Runs a command attached to this process's terminal, and returns its exit status. */
   attach(target: NodeTarget, line: string): Promise<number | NodeFailure>;
-  /** What the program printed, at most {@link MAX_READ_BYTES} characters from its end. */
+  /** Runs a command and returns the last {@link MAX_READ_BYTES} bytes of its output. */
   read(target: NodeTarget, line: string): Promise<{ readonly exitCode: number; readonly text: string } | NodeFailure>;
 }
 

@@ -5,50 +5,52 @@ import type { OutcomeCode } from "../model/node/node-outcome.ts";
 import type { NodeQueries } from "../model/node/node-query.ts";
 import type { ConfirmedVisit, Undone } from "../model/node/undone.ts";
 
-/** Why a node did not answer: an outcome code and one line that says what to do next. */
+/** A failure to communicate with a node: an outcome code and a one-line message with the next step. */
 export interface NodeFailure {
   readonly kind: "failure";
   readonly outcome: OutcomeCode;
   readonly message: string;
-  /** It was still answering when its time was over. */
+  /** True if the node was still responding when its time limit expired. */
   readonly isLate?: boolean;
 }
 
 export type Observation = { readonly kind: "observed"; readonly facts: NodeFacts } | NodeFailure;
 
 export type ChangeResult =
-  /** All steps have an outcome; `facts` were read after them. */
+  /** The steps ran and each has a result. `facts` were read afterwards. */
   | {
       readonly kind: "changed";
       readonly steps: readonly StepResult[];
-      /** null: nothing was taken back. */
+      /** The result of the rollback, or null if there was none. */
       readonly undo: Undone | null;
       readonly facts: NodeFacts;
     }
-  /** Nothing was done: the node had changed hands since the steps were decided. Decide again from `facts`. */
+  /**
+   * Nothing was done, because another run touched the node after the steps were planned. The caller must plan again
+   * from `facts`.
+   */
   | { readonly kind: "stale"; readonly by: NodeFence | null; readonly facts: NodeFacts }
   | NodeFailure;
 
 export type HostPlace = Pick<NodeTarget, "name" | "address" | "port">;
 
-/**
- * Reaches nodes. It takes questions and effects as values; one connection per node is kept until `close`, and each call
- * is one round trip (DESIGN §7).
- */
+/** Sends queries and operations to nodes. Each call is one round trip, and connections stay open until `close`. */
 export interface Transport {
-  /** `patience`: it is asked again and again. */
+  /** Reads facts from a node. With `patience`, it polls until the node has rebooted or responds. */
   observe(target: NodeTarget, queries: NodeQueries, patience?: Patience): Promise<Observation>;
-  /** `onStep` is called as steps begin; it may miss some when the link is slow, and is never called after the result. */
+  /** Runs steps on a node. `onStep` is called as steps begin, may miss some, and is never called after the result. */
   change(target: NodeTarget, request: ChangeRequest, onStep: (index: number) => void): Promise<ChangeResult>;
-  /** What this run did for these units stays. `late`: the node had gone back by itself. */
+  /** Confirms a change so that the node keeps it. `late` means that the node had already rolled back automatically. */
   confirm(target: NodeTarget, visit: ConfirmedVisit): Promise<Confirmation>;
-  /** One host key is known for both: they may be one machine. Whatever else a machine says of itself it could have copied. */
+  /**
+   * Returns true if both nodes share a known host key. Other identifiers are not trusted, because they can be copied.
+   */
   isSameHost(one: HostPlace, other: HostPlace): boolean;
   close(): Promise<void>;
 }
 
 export type Patience =
-  /** Until it has booted since, for ten minutes at most. */
+  /** Waits up to ten minutes for the node to report a boot ID other than `bootId`. */
   { readonly until: "booted"; readonly bootId: string } | { readonly until: "answered"; readonly withinMs: number };
 
 export type Confirmation = { readonly kind: "confirmed" } | { readonly kind: "late" } | NodeFailure;

@@ -1,4 +1,4 @@
 import type { CloudEvent } from "../model/document/cloud-event.ts";
 
-/** Posts one event to an address; null: it was taken, else why not. */
+/** Posts an event to a URL. Returns null on success, or the reason for the failure. */
 export type Webhook = (url: string, event: CloudEvent) => Promise<string | null>;

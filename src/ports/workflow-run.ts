@@ -1,43 +1,43 @@
 /**
- * The run of a workflow as one of its steps sees it (DESIGN §6): where it tells people and later steps something. Nothing of
- * it throws for what a disk or a stream refuses; what could not be written is said in the log.
+ * The current GitHub Actions run, through which a step reports to users and later steps. Write failures are logged and
+ * never thrown.
  */
 export interface WorkflowRun {
-  /** Address of the repository's pages; null: not known. */
+  /** The base URL of the repository on GitHub, or null if it is unknown. */
   readonly pages: string | null;
-  /** The run's page; null: this is no workflow's run. */
+  /** The URL of the workflow run, or null outside GitHub Actions. */
   readonly url: string | null;
   /** The path from the repository's root to a fleet in a subdirectory, such as `infra/`. */
   readonly prefix?: string;
-  /** Who started it. */
+  /** The login of the user who started the workflow. */
   readonly actor: string;
-  /** What the branch was at when it was first started; null: this is no workflow's run. */
+  /** The commit for which the workflow was first started, or null outside GitHub Actions. */
   readonly commit: string | null;
-  /** From now on this is all that the step's summary says; call it as often as there is news. At most {@link SUMMARY_LIMIT}. */
+  /** Replaces the step's job summary, truncating it to {@link SUMMARY_LIMIT}. */
   summary(markdown: string): Promise<void>;
-  /** For later steps; `value` is one line. */
+  /** Sets a step output for later steps. `value` must be one line. */
   output(name: string, value: string): Promise<void>;
-  /** Keeps a JSON document, or a text as it is, for the run's artifact, by file name. */
+  /** Saves a file for the run's artifact. A string is written as it is, and anything else as JSON. */
   document(file: string, content: unknown): Promise<void>;
   annotate(annotation: Annotation): void;
-  /** A folded part of the log. Nothing in `text` is taken for a command of the runner, whoever wrote it. */
+  /** Prints a collapsible group in the log. Workflow commands in `text` are not interpreted. */
   group(title: string, text: string): void;
   /** Masks a value in the log from now on. */
   mask(value: string): void;
 }
 
-/** Bytes; GitHub loses a longer summary and leaves the job green. */
+/** The maximum size of a job summary in bytes. GitHub silently drops a larger one. */
 export const SUMMARY_LIMIT = 1_048_576;
 
-/** GitHub shows so many errors, and as many warnings, a step. */
+/** The number of errors, and of warnings, that GitHub shows per step. */
 export const MAX_ANNOTATIONS = 10;
 
 export interface Annotation {
   readonly level: "error" | "warning" | "notice";
   readonly text: string;
-  /** "rollcall" unless given. */
+  /** The annotation's title. The default is "rollcall". */
   readonly title?: string;
-  /** Path in the repository, of what is about a file. */
+  /** The path of the file that the annotation refers to, if any. */
   readonly file?: string | null;
   readonly line?: number | null;
 }

@@ -6,9 +6,8 @@ import { type DecodedText, percentDecoded, plainReading, withoutNoise } from "./
 export type Redactor = (text: string, names?: ReadonlySet<string>) => string;
 
 /**
- * Match the characters that quoting, wrapping and indenting can insert into a secret. The second also matches escapes
- * such as `\
- * `.
+ * Match the characters that quoting, wrapping and indenting can insert into a secret. The second pattern also
+ * matches escaped line ends and tabs.
  */
 const NOISES = [/[ \t\r\n'"\\]/g, /\\[nrt]|[ \t\r\n'"\\]/g] as const;
 

@@ -10,11 +10,11 @@ export interface AgentsView {
   readonly agents: readonly AgentStatus[];
   /** Nodes that could not be read. */
   readonly unread: readonly NodeOutcome[];
-  /** `doctor`: also what each code means, and what to do. */
+  /** True for `doctor`, which also explains each finding and suggests a fix. */
   readonly explains: boolean;
 }
 
-/** `status`, `doctor` and `verify` for people: a line an agent, then what is amiss with it. */
+/** Renders the output of `status`, `doctor` and `verify`: one line per agent, followed by its findings. */
 export function renderAgents({ agents, unread, explains }: AgentsView, paint: Paint): string {
   const rows = agents.flatMap((agent) => agentRows(agent, paint));
   const unreachable = unread.map(({ node, outcome, message }) => [node, paint.red(outcome), visible(message)]);
@@ -64,7 +64,7 @@ function agoWords(ms: number): string {
 
 const APPLY = "next: rollcall apply NODE";
 
-/** What `doctor` says of each code: what was found, and what to do. */
+/** The explanation and fix that `doctor` prints for each finding code. */
 const AGENT_ADVICE: Readonly<Record<AgentCode, readonly string[]>> = {
   "ownership-mismatch": [
     "Somebody else has the session, or the tmux server, of that name. rollcall changes nothing until it is gone.",

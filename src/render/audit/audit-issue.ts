@@ -10,25 +10,25 @@ import { shownMoment } from "../text/moment.ts";
 import { reasonList } from "../text/reason-list.ts";
 import { type AuditView, nextCommands } from "./audit.ts";
 
-/** The first line of the audit's one issue (DESIGN §6). */
+/** The hidden marker on the first line of the audit's GitHub issue. */
 export const AUDIT_MARK = "<!-- rollcall:audit -->";
 
 export interface AuditFrame {
-  /** The run's page; null: there is none. */
+  /** The URL of the workflow run, or null if there is none. */
   readonly run: string | null;
   readonly at: Date;
-  /** How the verb ended. */
+  /** The exit code of the audit. */
   readonly exitCode: number;
 }
 
 interface Detail {
-  /** Of each list. */
+  /** The maximum number of lines in each list. */
   readonly lines: number;
-  /** Of one text that somebody else wrote. */
+  /** The maximum length of each untrusted text. */
   readonly characters: number;
 }
 
-/** From everything to what always fits. */
+/** The levels of detail to try, from the fullest to one that always fits. */
 const STAGES: readonly Detail[] = [
   { lines: 5000, characters: 1000 },
   { lines: 1000, characters: 300 },
@@ -39,7 +39,10 @@ const STAGES: readonly Detail[] = [
   { lines: 0, characters: 80 },
 ];
 
-/** Whether people have to be told: something changed on a node, is silent, stale or broken, or nothing was proved. */
+/**
+ * Returns true if the audit found something to report: drift, unreachable nodes, outdated down marks, damage or an
+ * empty result.
+ */
 export function isAlert(view: AuditView): boolean {
   const { corrective, intentional, hadObservedState, unreachable, verdicts, damaged, unread, nothing } = view;
   return (
@@ -65,10 +68,7 @@ export function auditTitle(view: AuditView): string {
   return `Audit: ${parts.length === 0 ? (view.nothing ?? "needs attention") : parts.join(", ")}`;
 }
 
-/**
- * The audit's issue: what changed on nodes apart from what is not rolled out yet, then who is silent and which verdicts no
- * longer hold. At most `limit` UTF-16 units: long lists are counted, the most telling ones last.
- */
+/** Renders the body of the audit's GitHub issue, shortening its lists until it fits into `limit` characters. */
 export function auditIssue(view: AuditView, frame: AuditFrame, limit: number): string {
   let text = "";
   for (const detail of STAGES) {
@@ -78,7 +78,7 @@ export function auditIssue(view: AuditView, frame: AuditFrame, limit: number): s
   throw new Error(`no stage of the audit's issue fits into ${limit} characters: ${text.length}`);
 }
 
-/** What a closed issue says. */
+/** Renders the body with which the audit's issue is closed. */
 export function auditOver(view: AuditView, { run, at }: AuditFrame): string {
   const where = run === null ? "" : ` ([run](${run}))`;
   const words = `The audit of ${shownMoment(at.toISOString())}${where} found all ${plural(view.outcomes.length, "node")} in order.`;

@@ -18,7 +18,7 @@ import type { Paint } from "../text/colour.ts";
 import { columns } from "../text/columns.ts";
 import { visible } from "../text/printable.ts";
 
-/** What an audit found, as it is told to people. */
+/** The findings of an audit, prepared for display. */
 export interface AuditView extends AuditFindings {
   readonly generation: number;
   readonly atWork: readonly NodeAtWork[];
@@ -35,7 +35,7 @@ export interface AuditView extends AuditFindings {
     | { readonly ok: false; readonly code: string; readonly message: string; readonly hint: string };
   readonly unread: readonly string[];
   readonly nothing: string | null;
-  /** What brings to main what was audited; null: it is there. */
+  /** The command that gets the audited changes onto main, or null if they are already there. */
   readonly toMain: string | null;
 }
 
@@ -49,7 +49,7 @@ interface VerdictView {
   readonly hint: string;
 }
 
-/** Most telling first: what changed on nodes, what is not rolled out, who is silent, which verdicts stand; then one line in all. */
+/** Renders an audit for the terminal, with the most important sections first and a summary line at the end. */
 export function renderAudit(view: AuditView, { leftOut }: FleetView, paint: Paint): string {
   const { corrective, intentional } = view;
   const sections = [
@@ -100,7 +100,7 @@ function section<Row>(
   return [`${paint.bold(title)} (${rows.length})`, ...columns(rows.map(cells), "  "), ""];
 }
 
-/** What stands for the secret in such a file is not known: "as declared" alone would hide that. */
+/** Lists resources whose secrets could not be compared, which "as declared" alone would hide. */
 function secretless({ host, items }: AuditView["reports"][number]): string[][] {
   return items.flatMap((item) => {
     const {
@@ -164,14 +164,14 @@ function endLines(view: AuditView, leftOut: number, paint: Paint): string[] {
   ];
 }
 
-/** What the board says to do, each command once; where all is well, none. */
+/** Returns the distinct next commands suggested for an audit's findings. */
 export function nextCommands({
   units,
   unreachable,
   verdicts,
   toMain,
 }: Pick<AuditView, "units" | "unreachable" | "verdicts" | "toMain">): string[] {
-  // Until then every other command is about what main has.
+  // Unmerged changes come first, because every other command acts on main.
   if (toMain !== null) return [toMain];
   const commands = [...units, ...unreachable, ...verdicts].flatMap(({ hint }) => (hint === "" ? [] : [hint]));
   return [...new Set(commands)].slice(0, MAX_COMMANDS);

@@ -10,8 +10,8 @@ import {
 } from "./board-view.ts";
 
 /**
- * The board as Markdown, for `board.md` on the observed branch and for summaries of jobs (DESIGN §4). Equal meaning has equal
- * bytes: no commit of its own branch, and no time at which something was merely read again.
+ * Renders the board as Markdown for `board.md` and job summaries. It omits volatile details such as check times, so
+ * that the file changes only when the status does.
  */
 export function boardMarkdown(board: Board): string {
   const blocks = board.units.map((unit) => boardBlock(unit, true));

@@ -9,44 +9,44 @@ import { type GroupWords, type NodeWords, sameWords } from "../text/node-groups.
 import { nodeNames } from "../text/node-names.ts";
 import { STATUS_LABELS } from "./status-labels.ts";
 
-/** One of the four states of a unit, or what is to be said loudly beside them: as words, for a terminal or a page. */
+/** One of a unit's states with the nodes that are in it, as text for a terminal or page. */
 export interface BoardRow {
   readonly label: "applied" | "claimed" | "pending" | "observed" | "not for me";
   readonly count: number;
-  /** None: nobody is in that state. */
+  /** The lines that describe the nodes. The list is empty if no node is in this state. */
   readonly lines: readonly BoardLine[];
 }
 
 export interface BoardLine {
-  /** `web-01`, or `web-01 … web-12`. */
+  /** The node names, such as `web-01` or `web-01 … web-12`. */
   readonly names: string;
-  /** How many these are. */
+  /** The number of nodes that the line covers. */
   readonly nodes: number;
   readonly what: string;
-  /** The command that moves it on; may be empty. */
+  /** The suggested next command, or an empty string. */
   readonly hint: string;
 }
 
 export interface BoardBlock {
   readonly unit: BoardUnit;
-  /** `role:edge v8`. */
+  /** The unit and its version, such as `role:edge v8`. */
   readonly name: string;
   readonly targets: string;
-  /** Where it stands, in a few words. */
+  /** A short description of the unit's status. */
   readonly standing: string;
   readonly rows: readonly BoardRow[];
-  /** Escapes, warnings, ignored signals: never folded. */
+  /** Overrides, warnings and ignored signals, which are always shown in full. */
   readonly loud: readonly { readonly label: "OVERRIDE" | "warning" | "ignored"; readonly text: string }[];
-  /** The command that moves the whole unit on; empty: none, or a row has it. */
+  /** The suggested next command for the whole unit. It is empty if there is none or a row already shows it. */
   readonly next: string;
 }
 
-/** More lines than this in one state are only counted. */
+/** The maximum number of lines for one state. The rest are only counted. */
 const MAX_LINES = 12;
 
 /**
- * `lasting`: only what stays the same while nothing changes its meaning, for a page that is committed (DESIGN §4). What a node
- * said at the last attempt and when a fact was read again is news each time.
+ * Builds the display block for one unit. `lasting` omits volatile details such as check times, for a page that is
+ * committed.
  */
 export function boardBlock(unit: BoardUnit, lasting: boolean): BoardBlock {
   const rows: BoardRow[] = [
@@ -70,7 +70,7 @@ export function boardBlock(unit: BoardUnit, lasting: boolean): BoardBlock {
   };
 }
 
-/** `2 of 3 units applied.` */
+/** Returns the board's summary line, such as `2 of 3 units applied.` */
 export function boardSummary({ units, silent }: Board): string {
   const wanted = units.filter(isCounted);
   if (wanted.length === 0) return "Nothing to apply: no unit is enforced on any node.";
@@ -79,7 +79,7 @@ export function boardSummary({ units, silent }: Board): string {
   return `${applied} of ${plural(wanted.length, "unit")} applied.${away}`;
 }
 
-/** Of whom no row says it already: what was applied there stays applied. */
+/** Returns the unreachable nodes that no pending row mentions, because their units still count as applied. */
 export function unreachableNote({ units, silent }: Board): Board["silent"] {
   if (silent.length === 0) return [];
   const rows = units.flatMap(({ pending }) => pending.filter(({ reason }) => IS_SILENT.has(reason)));
@@ -93,12 +93,12 @@ export function unreachableNote({ units, silent }: Board): Board["silent"] {
 
 const IS_SILENT: ReadonlySet<string> = new Set(["unreachable", "stale", "never-reported", "cut-off"]);
 
-/** Those behind a silent jump host among them. */
+/** Counts unreachable nodes, including those behind an unreachable jump host. */
 export function countUnreachable(unreachable: readonly { readonly behind: readonly string[] }[]): number {
   return unreachable.reduce((count, { behind }) => count + 1 + behind.length, 0);
 }
 
-/** Who is silent, and since when (DESIGN §3.3); without a failed attempt nobody has asked. `lasting`: without what was said at the last one. */
+/** Describes since when a node has been unreachable or unchecked. `lasting` omits the error from the last attempt. */
 export function describeUnreachable({ since, detail, behind }: Readonly<UnreachableWords>, lasting: boolean): string {
   const what = detail === "" ? "not checked" : "no answer";
   const when = since === null ? "never answered" : `${what} since ${shortMoment(since)}`;
@@ -112,7 +112,7 @@ interface UnreachableWords {
   readonly behind: readonly string[];
 }
 
-/** `3 nodes behind it (n2 n3 n4)`. */
+/** Describes the nodes behind a jump host, as in `3 nodes behind it (n2 n3 n4)`. */
 export function behindWords(behind: readonly string[]): string {
   return `${plural(behind.length, "node")} behind it (${nodeNames(behind)})`;
 }
@@ -133,12 +133,12 @@ function declineWords({ node, reason, by }: BoardUnit["not_for_me"][number]): No
   return { node, kind: "declined", since: null, what: `"${reason}" (${by})`, hint: "" };
 }
 
-/** What the node or the network said at the last attempt. */
+/** Pending reasons whose detail comes from the last connection attempt, and so changes between runs. */
 const SAID_ANEW = new Set(["unreachable", "stale"]);
-/** What the unit's own line says once for all. */
+/** Pending reasons that the unit's heading already states for all nodes. */
 const SAID_OF_ALL = new Set(["paused", "canceled"]);
 
-/** Nothing is due of what is only observed: how it was seen says it all. */
+/** The empty reason used for observe-only nodes, for which only the detail is shown. */
 const OBSERVED = "";
 
 function pendingWords({ next, enforced }: BoardUnit, lasting: boolean): (pending: PendingNode) => NodeWords {
@@ -169,7 +169,7 @@ function lineOf(group: GroupWords, unit: string): BoardLine {
   };
 }
 
-/** One command for all nodes of a group, which runs as it is printed. */
+/** Fills in a hint's `NODE` placeholder to make one runnable command for a group of nodes. */
 export function forAll(hint: string, nodes: readonly string[], unit: string): string {
   if (!/ NODE$/.test(hint)) return hint.replace(" NODE ", ` ${nodes[0]} `);
   return commandFor(hint.slice(0, -" NODE".length), nodes, unit);
@@ -190,7 +190,7 @@ function restLine(groups: readonly GroupWords[]): BoardLine {
 
 const TELLING: ReadonlySet<BoardUnit["next"]["kind"]> = new Set(["start", "stopped", "waiting", "out-of-hours"]);
 
-/** Of what is left on some nodes their own rows say more. */
+/** Returns the status text for a unit's heading. Details about single nodes are left to the rows. */
 function statusOf({ standing, next, pending }: BoardUnit): string {
   const failed = pending.filter(({ reason }) => reason === "failed" || reason === "cut-off").map(({ node }) => node);
   if (standing === "failed" && failed.length > 0) return `failed on ${nodeNames(failed)}`;
@@ -209,7 +209,7 @@ function loudOf(unit: BoardUnit): BoardBlock["loud"] {
   ];
 }
 
-/** Reasons whose code says too little; of the others it is the words. */
+/** Labels for pending reasons whose code is not self-explanatory. Other codes are shown with spaces for hyphens. */
 const REASONS: Readonly<Record<string, string>> = {
   "unsupported-os": "unsupported system",
   disabled: "disabled",
@@ -229,17 +229,17 @@ export function reasonWords(code: string): string {
   return REASONS[code] ?? code.replaceAll("-", " ");
 }
 
-/** Why a unit is pending on one node, in one line. */
+/** Describes in one line why a unit is pending on a node. */
 export function whyPending({ reason, detail }: Pick<PendingNode, "reason" | "detail">): string {
   return [reasonWords(reason), withoutCode(reason, detail)].filter((part) => part !== "").join(": ");
 }
 
-/** What a node said begins with its outcome, which may be the reason itself. */
+/** Removes a leading `reason: ` from a detail message, so that the reason is not shown twice. */
 export function withoutCode(reason: string, detail: string): string {
   return detail.startsWith(`${reason}: `) ? detail.slice(reason.length + 2) : detail;
 }
 
-/** Without fractions of a second, which nobody reads. */
+/** Removes fractional seconds from a timestamp. */
 export function shortMoment(moment: string): string {
   return moment.replace(/(:\d{2})\.\d+/, "$1");
 }

@@ -13,7 +13,7 @@ import {
   unreachableNote,
 } from "./board-view.ts";
 
-/** `board` for people (DESIGN §5): the four states of each unit, and in the last line what the exit code will be. */
+/** Renders the board for the terminal: each unit's states, then a summary line with the exit code. */
 export function renderBoard(board: Board, exit: number, paint: Paint): string {
   const blocks = board.units.map((unit) => boardBlock(unit, false));
   const enforced = blocks.filter(({ unit }) => unit.enforced);
@@ -31,7 +31,7 @@ export function renderBoard(board: Board, exit: number, paint: Paint): string {
   ].join("\n");
 }
 
-/** What was applied there counts as it was last read. */
+/** Lists unreachable nodes, whose units still count as applied based on the last check. */
 function unreachableLines(board: Board, paint: Paint): readonly string[] {
   const unreachable = unreachableNote(board);
   if (unreachable.length === 0) return [];
@@ -67,7 +67,10 @@ function top({ generation, desired, at: then, observed, damaged }: Board, paint:
   ];
 }
 
-/** What the reader may take for wanted and is not, or is and nobody reviewed. */
+/**
+ * Returns warnings about the board's source: an unreviewed working tree, a refused main, or local changes that are not
+ * shown.
+ */
 export function standsOn({ source, branch, unmerged, refused }: Board["desired"]): readonly string[] {
   if (source === "working-tree") return ["no main branch found: showing the unreviewed working tree"];
   const name = visible(branch ?? "main");
@@ -87,7 +90,7 @@ function damagedLines(damaged: Board["damaged"]): readonly string[] {
   return left > 0 ? [...lines, `and ${left} more: rollcall board --json`] : lines;
 }
 
-/** Headings are aligned with each other, and the rows of a unit among themselves. */
+/** Renders the units, aligning all headings with each other and the rows within each unit. */
 function blocksText(blocks: readonly BoardBlock[], paint: Paint): readonly string[] {
   const headings = columns(
     blocks.map((block) => [
@@ -105,7 +108,7 @@ function blocksText(blocks: readonly BoardBlock[], paint: Paint): readonly strin
 }
 
 function rowLines(block: BoardBlock, paint: Paint): readonly string[] {
-  // A unit that is applied everywhere has no nodes in the other states, and what is only observed is never due.
+  // Empty rows are hidden for units that are fully applied or observe-only.
   const rows = block.unit.behind && block.unit.enforced ? block.rows : block.rows.filter(({ count }) => count > 0);
   const lines = columns(rows.flatMap(cells), "  ");
   const colours = rows.flatMap((row) => cells(row).map((_, index) => (index === 0 ? colourOf(row, paint) : same)));
@@ -118,7 +121,7 @@ function rowLines(block: BoardBlock, paint: Paint): readonly string[] {
 }
 
 const LABEL = "not for me".length;
-/** So many are seen to be so many. */
+/** The number of nodes above which a line also shows their count. */
 const FEW = 4;
 
 function cells({ label, count, lines }: BoardRow): readonly (readonly string[])[] {
@@ -131,7 +134,7 @@ function cells({ label, count, lines }: BoardRow): readonly (readonly string[])[
   return [[...begin, ...(first ?? [])], ...more.map((cell) => ["", "", ...cell])];
 }
 
-/** Painted when the columns stand: what colours cost in characters must not move them. */
+/** Colours a line after alignment, because escape codes would distort the column widths. */
 function paintLine(line: string, colour: (text: string) => string, paint: Paint): string {
   const label = line.slice(0, 2 + LABEL);
   const rest = line.slice(2 + LABEL);
@@ -148,5 +151,5 @@ function colourOf({ label, count }: BoardRow, paint: Paint): (text: string) => s
 
 const same = (text: string): string => text;
 
-/** A title is there to recognise the unit. */
+/** The maximum length of a unit's title on the board. */
 const TITLE = 50;

@@ -15,7 +15,7 @@ export const CONTACT: Readonly<Record<NodeStatus["contact"], string>> = {
   "not-kept": "not kept for the past",
 };
 
-/** `node list`: the fleet at a glance, a line a node. */
+/** Renders `node list` as a table with one line per node. */
 export function renderNodeList(nodes: readonly NodeStatus[], paint: Paint): string {
   if (nodes.length === 0) return "no nodes yet\nnext: rollcall node add NAME --class CLASS --address ADDRESS\n";
   const head = ["NODE", "CLASS", "ADDRESS", "UNITS", "CONTACT", "LAST ANSWER"];
@@ -37,7 +37,7 @@ function colourOf(node: NodeStatus | undefined, paint: Paint): (text: string) =>
 
 const MAX_ITEMS = 20;
 
-/** `node show`: who it is, what it has, since when and by whom, and what differed when it was last read. */
+/** Renders `node show`: the node's connection, its units, and the differences found by the last check. */
 export function renderNode(node: NodeStatus, paint: Paint): string {
   const { user, address, port, jump, contact, detail, last_answer, items } = node;
   const way = `${user}@${address}:${port}${jump === null ? "" : ` through ${jump}`}`;

@@ -7,19 +7,19 @@ import { visible } from "../text/printable.ts";
 import { renderBoard } from "./board.ts";
 
 export interface SimulationView {
-  /** The faults, as they were asked for. */
+  /** The faults as the user typed them. */
   readonly simulated: string;
   readonly runs: readonly {
     readonly run_id: string;
     readonly rollouts: readonly { readonly id: string; readonly events: readonly RolloutEvent[] }[];
-    /** null: the controller was killed. */
+    /** The run's result, or null if the simulated controller was killed. */
     readonly result: { readonly stopped: { readonly reason: string } | null } | null;
   }[];
   readonly board: Board;
   readonly boardExit: number;
 }
 
-/** The course of a simulated merge run, as a script: what was begun, what became of each node, and the board at the end. */
+/** Renders a simulated merge run: the events of each rollout, followed by the resulting board. */
 export function renderSimulation({ simulated, runs, board, boardExit }: SimulationView, paint: Paint): string {
   const what = simulated.trim() === "" ? "nothing goes wrong" : simulated;
   return [

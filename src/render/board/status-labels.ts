@@ -1,7 +1,7 @@
 import type { UnitStatusCode } from "../../model/document/unit-status-code.ts";
 import type { Paint } from "../text/colour.ts";
 
-/** What each standing is called, wherever it is told. */
+/** The human-readable label of each unit status. */
 export const STATUS_LABELS: Readonly<Record<UnitStatusCode, string>> = {
   applied: "applied",
   observed: "only observed",

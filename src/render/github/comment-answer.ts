@@ -1,25 +1,28 @@
 import { codeBlock, markdownCode, markdownText } from "../text/markdown-text.ts";
 
-/** GitHub takes 65,536; an answer that long is one that nobody reads. */
+/** The maximum length of command output in a reply. It is well below GitHub's limit of 65,536, for readability. */
 const MAX_CHARACTERS = 20_000;
 
-/** The first line of the one answer to a comment: the same event twice finds it. */
+/** Returns the hidden marker of the reply to a comment, by which a redelivered event finds it. */
 export function answerMark(comment: number): string {
   return `<!-- rollcall:answer to=${comment} -->`;
 }
 
 export interface CommentAnswer {
-  /** The comment that is answered. */
+  /** The ID of the comment being answered. */
   readonly to: number;
-  /** One sentence of our own. */
+  /** A one-sentence headline in trusted Markdown. */
   readonly headline: string;
-  /** What a verb printed; untrusted words are in it. null: nothing. */
+  /** The command's output, which may contain untrusted text, or null if there is none. */
   readonly output: string | null;
-  /** Markdown of our own after it: what follows, what to do. */
+  /** Trusted Markdown paragraphs to show after the output. */
   readonly after: readonly string[];
 }
 
-/** The answer to a command in a comment (DESIGN §6). Nothing in `output` becomes Markdown, a mention or a mark. */
+/**
+ * Renders the reply to a comment command. `output` goes into a code block, so it cannot inject Markdown, mentions or
+ * markers.
+ */
 export function renderCommentAnswer({ to, headline, output, after }: CommentAnswer): string {
   const printed = output === null || output.trim() === "" ? [] : [printedLines(output)];
   return `${[`${answerMark(to)}\n${headline}`, ...printed, ...after].join("\n\n")}\n`;

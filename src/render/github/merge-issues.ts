@@ -7,7 +7,7 @@ import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import { shownMoment } from "../text/moment.ts";
 import { escalationLines, failureLine, type MergeRow } from "./merge-summary.ts";
 
-/** An issue's text: `mark` is the first line of the body. */
+/** The text of a GitHub issue. `mark` is the hidden marker on the first line of the body. */
 export interface IssueText {
   readonly mark: string;
   readonly title: string;
@@ -15,30 +15,30 @@ export interface IssueText {
 }
 
 export interface RolloutIssueView extends MergeRow {
-  /** `role:web@0123456789ab`. */
+  /** The rollout ID, such as `role:web@0123456789ab`. */
   readonly id: string;
   readonly round: number;
   readonly generation: number;
   readonly commit: string | null;
   readonly startedBy: string;
   readonly startedAt: string;
-  /** Signals that are of use beside `hint`. */
+  /** The signals that an operator can send, in addition to the command in `hint`. */
   readonly signals: readonly AllowedSignal[];
-  /** Names by wave. */
+  /** The node names in each wave. */
   readonly wavesOf: readonly (readonly string[])[];
-  /** The newest run's page; null: there is none. */
+  /** The URL of the latest workflow run, or null if there is none. */
   readonly run: string | null;
 }
 
-/** Lines of each list: far below GitHub's limit whatever their texts are. */
+/** The maximum number of lines in each list, which keeps an issue well below GitHub's size limit. */
 const MAX = 50;
 
-/** Rollout id in a tracking issue's first line; undefined: it is none. */
+/** Extracts the rollout ID from a tracking issue's marker, or returns undefined for another marker. */
 export function readRolloutMark(mark: string): string | undefined {
   return /^<!-- rollcall:rollout id=(\S+) -->$/.exec(mark)?.[1];
 }
 
-/** The tracking issue of a rollout (DESIGN §6). */
+/** Renders the GitHub issue that tracks a rollout. */
 export function rolloutIssue(view: RolloutIssueView): IssueText {
   const { unit, id, round, generation, detail } = view;
   const mark = `<!-- rollcall:rollout id=${id} -->`;
@@ -82,7 +82,7 @@ function signalLine({ command, effect }: AllowedSignal): string {
   return `- ${asComment(command)}: ${markdownText(effect)}`;
 }
 
-/** Where a comment does the same, it is written as one: that works from a phone. */
+/** Formats a command as a `/rollcall` comment if there is one, since comments also work from a phone. */
 function asComment(command: string): string {
   return markdownCode(
     command.replace(/^rollcall (rollout (?!nodes |get )|(?=(apply|check|audit) [^-]+$))/, "/rollcall "),
@@ -96,7 +96,7 @@ function waveLine(nodes: readonly string[], index: number, wave: number | null):
 
 export interface Incident {
   readonly node: string;
-  /** `fenced`, `foreign-fleet`, `identity-mismatch`, `duplicate-machine`, `unrecorded`. */
+  /** The kind of incident, such as `fenced`, `foreign-fleet` or `unrecorded`. */
   readonly code: string;
   readonly message: string;
   readonly todo: string;
@@ -139,10 +139,10 @@ export interface RefusalView {
 }
 
 export const REFUSAL_MARK = "<!-- rollcall:refused -->";
-/** Of the comment under a pull request. */
+/** The hidden marker of the pull request comment that reports unreviewed changes. */
 export const ESCALATION_MARK = "<!-- rollcall:escalation -->";
 
-/** The one issue that says that merge runs are refused, and what to do. */
+/** Renders the GitHub issue that explains why merge runs are refused and what to do. */
 export function refusalIssue(view: RefusalView): IssueText {
   const body = [REFUSAL_MARK, ...refusalLines(view), ""].join("\n");
   return { mark: REFUSAL_MARK, title: `Merge not applied: ${view.code}`, body };
@@ -152,7 +152,7 @@ export function escalationComment(view: RefusalView): string {
   return [ESCALATION_MARK, ...refusalLines(view), ""].join("\n");
 }
 
-/** What becomes of both when a later run has carried it out. */
+/** Renders the text that replaces an issue or comment once its problem is resolved. */
 export function resolvedText(mark: string, words: string, run: string | null): string {
   const where = run === null ? "" : ` ([run](${run}))`;
   return [mark, `${markdownText(cut(words, 1000))}${where}`, ""].join("\n");

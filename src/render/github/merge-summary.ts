@@ -6,11 +6,11 @@ import { STATUS_LABELS } from "../board/status-labels.ts";
 import { cut } from "../plan/plan-comment-words.ts";
 import { markdownCode, markdownText } from "../text/markdown-text.ts";
 
-/** How a unit stands in a merge run. */
+/** A unit's row in the summary of a merge run. */
 export interface MergeRow {
   readonly unit: string;
   readonly standing: UnitStatusCode;
-  /** Counted from 1; null: no waves were formed. */
+  /** The one-based number of the current wave, or null if there are no waves. */
   readonly wave: number | null;
   readonly waves: number;
   readonly applied: number;
@@ -21,35 +21,35 @@ export interface MergeRow {
   readonly escapes: readonly { readonly gate: string; readonly reason: string; readonly by: string }[];
 }
 
-/** A merge run for the step's summary, while it is at work and when it is over. */
+/** The data for the job summary of a running or finished merge run. */
 export interface MergeView {
   readonly generation: number | null;
   readonly commit: string | null;
-  /** One line: where it stands, or what it came to. */
+  /** A one-line description of the run's status or outcome. */
   readonly standing: string;
-  /** Commands, or what to do; empty: nothing. */
+  /** The suggested next steps, if any. */
   readonly todo: readonly string[];
   readonly rows: readonly MergeRow[];
   readonly pullRequests: readonly { readonly number: number; readonly url: string }[];
   readonly escalations: readonly Escalation[];
-  /** Why they were accepted; null: they were not, or there are none. */
+  /** The reason for accepting the unreviewed changes, or null if there are none or they were not accepted. */
   readonly accepted: string | null;
   readonly moved: readonly Moved[];
-  /** Sentences. */
+  /** Additional notes, each a full sentence. */
   readonly notes: readonly string[];
   readonly problems: readonly ReportProblem[];
 }
 
-/** Something that could not be told on GitHub. */
+/** An update that could not be posted to GitHub. */
 export interface ReportProblem {
-  /** What was to be told: `the tracking issue of role:web`. */
+  /** A description of the update, such as `the tracking issue of role:web`. */
   readonly what: string;
   readonly code: string;
   readonly message: string;
   readonly hint: string;
 }
 
-/** Rows of each list; the artifact has all. */
+/** The maximum number of rows in each list. The artifact has the complete data. */
 const MAX = 100;
 
 export function mergeSummary(view: MergeView): string {

@@ -8,27 +8,27 @@ import { nodeNames } from "../text/node-names.ts";
 import type { PageView } from "./page-view.ts";
 import { number } from "./words.ts";
 
-/** One thing that a person has to do, however many nodes and units it is about. */
+/** One item on the board page's to-do list. It may cover several nodes and units. */
 export interface Cause {
-  /** `web-03`, or `role:edge` where it is about the unit as a whole. */
+  /** The affected node or unit, such as `web-03` or `role:edge`. */
   readonly subject: string;
-  /** `changed on the node`. */
+  /** A short description of the problem, such as `changed on the node`. */
   readonly what: string;
-  /** That wait for it; none where the subject says it. */
+  /** The units that are blocked by this problem. It is empty if the subject is the unit. */
   readonly units: readonly string[];
-  /** RFC 3339; null: not known. */
+  /** When the problem began (RFC 3339), or null if that is unknown. */
   readonly since: string | null;
   readonly why: readonly string[];
-  /** The command that moves it on, as every other answer prints it; empty: none does. */
+  /** The suggested command, or an empty string if there is none. */
   readonly hint: string;
 }
 
-/** How a pending node is drawn: it waits for its turn, it needs somebody, or the node is silent. */
+/** The symbol for a pending node: waiting for its turn, needing an operator, or unreachable. */
 export type Sign = "waits" | "you" | "silent";
 
 const BY_THE_NEXT_RUN = "rollcall reconcile";
 const SILENT = new Set(["unreachable", "stale", "never-reported", "down"]);
-/** Nothing is wrong with the node itself. */
+/** The pending reasons that do not indicate a problem with the node. */
 const WAITS = new Set([
   ...["due", "waiting", "paused", "canceled", "leaving"],
   ...["unfinished", "unread", "secret-changed", "other-digest"],
@@ -39,7 +39,7 @@ export function signOf({ reason, hint }: Pick<PendingNode, "reason" | "hint">): 
   return SILENT.has(reason) ? "silent" : "you";
 }
 
-/** What a person has to do, units first, then silent nodes: one entry a cause, and each command once. */
+/** Builds the to-do list, with units before unreachable nodes. Items that need the same command are merged. */
 export function causesOf({ board, silent }: Pick<PageView, "board" | "silent">): readonly Cause[] {
   const units = board.units.filter(({ enforced }) => enforced).flatMap(causesOfUnit);
   const byCommand = groupBy(units, (cause) => (cause.hint === "" ? cause : cause.hint));
@@ -53,7 +53,7 @@ export function withoutRepeats(text: string, causes: readonly Cause[]): string {
   return text;
 }
 
-/** Units that the next run moves on. */
+/** Returns the units that the next run will advance. */
 export function movingOn({ units }: Board): readonly BoardUnit[] {
   return units.filter(({ enforced, next }) => enforced && next.hint === BY_THE_NEXT_RUN);
 }
@@ -87,7 +87,7 @@ function causesOfUnit(unit: BoardUnit): readonly Cause[] {
   return isTold || isOther ? causes : [wholeUnit(unit, held), ...causes];
 }
 
-/** What stops all of its nodes: a failure that others wait for, an operator, a secret that is missing. */
+/** Builds the to-do item for a problem that blocks a whole unit, such as a failure, a pause or a missing secret. */
 function wholeUnit(unit: BoardUnit, held: readonly GroupWords[]): Cause {
   const { standing, next, pending } = unit;
   const stopped = pending.filter(({ reason }) => reason === standing);
@@ -120,7 +120,7 @@ function merged(causes: readonly Cause[]): Cause {
   };
 }
 
-/** Said once, however many units wait for these nodes. */
+/** Builds the to-do items for unreachable nodes, listing each node once however many units it blocks. */
 function silence(unreachable: PageView["silent"]): readonly Cause[] {
   const words = unreachable.map(({ node, reason, since, detail, hint, behind }) => {
     const through = behind.length === 0 ? [] : [`cuts off ${behindWords(behind)}`];
@@ -131,12 +131,12 @@ function silence(unreachable: PageView["silent"]): readonly Cause[] {
     what: what === "" ? "not checked lately" : nodes.length === 1 ? "does not answer" : "do not answer",
     units: [],
     since,
-    // One of many tells what is wrong with all.
+    // For a large group the command names only one node, which is enough to diagnose them all.
     hint: forAll(hint, nodes.length <= MAX_NAMED ? nodes : nodes.slice(0, 1), ""),
   }));
 }
 
-/** Of a few nodes the names, of more how many they are. */
+/** Names a few nodes in the subject, or gives their count if there are many. */
 function about(nodes: readonly string[], detail: string): Pick<Cause, "subject" | "why"> {
   const why = detail === "" ? [] : [detail];
   if (nodes.length <= FEW) return { subject: nodeNames(nodes), why };
@@ -145,7 +145,7 @@ function about(nodes: readonly string[], detail: string): Pick<Cause, "subject" 
 
 const FEW = 3;
 
-/** So that the same command for another node is the same. */
+/** Replaces the node's name in a hint with `NODE`, so that hints for different nodes can be grouped. */
 function nameless(hint: string, node: string): string {
   return hint
     .split(" ")

@@ -10,7 +10,7 @@ import { number, when } from "./words.ts";
 
 const MAX_ROWS = 60;
 
-/** What differed when nodes were last read, each difference once with all its nodes, the most common first. */
+/** Renders the differences found by the last checks, grouped across nodes, with the most common first. */
 export function differences({ nodes, asideReason }: PageView): Html {
   const items = nodes.flatMap(({ node, items: own }) =>
     own.map((item) => {

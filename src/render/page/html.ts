@@ -1,18 +1,20 @@
 import { visible } from "../text/printable.ts";
 
-/** Markup that may stand in a page as it is. Only {@link html} and {@link raw} make it. */
+/** Markup that is safe to insert into a page. Only {@link html} and {@link raw} create it. */
 export interface Html {
   readonly markup: string;
 }
 
 type Part = Html | string | number | readonly Html[];
 
-/** Markup with what it is filled with: text is escaped and its invisible characters are shown, whoever wrote it. */
+/** A template tag that builds markup, escaping every interpolated string and revealing invisible characters. */
 export function html(pieces: TemplateStringsArray, ...parts: readonly Part[]): Html {
   return { markup: pieces.map((piece, index) => piece + markupOf(parts[index] ?? "")).join("") };
 }
 
-/** For texts of this program alone: style, script, numbers of a drawing. */
+/**
+ * Marks a string as safe markup without escaping it. Use it only for rollcall's own text, such as styles and scripts.
+ */
 export function raw(markup: string): Html {
   return { markup };
 }

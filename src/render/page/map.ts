@@ -9,14 +9,14 @@ import type { PageView } from "./page-view.ts";
 import { type Column, strip } from "./strip.ts";
 import { number } from "./words.ts";
 
-/** So many nodes have a column each; more stand together by class. */
+/** The maximum number of nodes that get a column each. Larger fleets get one column per class. */
 const MAX_COLUMNS = 10;
 const MAX_CLASSES = 8;
 
-/** Of all columns of classes together, in pixels. */
+/** The total width of the class columns, in pixels. */
 const MAP_WIDTH = 680;
 
-/** Units by nodes: the four states as four numbers, never added, and where the exceptions are. */
+/** Renders the matrix of units and nodes, with each unit's four state counts. */
 export function mapSection({ board, nodes }: PageView): Html {
   const few = nodes.length <= MAX_COLUMNS;
   const columns = few ? nodes.map(({ node }) => ({ name: node, nodes: [node], width: 0 })) : classes(nodes);
@@ -46,7 +46,7 @@ function classes(nodes: readonly NodeStatus[]): readonly Column[] {
   const rest = all.length > MAX_CLASSES ? all.splice(MAX_CLASSES - 1) : [];
   const others = { name: `${rest.length} other classes`, nodes: rest.flatMap((one) => one.nodes) };
   const columns = rest.length === 0 ? all : [...all, others];
-  // A class of a thousand times the nodes is not a thousand times as wide.
+  // Column widths are logarithmic, so that a huge class does not crowd out the others.
   const weight = ({ nodes: own }: Pick<Column, "nodes">): number => Math.log2(own.length + 2);
   const sum = columns.reduce((total, column) => total + weight(column), 0);
   return columns.map((column) => ({ ...column, width: Math.round((MAP_WIDTH * weight(column)) / sum) }));
@@ -68,7 +68,7 @@ function row(unit: BoardUnit, columns: readonly Column[], few: boolean): Html {
 `;
 }
 
-/** A silent node is told once, in the row of answers. */
+/** The marks shown in a unit's row. Unreachable nodes are omitted because the contact row shows them. */
 const TOLD = ["you", "waits", "claimed", "none"] as const satisfies readonly Mark[];
 
 const QUIET: Partial<Record<Mark, string>> = { applied: "applied", none: "not for me", seen: "only observed" };
@@ -81,7 +81,7 @@ function cell(node: string, marks: ReadonlyMap<string, Mark>, words: ReadonlyMap
   return html`<td class=${which}>${mark(which)}${word}`;
 }
 
-/** Said once for a node, however many units it has. */
+/** Renders the row that shows which nodes are reachable. */
 function answers(nodes: readonly NodeStatus[], columns: readonly Column[], few: boolean): Html {
   const marks = new Map(nodes.map(({ node, contact }) => [node, contact === "ok" ? "applied" : "silent"] as const));
   const cells = few

@@ -2,7 +2,7 @@ import type { BoardUnit } from "../../model/document/board.ts";
 import { type Sign, signOf } from "./causes.ts";
 import { type Html, html } from "./html.ts";
 
-/** How a unit on a node is drawn: a shape and a word, and a colour beside them. */
+/** The symbol that represents a unit's state on a node. */
 export type Mark = "applied" | "claimed" | Sign | "none" | "seen";
 
 const MARKS: Readonly<Record<Mark, { readonly glyph: string; readonly meaning: string }>> = {

@@ -8,7 +8,7 @@ import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { number, when } from "./words.ts";
 
-/** So many nodes have a line each; of more, those that stand alike are named together. */
+/** The maximum number of nodes that get a table row each. In larger fleets, similar nodes are grouped. */
 const MAX_LINES = 500;
 
 export function nodesSection({ nodes: all }: PageView, causes: readonly Cause[]): Html {
@@ -37,7 +37,7 @@ function line(node: NodeStatus, causes: readonly Cause[]): Html {
 
 type Applied = NonNullable<UnitThere["last_applied"]> & Pick<UnitThere, "unit">;
 
-/** What is applied is counted, what is not is named. */
+/** Summarizes a node's units, counting the applied ones and naming the rest. */
 function unitWords(units: readonly UnitThere[], causes: readonly Cause[]): Html {
   const applied = units.filter(({ state }) => state === "applied").length;
   const others = units.filter(({ state }) => state !== "applied");

@@ -9,17 +9,17 @@ import { ignoredDrift } from "../../plan/status/ignored-drift.ts";
 import { type NodeStatus, nodeStatuses } from "../../plan/status/node-status.ts";
 import { type AsideReason, type NodeFinding, setAside } from "../../plan/status/set-aside.ts";
 
-/** All that the page shows, as plain data, so that secrets can be masked in it before there is markup. */
+/** All data for the HTML board. It is plain data, so that secrets can be masked before any markup is built. */
 export interface PageView {
-  /** When the page was written (RFC 3339). */
+  /** When the page was generated (RFC 3339). */
   readonly at: string;
   readonly board: Board;
-  /** The board's silent nodes, each with the command that asks it again. */
+  /** The unreachable nodes, each with the command that checks it again. */
   readonly silent: Board["silent"];
   readonly nodes: readonly NodeStatus[];
-  /** Why `apply` leaves a difference alone, or null if it would fix it. */
+  /** Returns the reason why `apply` would leave a difference alone, or null if it would fix it. */
   readonly asideReason: (finding: NodeFinding) => AsideReason | null;
-  /** Newest first. */
+  /** All recorded rollouts, newest first. */
   readonly rollouts: readonly PageRollout[];
 }
 
@@ -28,15 +28,15 @@ export interface PageRollout {
   readonly unit: string;
   readonly state: string;
   readonly over: boolean;
-  /** Why it is paused or over; may be empty. */
+  /** The reason why the rollout is paused or has ended, or an empty string. */
   readonly detail: string;
   readonly generation: number;
   readonly commit: string | null;
   readonly by: string;
   readonly begun: string;
-  /** Of its last event. */
+  /** The time of the rollout's last event. */
   readonly last: string;
-  /** How the canaries were chosen. */
+  /** Explanations of how the canaries were chosen. */
   readonly why: readonly string[];
   readonly waves: readonly WaveView[];
 }
@@ -45,9 +45,9 @@ export interface WaveView {
   readonly nodes: readonly string[];
   readonly applied: number;
   readonly failed: number;
-  /** null: it did not begin. */
+  /** When the wave began, or null if it has not. */
   readonly begun: string | null;
-  /** null: some of its nodes are not done. */
+  /** When the wave ended, or null if some nodes are not finished. */
   readonly ended: string | null;
 }
 
@@ -88,7 +88,7 @@ function rolloutView(events: readonly RolloutEvent[]): readonly PageRollout[] {
     lastAt: last,
     reasons,
   } = rollout;
-  // Waves are numbered anew each time they are formed.
+  // Only the latest round's events are used, because each round numbers its waves from 1.
   const round = events.slice(events.findLastIndex(({ event }) => event === "created"));
   const waves = rollout.waves.map((nodes, index): WaveView => {
     const there = nodes.flatMap((node) => rollout.nodes.get(node) ?? []);

@@ -17,8 +17,8 @@ import { unitsSection } from "./units.ts";
 import { commands, number, when } from "./words.ts";
 
 /**
- * The board as one file that asks nobody for anything: what must be done first, then what goes on and what is where. The
- * browser holds it to that: its policy allows this style and this script alone, so no text of a node can run.
+ * Renders the board as a self-contained HTML page. Its Content Security Policy allows only the built-in style and
+ * script, so text from nodes cannot run.
  */
 export function page(view: PageView): string {
   const { board } = view;
@@ -54,11 +54,11 @@ function hashOf(text: string): string {
 
 interface Verdict {
   readonly text: string;
-  /** Colour and shape of the page's heading and icon. */
+  /** Selects the colour and shape of the page's heading and icon. */
   readonly kind: "bad" | "wait" | "good";
 }
 
-/** The most pressing thing in a few words. Only a fleet that has it all is called good. */
+/** Chooses the page's headline. It is positive only if every enforced unit is applied. */
 function verdictOf(board: Board, causes: number): Verdict {
   if (causes > 0) return { text: `${plural(causes, "thing")} ${causes === 1 ? "needs" : "need"} you`, kind: "bad" };
   const counted = board.units.filter(isCounted);

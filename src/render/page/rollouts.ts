@@ -6,7 +6,7 @@ import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageRollout, PageView, WaveView } from "./page-view.ts";
 import { commands, number, when } from "./words.ts";
 
-/** Rollouts that are not over, as the board has them, and what the next run will begin. */
+/** Renders the "In progress" section: unfinished rollouts and the units due in the next run. */
 export function goingOn({ board, rollouts }: PageView, causes: readonly Cause[]): Html {
   const open = rollouts.filter((one) => isOpen(one, board));
   const next = movingOn(board);
@@ -52,7 +52,7 @@ function waveRow(wave: WaveView, index: number, span: Pick<PageRollout, "begun" 
 
 const WIDTH = 120;
 
-/** When the wave was at work, between the rollout's first event and its last. */
+/** Draws a bar that shows when a wave was active within the rollout's duration. */
 function bar({ begun, ended, failed }: WaveView, span: Pick<PageRollout, "begun" | "last">): Html {
   const from = Date.parse(span.begun);
   const length = Date.parse(span.last) - from;
@@ -66,7 +66,7 @@ function bar({ begun, ended, failed }: WaveView, span: Pick<PageRollout, "begun"
 
 const MAX_ROLLOUTS = 12;
 
-/** As far back as the record has them. */
+/** Renders the table of the most recent rollouts. */
 export function latest({ rollouts }: PageView): Html {
   if (rollouts.length === 0) return EMPTY_HTML;
   const rows = rollouts
