@@ -23,32 +23,41 @@ import { endOwnerless, endSuperseded } from "./superseded.ts";
 
 export interface ReconcileRequest {
   readonly state: DesiredState;
-  /** Of main; null: what is carried out was never merged, and ends no rollout of main. */
+  /** The commit of main, or null for unmerged files, which never end a rollout of main. */
   readonly commit: string | null;
   readonly actor: string;
-  /** Opened by the same run, under the lock. */
+  /** The recorder that this run opened while it held the fleet lock. */
   readonly recorder: RunRecorder;
   readonly visits: Visits;
-  /** Milliseconds; null: as long as it takes. */
+  /** The time limit of the run in milliseconds, or null for no limit. */
   readonly budgetMs: number | null;
-  /** What the run is about, and whether drift on nodes is repaired; left out: all, as `drift.heal` says. */
+  /**
+   * Selects the nodes and units, and whether drift is repaired. The default is the whole fleet, with `drift.heal` from
+   * fleet.yaml.
+   */
   readonly options?: PlanOptions;
-  /** Read before anything is planned: what changed on them is known then. */
+  /** Nodes to check before planning, so that the plan knows what changed on them. */
   readonly checkFirst?: readonly string[];
-  /** References that this run has no value for: what names them waits. */
+  /** Secret references without a value in this run. Units that use one of them wait. */
   readonly missingSecrets: ReadonlySet<string>;
-  /** The merge run sets what is reconciled (DESIGN §3.1); a run over chosen nodes does not. */
+  /** Whether the run records its commit as reconciled. A merge run does, and a run over selected nodes does not. */
   readonly marksReconciled: boolean;
-  /** For the record, beside its beginning; null or left out: nothing. */
+  /** A note for the message of the commit that records the start of the run. */
   readonly remark?: string | null;
-  /** Somebody asked this process to end. */
+  /** Returns true once the process has been asked to stop, for example by SIGINT. */
   readonly interrupted?: () => boolean;
-  /** Gates that were bypassed for a unit before this run: recorded with the waves that it forms. */
+  /** Checks that an operator overrode, by unit. They are recorded with the unit's rollout. */
   readonly overrides?: RolloutRun["overrides"];
   readonly reviews?: RolloutRun["reviews"];
-  /** Waves of more nodes than `size` are for other processes: the run ends with the first. Left out: it carries out all itself. */
+  /**
+   * Hands the first wave of more than `size` nodes to other jobs, and ends the run there. Without it, this process
+   * applies every wave.
+   */
   readonly shards?: { readonly size: number; readonly take: (wave: HandedWave) => void };
-  /** What other processes of this run did: this one brings it to an end, and begins nothing. Left out: it carries out what is due. */
+  /**
+   * The visits that the jobs of a sharded wave made. When this is set, the run only records their results and starts
+   * nothing.
+   */
   readonly done?: readonly Visit[];
 }
 
@@ -56,28 +65,29 @@ export interface ReconcileResult {
   readonly run_id: string;
   readonly generation: number;
   readonly commit: string | null;
-  /** In the order of the run. */
+  /** The status of every unit, in the order of the run. */
   readonly units: readonly ReconciledUnit[];
-  /** Of the rollouts that the run was at work on. */
+  /** The waves and node states of each rollout that this run worked on. */
   readonly courses: readonly UnitCourse[];
   readonly outcomes: readonly (NodeOutcome & { readonly unit: string })[];
   readonly reports: readonly DriftReport[];
-  /** Why the run ended before it was finished; null: it was. */
+  /** Why the run ended early, or null if it finished. */
   readonly stopped: Stop | null;
-  /** Nodes that are due and were not brought to an end, by unit. */
+  /** The nodes on which each unit is still due. */
   readonly unfinished: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
-  /** Nodes that did not answer and were due, or were to be read. */
+  /** Nodes that the run tried to reach and that did not answer. */
   readonly silent: readonly string[];
-  /** Nodes that were changed without a record of it: the next run reads them again. */
+  /** Nodes that were changed although the change could not be recorded. The next run checks them again. */
   readonly unrecorded: readonly string[];
-  /** Why heartbeats and reports could not be published; null: they were. */
+  /** Why heartbeats and reports could not be pushed, or null if they were. */
   readonly unpublished: { readonly code: string; readonly message: string } | null;
   readonly damaged: RunRecorder["observedState"]["damaged"];
 }
 
 /**
- * The merge run (DESIGN §3.4, §5): all that is due, unit by unit, each in its waves, planned anew from the record after each.
- * Resumable: a run that stops anywhere is continued by the next one. Exceptions are bugs and broken adapters.
+ * Applies every unit that is due, wave by wave, and plans again from observed state after each wave. A run may stop at
+ * any point, and the next one continues it. Failures of nodes are part of the result, so only bugs and broken adapters
+ * throw.
  */
 export async function reconcile(request: ReconcileRequest, run: RunContext): Promise<ReconcileResult> {
   return new Reconciliation(request, run).run();
@@ -89,22 +99,25 @@ class Reconciliation {
   readonly #stopCheck: StopCheck;
   readonly #startedAt: Date;
   readonly #visits: Visit[];
-  /** {@link visitKey}: each is visited once in a run, so that it ends. */
+  /**
+   * The {@link visitKey} of each unit and node visited so far. No pair is visited twice, which guarantees that the run
+   * ends.
+   */
   readonly #visited = new Set<string>();
-  readonly #atWork: Set<string>;
+  readonly #startedUnits: Set<string>;
   readonly #unreachable = new Set<string>();
-  /** Whether this run says that it began what main asks for. */
-  #marks = false;
+  /** Whether this run records its commit as reconciled. */
+  #marksReconciled = false;
   readonly #isFirstRun: boolean;
-  #finished: ReadonlySet<string> = new Set();
-  #planned: { readonly of: string; readonly plan: FleetPlan } | null = null;
+  #finishedParcels: ReadonlySet<string> = new Set();
+  #cachedPlan: { readonly key: string; readonly plan: FleetPlan } | null = null;
 
   constructor(request: ReconcileRequest, run: RunContext) {
     const { budgetMs, interrupted = () => false, done = [] } = request;
     this.#request = request;
     this.#isFirstRun = request.recorder.observedState.reconciled?.generation !== request.state.fleet.generation;
     this.#visits = [...done];
-    this.#atWork = new Set(done.map(({ unit }) => unit));
+    this.#startedUnits = new Set(done.map(({ unit }) => unit));
     this.#run = run;
     this.#startedAt = run.clock.now();
     const deadline = budgetMs === null ? null : new Date(run.clock.now().getTime() + budgetMs);
@@ -112,60 +125,76 @@ class Reconciliation {
   }
 
   async run(): Promise<ReconcileResult> {
+    const { recorder, done, shards } = this.#request;
+    const isRecorded = await this.#recordStart();
+    if (isRecorded && done === undefined) await this.#applyEverythingDue();
+    else await this.#recordEnd();
+    // The lock is released with this push, unless the jobs of a sharded wave may still need it.
+    return this.#result(await recorder.publish(shards === undefined));
+  }
+
+  /** Records the commit as reconciled, and ends the rollouts that main has replaced. Returns false if the push failed. */
+  async #recordStart(): Promise<boolean> {
     const { recorder, state, commit, marksReconciled, remark, reviews = [], checkFirst = [], done } = this.#request;
-    const { generation } = state.fleet;
-    // Nobody looks again at what a merge changed once it is marked: a run that ends before leaves both to the next one.
-    const hasLooked = done === undefined ? await this.#checkNodes(checkFirst) : checkFirst.length === 0;
-    this.#marks = marksReconciled && hasLooked;
-    if (state.parcels.size > 0) this.#finished = finishedParcels(this.#plan());
+    // No later run checks these nodes once the commit is recorded, so a run that stops early leaves both steps to the next one.
+    const hasChecked = done === undefined ? await this.#checkNodes(checkFirst) : checkFirst.length === 0;
+    this.#marksReconciled = marksReconciled && hasChecked;
+    if (state.parcels.size > 0) this.#finishedParcels = finishedParcels(this.#plan());
     const before = recorder.revision;
-    if (this.#marks) this.#markReconciled(reviews);
+    if (this.#marksReconciled) this.#markReconciled(reviews);
     if (commit !== null) {
       const { units, ownerless } = this.#plan();
       for (const plan of units) endSuperseded(plan, recorder);
       endOwnerless(ownerless, recorder);
     }
-    const isRecorded =
-      recorder.revision === before ||
-      (await this.#pushObservedState(
-        `chore(reconcile): generation ${generation} starts${remark ? ` (${remark})` : ""}`,
-      ));
-    const mayBegin = isRecorded && done === undefined;
-    if (mayBegin) await this.#checkNodes([...new Set(this.#plan().units.flatMap(({ unread }) => unread))]);
-    // What operators said during the last wave comes with its record.
-    while (await this.#finishDueRollouts(mayBegin));
-    // Other processes of this run may have to get the lock.
-    return this.#result(await recorder.publish(this.#request.shards === undefined));
+    if (recorder.revision === before) return true;
+    const note = remark ? ` (${remark})` : "";
+    return this.#pushObservedState(`chore(reconcile): generation ${state.fleet.generation} starts${note}`);
   }
 
-  /** All that is due, and the end of it; true: operators have said something meanwhile. */
-  async #finishDueRollouts(mayBegin: boolean): Promise<boolean> {
+  /** Runs all due rollouts. The final push may fetch a signal that an operator sent during the last wave, and then the run continues. */
+  async #applyEverythingDue(): Promise<void> {
+    await this.#checkNodes([...new Set(this.#plan().units.flatMap(({ unread }) => unread))]);
+    for (;;) {
+      await this.#restoreDrained();
+      const isFinished = await this.#runRollouts();
+      const signalsBefore = this.#signalCount;
+      await this.#recordEnd();
+      if (!isFinished || this.#stopCheck.stop !== null || this.#signalCount === signalsBefore) return;
+    }
+  }
+
+  /**
+   * Marks finished rollouts as completed, pushes the final board, and deletes the rollback scripts that are no longer
+   * needed.
+   */
+  async #recordEnd(): Promise<void> {
     const { recorder, state, reviews = [] } = this.#request;
-    if (mayBegin) await this.#restoreDrained();
-    const isThrough = mayBegin && (await this.#runRollouts());
     for (const { unit, next, rollout } of this.#plan(new Set()).units) {
-      const isSaid =
+      const isLogged =
         recorder.observedState.rollouts.get(rolloutId(unit.id, unit.digest))?.at(-1)?.event === "completed";
-      if (this.#atWork.has(unit.id) && next.kind === "nothing" && rollout?.state === "completed" && !isSaid)
+      if (this.#startedUnits.has(unit.id) && next.kind === "nothing" && rollout?.state === "completed" && !isLogged)
         recorder.append(unit.id, unit.digest, { event: "completed" });
     }
-    if (this.#marks && reviews.length > 0 && !this.#status().units.some(({ next }) => YET_TO_BEGIN.has(next.kind)))
+    if (
+      this.#marksReconciled &&
+      reviews.length > 0 &&
+      !this.#fleetStatus().units.some(({ next }) => YET_TO_BEGIN.has(next.kind))
+    )
       this.#markReconciled([]);
-    // Once more, with the last board; after a lost lock the record is another run's.
-    const isOurs = this.#stopCheck.stop?.reason !== "lock-lost";
-    const signalCount = this.#signalCount;
+    // After the lock is lost, observed state belongs to another run.
+    const holdsLock = this.#stopCheck.stop?.reason !== "lock-lost";
     await Promise.all([
-      isOurs && this.#pushObservedState(`chore(reconcile): generation ${state.fleet.generation} ends`),
+      holdsLock && this.#pushObservedState(`chore(reconcile): generation ${state.fleet.generation} ends`),
       this.#request.visits.forgetRollbacks(this.#run),
     ]);
-    return isThrough && this.#stopCheck.stop === null && this.#signalCount !== signalCount;
   }
 
   get #signalCount(): number {
     return countSignals(this.#request.recorder.observedState, this.#run.runId);
   }
 
-  /** `reviews`: of what it asks for, for whatever begins in a later run. */
+  /** Records the commit as reconciled. `reviews` are kept for rollouts that only a later run starts. */
   #markReconciled(reviews: RolloutRun["reviews"]): void {
     const { recorder, state, commit, missingSecrets } = this.#request;
     if (commit === null) return;
@@ -188,7 +217,7 @@ class Reconciliation {
     }
   }
 
-  /** False: the run ends before it. */
+  /** Checks the nodes and records what they report. Returns false if the run has to stop first. */
   async #checkNodes(names: readonly string[]): Promise<boolean> {
     if (names.length === 0) return true;
     if (!(await this.#stopCheck.mayGoOn())) return false;
@@ -203,59 +232,77 @@ class Reconciliation {
     return true;
   }
 
-  /** False: the run ends here, whatever is due. */
+  /** Runs waves until nothing is due. Returns false if the run has to end while work remains. */
   async #runRollouts(): Promise<boolean> {
     const { state, commit, actor, visits, recorder, overrides = new Map(), reviews = [] } = this.#request;
-    const onNode = (visit: Visit): void => void this.#visits.push(visit);
-    const shared = { visited: this.#visited, canaries: new Map(), stopCheck: this.#stopCheck, run: this.#run, onNode };
-    const context = { state, commit, actor, visits, recorder, overrides, reviews, read: new Set<string>(), ...shared };
-    this.#begin();
+    const context = {
+      state,
+      commit,
+      actor,
+      visits,
+      recorder,
+      overrides,
+      reviews,
+      read: new Set<string>(),
+      visited: this.#visited,
+      canaries: new Map(),
+      stopCheck: this.#stopCheck,
+      run: this.#run,
+      onNode: (visit: Visit): void => void this.#visits.push(visit),
+    };
+    this.#announceNodes();
     for (;;) {
       const { units } = this.#plan();
-      // A group that was never merged has no say over rollouts of main.
-      const back = commit === null ? [] : groupsRolledBack(units);
-      for (const { unit, digest, event } of back) {
+      // An unmerged group must not roll back rollouts of main.
+      const rolledBackGroups = commit === null ? [] : groupsRolledBack(units);
+      for (const { unit, digest, event } of rolledBackGroups) {
         recorder.append(unit, digest, event);
-        // Going back is another visit.
+        // A rollback visits the nodes a second time.
         for (const { name } of state.nodes) this.#visited.delete(visitKey(unit, name));
       }
-      if (back.length > 0) continue;
-      const plans = this.#starting(units);
+      if (rolledBackGroups.length > 0) continue;
+      const plans = this.#selectNextPlans(units);
       if (plans.length === 0) return true;
       const end = await this.#applyPlans(plans, { ...context, drains: context, signalCount: this.#signalCount });
       if (end === "handed-out" || this.#stopCheck.stop !== null) return false;
-      if (end === "silent") for (const plan of plans) await this.#findAnswering(plan);
+      if (end === "unreachable") for (const plan of plans) await this.#skipUnreachableCandidates(plan);
     }
   }
 
-  async #applyPlans(plans: readonly StartingPlan[], context: RolloutRun): Promise<"ended" | "silent" | "handed-out"> {
+  async #applyPlans(
+    plans: readonly StartingPlan[],
+    context: RolloutRun,
+  ): Promise<"ended" | "unreachable" | "handed-out"> {
     const { shards } = this.#request;
     const [first] = plans;
     if (shards === undefined || first === undefined || !isForOthers(first, shards.size, context.state))
-      return (await runWaves(plans, context)) ? "ended" : "silent";
+      return (await runWaves(plans, context)) ? "ended" : "unreachable";
     const wave = await handOut(first, shards.size, context);
     if (wave === null) return "ended";
     shards.take(wave);
     return "handed-out";
   }
 
-  /** Whose waves are next; earlier versions of them end. */
-  #starting(units: readonly UnitPlan[]): readonly StartingPlan[] {
+  /** Selects the units whose waves run next, and ends the rollouts of their earlier versions. */
+  #selectNextPlans(units: readonly UnitPlan[]): readonly StartingPlan[] {
     const { recorder, commit } = this.#request;
     const plans = together(units, recorder);
     for (const plan of plans) {
-      this.#atWork.add(plan.unit.id);
+      this.#startedUnits.add(plan.unit.id);
       if (commit !== null) endSuperseded(plan, recorder);
     }
     return plans;
   }
 
-  /** A canary is silent: the next ones are looked at side by side, else a dead site costs a time-out a node. A look harms nothing. */
-  async #findAnswering({ unit }: UnitPlan): Promise<void> {
+  /**
+   * Checks the next candidates in parallel after a canary was unreachable. Otherwise a site that is down would cost one
+   * timeout for each node.
+   */
+  async #skipUnreachableCandidates({ unit }: UnitPlan): Promise<void> {
     const next = this.#plan().units.find((plan) => plan.unit.id === unit.id)?.next;
     const names = next?.kind === "start" ? next.waves.flat().slice(0, this.#run.parallel) : [];
     const checks = await this.#request.visits.check(names, this.#run);
-    // What was read counts, also for units that this is not about.
+    // The reports also count for the other units on those nodes.
     for (const { node, newReport } of checks) if (newReport !== null) this.#request.recorder.report(node, newReport);
     for (const check of checks.filter(isUnreachable)) {
       this.#visited.add(visitKey(unit.id, check.node));
@@ -264,36 +311,39 @@ class Reconciliation {
     }
   }
 
-  #begin(): void {
+  #announceNodes(): void {
     const nodes = this.#plan().units.flatMap(({ next }) =>
       next.kind === "start" ? next.targets.map(({ node }) => node) : [],
     );
     if (nodes.length > 0) this.#run.progress.event({ kind: "begin", task: "reconcile", nodes });
   }
 
-  /** `visited`: none, for what the next run would do. */
+  /**
+   * Plans the fleet from the current observed state. With an empty `visited`, the plan shows what the next run would
+   * do.
+   */
   #plan(visited: ReadonlySet<string> = this.#visited): FleetPlan {
     const { state, recorder, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
     const now = this.#run.clock.now();
-    // Of a large fleet it takes a second, and a run asks several times while nothing happens.
-    const of = [recorder.revision, visited.size, Math.floor(now.getTime() / 1000)].join(" ");
-    if (this.#planned?.of !== of)
-      this.#planned = {
-        of,
+    // Planning a large fleet takes about a second, so the plan is reused until one of its inputs changes.
+    const key = [recorder.revision, visited.size, Math.floor(now.getTime() / 1000)].join(" ");
+    if (this.#cachedPlan?.key !== key)
+      this.#cachedPlan = {
+        key,
         plan: planFleet(state, recorder.observedState, now, {
           startedAt: this.#startedAt,
           ...options,
           missingSecrets,
           visited,
-          finished: this.#finished,
+          finished: this.#finishedParcels,
           isFirstRun: this.#isFirstRun,
         }),
       };
-    return this.#planned.plan;
+    return this.#cachedPlan.plan;
   }
 
-  /** How units stand now, on all of their nodes, whichever were asked for. */
-  #status(): FleetPlan {
+  /** Computes the status of each unit on all of its nodes, even if the run was limited to some of them. */
+  #fleetStatus(): FleetPlan {
     const { state, recorder, missingSecrets, options = { heal: state.fleet.drift.heal } } = this.#request;
     const { nodes, isExplicit: _isExplicit, ...asked } = options;
     // Drift that `apply NODE` leaves behind is not due: the next `reconcile` would not repair it.
@@ -314,9 +364,9 @@ class Reconciliation {
       run_id: this.#run.runId,
       generation: state.fleet.generation,
       commit,
-      units: this.#status().units.map(unitAfter),
+      units: this.#fleetStatus().units.map(unitAfter),
       courses: plan.units.flatMap(({ unit, rollout }) =>
-        rollout !== null && this.#atWork.has(unit.id) ? [courseOf(rollout)] : [],
+        rollout !== null && this.#startedUnits.has(unit.id) ? [courseOf(rollout)] : [],
       ),
       outcomes: this.#visits.map(({ unit, outcome }) => ({ unit, ...outcome })),
       reports: this.#visits.flatMap(({ reports }) => reports),

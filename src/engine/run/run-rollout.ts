@@ -21,12 +21,12 @@ import type { AnnouncedWave, WavePlan } from "./announce-wave.ts";
 import { drain, restore } from "./drains.ts";
 import type { WaveRun } from "./rollout-run.ts";
 
-/** A long wave is recorded meanwhile, and signals are read, every so many milliseconds (DESIGN §3.4). */
+/** During a long wave, progress is pushed and signals are read at this interval. */
 const RECORD_EVERY_MS = 60_000;
 
 /**
- * The first wave of a unit's plan (DESIGN §3.4): all of it is read, what will be changed is recorded as begun, then it is changed
- * and read again. What comes after is planned anew.
+ * Runs the first wave of a unit's plan. It checks all nodes of the wave, records the ones that will change as `begun`,
+ * and then applies and verifies them. The caller plans the next wave again.
  */
 export class RunningWave {
   readonly unit: Unit;
@@ -34,20 +34,23 @@ export class RunningWave {
   readonly #announced: AnnouncedWave;
   readonly #context: WaveRun;
   readonly #id: string;
-  /** Markers as they stood before they said `begun`. */
-  readonly #before = new Map<string, Marker | undefined>();
+  /** Each node's marker from before this wave replaced it with `begun`. */
+  readonly #earlierMarkers = new Map<string, Marker | undefined>();
   readonly #canaries: Applied[] = [];
-  /** What was true before anything ran, until the wave tells whether that shows anything. */
+  /**
+   * Visits that changed nothing. They are recorded at the end of the wave, once it is known whether the verification
+   * can fail at all.
+   */
   readonly #alreadyTrue: { readonly node: string; readonly done: VisitResult }[] = [];
   readonly #failed: Kin[] = [];
-  readonly #proved: Kin[] = [];
-  /** A push that is on its way: there is one at a time. */
-  #recording: Promise<boolean> | null = null;
-  /** No further node begins: an operator said so, or too many have failed. */
+  readonly #succeeded: Kin[] = [];
+  /** The push in progress. Only one runs at a time. */
+  #push: Promise<boolean> | null = null;
+  /** Whether the wave starts no further node, because of an operator's signal or too many failures. */
   isHeld = false;
-  /** Some node was not brought to where it should be. */
+  /** Whether any node of the wave failed. */
   hasFailed = false;
-  /** Operators have said something since it was planned. */
+  /** Whether an operator has sent a signal since the wave was planned. */
   #isOutdated = false;
 
   constructor(plan: WavePlan, announced: AnnouncedWave, context: WaveRun) {
@@ -58,15 +61,15 @@ export class RunningWave {
     this.#id = rolloutId(plan.unit.id, plan.unit.digest);
   }
 
-  /** False: no node of it answered. */
+  /** Runs the whole wave. Returns false if none of its nodes answered. */
   async run(): Promise<boolean> {
-    const able = await this.open();
-    if (able === null) return true;
+    const reachable = await this.open();
+    if (reachable === null) return true;
     const begun = new Set<string>();
     if (await this.record("starts")) {
       this.applySignals();
       await inTurns(
-        able,
+        reachable,
         turnsOf([this.unit], this.#context.run.parallel, (node) => this.#context.visits.interrupts([this.unit], node)),
         async (target) => {
           if (this.isHeld || !(await this.#context.stopCheck.mayGoOn())) return;
@@ -77,13 +80,16 @@ export class RunningWave {
       );
       await this.readAgain();
     }
-    this.close(able.filter(({ node }) => !begun.has(node)));
-    // What went well goes along with what the run records next, before it touches another node.
+    this.close(reachable.filter(({ node }) => !begun.has(node)));
+    // Successes need no push of their own, because the run pushes again before it changes another node.
     if (this.hasFailed) await this.record("ends");
-    return able.length > 0;
+    return reachable.length > 0;
   }
 
-  /** Reads its nodes and says which will be changed, for the record; null: nothing begins. */
+  /**
+   * Checks the wave's nodes, and marks those that will change as `begun`. Returns the nodes that can be visited, or
+   * null if the run has to stop.
+   */
   async open(): Promise<readonly RolloutTarget[] | null> {
     const { stopCheck, visits, run } = this.#context;
     if (!(await stopCheck.mayGoOn())) {
@@ -93,25 +99,25 @@ export class RunningWave {
     }
     const checks = await visits.lookFor(this.unit, this.#announced.nodes, run);
     const nodeChecks = new Map(checks.map((check) => [check.node, check]));
-    const able = this.#targets().filter(({ node }) => !this.#isLeft(nodeChecks.get(node)));
-    const names = able.map(({ node }) => node);
+    const reachable = this.#targets().filter(({ node }) => !this.#failIfUnusable(nodeChecks.get(node)));
+    const names = reachable.map(({ node }) => node);
     await visits.prepare(this.unit, names, run);
-    const changing = able.filter((target) => visits.hasSteps(this.unit, target));
-    this.#begin(changing, ({ node }) => nodeChecks.get(node)?.machineId ?? null);
-    return able;
+    const changing = reachable.filter((target) => visits.hasSteps(this.unit, target));
+    this.#markBegun(changing, ({ node }) => nodeChecks.get(node)?.machineId ?? null);
+    return reachable;
   }
 
   /**
-   * Other processes read its nodes and change them: until they have told which machines these are and what became of them, all count as
-   * begun. False: it is held, or could not be recorded, and nothing begins.
+   * Opens a wave that other jobs will apply. Every node is marked as `begun`, because only those jobs learn which nodes
+   * change. Returns false, and starts nothing, if the wave is held or could not be recorded.
    */
   async openForOthers(): Promise<boolean> {
     const { stopCheck } = this.#context;
-    // They know nothing of earlier canaries, so that these are read before the wave instead of after it.
+    // The other jobs know nothing about earlier canaries, so those are checked before the wave instead of after it.
     await this.readAgain();
     const targets = this.#targets();
     if (!this.isHeld && (await stopCheck.mayGoOn())) {
-      this.#begin(targets, () => null);
+      this.#markBegun(targets, () => null);
       const isRecorded = await this.record("starts");
       this.applySignals();
       if (isRecorded && !this.isHeld) return true;
@@ -126,15 +132,15 @@ export class RunningWave {
     return this.#plan.next.targets.filter(({ node }) => names.has(node));
   }
 
-  /** A node that may not be visited: it is silent, or not the machine that it should be. */
-  #isLeft(check: NodeCheck | undefined): boolean {
+  /** Records a node as failed if it is unreachable or is the wrong machine. Returns whether it did. */
+  #failIfUnusable(check: NodeCheck | undefined): boolean {
     if (check === undefined || check.outcome === null) return false;
-    this.#settle(check.node, { outcome: check.outcome, marker: null, newReport: null, drift: [] });
+    this.#recordResult(check.node, { outcome: check.outcome, marker: null, newReport: null, drift: [] });
     return true;
   }
 
-  /** Recorded before the first step, of each node on which there is one (DESIGN §3.4). */
-  #begin(targets: readonly RolloutTarget[], machineOn: (target: RolloutTarget) => string | null): void {
+  /** Marks the nodes as `begun` before their first step, so that an interrupted run leaves a trace. */
+  #markBegun(targets: readonly RolloutTarget[], machineOn: (target: RolloutTarget) => string | null): void {
     const { recorder, run, state, drains } = this.#context;
     const { unit } = this.#plan;
     const nodes = new Map(state.nodes.map((node) => [node.name, node]));
@@ -144,7 +150,7 @@ export class RunningWave {
       if (node === undefined) continue;
       const visited = { unit, target, node, machineId: machineOn(target), at: run.clock.now(), run };
       const before = recorder.markerOn(target.node, unit.id);
-      this.#before.set(target.node, before);
+      this.#earlierMarkers.set(target.node, before);
       const marker = begunMarker(before, visited);
       const drained = [
         ...new Set([
@@ -163,11 +169,11 @@ export class RunningWave {
     const { node } = target;
     const { marker } = attempt;
     const failure =
-      drains && marker?.drained && this.#before.has(node) ? await drain(node, marker.drained, drains) : null;
+      drains && marker?.drained && this.#earlierMarkers.has(node) ? await drain(node, marker.drained, drains) : null;
     if (marker !== undefined && failure !== null) {
       const outcome = { node, outcome: "failed", message: failure.message } as const;
       run.progress.event({ kind: "finished", node, outcome: outcome.outcome });
-      this.#settle(node, {
+      this.#recordResult(node, {
         outcome,
         marker: failure.isUndone ? null : { ...marker, result: "differs" },
         newReport: null,
@@ -178,12 +184,12 @@ export class RunningWave {
     this.visited(target, attempt, await visits.apply(this.unit, target, attempt, run));
     const message = drains && marker?.drained ? await restore(node, drains) : null;
     if (message === null) return;
-    // Each further node would stay out of service too.
+    // The wave stops, because every further node would stay out of service too.
     this.isHeld = true;
     onNode({ unit: this.unit.id, outcome: { node, outcome: "failed", message }, reports: [] });
   }
 
-  /** `waves`: all that share its visits. */
+  /** Pushes progress if the interval has passed, and holds each of `waves` that an operator has stopped meanwhile. */
   async recordMeanwhile(waves: readonly RunningWave[], others = ""): Promise<void> {
     const { run, recorder } = this.#context;
     if (run.clock.now().getTime() - recorder.flushedAt.getTime() < RECORD_EVERY_MS) return;
@@ -198,65 +204,77 @@ export class RunningWave {
     return {
       commit,
       marker,
-      earlier: this.#before.has(node) ? this.#before.get(node) : marker,
+      earlier: this.#earlierMarkers.has(node) ? this.#earlierMarkers.get(node) : marker,
       othersFollow: recorder.mayAnswer(this.#plan.next.waves.slice(1).flat()),
       isCanary: this.#plan.next.strategy === "canary" && proved.length < (unit.policy.batch?.canaries ?? 0),
     };
   }
 
   visited(target: RolloutTarget, attempt: TargetAttempt, done: VisitResult): void {
-    if (this.#mayShowNothing(done)) {
+    if (this.#isInconclusive(done)) {
       this.#alreadyTrue.push({ node: target.node, done });
       return;
     }
-    this.#settle(target.node, done);
+    this.#recordResult(target.node, done);
     const isCanary = attempt.othersFollow && this.unit.pace.interrupts && target.action === "converge";
-    if (isCanary && done.isUnhealthy !== true && this.#before.has(target.node) && done.marker?.result === "converged")
+    if (
+      isCanary &&
+      done.isUnhealthy !== true &&
+      this.#earlierMarkers.has(target.node) &&
+      done.marker?.result === "converged"
+    )
       this.#canaries.push({ target, attempt, rollback: done.rollback ?? null });
   }
 
-  /** As long as no node was seen without it, what was there before would pass for proof (DESIGN §3.3). */
-  #mayShowNothing({ marker }: VisitResult): boolean {
+  /**
+   * Returns whether the visit's success is still inconclusive. Until the unit has changed some node, a `verify` that
+   * passes may be one that always passes.
+   */
+  #isInconclusive({ marker }: VisitResult): boolean {
     const { unit, rollout } = this.#plan;
-    if (!unit.mustFailFirst || this.#isProved || rollout?.acceptsAlreadyTrue === true) return false;
+    if (!unit.mustFailFirst || this.#hasAnySuccess || rollout?.acceptsAlreadyTrue === true) return false;
     return marker?.result === "converged" && marker.proved?.grade === "already-true";
   }
 
-  get #isProved(): boolean {
-    return this.#plan.proved.length + this.#proved.length > 0;
+  get #hasAnySuccess(): boolean {
+    return this.#plan.proved.length + this.#succeeded.length > 0;
   }
 
-  #settleAlreadyTrue(): void {
-    const isShown = this.#isProved;
+  #recordAlreadyTrue(): void {
+    const canVerifyFail = this.#hasAnySuccess;
     for (const { node, done } of this.#alreadyTrue) {
       const message = "verify already passed before apply, so it does not show that apply works";
       const outcome = { node, outcome: "inconclusive", message } as const;
-      this.#settle(node, isShown ? done : { ...done, outcome, marker: null });
+      this.#recordResult(node, canVerifyFail ? done : { ...done, outcome, marker: null });
     }
   }
 
-  /** Canaries of earlier waves, as many as one look reads: what they proved may not have lasted. */
+  /**
+   * Checks the canaries of earlier waves again, because a service can fail some time after its health wait. At most
+   * `parallel` nodes are checked.
+   */
   async readAgain(alreadyRead = new Set<string>()): Promise<void> {
-    this.#settleAlreadyTrue();
+    this.#recordAlreadyTrue();
     const { canaries, stopCheck, visits, run } = this.#context;
-    // Who was taken back meanwhile is to have something else now.
+    // Canaries that were rolled back meanwhile should no longer have this version.
     const asked = new Set(this.unit.targets.map(({ digest }) => digest));
     const earlier = (canaries.get(this.unit.id) ?? []).filter(({ target }) => asked.has(target.digest));
     canaries.set(this.unit.id, [...earlier, ...this.#canaries].slice(0, run.parallel));
     if (earlier.length === 0 || !(await stopCheck.mayGoOn())) return;
-    for (const one of await visits.differing(this.unit, earlier, run, alreadyRead)) this.#settle(one.outcome.node, one);
+    for (const one of await visits.differing(this.unit, earlier, run, alreadyRead))
+      this.#recordResult(one.outcome.node, one);
   }
 
-  #settle(node: string, { outcome, marker, newReport, drift, saved = [] }: VisitResult): void {
+  #recordResult(node: string, { outcome, marker, newReport, drift, saved = [] }: VisitResult): void {
     const { recorder, onNode, run } = this.#context;
     const { unit } = this.#plan;
     if (marker !== null) recorder.mark(node, marker, marker.machine_id);
-    else if (!OUTCOMES[outcome.outcome].open) this.#unbegin(node);
+    else if (!OUTCOMES[outcome.outcome].open) this.#unmarkBegun(node);
     if (newReport !== null) recorder.report(node, newReport);
     recorder.heartbeat(outcome);
     const isApplied = marker?.result === "converged" || marker?.result === "released";
     const rotated = isApplied ? rotatedSecrets(drift.flatMap(({ items }) => items)).slice(0, 5) : [];
-    // An event of its own would raise the stored format on fleets that use no new feature.
+    // A new kind of event would increase the stored format on fleets that use no new feature.
     if (rotated.length > 0)
       this.#append({
         event: "drift-found",
@@ -269,41 +287,45 @@ export class RunningWave {
     if (isApplied) this.#append({ event: "node-succeeded", node, grade: marker.proved?.grade ?? "already-true" });
     else this.#append({ event: "node-failed", node, outcome: outcome.outcome, message: outcome.message });
     this.hasFailed ||= !isApplied;
-    this.#count(node, isApplied, outcome.outcome);
+    this.#countResult(node, isApplied, outcome.outcome);
     onNode({ unit: unit.id, outcome: withCopies(outcome, copies), reports: drift });
   }
 
-  /** No step can have reached it: it was read and differs (DESIGN §3.4). */
-  #unbegin(node: string): void {
+  /** Restores the marker of a node that was marked as `begun` and that no step has reached. */
+  #unmarkBegun(node: string): void {
     const { recorder, run } = this.#context;
     const marker = recorder.markerOn(node, this.unit.id);
     if (marker?.result !== "begun" || marker.run_id !== run.runId) return;
-    recorder.mark(node, this.#before.get(node) ?? { ...marker, result: "released" });
+    recorder.mark(node, this.#earlierMarkers.get(node) ?? { ...marker, result: "released" });
   }
 
-  /** A change that harms every machine must not reach the rest of its wave. */
-  #count(node: string, isApplied: boolean, outcome: OutcomeCode): void {
+  /**
+   * Counts the result, and holds the wave at the failure threshold, so that a harmful change does not reach the
+   * remaining nodes.
+   */
+  #countResult(node: string, isApplied: boolean, outcome: OutcomeCode): void {
     const { unit, proved, processes = 1 } = this.#plan;
     const kin = unit.targets.find((target) => target.node === node);
     if (kin === undefined || this.#plan.rollout?.forced === true) return;
-    if (isApplied) this.#proved.push(kin);
+    if (isApplied) this.#succeeded.push(kin);
     else if (hasEnded(outcome)) this.#failed.push(kin);
     const { holds, byShare = false } = strategy(unit.strategy);
-    const isLeft = (one: Kin) => this.#plan.next.waves[0]?.includes(one.node) === true && !this.#failed.includes(one);
+    const isRemaining = (one: Kin) =>
+      this.#plan.next.waves[0]?.includes(one.node) === true && !this.#failed.includes(one);
     const everywhere = (own: readonly Kin[]) => Array.from({ length: processes }, () => own).flat();
-    const others = () => [...proved, ...everywhere(byShare ? unit.targets.filter(isLeft) : this.#proved)];
+    const others = () => [...proved, ...everywhere(byShare ? unit.targets.filter(isRemaining) : this.#succeeded)];
     this.isHeld ||=
       holdsAll(outcome, unit) ||
       (this.#failed.length > 0 && holds(everywhere(this.#failed), others(), unit.policy) === "threshold");
   }
 
-  /** `postponed`: begun on the record, and not visited. */
+  /** Ends the wave. `postponed` are the nodes that were marked as `begun` and then not visited. */
   close(postponed: readonly RolloutTarget[]): void {
     const { visits, recorder, run, visited } = this.#context;
     const { stop } = this.#context.stopCheck;
     if (stop?.reason === "lock-lost") return;
     for (const { node } of postponed) {
-      this.#unbegin(node);
+      this.#unmarkBegun(node);
       if (this.#isOutdated) visited.delete(visitKey(this.unit.id, node));
       const { newReport } = visits.lastLook(node, run);
       if (newReport !== null) recorder.report(node, newReport);
@@ -311,11 +333,13 @@ export class RunningWave {
     }
     if (stop?.reason === "unrecorded") return;
     if (stop !== null) this.#append({ event: "run-ended", reason: stop.reason });
-    else if (postponed.length === 0 && this.#isThrough()) this.#append({ event: "completed" });
+    else if (postponed.length === 0 && this.#isComplete()) this.#append({ event: "completed" });
   }
 
-  /** All that should have it do: said in the same push as the last of them. */
-  #isThrough(): boolean {
+  /**
+   * Returns whether every target now has the unit, so that `completed` is pushed together with the last node's result.
+   */
+  #isComplete(): boolean {
     const { recorder } = this.#context;
     const isApplied = ({ node, digest, action }: RolloutTarget) => {
       const marker = recorder.markerOn(node, this.unit.id);
@@ -328,21 +352,27 @@ export class RunningWave {
     this.#context.recorder.append(this.unit.id, this.unit.digest, event);
   }
 
-  /** What this wave does, with `others`; false: it could not be recorded, and the run stops. */
+  /**
+   * Pushes the wave's events, with `what` and `others` in the commit message. Returns false if the push failed, which
+   * stops the run.
+   */
   async record(what: string, others = ""): Promise<boolean> {
     const { recorder, stopCheck } = this.#context;
     if (stopCheck.stop?.reason === "lock-lost" || stopCheck.stop?.reason === "unrecorded") return false;
-    while (this.#recording !== null) await this.#recording;
+    while (this.#push !== null) await this.#push;
     const flushed = recorder.flush(`chore(rollout): ${this.#id}: wave ${this.#announced.number}${others} ${what}`);
-    this.#recording = flushed.then((answer) => stopCheck.recorded(answer));
+    this.#push = flushed.then((answer) => stopCheck.recorded(answer));
     try {
-      return await this.#recording;
+      return await this.#push;
     } finally {
-      this.#recording = null;
+      this.#push = null;
     }
   }
 
-  /** Before its first node: any word may change what is due, so that nothing begins, and the run plans anew. */
+  /**
+   * Holds the wave before its first node if an operator has sent a signal. Any signal can change what is due, so the
+   * run plans again.
+   */
   applySignals(): void {
     const { recorder, run, signalCount } = this.#context;
     this.#isOutdated = countSignals(recorder.observedState, run.runId) !== signalCount;

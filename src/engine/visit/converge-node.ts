@@ -24,35 +24,39 @@ import { copiesOfRun } from "./reported-copies.ts";
 import { withPrograms } from "./shipped-programs.ts";
 import { waitAfterPass, waitForHealth } from "./waits.ts";
 
-/** How often the steps are decided anew because another run changed the node in between. */
+/** How many times the steps are planned when another run keeps changing the node in between. */
 const STALE_ROUNDS = 3;
-/** How many released folders may stand in each other and still go in one apply. */
+/** How deeply released directories may be nested and still be removed in one apply. */
 const RELEASE_ROUNDS = 12;
 
 export interface Convergence {
   readonly outcome: NodeOutcome;
-  /** The last observation; null when the node could not be read again. */
+  /** The last observation, or null if the node could not be checked again. */
   readonly after: ObservedNode | null;
-  /** It was to be taken back after that, and the node did not say whether it was. */
+  /** Set if a rollback was requested afterwards and the node did not report its result. */
   readonly isSilent?: true;
-  /** Some step was sent. */
+  /** Whether any step was sent to the node. */
   readonly acted: boolean;
-  /** As they were left on the node, one for each unit; none: this visit is not taken back. */
+  /**
+   * The rollback scripts that were left on the node, one for each unit. The list is empty if this visit cannot be
+   * rolled back.
+   */
   readonly rollbacks: readonly UnitRollback[];
-  /** null: nothing was taken back. */
+  /** The result of the rollback, or null if there was none. */
   readonly undo: Undone | null;
-  /** What the node copied before it overwrote it. */
+  /** The copies that the node made of files before it overwrote them. */
   readonly saved?: readonly SavedCopy[];
-  /** What the node said of the steps; left out: it said nothing. */
+  /** The steps and their results. It is missing if the node did not answer. */
   readonly done?: Pick<Done, "steps" | "results" | "recorded">;
 }
 
 const NOTHING_DONE = { acted: false, rollbacks: [], undo: null } as const;
 
 /**
- * Makes one node as declared: all steps and the second observation in one round trip (DESIGN §3.2). Steps that another
- * run made stale are decided again from what the node answered instead; nothing is ever replayed. A released folder that
- * the steps have emptied, as only the second observation tells, goes in a round of its own.
+ * Brings one node to its declared state. The steps and the observation that verifies them share one round trip. If
+ * another run changed the node first, the steps are planned again from the node's answer and never replayed. A released
+ * directory that the steps have emptied is removed in a further round, because only the second observation shows that
+ * it is empty.
  */
 export async function convergeNode(
   before: ObservedNode,
@@ -60,7 +64,7 @@ export async function convergeNode(
   planRollbacks: RollbackPlanner = () => [],
 ): Promise<Convergence> {
   let round = await convergeOnce(before, run, () => true, planRollbacks);
-  for (let more = 0; more < RELEASE_ROUNDS && round.after !== null && canGoOn(round); more++) {
+  for (let more = 0; more < RELEASE_ROUNDS && round.after !== null && hasReleasesLeft(round); more++) {
     const next = await convergeOnce(
       round.after,
       run,
@@ -78,12 +82,12 @@ export async function convergeNode(
   return round;
 }
 
-function canGoOn({ outcome, after }: Convergence): boolean {
+function hasReleasesLeft({ outcome, after }: Convergence): boolean {
   if (outcome.outcome !== "not-converged" || after === null) return false;
   return actedOn(after.entries, after.work.roles).some(({ release }) => release !== undefined);
 }
 
-/** `isDue`: what of the drift these steps are about. */
+/** Applies the drift that `isDue` selects: one pass, and then the passes that it deferred. */
 async function convergeOnce(
   before: ObservedNode,
   run: RunContext,
@@ -101,26 +105,27 @@ async function convergeOnce(
     const { steps: planned, lastOf, entries: due } = pass;
     const steps = await withPrograms(planned, current.facts, run);
     const owned = ownedOf(current, lastOf);
-    if (earlier === null && isSettled(current, steps, owned)) {
+    if (earlier === null && needsNoRequest(current, steps, owned)) {
       return { outcome: verdictAsRead(current, run), after: current, ...NOTHING_DONE };
     }
     const startedAt = run.clock.now();
     const epoch = await token.above(current.facts.fence);
-    if (epoch === null) return { outcome: fenced(current), after: null, ...untouched };
+    if (epoch === null) return { outcome: fencedOutcome(current), after: null, ...untouched };
     const watched = servicesRestartedInOtherRoles(current.work, due);
     const rollbacks = rollbacksOf({ ...pass, steps }, current.facts, earlier, planRollbacks);
     const passes = withPass(earlier, { facts: current.facts, steps, rollbacks });
     const sent = { acted: passes.steps.length > 0, rollbacks, undo: null };
     const wait = waitAfterPass(current.work, pass, passes);
     const overwrites = overwritesOfPass(pass, earlier);
-    const result = await change(
+    const result = await sendSteps(
       current,
       { steps, owned, epoch, rollbacks, overwrites, ...wait },
       run,
       earlier?.steps.length,
     );
     if (result.kind === "failure") return { outcome: outcomeOf(before.work, result), after: null, ...sent };
-    // Nothing was done where it changed hands meanwhile, maybe to another fleet.
+    // A stale request ran no step. Another fleet may have adopted the node meanwhile, so the new facts are checked
+    // first.
     const answer = result.kind === "stale" ? accepted(before.work, { kind: "observed", facts: result.facts }) : result;
     if (answer.kind === "failure") return { outcome: outcomeOf(before.work, answer), after: null, ...untouched };
     const after = observedNode(
@@ -169,7 +174,7 @@ export type StepsDone =
     }
   | { readonly kind: "failure"; readonly message: string };
 
-/** What no difference asks for, such as a reboot or a way back; read again afterwards. */
+/** Runs steps that do not come from drift, such as a reboot or rollback, then checks the node again. */
 export async function applySteps(
   current: ObservedNode,
   steps: readonly Step[],
@@ -178,14 +183,14 @@ export async function applySteps(
   rounds = STALE_ROUNDS,
 ): Promise<StepsDone> {
   const epoch = await new FencingToken(run).above(current.facts.fence);
-  if (epoch === null) return { kind: "failure", message: fenced(current).message };
+  if (epoch === null) return { kind: "failure", message: fencedOutcome(current).message };
   const startedAt = run.clock.now();
   const wait = more.rollBack === undefined ? {} : waitForHealth(current.work, [...(current.work.health?.passed ?? [])]);
-  const result = await change(current, { steps, owned: ownedOf(current, new Map()), epoch, ...wait, ...more }, run);
+  const result = await sendSteps(current, { steps, owned: ownedOf(current, new Map()), epoch, ...wait, ...more }, run);
   if (result.kind === "failure") return result;
   const after = observedNode(current.work, result.facts, startedAt, run.clock.now());
   if (result.kind === "stale") {
-    // The way back does not depend on what the node is like now.
+    // A rollback does not depend on the node's current state, so it can be sent again.
     if (more.rollBack !== undefined && rounds > 1) return applySteps(after, steps, run, more, rounds - 1);
     return { kind: "failure", message: "another run changed this node in the meantime" };
   }
@@ -196,7 +201,7 @@ function outcomeOf({ node }: NodeWork, { outcome, message }: NodeFailure): NodeO
   return { node: node.name, outcome, message };
 }
 
-function fenced({ work, facts }: ObservedNode): NodeOutcome {
+function fencedOutcome({ work, facts }: ObservedNode): NodeOutcome {
   const by = facts.fence === null ? "another run" : `run ${facts.fence.runId}`;
   return { node: work.node.name, outcome: "fenced", message: `${by} took over the fleet lock and this node` };
 }
@@ -205,15 +210,18 @@ function ownedOf({ facts, reading, release, work }: ObservedNode, lastOf: Planne
   return ownedChange({ facts, reading, release, lastOf, roles: work.everyRole, only: work.only });
 }
 
-/** What is adopted as it stands is not written to, not even in our own folder; what was released leaves the record. */
-function isSettled(current: ObservedNode, steps: readonly Step[], owned: OwnedChange): boolean {
+/**
+ * Returns whether the node needs no request. A node that already matches is not written to, not even in rollcall's own
+ * directory, unless its list of owned resources changes.
+ */
+function needsNoRequest(current: ObservedNode, steps: readonly Step[], owned: OwnedChange): boolean {
   return (
-    steps.length === 0 && current.release.settled.length === 0 && saysNothingNew(owned, current) && !isTakeover(current)
+    steps.length === 0 && current.release.settled.length === 0 && listsAllOwned(owned, current) && !isTakeover(current)
   );
 }
 
-/** Another order alone is no reason to write to a node. */
-function saysNothingNew({ after }: OwnedChange, { facts }: ObservedNode): boolean {
+/** Returns whether the node already lists every owned resource. A different order is no reason to write to it. */
+function listsAllOwned({ after }: OwnedChange, { facts }: ObservedNode): boolean {
   const known = new Set(facts.owned.resources.map((resource) => stableJson(resource)));
   return after.every(({ resource }) => known.has(stableJson(resource)));
 }
@@ -234,7 +242,7 @@ interface Change extends Pick<ChangeRequest, "steps" | "rollbacks" | "overwrites
   readonly epoch: number;
 }
 
-function change(
+function sendSteps(
   current: ObservedNode,
   { steps, owned, epoch, ...more }: Change,
   run: RunContext,
@@ -264,7 +272,10 @@ function change(
   });
 }
 
-/** A round for folders that were emptied proves nothing about services that were found to be dying in the one before. */
+/**
+ * Keeps the mark on services that an earlier round saw restart by themselves, because a later round that only removes
+ * directories does not watch them.
+ */
 function keepRestartFlags(before: NodeFacts, after: NodeFacts): NodeFacts {
   const dying = [...before.units].flatMap(([key, { replaced }]) => (replaced ? [key] : []));
   if (dying.length === 0) return after;

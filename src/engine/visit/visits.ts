@@ -27,7 +27,7 @@ import {
 } from "../node/observe-node.ts";
 import { KeyTrial } from "../node/refused-key.ts";
 import type { RunContext } from "../node/run-context.ts";
-import { applySteps, convergeNode } from "./converge-node.ts";
+import { applySteps, type Convergence, convergeNode } from "./converge-node.ts";
 import { withoutEnd } from "./endless-visits.ts";
 import { asApart, jointVisit, type Part, visitResult } from "./joint-visit.ts";
 import { gradeOf, markerOf, type TargetAttempt, type VisitResult, visitKind } from "./markers.ts";
@@ -40,43 +40,58 @@ import { errorSummary } from "./service-failures.ts";
 import { withPayloads } from "./shipped-payloads.ts";
 import { withUnitConflicts } from "./unit-conflicts.ts";
 
-/** How long a look at a node is good enough to act on, milliseconds. */
+/** How long a check of a node is recent enough to act on, in milliseconds. */
 const FRESH_MS = 60_000;
 
 interface VisitsOptions {
   readonly state: DesiredState;
   readonly secrets: SecretValues;
-  /** As it was when the run began: which machine each node was last. */
+  /** Observed state at the start of the run, which tells which machine each node was. */
   readonly observedState: Pick<ObservedState, "states" | "reports" | "heartbeats">;
   readonly now: Date;
 }
 
-/** A visit of this run that applied a unit, for the waves after it to rest on. */
+/** A successful visit of this run that later waves depend on. */
 export interface Applied {
   readonly target: RolloutTarget;
   readonly attempt: TargetAttempt;
-  /** As it still lies on the node. */
+  /** The rollback script that is still on the node, or null if there is none. */
   readonly rollback: UnitRollback | null;
 }
 
+/** A visit whose node has answered the first check. */
+interface StartedVisit {
+  readonly unit: Unit;
+  readonly target: RolloutTarget;
+  readonly attempt: TargetAttempt;
+  readonly before: ObservedNode;
+  readonly check: NodeCheck;
+  readonly run: RunContext;
+}
+
+type ChangedNode = Convergence & Required<Pick<Convergence, "saved">>;
+
 /**
- * All that a run reads of nodes and does to them (DESIGN §1). A look is always at the whole node, so that one answers for all
- * units; a visit is for one unit, and its second observation is the next look.
+ * Performs all of a run's reads and changes on nodes. A check always reads the whole node, so it serves every unit. A
+ * visit applies one unit, and its final observation counts as the next check.
  */
 export class Visits {
   readonly #state: DesiredState;
   readonly #secrets: SecretValues;
   readonly #nodes: ReadonlyMap<string, Node>;
   readonly #machines: Machines;
-  readonly #key = new KeyTrial();
+  readonly #keyTrial = new KeyTrial();
   readonly #commands = new Map<string, Promise<unknown>>();
   readonly #observedState: VisitsOptions["observedState"];
   readonly #statesBefore: ObservedState["states"];
   readonly #now: Date;
   readonly #checks = new Map<string, { readonly observation: NodeObservation; readonly at: number }>();
-  /** Nodes that this run visits for what happened once, by unit: they are asked about it however long ago it was proved. */
+  /**
+   * The nodes that this run visits for each one-time unit. They are queried about that unit however long ago it was
+   * verified.
+   */
   readonly #visited = new Map<string, ReadonlySet<string>>();
-  /** By node: units that were applied there, and whose way back still lies there. */
+  /** For each node, the units that were applied there and whose rollback scripts are still on it. */
   readonly #rollbacks = new Map<string, ReadonlySet<string>>();
 
   constructor({ state, secrets, observedState, now }: VisitsOptions) {
@@ -89,18 +104,18 @@ export class Visits {
     this.#machines = new Machines(state, observedState);
   }
 
-  /** Reads nodes side by side, each in one round trip; those that were read a moment ago are not asked again. */
+  /** Checks nodes in parallel, each in one round trip. A node that was checked a moment ago is not contacted again. */
   async check(names: readonly string[], run: RunContext): Promise<readonly NodeCheck[]> {
     const stale = names.filter((name) => !this.#isFresh(name, run));
     await inParallel(stale, run.parallel, async (name) => {
-      this.#keep(name, await observeNode(this.#work(name, null), run), run);
+      this.#storeCheck(name, await observeNode(this.#work(name, null), run), run);
     });
-    const others = this.#key.others(this.#nodes, this.#observedState, run.parallel);
+    const others = this.#keyTrial.others(this.#nodes, this.#observedState, run.parallel);
     if (others.length > 0) await this.check(others, run);
-    return names.map((name) => this.#checkNode(name, run));
+    return names.map((name) => this.#latestCheck(name, run));
   }
 
-  /** The same, of nodes that are to be visited for this unit. */
+  /** Checks nodes that are about to be visited for `unit`, and makes sure that the check covers that unit. */
   async lookFor(unit: Unit, names: readonly string[], run: RunContext): Promise<readonly NodeCheck[]> {
     if (!unit.repeats) {
       this.#visited.set(unit.id, new Set([...(this.#visited.get(unit.id) ?? []), ...names]));
@@ -114,135 +129,120 @@ export class Visits {
     return this.check(names, run);
   }
 
-  /** Nodes get what a unit's checks may name, before anything is decided by these. */
+  /** Uploads the payloads that the unit's checks may need, before the results of those checks are used. */
   async prepare(unit: Unit, names: readonly string[], run: RunContext): Promise<void> {
     if (unit.independent === true) return;
     await inParallel(names, run.parallel, async (name) => {
       const observed = this.#observedFor(unit, name);
       const again = observed === null ? null : await withPayloads(observed, run);
       if (observed === null || again === null || (again.kind === "observed" && again.observed === observed)) return;
-      this.#keep(name, again.kind === "left" ? again : this.#whole(again.observed), run);
+      this.#storeCheck(name, again.kind === "left" ? again : this.#forAllUnits(again.observed), run);
     });
   }
 
-  /** How a node was left, without asking it again. */
+  /** Returns the latest check of a node without contacting it. */
   lastLook(name: string, run: RunContext): NodeCheck {
-    return this.#checkNode(name, run);
+    return this.#latestCheck(name, run);
   }
 
-  /** Whether a visit for this unit would do something there, as the last look has it. */
+  /** Returns whether a visit for this unit would change the node, according to the latest check. */
   hasSteps(unit: Unit, target: RolloutTarget): boolean {
     const observed = this.#observedFor(unit, target.node, visitKind(unit, target, false));
     if (observed === null) return false;
     return observed.entries.length > 0 || observed.release.settled.length > 0 || isTakeover(observed);
   }
 
-  /** Makes it so, or finds it so, and reads it back; or releases it. Never throws for what a node does. */
+  /**
+   * Applies a unit to one node, or releases it there, and verifies the result. A failure of the node is returned as an
+   * outcome and never thrown.
+   */
   async apply(unit: Unit, target: RolloutTarget, attempt: TargetAttempt, run: RunContext): Promise<VisitResult> {
     const [check] = await this.check([target.node], run);
     const found = this.#observedFor(unit, target.node, visitKind(unit, target, attempt.isCanary));
-    const before = found === null ? null : expectingHealth(found, attempt.earlier, target.digest);
-    if (check === undefined || before === null || check.outcome !== null)
-      return {
-        outcome: check?.outcome ?? unobservedCheck(target.node).outcome,
-        marker: null,
-        newReport: null,
-        drift: [],
-      };
-    const whole = this.#checks.get(target.node)?.observation;
+    if (check === undefined || found === null || check.outcome !== null) return notVisited(target.node, check);
+    const before = expectingHealth(found, attempt.earlier, target.digest);
+    const visit = { unit, target, attempt, before, check, run };
+    return rolledBackByNode(visit) ?? this.#finishVisit(visit, await this.#change(visit));
+  }
+
+  /** Sends the steps, reboots the node if that is needed, and rolls back if the result fails verification. */
+  async #change({ unit, target, attempt, before, run }: StartedVisit): Promise<ChangedNode> {
     const { earlier, othersFollow } = attempt;
-    const unreported = unreportedCopies(before.facts, earlier);
-    const alone = undoneAlone(unit, target.digest, before, earlier, run);
-    if (alone !== null) {
-      const ended = { unit, target, attempt, grade: "transition", after: before, outcome: alone, run } as const;
-      const marker = OUTCOMES[alone.outcome].open ? null : markerOf(ended);
-      return {
-        outcome: alone,
-        marker,
-        newReport: check.newReport,
-        saved: unreported,
-        drift: [driftReport(before, run, { dryRun: false })],
-      };
-    }
+    const wholeBefore = this.#checks.get(target.node)?.observation;
     const policy = { unit, digest: target.digest, earlier };
-    const visited = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
-    const isLeft = earlier?.digest === target.digest && earlier.result !== "converged";
-    const converged = await afterNeededReboot(visited, unit, isLeft, run);
-    const fought = unit.repeats
-      ? converged
-      : withUnitConflicts(
-          converged,
-          whole,
-          (after) => this.#whole(after),
-          (text) => run.secrets.redact(text),
-        );
-    const { outcome, after, rollbacks, isSilent } = await settledVisit(before, fought, unit, othersFollow, run);
-    const [rollback = null] = rollbacks;
-    // A node whose answer was lost may have been read again since.
-    const saved = [
-      ...unreported,
-      ...(visited.saved ?? (after === null || !visited.acted ? [] : copiesOfRun(after.facts, run.runId))),
-    ];
+    const applied = await convergeNode(before, run, (steps, facts) => [planRollback(steps, facts, policy)]);
+    const wasUnfinished = earlier?.digest === target.digest && earlier.result !== "converged";
+    const rebooted = await afterNeededReboot(applied, unit, wasUnfinished, run);
+    const redact = (text: string): string => run.secrets.redact(text);
+    const judged = unit.repeats
+      ? rebooted
+      : withUnitConflicts(rebooted, wholeBefore, (after) => this.#forAllUnits(after), redact);
+    const settled = await settledVisit(before, judged, unit, othersFollow, run);
+    // If the answer to the steps was lost, a later observation still lists the copies.
+    const laterCopies = settled.after === null || !applied.acted ? [] : copiesOfRun(settled.after.facts, run.runId);
+    return { ...settled, saved: [...unreportedCopies(before.facts, earlier), ...(applied.saved ?? laterCopies)] };
+  }
+
+  /** Keeps the final observation as the node's latest check, and turns the outcome into a marker and reports. */
+  #finishVisit(visit: StartedVisit, { outcome, after, rollbacks, isSilent, saved }: ChangedNode): VisitResult {
+    const { unit, target, attempt, before, check, run } = visit;
+    const isOpen = OUTCOMES[outcome.outcome].open;
     this.#checks.delete(target.node);
     run.progress.event({ kind: "finished", node: target.node, outcome: outcome.outcome });
     const first = driftReport(before, run, { dryRun: false, stage: "before" });
-    // What was read before it fell silent counts for the node's other units.
     if (after === null) {
-      const holdsOthers = attempt.othersFollow && OUTCOMES[outcome.outcome].open;
+      const holdsOthers = attempt.othersFollow && isOpen;
       const end = holdsOthers ? withoutEnd(outcome, attempt.marker, before, { unit, target, run }) : null;
+      // The report from before the node stopped answering still counts for its other units.
       return { outcome, marker: null, newReport: check.newReport, saved, drift: [first], ...end };
     }
-    const last = this.#whole(after);
-    if (!isSilent) this.#keep(target.node, last, run);
-    const second = driftReport(after, run, { dryRun: false, stage: "after" });
-    const grade = gradeOf(before, target, attempt);
+    const last = this.#forAllUnits(after);
+    if (!isSilent) this.#storeCheck(target.node, last, run);
+    const [rollback = null] = rollbacks;
     this.#keepRollback(unit, target.node, { outcome, rollback });
-    const marker = OUTCOMES[outcome.outcome].open
-      ? null
-      : markerOf({ unit, target, attempt, grade, after, outcome, run });
+    const grade = gradeOf(before, target, attempt);
     return {
       outcome,
-      marker,
+      marker: isOpen ? null : markerOf({ unit, target, attempt, grade, after, outcome, run }),
       newReport: newReport(last.observed, run.secrets),
       rollback,
       saved,
-      drift: [first, second],
+      drift: [first, driftReport(after, run, { dryRun: false, stage: "after" })],
       isUnhealthy: after.entries.some(({ resource }) => isHealthCheck(resource.spec)),
     };
   }
 
-  /** First applies of several units, in one round trip; how each ended. null: what one does may bear on another, and each takes a visit. */
+  /**
+   * Applies several new units to a node in one round trip, and returns the result of each. Returns null if the units
+   * may affect each other, so that each needs its own visit.
+   */
   async carryOutTogether(
     parts: readonly Part[],
     name: string,
     run: RunContext,
   ): Promise<ReadonlyMap<Part, VisitResult> | null> {
     const [check] = await this.check([name], run);
-    const met = this.#observed(name, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
-    if (check === undefined || met === null || check.outcome !== null) {
-      const left = {
-        outcome: check?.outcome ?? unobservedCheck(name).outcome,
-        marker: null,
-        newReport: null,
-        drift: [],
-      };
-      return new Map(parts.map((part) => [part, left]));
-    }
-    const before = asApart(expectingHealth(met));
+    const found = this.#observed(name, new Set(parts.map(({ unit }) => ownerOf(unit.id))));
+    if (check === undefined || found === null || check.outcome !== null)
+      return new Map(parts.map((part) => [part, notVisited(name, check)]));
+    const before = asApart(expectingHealth(found));
     if (before === null) return null;
     const { after, ends } = await jointVisit(before, parts, run);
     for (const { part, outcome } of ends)
       run.progress.event({ kind: "finished", node: name, outcome: outcome.outcome, unit: part.unit.id });
     this.#checks.delete(name);
-    const last = after === null ? null : this.#whole(after);
-    if (last !== null && !ends.some(({ isSilent }) => isSilent)) this.#keep(name, last, run);
+    const last = after === null ? null : this.#forAllUnits(after);
+    if (last !== null && !ends.some(({ isSilent }) => isSilent)) this.#storeCheck(name, last, run);
     const whole = { before, newReport: last === null ? check.newReport : newReport(last.observed, run.secrets) };
     const done = new Map(ends.map((end) => [end.part, visitResult(end, whole, run)]));
     for (const [{ unit }, end] of done) this.#keepRollback(unit, name, end);
     return done;
   }
 
-  /** Reads anew where a unit was applied: a service may die after its health wait. Gives only those that differ now. `alreadyRead`: for another unit, just now. */
+  /**
+   * Checks the nodes of earlier visits again, rolls back those that have failed since, and returns their results. Nodes
+   * in `alreadyRead` were just checked for another unit.
+   */
   async differing(
     unit: Unit,
     applied: readonly Applied[],
@@ -266,8 +266,8 @@ export class Visits {
       const { outcome, after } = await rolledBackLate(died, found, { unit, rollback }, run);
       const last = after ?? found;
       const marker = markerOf({ unit, target, attempt, grade: "transition", after: last, outcome, run });
-      const whole = this.#whole(last);
-      this.#keep(target.node, whole, run);
+      const whole = this.#forAllUnits(last);
+      this.#storeCheck(target.node, whole, run);
       const drift = [driftReport(last, run, { dryRun: false, stage: "after" })];
       return [{ outcome, marker, newReport: newReport(whole.observed, run.secrets), drift }];
     });
@@ -290,7 +290,10 @@ export class Visits {
     });
   }
 
-  /** No change is running there, the role's health checks pass, and none of its services is down. */
+  /**
+   * Returns whether a node can take traffic for the role: no change is running, the health checks pass, and no service
+   * is down.
+   */
   async isServing(name: string, role: string, run: RunContext): Promise<boolean> {
     await this.check([name], run);
     const observed = this.#observed(name, new Set([role]));
@@ -305,7 +308,10 @@ export class Visits {
     );
   }
 
-  /** Runs a command that belongs to no resource, one at a time on each node. Returns why it failed. */
+  /**
+   * Runs a command that belongs to no resource, one at a time on each node. Returns why it failed, or null if it
+   * succeeded.
+   */
   runOn(name: string, what: string, text: string, run: RunContext): Promise<string | null> {
     const result = Promise.resolve(this.#commands.get(name)).then(async () => {
       this.#checks.delete(name);
@@ -318,7 +324,7 @@ export class Visits {
         run,
       );
       if (done.kind === "failure") return done.message;
-      this.#keep(name, this.#whole(done.after), run);
+      this.#storeCheck(name, this.#forAllUnits(done.after), run);
       const failed = done.results.find(({ state }) => state !== "done");
       return failed === undefined
         ? null
@@ -328,7 +334,7 @@ export class Visits {
     return result;
   }
 
-  /** At the end of a run: nobody takes back what was applied. */
+  /** Deletes the rollback scripts of successful visits at the end of a run, when nothing can use them any more. */
   async forgetRollbacks(run: RunContext): Promise<void> {
     await inParallel([...this.#rollbacks], run.parallel, async ([node, units]) => {
       this.#rollbacks.delete(node);
@@ -346,13 +352,13 @@ export class Visits {
     return check !== undefined && run.clock.now().getTime() - check.at <= FRESH_MS;
   }
 
-  #keep(name: string, observation: NodeObservation, run: RunContext): void {
+  #storeCheck(name: string, observation: NodeObservation, run: RunContext): void {
     this.#checks.set(name, { observation, at: run.clock.now().getTime() });
-    this.#key.heard(name, observation.kind === "left" ? observation.outcome : null);
+    this.#keyTrial.heard(name, observation.kind === "left" ? observation.outcome : null);
     if (observation.kind === "observed") this.#machines.seen(name, observation.observed.facts.identity.machineId);
   }
 
-  #checkNode(name: string, run: RunContext): NodeCheck {
+  #latestCheck(name: string, run: RunContext): NodeCheck {
     const observation = this.#checks.get(name)?.observation;
     if (observation === undefined) return unobservedCheck(name);
     if (observation.kind === "left") return { ...unobservedCheck(name), outcome: observation.outcome };
@@ -368,7 +374,7 @@ export class Visits {
     };
   }
 
-  /** The last look, as it concerns one unit. */
+  /** Returns the latest observation of a node, compared with one unit only. */
   #observedFor(unit: Unit, name: string, visit: VisitKind | null = null): ObservedNode | null {
     return this.#observed(name, new Set([ownerOf(unit.id)]), visit);
   }
@@ -381,13 +387,16 @@ export class Visits {
     return observedNode(visit === null ? work : workForVisit(work, visit), facts, startedAt, finishedAt);
   }
 
-  /** What a look for one unit answered, as it concerns all. */
-  #whole({ work, facts, startedAt, finishedAt }: ObservedNode): Extract<NodeObservation, { kind: "observed" }> {
+  /** Compares an observation that was made for one unit with all of the node's units. */
+  #forAllUnits({ work, facts, startedAt, finishedAt }: ObservedNode): Extract<NodeObservation, { kind: "observed" }> {
     const observed = observedNode(this.#work(work.node.name, null), facts, startedAt, finishedAt);
     return { kind: "observed", observed };
   }
 
-  /** `only`: of which roles steps may be taken; the node is asked about all of them in any case. */
+  /**
+   * Describes the work on a node. Steps are limited to the roles in `only`, but the node is always queried about all of
+   * them.
+   */
   #work(name: string, only: ReadonlySet<string> | null): NodeWork {
     const node = this.#nodes.get(name);
     if (node === undefined) throw new Error(`${name} is not a node of this fleet`);
@@ -400,4 +409,22 @@ export class Visits {
     const work = nodeWork(this.#state, node, only, this.#secrets, isAsked);
     return { ...work, letsGo: true, markers: this.#statesBefore.get(name)?.markers ?? [] };
   }
+}
+
+function notVisited(node: string, check: NodeCheck | undefined): VisitResult {
+  return { outcome: check?.outcome ?? unobservedCheck(node).outcome, marker: null, newReport: null, drift: [] };
+}
+
+/** Returns the failure of an earlier visit that the node has since rolled back by itself, or null if there was none. */
+function rolledBackByNode({ unit, target, attempt, before, check, run }: StartedVisit): VisitResult | null {
+  const outcome = undoneAlone(unit, target.digest, before, attempt.earlier, run);
+  if (outcome === null) return null;
+  const ended = { unit, target, attempt, grade: "transition", after: before, outcome, run } as const;
+  return {
+    outcome,
+    marker: OUTCOMES[outcome.outcome].open ? null : markerOf(ended),
+    newReport: check.newReport,
+    saved: unreportedCopies(before.facts, attempt.earlier),
+    drift: [driftReport(before, run, { dryRun: false })],
+  };
 }

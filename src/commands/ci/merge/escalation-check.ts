@@ -3,7 +3,7 @@ import { type Escalation, escalations } from "../../../plan/document/escalation.
 import type { Moved } from "../../../plan/document/plan-diff.ts";
 import { moved } from "../../../plan/document/plan-diff.ts";
 import { unionOfReviews, unseen } from "../../../plan/document/reviewed-plan.ts";
-import type { FencedMerge } from "../../rollout/reconcile.ts";
+import type { FencedMerge } from "../../rollout/reconcile-options.ts";
 import { recomputedPlan } from "../plan/recomputed-plan.ts";
 import { combinedResults } from "./combined-results.ts";
 import { type ReviewPorts, type Reviews, reviewsOf } from "./reviews.ts";

@@ -11,7 +11,7 @@ import type { WorkflowRun } from "../../../ports/workflow-run.ts";
 import { type MergeView, mergeSummary } from "../../../render/github/merge-summary.ts";
 import type { MergedState } from "../../merged-state.ts";
 import type { Refusal } from "../../result.ts";
-import type { FencedMerge, MergeApproval, MergeObserver } from "../../rollout/reconcile.ts";
+import type { FencedMerge, MergeApproval, MergeObserver } from "../../rollout/reconcile-options.ts";
 import type { Reporter } from "../github-reporter.ts";
 import { type EscalationCheck, escalationCheck } from "./escalation-check.ts";
 import type { MergeNotifications } from "./merge-notifications.ts";

@@ -5,7 +5,7 @@ import { hasEnded } from "../../../model/node/node-outcome.ts";
 import { leftWords } from "../../../render/run/reconcile.ts";
 import type { Ports } from "../../ports.ts";
 import type { Refusal } from "../../result.ts";
-import type { EndingOptions, ReconcileOptions } from "../../rollout/reconcile.ts";
+import type { ReconcileOptions, ShardResults } from "../../rollout/reconcile-options.ts";
 import { RECONCILE_WORKFLOW, startedRun } from "../comment/started-run.ts";
 import { handOver } from "./handed-files.ts";
 
@@ -13,7 +13,7 @@ export interface WaveOptions {
   /** Waves with more nodes than this are split into shard jobs. If omitted, this job applies every wave itself. */
   readonly shardSize?: number;
   /** The input and results of the shard jobs. It is set only in the final job, which records them. */
-  readonly wave?: Omit<EndingOptions, "ended">;
+  readonly wave?: Omit<ShardResults, "ended">;
   /** True if the shard jobs were cancelled, in which case no follow-up run is started. */
   readonly cancelled?: boolean;
   /** True if the runner dropped an output of the first job, so that the shard jobs never started. */

@@ -4,7 +4,8 @@ import { MemoryStore } from "../../../../src/adapters/memory/observed/memory-sto
 import { runApply } from "../../../../src/commands/nodes/apply.ts";
 import { WHOLE_FLEET } from "../../../../src/commands/nodes/selectors.ts";
 import type { CommandResult } from "../../../../src/commands/result.ts";
-import { type ReconcileOptions, runReconcile } from "../../../../src/commands/rollout/reconcile.ts";
+import { runReconcile } from "../../../../src/commands/rollout/reconcile.ts";
+import type { ReconcileOptions } from "../../../../src/commands/rollout/reconcile-options.ts";
 import { FLEET_STATE_FILE, nodeStatePath } from "../../../../src/model/observed/observed-layout.ts";
 import type { Repository } from "../../../../src/ports/repository.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";

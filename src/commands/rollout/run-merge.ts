@@ -1,0 +1,119 @@
+import type { RunContext } from "../../engine/node/run-context.ts";
+import { missingSecrets } from "../../engine/node/secret-values.ts";
+import { type ReconcileRequest, type ReconcileResult, reconcile } from "../../engine/run/reconcile.ts";
+import { RunRecorder } from "../../engine/run/run-recorder.ts";
+import type { HandedWave } from "../../engine/shards/hand-out.ts";
+import { Visits } from "../../engine/visit/visits.ts";
+import type { Notification } from "../../plan/rollout/notifications.ts";
+import type { HeldLock, ObservedStore } from "../../ports/observed-store.ts";
+import type { RepositoryStatus } from "../../ports/repository.ts";
+import { type LeftToJobs, renderReconcile } from "../../render/run/reconcile.ts";
+import { leftToJobsJson, reconcileJson } from "../json/runs.ts";
+import type { MergedState } from "../merged-state.ts";
+import { Notifier } from "../notifier.ts";
+import { withPhaseNotifications } from "../phase-notifications.ts";
+import { type CommandResult, EXIT, refused } from "../result.ts";
+import { withTrustedParcels } from "../trusted-parcels.ts";
+import { wayToMain } from "../way-to-main.ts";
+import { admitMerge } from "./admit-merge.ts";
+import { observedPages } from "./observed-pages.ts";
+import { reconcileExitCode } from "./reconcile-exit-code.ts";
+import type { ReconcileOptions, ReconcilePorts } from "./reconcile-options.ts";
+import { handWaveToJobs, recordShardResults } from "./reconcile-shards.ts";
+import { replacedNodes } from "./replaced-nodes.ts";
+
+/** How many merged pull requests one rollout records. The oldest are dropped when a unit waits for a long time. */
+const MAX_REVIEWS = 100;
+
+export interface LockedRun {
+  readonly merged: MergedState;
+  readonly store: ObservedStore;
+  readonly run: RunContext;
+  readonly lock: HeldLock;
+  /** The holder from whom the lock was taken over, or null if it was free. */
+  readonly tookOver: string | null;
+  /** The status of the local clone, which may have changes that main lacks. */
+  readonly repositoryStatus: RepositoryStatus;
+}
+
+/** Opens observed state, checks that main may be applied, runs the engine, and builds the command's result. */
+export async function runMerge(
+  ports: ReconcilePorts,
+  options: ReconcileOptions,
+  locked: LockedRun,
+): Promise<CommandResult> {
+  const { merged, store, lock, repositoryStatus } = locked;
+  const { actor, shards, ending } = options;
+  let { state } = merged;
+  const notifier = new Notifier(state.fleet, locked.run);
+  const notify = (notifications: readonly Notification[]): void => notifier.notify(notifications);
+  const run = { ...locked.run, progress: withPhaseNotifications(locked.run.progress, { ...locked.run, notify }) };
+
+  const recorder = await RunRecorder.open(store, {
+    runId: run.runId,
+    actor,
+    clock: run.clock,
+    secrets: run.secrets,
+    lock,
+    nodes: state.nodes,
+    isMain: true,
+    pages: (observedState) => observedPages({ ...merged, state }, observedState, run.clock.now()),
+    notify,
+  });
+  const shardVisits = ending === undefined ? null : await recordShardResults(ending, recorder, lock);
+  const { observedState } = recorder;
+  const recorded = observedState.reconciled;
+  state = await withTrustedParcels(state, {
+    files: merged.files,
+    trusted: merged.files,
+    verifier: ports.signatures,
+    now: run.clock.now(),
+    observedState,
+    named: null,
+  });
+
+  const admitted = await admitMerge(ports, options, { merged, state, observedState, run, repositoryStatus });
+  if ("code" in admitted) return refused(admitted, EXIT.refused);
+  const { secrets, lineage, approval, remark } = admitted;
+
+  const handedWaves: HandedWave[] = [];
+  const request: ReconcileRequest = {
+    state,
+    commit: merged.commit,
+    actor,
+    recorder,
+    visits: new Visits({ state, secrets, observedState, now: run.clock.now() }),
+    budgetMs: options.budgetMs,
+    options: { heal: state.fleet.drift.heal, keepsHours: options.isScheduled ?? false },
+    marksReconciled: true,
+    checkFirst: lineage.same ? [] : await replacedNodes(ports.repository, recorded, merged),
+    remark,
+    interrupted: ports.interrupted,
+    overrides: approval?.overrides ?? new Map(),
+    reviews: [...(approval?.reviews ?? []), ...(recorded?.pull_requests ?? [])].slice(0, MAX_REVIEWS),
+    // The job that ends a sharded run has no secrets, so it uses the list that the first job recorded.
+    missingSecrets: shardVisits === null ? missingSecrets(state, secrets) : new Set(recorded?.missing_secrets),
+    ...(shardVisits !== null && { done: shardVisits }),
+    ...(shards !== undefined && { shards: { size: shards.size, take: (wave) => void handedWaves.push(wave) } }),
+  };
+  const result = await reconcile(request, run);
+  ports.observer?.ended(result);
+
+  const mayHandOver = shards !== undefined && result.stopped === null;
+  const left = mayHandOver ? await handWaveToJobs(handedWaves, shards, lock, run.clock) : null;
+  return notifier.withDeliveryResult(commandResultOf(result, left, locked));
+}
+
+function commandResultOf(
+  result: ReconcileResult,
+  left: LeftToJobs | null,
+  { tookOver, repositoryStatus }: LockedRun,
+): CommandResult {
+  // While other jobs hold the lock, a suggested command would only be refused.
+  const units = left === null ? result.units : result.units.map((unit) => ({ ...unit, hint: "" }));
+  return {
+    exitCode: left === null ? reconcileExitCode(result) : EXIT.ok,
+    document: { ...reconcileJson({ ...result, units }), left_to_jobs: leftToJobsJson(left), took_over: tookOver },
+    text: (paint) => renderReconcile({ ...result, units, left, tookOver, toMain: wayToMain(repositoryStatus) }, paint),
+  };
+}
