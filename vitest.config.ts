@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** The longest first: vitest knows that only of files which it has run before, and one that begins last works alone. */
+/** These files start first. Vitest knows durations only from earlier runs, and a long file that starts last leaves the other workers idle. */
 const LONG = [
   "fleet/parcels/upgrades",
   "fleet/parcels/containers",
@@ -17,7 +17,7 @@ const LONG = [
   "fleet/commands/command-line",
   "fleet/random/random-days",
   "fleet/commands/odd-nodes",
-  // A worker that has grown takes twice as long to start a program, and these start thousands.
+  // These start thousands of programs, which takes twice as long once a worker has grown.
   "integration/shell/script",
   "shell-analysis/real-shells",
   "ci/merge/review",
@@ -27,7 +27,7 @@ const LONG = [
   "embedded/demo",
 ].map((name) => `${name}.test.ts`);
 
-/** They load so much that every program which their worker starts afterwards takes three times as long. */
+/** These files run last. They load so much code that their worker starts every later program three times as slowly. */
 const HEAVY = ["repository/doctor-repo", "queries/hostile-answers", "integration/workflows/"];
 
 class LongestFirst extends BaseSequencer {
@@ -39,18 +39,18 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-// For every git that a test or the product starts.
+// Every git that a test or the product starts reads this instead of the machine's configuration.
 process.env.GIT_CONFIG_SYSTEM = fileURLToPath(new URL("test/support/git-remote/machine.gitconfig", import.meta.url));
 
 const CPU = "test/support/cpu.ts";
 const SEED = [CPU, "test/support/property-seed.ts"];
 
-/** Tests run much code a few times each: V8 took a quarter of their time to optimise what had nearly ended. */
+/** Tests run most code only a few times, so V8's default eagerness to optimise costs about a quarter of their time. */
 const V8 = ["--single-threaded-gc", ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [])];
-/** For tests that start no programs: what is young is looked through less often. Other workers must stay small. */
+/** A larger young generation means fewer collections. Workers that start programs must stay small, and do not get it. */
 const ROOMY = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
 
-/** Node itself loads the tests, and reads TypeScript as test/support/loader has it: Vite's way of doing it took a fifth of what they compute. */
+/** Node loads the tests through test/support/loader, which saves the fifth of their CPU time that Vite's module runner takes. */
 const NATIVE = {
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: [...V8, ...importing("test/support/loader/register.mjs")],
@@ -60,91 +60,33 @@ function importing(...files: string[]): string[] {
   return files.flatMap((file) => ["--import", new URL(file, import.meta.url).href]);
 }
 
-// Each project is the directory of the same name in test/.
+/** A suite runs the tests in the directory of its name. Suites with different numbers of workers need different groups. */
+function suite(name: string, maxWorkers: number, options: object) {
+  const defaults = { setupFiles: SEED, testTimeout: 300_000, isolate: false, sequence: { groupOrder: maxWorkers } };
+  return {
+    // GitHub's packages come without the sources that their source maps name, which Vite would warn about.
+    logLevel: "error" as const,
+    test: { ...NATIVE, ...defaults, name, maxWorkers, include: [`test/${name}/**/*.test.ts`], ...options },
+  };
+}
+
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
     projects: [
-      {
-        test: {
-          ...NATIVE,
-          name: "unit",
-          execArgv: [...ROOMY, ...NATIVE.execArgv],
-          setupFiles: SEED,
-          include: ["test/unit/**/*.test.ts"],
-          // Some are interrupted at every boundary, or have ten thousand nodes.
-          testTimeout: 300_000,
-          hookTimeout: 60_000,
-          // Nothing here changes what a second file would see, and loading zod and yaml anew for each costs most of the time.
-          isolate: false,
-          maxWorkers: 2,
-        },
-      },
-      {
-        test: {
-          ...NATIVE,
-          name: "invariants",
-          include: ["test/invariants/**/*.test.ts"],
-          execArgv: [...ROOMY, ...NATIVE.execArgv, ...importing("test/invariants/laws/remembering/register.mjs")],
-          setupFiles: [...SEED, "test/invariants/stories/with-notes.ts"],
-          testTimeout: 3_600_000,
-          // What is compiled for one file serves the next.
-          isolate: false,
-          maxWorkers: 1,
-        },
-      },
-      {
-        // GitHub's packages come without the sources that their source maps name.
-        logLevel: "error",
-        test: {
-          ...NATIVE,
-          name: "integration",
-          setupFiles: SEED,
-          include: ["test/integration/**/*.test.ts"],
-          testTimeout: 300_000,
-          isolate: false,
-          // Vitest's own choice is one fewer than there are cores.
-          maxWorkers: 2,
-        },
-      },
-      {
-        test: {
-          ...NATIVE,
-          name: "browser",
-          setupFiles: [CPU],
-          include: ["test/browser/**/*.test.ts"],
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-        },
-      },
-      {
-        test: {
-          ...NATIVE,
-          name: "slow",
-          setupFiles: SEED,
-          include: ["test/slow/**/*.test.ts"],
-          testTimeout: 600_000,
-          // A first run downloads packages and builds node images.
-          hookTimeout: 1_200_000,
-          isolate: false,
-          maxWorkers: 3,
-        },
-      },
-      // No part of `npm test`: `npm run bench`.
+      suite("unit", 2, { execArgv: [...ROOMY, ...NATIVE.execArgv], hookTimeout: 60_000 }),
+      suite("integration", 3, { hookTimeout: 120_000 }),
+      suite("invariants", 1, {
+        execArgv: [...ROOMY, ...NATIVE.execArgv, ...importing("test/invariants/laws/remembering/register.mjs")],
+        setupFiles: [...SEED, "test/invariants/stories/with-notes.ts"],
+        testTimeout: 3_600_000,
+      }),
+      suite("browser", 1, { setupFiles: [CPU], testTimeout: 60_000, hookTimeout: 60_000, isolate: true }),
+      // Each file has its own nodes, network and cgroup, and waits more than it computes.
+      suite("fleet", 4, { setupFiles: [CPU], hookTimeout: 300_000 }),
+      // A first run downloads packages and builds node images.
+      suite("slow", 3, { testTimeout: 600_000, hookTimeout: 1_200_000 }),
       { test: { ...NATIVE, name: "bench", include: ["test/bench/**/*.bench.ts"], maxWorkers: 1 } },
-      {
-        test: {
-          ...NATIVE,
-          name: "fleet",
-          setupFiles: [CPU],
-          include: ["test/fleet/**/*.test.ts"],
-          testTimeout: 300_000,
-          hookTimeout: 300_000,
-          isolate: false,
-          // Each file has a fleet, a network and a cgroup of its own, and waits more than it computes.
-          maxWorkers: 4,
-        },
-      },
     ],
   },
 });

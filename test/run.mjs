@@ -1,7 +1,8 @@
-// `npm test`: everything this machine can carry. Every stage runs, whatever failed before it. The summary names the CPU time
-// of each stage and the most expensive files, so that waiting shows; the last line is the sum.
-// `npm test -- unit` runs only the stages named (build, guards, invariants, unit, integration, browser, fleet).
-// The stage `slow` runs only when it is named: `npm run test:slow`.
+// Runs the stages that are named on the command line, and prints a summary with the CPU time of each.
+//   npm test                 build, guards, unit, integration
+//   npm run test:slow        build, invariants, browser, fleet, slow
+//   npm test -- guards unit  only these
+// Every stage runs even if an earlier one failed. With ROLLCALL_TEST_STRICT=1, a test that was skipped or could not run is a failure.
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,10 +10,17 @@ import { join, relative } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 
 process.chdir(new URL("..", import.meta.url).pathname);
-const inCi = process.env.CI === "true";
+const isStrict = process.env.ROLLCALL_TEST_STRICT === "1";
 /** The compiler that is ten times as fast; the other one is there for its programming interface. */
 const TSC = "node_modules/typescript-native/bin/tsc";
-const wanted = process.argv.slice(2);
+const QUICK = ["build", "guards", "unit", "integration"];
+const STAGES = [...QUICK, "invariants", "browser", "fleet", "slow"];
+const wanted = process.argv.length > 2 ? process.argv.slice(2) : QUICK;
+const unknown = wanted.find((name) => !STAGES.includes(name));
+if (unknown !== undefined) {
+  console.error(`there is no stage ${unknown}; the stages are ${STAGES.join(", ")}`);
+  process.exit(64);
+}
 const reports = mkdtempSync(join(tmpdir(), "rollcall-test-"));
 const minutes = 60_000;
 
@@ -34,22 +42,21 @@ await stage("build", () =>
 );
 // Else test/support/workflows/built-action.ts builds it.
 if (existsSync(action)) process.env.ROLLCALL_TEST_ACTION = action;
-const obstacle = await fleetObstacle();
-// What waits runs beside what computes, so that neither core is idle; the real fleet, which takes longest, begins as soon as it can.
-const checks = stage("guards", guards);
-const image = stage("fleet", () => obstacle ?? guard("fleet image", "bash", ["test/fleet/fleet.sh", "image"]));
+const obstacle = wanted.includes("fleet") || wanted.includes("slow") ? await fleetObstacle() : null;
+// Stages that mostly wait run beside stages that mostly compute, so that no core is idle.
 await Promise.all([
-  inTurn("invariants"),
-  inTurn("unit", "integration").then(() => stage("browser", browser)),
-  Promise.all([image, checks]).then(() => stage("fleet", realFleet)),
+  stage("guards", guards).then(() => inTurn("unit", "invariants")),
+  inTurn("integration"),
+  stage("browser", browser),
+  stage("fleet", realFleet),
 ]);
-if (wanted.includes("slow")) await slowSuites();
+await stage("slow", slowSuites);
 rmSync(reports, { recursive: true });
 summarise();
 
 /** @param {string} name @param {() => Promise<unknown>} run */
 async function stage(name, run) {
-  if (wanted.length === 0 || wanted.includes(name)) await run();
+  if (wanted.includes(name)) await run();
 }
 
 /** @param {string[]} projects */
@@ -123,7 +130,7 @@ function count(report, code, costs) {
   const skipped = numPendingTests + numTodoTests;
   if (passed + failed.length === 0) return nothing;
   // What vitest holds against the run beyond its tests (an unhandled error), and in CI a test left out, fail it too.
-  const unsaid = failed.length === 0 && (code !== 0 || (inCi && skipped > 0)) ? 1 : 0;
+  const unsaid = failed.length === 0 && (code !== 0 || (isStrict && skipped > 0)) ? 1 : 0;
   return { passed, failed: failed.length + unsaid, skipped };
 }
 
@@ -137,7 +144,10 @@ function failedTests({ name, status, assertionResults }) {
 }
 
 async function realFleet() {
-  if (obstacle === null) return vitest("fleet", { timeout: 60 * minutes });
+  if (obstacle === null) {
+    await guard("fleet image", "bash", ["test/fleet/fleet.sh", "image"]);
+    return vitest("fleet", { timeout: 60 * minutes });
+  }
   notRun("fleet", `the real fleet (test/fleet: shell, systemd, dpkg, sshd on real nodes) ${obstacle}`);
 }
 
@@ -163,7 +173,7 @@ async function browser() {
 /** Said at the end; in CI it is a failure. */
 function notRun(name, what) {
   missing.push(`${what}; CI runs it`);
-  if (inCi) record({ name, begun: performance.now(), cpu: 0, passed: 0, failed: 1, skipped: 0 });
+  if (isStrict) record({ name, begun: performance.now(), cpu: 0, passed: 0, failed: 1, skipped: 0 });
 }
 
 /** Why this machine cannot boot the real fleet; null when it can. */
@@ -202,7 +212,7 @@ function summarise() {
   for (const what of missing) console.log(`\n!!! NOT RUN: ${what}`);
   const [passed, failed, skipped] = [sum("passed"), sum("failed"), sum("skipped")];
   console.log(`\n${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);
-  process.exitCode = failed > 0 || (passed === 0 && wanted.length === 0) ? 1 : 0;
+  process.exitCode = failed > 0 || (passed === 0 && wanted === QUICK) ? 1 : 0;
 }
 
 function times({ seconds, cpu }) {

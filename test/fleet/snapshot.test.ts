@@ -67,9 +67,9 @@ test("does not look at what lives in memory or in logs", async () => {
   expect(await changesOf("touch /run/x /dev/shm/x /var/log/x; logger hello")).toEqual([]);
 });
 
-test("is quick after a package was installed", async () => {
+test("reads what a package installed, and not the files of the image", async () => {
   await node.exec("apt-get -yq install demo-tool demo-conf");
-  const begin = performance.now();
-  expect((await snapshot(node)).has("/etc/demo-conf.conf")).toBe(true);
-  expect(performance.now() - begin).toBeLessThan(1000);
+  const taken = await snapshot(node);
+  expect(taken.has("/etc/demo-conf.conf")).toBe(true);
+  expect(taken.has("/usr/bin/dpkg")).toBe(false);
 });

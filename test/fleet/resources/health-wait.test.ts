@@ -38,38 +38,43 @@ resources:
 `;
 }
 
-async function applied(name: string, role: string): Promise<{ outcome: string; message: string; tookMs: number }> {
+async function applied(name: string, role: string): Promise<{ outcome: string; message: string }> {
   const host = "role: host\nversion: 1\ndescription: Nothing.\nresources: []\n";
-  const begin = performance.now();
   const { outcomes } = await applyFleet(fleetWorks([node], { host, [name]: role }), transport);
   const { outcome = "", message = "" } = outcomes[0] ?? {};
-  return { outcome, message, tookMs: performance.now() - begin };
+  return { outcome, message };
+}
+
+/** An apply that waits this long makes its test time out. */
+function withEndlessWait(role: string): string {
+  expect(role).toContain(`${WAIT_MS}ms`);
+  return role.replace(`${WAIT_MS}ms`, "9m");
 }
 
 describe("a started service", () => {
-  const lasting = ["ExecStart=/bin/sleep infinity", "ExecReload=/bin/true"];
+  const lasting = ["ExecStart=/bin/sh -c 'sleep 2; touch /run/lasted; exec sleep infinity'", "ExecReload=/bin/true"];
 
   test("is read after the health wait", async () => {
-    const { outcome, message, tookMs } = await applied("lasts", roleOf("lasts", lasting));
+    const { outcome, message } = await applied("lasts", roleOf("lasts", lasting));
     expect({ outcome, message }).toEqual({ outcome: "converged", message: "" });
-    expect(tookMs).toBeGreaterThan(WAIT_MS);
+    expect((await node.exec("test -e /run/lasted")).code).toBe(0);
   });
 
   test("is not waited for when it is reloaded, or not touched", async () => {
-    const role = roleOf("lasts", lasting, ', reload_on: ["file:/etc/lasts.conf"]').replace('"one"', '"two"');
+    const role = withEndlessWait(roleOf("lasts", lasting, ', reload_on: ["file:/etc/lasts.conf"]')).replace(
+      '"one"',
+      '"two"',
+    );
     const reloaded = await applied("lasts", role);
     expect(reloaded.outcome).toBe("converged");
-    expect(reloaded.tookMs).toBeLessThan(WAIT_MS);
     const other = `${role}  - { type: file, path: /etc/lasts.other, content: x }\n`;
     const untouched = await applied("lasts", other);
     expect(untouched.outcome).toBe("converged");
-    expect(untouched.tookMs).toBeLessThan(WAIT_MS);
   });
 
   test("that ends its work at once is not waited for", async () => {
-    const { outcome, tookMs } = await applied("once", roleOf("once", ["Type=oneshot", "ExecStart=/bin/true"]));
+    const { outcome } = await applied("once", withEndlessWait(roleOf("once", ["Type=oneshot", "ExecStart=/bin/true"])));
     expect(outcome).toBe("converged");
-    expect(tookMs).toBeLessThan(WAIT_MS);
   });
 
   const dying = (words: string, seconds: number): string =>

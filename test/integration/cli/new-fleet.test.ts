@@ -89,20 +89,14 @@ it("asks git once, however many files and commits there are: a run with nothing 
       .sort();
   };
   expect(rollcall("idle", "reconcile").status).toBe(0);
-  for (const verb of ["reconcile", "board"]) expect(asked(verb)).toEqual(["cat-file", "config", "ls-files"]);
-  // Files that were checked before are not read again: git tells which have changed since.
-  const sinceThen = ["diff-index", "ls-files"];
-  expect(asked("plan")).toEqual(["cat-file", "config", ...sinceThen]);
+  for (const verb of ["reconcile", "board", "plan"]) expect(asked(verb)).toEqual(["cat-file", "config", "ls-files"]);
   git("init", "--quiet", "--bare", "../idle.git");
   git("remote", "add", "origin", "../idle.git");
   git("push", "--quiet", "origin", "main", "observed", "observed-lock");
   git("fetch", "--quiet");
-  for (const [verb, more] of [
-    ["reconcile", ["ls-files"]],
-    ["board", sinceThen],
-  ] as const) {
+  for (const verb of ["reconcile", "board"]) {
     rollcall("idle", verb);
-    expect(asked(verb)).toEqual(["cat-file", "config", "ls-remote", "ls-remote", ...more].sort());
+    expect(asked(verb)).toEqual(["cat-file", "config", "ls-files", "ls-remote", "ls-remote"]);
   }
 });
 

@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { NodeAuthority } from "../../../src/model/node/node-facts.ts";
 import type { OwnedResource } from "../../../src/model/node/owned-resource.ts";
+import { tryChange, tryObserve } from "../../support/shell/change-trial.ts";
 import { inDirectory, SHELLS } from "../../support/shell/real-shells.ts";
-import { tryChange, tryObserve } from "./change/change-trial.ts";
 
 const since = "2026-12-01T10:00:00Z";
 const ours: NodeAuthority = { fleet: "a".repeat(32), since, home: "acme/fleet" };

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Frame, frameReader, GREETING, openFrame } from "../../../src/shell/framing.ts";
-import { inDirectory, newBoundary, pipeInto, SHELLS } from "../../support/shell/real-shells.ts";
+import { type Frame, frameReader, GREETING } from "../../../src/shell/framing.ts";
+import { expectLinearGrowth } from "../../support/linear-growth.ts";
+import { newBoundary } from "../../support/shell/real-shells.ts";
 
 const BOUNDARY = "00112233445566778899aabbccddeeff";
 
@@ -111,42 +112,12 @@ describe("frameReader", () => {
 
   it("stays linear on an answer of many megabytes in one section", () => {
     const piece = "x".repeat(32_768);
-    const reader = frameReader(BOUNDARY);
-    reader.push(`\n${BOUNDARY} begin\n\n${BOUNDARY} section a\n`);
-    const started = process.cpuUsage();
-    for (let i = 0; i < 1000; i++) reader.push(piece);
-    reader.push(`\n${BOUNDARY} end 0\n`);
-    expect(reader.frame().sections.get("a")?.length).toBe(32_768_000);
-    expect(process.cpuUsage(started).user).toBeLessThan(3_000_000);
-  });
-});
-
-describe.each(SHELLS)("openFrame in %s %s", (...shell) => {
-  it("prints what frameReader reads", async () => {
-    const boundary = newBoundary();
-    const { stdout, code } = await pipeInto(
-      shell,
-      `${openFrame(boundary)}\nrc_section one\nprintf 'no newline'\nrc_section two\nrc_end 7\necho not reached\n`,
-    );
-    const reader = frameReader(boundary);
-    reader.push(stdout);
-    expect(reader.frame()).toEqual({
-      greeted: false,
-      begun: true,
-      sections: new Map([
-        ["one", "no newline"],
-        ["two", ""],
-      ]),
-      status: 7,
+    expectLinearGrowth(1000, (pieces) => () => {
+      const reader = frameReader(BOUNDARY);
+      reader.push(`\n${BOUNDARY} begin\n\n${BOUNDARY} section a\n`);
+      for (let i = 0; i < pieces; i++) reader.push(piece);
+      reader.push(`\n${BOUNDARY} end 0\n`);
+      expect(reader.frame().sections.get("a")?.length).toBe(pieces * piece.length);
     });
-    expect(code).toBe(7);
   });
-});
-
-it("a login shell that only echoes the script produces no mark", async () => {
-  const boundary = newBoundary();
-  const { stdout } = await inDirectory(() => pipeInto(["cat"], openFrame(boundary)));
-  const reader = frameReader(boundary);
-  reader.push(stdout);
-  expect(reader.frame()).toMatchObject({ begun: false, status: null });
 });

@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { pendingFile, pendingLine } from "../../../src/shell/pending-record.ts";
 import { parseIdentity, renderIdentity } from "../../../src/shell/queries/identity.ts";
+import { tryObserve } from "../../support/shell/change-trial.ts";
 import { answerOf, inDirectory, SHELLS } from "../../support/shell/real-shells.ts";
-import { tryObserve } from "./change/change-trial.ts";
 
 const MACHINE_ID = "/etc/machine-id";
 

@@ -17,6 +17,7 @@ import { type AnalysedStep, judgeStep } from "../../../src/shell-analysis/proof.
 import { referencesOf } from "../../../src/shell-analysis/step-references.ts";
 import { renderTemplate } from "../../../src/templates/render-template.ts";
 import { FLEET, node, role, textFiles } from "../../support/desired/text-files.ts";
+import { expectLinearGrowth } from "../../support/linear-growth.ts";
 import { observedFiles } from "../../support/plan/recorded.ts";
 
 const NOTHING = observedFiles({});
@@ -88,31 +89,25 @@ const PIECES = [
 ];
 
 it.each(["/srv/NUMBER", "/srv/same"])("250 KB of alike resources are read in linear time: %s", (path) => {
-  const read = (count: number): number => {
+  expectLinearGrowth(5000, (length) => {
     const lines = Array.from(
-      { length: count },
+      { length },
       (_, index) => `  - { type: file, path: ${path.replace("NUMBER", String(index))}, content: x }\n`,
     );
-    const began = process.cpuUsage();
-    READERS["a role"]?.(role("host", "", `\n${lines.join("")}`));
-    return process.cpuUsage(began).user;
-  };
-  read(500);
-  const tenth = read(500);
-  // Ten times as many may cost thirty times as much on a busy machine, never a hundred times.
-  expect(read(5000)).toBeLessThan(30 * Math.max(tenth, 20_000));
+    return () => READERS["a role"]?.(role("host", "", `\n${lines.join("")}`));
+  });
 });
 
 /** Longer at night (CONTRIBUTING.md), when the texts are new ones. */
 const milliseconds = process.env.ROLLCALL_PROPERTY_RUNS === undefined ? 100 : 3000;
 const FOR_A_WHILE = { numRuns: 100_000, interruptAfterTimeLimit: milliseconds, markInterruptAsFailure: false };
 
-describe("a long row of anything is read in less than a second", () => {
+describe("a long row of anything is read in linear time", () => {
   const readInTime = (read: (text: string) => unknown, before: string, piece: string, after: string): void => {
-    const text = before + piece.repeat(Math.ceil(50_000 / piece.length)) + after;
-    const began = process.cpuUsage();
-    read(text);
-    expect(process.cpuUsage(began).user).toBeLessThan(1_000_000);
+    expectLinearGrowth(50_000, (length) => {
+      const text = before + piece.repeat(Math.ceil(length / piece.length)) + after;
+      return () => read(text);
+    });
   };
 
   // What once took minutes.

@@ -1,5 +1,5 @@
 import type { Connection, ServerChannel } from "ssh2";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { NODE_TRANSPORTS } from "../../../../src/model/node/node.ts";
 import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
 import type { Transport } from "../../../../src/ports/transport.ts";
@@ -254,9 +254,13 @@ describe.each(NODE_TRANSPORTS)("over %s", (way) => {
     it("is closed by close, however many stand", async () => {
       const servers = await Promise.all(Array.from({ length: 3 }, () => bench.serve()));
       await Promise.all(servers.map(({ port }) => transport.observe(bench.target(port), NO_QUERIES)));
-      const started = performance.now();
-      await transport.close();
-      expect(performance.now() - started).toBeLessThan(900);
+      // With timers stopped, `close` returns only if the connections end by themselves and not by its time limit.
+      vi.useFakeTimers({ toFake: ["setTimeout"] });
+      try {
+        await expect(transport.close()).resolves.toBeUndefined();
+      } finally {
+        vi.useRealTimers();
+      }
     });
   });
 });

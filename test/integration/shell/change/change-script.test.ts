@@ -4,8 +4,8 @@ import type { StepResult } from "../../../../src/model/node/node-facts.ts";
 import { parseVerdict } from "../../../../src/shell/change-script.ts";
 import { frameReader } from "../../../../src/shell/framing.ts";
 import { wholeScript } from "../../../../src/shell/script.ts";
+import { changeBody, commandStep, tryChange, tryObserve } from "../../../support/shell/change-trial.ts";
 import { answerOf, inDirectory, newBoundary, pipeInto, SHELLS } from "../../../support/shell/real-shells.ts";
-import { changeBody, commandStep, tryChange, tryObserve } from "./change-trial.ts";
 
 const FIRST = { runId: "run-1", epoch: 1, seen: null };
 
@@ -102,14 +102,13 @@ describe.each(SHELLS)("a change in %s %s", (...shell) => {
       const steps = [
         commandStep('cat; read -r x; test -z "$x"'),
         commandStep(`ls -l /proc/self/fd | grep -c ' [3-9] -> ' >${directory}/fds || true`),
-        commandStep(`sleep 30 & echo $! >${directory}/daemon`),
+        commandStep(`sleep 600 & echo $! >${directory}/daemon`),
       ];
-      const started = performance.now();
       const result = await tryChange(shell, `${directory}/state`, { ...FIRST, steps });
       const daemon = Number(readFileSync(`${directory}/daemon`, "utf8"));
       try {
         expect(stepsOf(result).map(({ state }) => state)).toEqual(["done", "done", "done"]);
-        expect(performance.now() - started).toBeLessThan(15_000);
+        expect(process.kill(daemon, 0), "the daemon outlives its step").toBe(true);
         // `ls` itself has the folder open.
         expect(readFileSync(`${directory}/fds`, "utf8").trim()).toBe("1");
         expect((await tryObserve(shell, `${directory}/state`)).busy).toBe(false);

@@ -5,8 +5,8 @@ import { readFile, writeFile } from "node:fs/promises";
 import { describe, expect, it } from "vitest";
 import { parseVerdict } from "../../../../src/shell/change-script.ts";
 import { wholeScript } from "../../../../src/shell/script.ts";
+import { changeBody, commandStep, type Trial, tryChange, tryObserve } from "../../../support/shell/change-trial.ts";
 import { answerOf, inDirectory, newBoundary, SHELLS } from "../../../support/shell/real-shells.ts";
-import { changeBody, commandStep, type Trial, tryChange, tryObserve } from "./change-trial.ts";
 
 /** A run whose step `held` tells that it has begun and goes on when it is let: two named pipes, so that nobody polls. */
 function heldRun(

@@ -2,8 +2,8 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { OwnedResource } from "../../../../src/model/node/owned-resource.ts";
 import { ownedLine, parseOwned } from "../../../../src/shell/owned-record.ts";
+import { commandStep, tryChange, tryObserve } from "../../../support/shell/change-trial.ts";
 import { inDirectory, SHELLS } from "../../../support/shell/real-shells.ts";
-import { commandStep, tryChange, tryObserve } from "./change-trial.ts";
 
 const file = (path: string, role = "web"): OwnedResource => ({
   role,

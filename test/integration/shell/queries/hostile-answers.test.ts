@@ -1,9 +1,10 @@
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, it } from "vitest";
 import { NO_QUERIES, type NodeQueries } from "../../../../src/model/node/node-query.ts";
 import { parseVerdict } from "../../../../src/shell/change-script.ts";
 import { frameReader } from "../../../../src/shell/framing.ts";
 import { factsFrom } from "../../../../src/shell/requests.ts";
+import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 const BOUNDARY = "0123456789abcdef0123456789abcdef";
 const MEGABYTES = 2 * 1024 * 1024;
@@ -84,42 +85,43 @@ const LINES: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** All that this controller makes of an answer; the processor time it takes, milliseconds. */
-function read(answer: string, piece = 32_768): number {
-  const began = process.cpuUsage();
-  const reader = frameReader(BOUNDARY);
-  for (let at = 0; at < answer.length; at += piece) reader.push(answer.slice(at, at + piece));
-  const { sections } = reader.frame();
-  parseVerdict(sections);
-  factsFrom(sections, QUERIES);
-  return process.cpuUsage(began).user / 1000;
+/** Parses an answer as the controller does, in pieces of the given length. */
+function reading(answer: string, piece = 32_768): () => void {
+  return () => {
+    const reader = frameReader(BOUNDARY);
+    for (let at = 0; at < answer.length; at += piece) reader.push(answer.slice(at, at + piece));
+    const { sections } = reader.frame();
+    parseVerdict(sections);
+    factsFrom(sections, QUERIES);
+  };
 }
 
 const mark = (words: string): string => `\n${BOUNDARY} ${words}\n`;
 
-function repeated(text: string, bytes = MEGABYTES): string {
+function repeated(text: string, bytes: number): string {
   return text.repeat(Math.ceil(bytes / Math.max(1, text.length)));
 }
 
-describe("2 MB from a hostile node are read in less than a second", () => {
+describe("2 MB from a hostile node are parsed in linear time", () => {
   for (const [section, lines] of Object.entries(LINES)) {
     it(`alike lines in ${section}`, () => {
       const verdict = section === "outcome" ? `${mark("section verdict")}ran` : "";
       for (const end of ["\n", ""]) {
-        const alike = lines.map((line) => `${line}\n${repeated(line + end, MEGABYTES / lines.length)}\n`);
-        const answer = `${mark("begin")}${mark(`section ${section}`)}${alike.join("")}${verdict}${mark("end 0")}`;
-        expect(read(answer)).toBeLessThan(1000);
+        expectLinearGrowth(MEGABYTES, (bytes) => {
+          const alike = lines.map((line) => `${line}\n${repeated(line + end, bytes / lines.length)}\n`);
+          return reading(`${mark("begin")}${mark(`section ${section}`)}${alike.join("")}${verdict}${mark("end 0")}`);
+        });
       }
     });
   }
 
   it("marks, whole and broken", () => {
     const begun = mark("begin");
-    const names = Array.from({ length: 40_000 }, (_, index) => mark(`section s${index}`));
-    expect(read(begun + repeated(mark("section paths")))).toBeLessThan(1000);
-    expect(read(begun + repeated(mark("step 1")))).toBeLessThan(1000);
-    expect(read(`${begun}\n${BOUNDARY} section ${"x".repeat(MEGABYTES)}`, 100)).toBeLessThan(1000);
-    expect(read(begun + names.join(""))).toBeLessThan(1000);
+    const names = (length: number) => Array.from({ length }, (_, index) => mark(`section s${index}`)).join("");
+    expectLinearGrowth(MEGABYTES, (bytes) => reading(begun + repeated(mark("section paths"), bytes)));
+    expectLinearGrowth(MEGABYTES, (bytes) => reading(begun + repeated(mark("step 1"), bytes)));
+    expectLinearGrowth(MEGABYTES, (bytes) => reading(`${begun}\n${BOUNDARY} section ${"x".repeat(bytes)}`, 100));
+    expectLinearGrowth(40_000, (count) => reading(begun + names(count)));
   });
 });
 

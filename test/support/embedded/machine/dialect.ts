@@ -51,12 +51,16 @@ const WITHIN = /^ *timeout -k 2 20 sh -c (?=')/gm;
 /** just-bash's own prints octal digits whatever it is told. */
 const IN_HEX = /\bod -An -v -tx1 -N20\b/g;
 
+/** just-bash cannot run the awk program that finds manual edits, so embedded nodes save no copies. */
+const SAVE_COPIES = /^if rc_save_overwritten && /gm;
+
 /** The script as just-bash can run it; all other lines are untouched. */
 export function adaptScript(script: string): string {
   return MEANINGLESS.reduce((text, line) => text.replace(line, ":"), script)
     .replace(ON_FIVE, (_all, line: string, _end, text: string) => `rc_my_reader=${quote(given(line) + text)}\n${line}`)
     .replace(CASE, adaptCase)
     .replace(FOR_PARAMETERS, 'for $1 in "$@"; do')
+    .replace(SAVE_COPIES, "if ")
     .replace(WITHIN, "eval ")
     .replace(IN_HEX, "hex-bytes")
     .replace(FROM_FILE, "sha256sum -- $1")

@@ -29,8 +29,9 @@ const STEPS = [
 ];
 
 describe("a thousand nodes in memory", () => {
-  it("are read, changed, read and changed again in a moment, each in one round trip a phase", async () => {
-    const fleet = new Map(Array.from({ length: NODES }, (_, index) => [`node-${index}`, node(`node-${index}`)]));
+  /** Returns the CPU time of checking and changing every node twice. */
+  async function applyTwice(count: number): Promise<number> {
+    const fleet = new Map(Array.from({ length: count }, (_, index) => [`node-${index}`, node(`node-${index}`)]));
     const transport = new MemoryTransport(fleet);
     const before = process.cpuUsage();
     let done = 0;
@@ -47,10 +48,14 @@ describe("a thousand nodes in memory", () => {
         if (result.kind === "changed") done += result.steps.filter((one) => one.state === "done").length;
       }
     }
-    const { user, system } = process.cpuUsage(before);
-    expect(done).toBe(NODES * 2 * STEPS.length);
+    const { user } = process.cpuUsage(before);
+    expect(done).toBe(count * 2 * STEPS.length);
     expect(transport.calls("node-77")).toEqual({ observe: 2, change: 2, confirm: 0 });
-    // Against a slip into quadratic time. What else the machine is busy with does not count.
-    expect((user + system) / 1e6).toBeLessThan(2);
+    return user;
+  }
+
+  it("are checked and changed in linear time, with one round trip for each phase", async () => {
+    const tenth = await applyTwice(NODES / 10);
+    expect((await applyTwice(NODES)) / Math.max(tenth, 50_000)).toBeLessThan(40);
   });
 });

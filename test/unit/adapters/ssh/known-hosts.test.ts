@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { identityOf, parseKnownHosts, verifyHostKey } from "../../../../src/adapters/ssh/known-hosts.ts";
 import { fingerprint, type PublicKey, publicKey } from "../../../../src/kit/ssh/public-key.ts";
+import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 // Public keys made for this test.
 const A = key("ssh-ed25519", "AAAAC3NzaC1lZDI1NTE5AAAAIDJVuyQ5VxJbz0HAjoXZmDlmuPpVrqODmYpkOS8Q2Vog");
@@ -128,11 +129,13 @@ describe("known_hosts", () => {
     expect(keysOf(line(`${"*a".repeat(2000)}b`, A), "a".repeat(4000))).toEqual([]);
   });
 
-  it("finds each of ten thousand hosts at once", () => {
-    const hosts = parseKnownHosts(Array.from({ length: 10_000 }, (_, index) => line(`node-${index}`, A)).join(""));
-    const started = performance.now();
-    const found = Array.from({ length: 10_000 }, (_, index) => identityOf(hosts, `node-${index}`, 22).keys.length);
-    expect(performance.now() - started).toBeLessThan(2000);
-    expect(new Set(found)).toEqual(new Set([1]));
+  it("finds each of ten thousand hosts in constant time", () => {
+    expectLinearGrowth(10_000, (length) => {
+      const hosts = parseKnownHosts(Array.from({ length }, (_, index) => line(`node-${index}`, A)).join(""));
+      return () => {
+        const found = Array.from({ length }, (_, index) => identityOf(hosts, `node-${index}`, 22).keys.length);
+        expect(new Set(found)).toEqual(new Set([1]));
+      };
+    });
   });
 });

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { formatEnvironmentFile } from "../../../../src/kit/environment-file/environment-file-format.ts";
 import { redactor } from "../../../../src/kit/masking/redact.ts";
 import { quote } from "../../../../src/shell/text.ts";
+import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 const redact = (text: string, secrets: readonly string[]) => redactor(secrets)(text);
 
@@ -170,11 +171,11 @@ describe("redact", () => {
   });
 
   it("takes time linear in the text", () => {
-    const began = process.cpuUsage();
     const mask = redactor(Array.from({ length: 40 }, (_, index) => `${"a".repeat(500)}${index}`));
-    expect(mask(`${"a".repeat(1_000_000)}7`).length).toBeLessThan(1_000_000);
-    expect(mask("%".repeat(500_000)).length).toBe(500_000);
-    expect(mask("\\".repeat(500_000)).length).toBe(500_000);
-    expect(process.cpuUsage(began).user).toBeLessThan(5_000_000);
+    expectLinearGrowth(500_000, (length) => () => {
+      expect(mask(`${"a".repeat(2 * length)}7`).length).toBeLessThan(2 * length);
+      expect(mask("%".repeat(length)).length).toBe(length);
+      expect(mask("\\".repeat(length)).length).toBe(length);
+    });
   });
 });

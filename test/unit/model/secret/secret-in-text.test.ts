@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { secretInText } from "../../../../src/model/secret/secret-in-text.ts";
+import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 describe("a line that looks like a secret", () => {
   it.each([
@@ -36,15 +37,7 @@ describe("a line that looks like a secret", () => {
   ])("is not: %s", (line) => expect(secretInText(line)).toBeNull());
 
   it("is looked for in time that grows with the text, whatever a node wrote", () => {
-    const nasty = [
-      " ".repeat(262_144),
-      "a=".repeat(131_072),
-      ":".repeat(262_144),
-      `${"$6$".repeat(80_000)}`,
-      "eyJ".repeat(87_000),
-    ];
-    const begin = performance.now();
-    for (const text of nasty) secretInText(text);
-    expect(performance.now() - begin).toBeLessThan(5_000);
+    for (const piece of [" ", "a=", ":", "$6$", "eyJ"])
+      expectLinearGrowth(262_144, (length) => () => secretInText(piece.repeat(length / piece.length)));
   });
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { compareContents } from "../../../../src/plan/drift/content-comparison.ts";
 import { PLAIN } from "../../../../src/render/text/colour.ts";
 import { contentLines } from "../../../../src/render/text/content-diff.ts";
+import { expectLinearGrowth } from "../../../support/linear-growth.ts";
 
 type Side = string | Uint8Array | null;
 const bytes = (side: Side) => (typeof side === "string" ? new TextEncoder().encode(side) : side);
@@ -52,12 +53,11 @@ describe("the content of a file", () => {
   ])("is not shown when it is %s", (_what, before, after, line) => expect(shown(before, after)).toEqual([line]));
 
   it("is counted, not shown, when more differs than anybody reads, and quickly so", () => {
-    const begin = performance.now();
     expect(shown(numbered(20_000, "old"), numbered(10_000, "new"))).toEqual([
       "│ too many differences to show, 20000 lines → 10000 lines",
     ]);
     expect(shown("\n".repeat(262_144), null)).toEqual(["│ too many differences to show, 262144 lines → 0 lines"]);
-    expect(performance.now() - begin).toBeLessThan(15_000);
+    expectLinearGrowth(20_000, (lines) => () => shown(numbered(lines, "old"), numbered(lines / 2, "new")));
   });
 
   it("is cut for the terminal, and whole in the document", () => {

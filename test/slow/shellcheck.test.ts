@@ -1,11 +1,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
-import { DEFINITION_FUNCTIONS } from "../../../src/shell/functions/container-definition.ts";
-import { renderConfirm } from "../../../src/shell/undo/guard-script.ts";
-import { undoScript } from "../../../src/shell/undo/undo-script.ts";
-import { SESSION_SCRIPT } from "../../../src/units/agents/session-script.ts";
-import { changeBody, commandStep } from "./change/change-trial.ts";
+import { DEFINITION_FUNCTIONS } from "../../src/shell/functions/container-definition.ts";
+import { renderConfirm } from "../../src/shell/undo/guard-script.ts";
+import { undoScript } from "../../src/shell/undo/undo-script.ts";
+import { SESSION_SCRIPT } from "../../src/units/agents/session-script.ts";
+import { changeBody, commandStep } from "../support/shell/change-trial.ts";
 
 /** The files are fragments of one script, so their variables are set and used elsewhere. */
 const ACROSS_FILES = "SC2034,SC2154";

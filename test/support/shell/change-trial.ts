@@ -1,11 +1,11 @@
-import type { NodeAuthority, NodeFence, RunRecord } from "../../../../src/model/node/node-facts.ts";
-import type { Step, UnitRollback } from "../../../../src/model/node/node-operation.ts";
-import { NO_QUERIES } from "../../../../src/model/node/node-query.ts";
-import type { OwnedChange } from "../../../../src/model/node/owned-resource.ts";
-import { type ChangeVerdict, parseVerdict, renderChange } from "../../../../src/shell/change-script.ts";
-import { STEP_FUNCTIONS } from "../../../../src/shell/functions/steps.ts";
-import { type IdentityFacts, parseIdentity, renderIdentity } from "../../../../src/shell/queries/identity.ts";
-import { type Answer, answerOf } from "../../../support/shell/real-shells.ts";
+import type { NodeAuthority, NodeFence, RunRecord } from "../../../src/model/node/node-facts.ts";
+import type { Step, UnitRollback } from "../../../src/model/node/node-operation.ts";
+import { NO_QUERIES } from "../../../src/model/node/node-query.ts";
+import type { OwnedChange } from "../../../src/model/node/owned-resource.ts";
+import { type ChangeVerdict, parseVerdict, renderChange } from "../../../src/shell/change-script.ts";
+import { STEP_FUNCTIONS } from "../../../src/shell/functions/steps.ts";
+import { type IdentityFacts, parseIdentity, renderIdentity } from "../../../src/shell/queries/identity.ts";
+import { type Answer, answerOf } from "./real-shells.ts";
 
 export interface Trial {
   readonly runId: string;
