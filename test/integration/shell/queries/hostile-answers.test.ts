@@ -132,7 +132,7 @@ it("any mixture of lines is read without an exception", () => {
   fc.assert(
     fc.property(fc.array(body, { maxLength: 8 }), fc.integer({ min: 1, max: 99 }), (bodies, piece) => {
       const sections = bodies.map(([name, lines]) => `${mark(`section ${name}`)}${lines.join("\n")}`);
-      read(`${mark("begin")}${sections.join("")}${mark("end 0")}`, piece);
+      reading(`${mark("begin")}${sections.join("")}${mark("end 0")}`, piece)();
     }),
     { numRuns: 100_000, interruptAfterTimeLimit: 1500, markInterruptAsFailure: false },
   );
