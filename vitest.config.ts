@@ -18,7 +18,6 @@ const LONG = [
   "fleet/random/random-days",
   "fleet/commands/odd-nodes",
   // These start thousands of programs, which takes twice as long once a worker has grown.
-  "integration/shell/script",
   "shell-analysis/real-shells",
   "ci/merge/review",
   "ci/plan/pull-request",

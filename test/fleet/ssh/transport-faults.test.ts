@@ -44,7 +44,7 @@ describe("a stream that is cut", () => {
     const facts = await factsOf(transport, targetOf(node));
     const request = requestFor("run-cut", facts, [commandStep("echo ran >>/root/out")]);
     const script = changeScript(request, { boundary: randomBytes(16).toString("hex") });
-    // test/integration/shell/script.test.ts cuts at every byte.
+    // test/invariants/shell-script.test.ts cuts at every byte.
     const spread = [1, 2, 3, 4].map((part) => Math.floor((script.length / 5) * part));
     for (const cut of [1, 2, ...spread, script.length - 3, script.length - 2]) {
       const { stdout } = await node.ssh(loginCommand("sudo"), { stdin: script.slice(0, cut) });

@@ -5,6 +5,7 @@ const CATCH_ALLS = /^(common|helpers?|manager|misc|service|types|utils?)$/;
 const DEFAULT_EXPORT = /^export default\b|^export \{[^}]*\bas default\b/m;
 /** A unit id put together or taken apart by hand: `"role:"`, `` `role:${name}` ``. */
 const UNIT_ID = /["'`](role|parcel|agent):(["'`]|\$\{)/;
+const COMMENT_LINE = /^\s*(\/\/|\/?\*).*$/gm;
 const UNIT_ID_ALLOWED = "src/model/unit.ts";
 const STARTS_GIT = /\b(spawn|execFile)(Sync)?\(\s*"git"|"simple-git"/;
 const GIT_ADAPTER = "src/adapters/git/start-git.ts";
@@ -25,7 +26,7 @@ export function fileViolations(files: readonly SourceFile[]): string[] {
         file.path !== GIT_ADAPTER &&
         `starts git; only ${GIT_ADAPTER} does`,
       file.path.startsWith("src/") &&
-        UNIT_ID.test(file.text) &&
+        UNIT_ID.test(file.text.replace(COMMENT_LINE, "")) &&
         `knows how unit ids are written; ${UNIT_ID_ALLOWED} does`,
     ];
     return problems.filter((problem) => problem !== false).map((problem) => `${file.path}: ${problem}`);

@@ -58,7 +58,7 @@ export async function setStage(example: string, main: string): Promise<Stage> {
     copyFleetRepository(example, repository, fleet.nodes);
     await commitAll(repository, "Declare the fleet");
     const rollcall = [process.execPath, main, "-C", repository];
-    const drafts = join(example, "..", "embedded", "demo", "parcels");
+    const drafts = join(example, "../../support/embedded/demo/parcels");
     return { fleet, drafts, repository, keyFile, rollcall, environment: environmentFor(keyFile), strike };
   } catch (error) {
     await strike();

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import portableTools from "../../../src/shell/portable-tools.sh";
-import { wholeScript } from "../../../src/shell/script.ts";
-import { quote } from "../../../src/shell/text.ts";
-import { answerOf, inDirectory, newBoundary, pipeInto, SHELLS } from "../../support/shell/real-shells.ts";
+import portableTools from "../../src/shell/portable-tools.sh";
+import { wholeScript } from "../../src/shell/script.ts";
+import { quote } from "../../src/shell/text.ts";
+import { answerOf, inDirectory, newBoundary, pipeInto, SHELLS } from "../support/shell/real-shells.ts";
 
 const BOUNDARY = "00112233445566778899aabbccddeeff";
 
