@@ -1,14 +1,13 @@
 /**
- * How a node's answer is told from the noise around it (DESIGN §7). The script prints marks that hold a random boundary
- * of its request, 128 bits as 32 hex digits:
+ * A script's output on a node, separated from any surrounding noise. The script prints marks that contain a random
+ * boundary of 32 hexadecimal digits, chosen for each request:
  *
  *     \n<boundary> begin\n
  *     \n<boundary> section NAME\n    then the section's bytes, exactly
  *     \n<boundary> step INDEX\n      progress of a change; opens no section
  *     \n<boundary> end STATUS\n
  *
- * What stands before the begin mark is a login shell talking; in it the greeting tells that it did as it was told. An
- * answer without its end mark is of unknown outcome.
+ * Output before the begin mark comes from the login shell. If the end mark is missing, the outcome is unknown.
  */
 export interface Frame {
   /** True if the login shell printed {@link GREETING}. */

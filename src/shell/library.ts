@@ -1,13 +1,13 @@
 import timedScript from "./library-timed.sh";
-/** Seconds that a program has between SIGTERM and SIGKILL when its time is over. */
+/** The seconds between SIGTERM and SIGKILL when a program times out. */
 export const KILL_AFTER_SECONDS = 10;
 
-/** Bytes of a failed step's log that are kept and shown. */
+/** The number of bytes of a failed step's log that are kept and shown. */
 export const WORDS_KEPT = 2000;
 
 /**
- * `rc_store FILE TEXT`: one line into a file under `$rc_state`, atomically. After a power cut it is the new one or the old one; whoever needs
- * the new one to be there first flushes its folder.
+ * Defines `rc_store FILE TEXT`, which atomically writes a line to a file under `$rc_state`. Callers that need the new
+ * content to survive a power cut must also flush the directory.
  */
 const STORE = `rc_store() {
 rc_to=$rc_state/$1
@@ -18,13 +18,13 @@ return 1
 }`;
 
 /**
- * `rc_timed` and `rc_fail` of block.ts. `timeout` ends itself with 137 when SIGTERM was not enough, which is also how a
- * program looks that somebody else killed, and a program may exit 124 by itself: the clock tells (where /proc has one).
+ * Defines `rc_timed` and `rc_fail`. Statuses 124 and 137 can also come from the program itself, so the elapsed time
+ * decides whether it timed out.
  */
 const TIMED = `rc_kill_after_seconds=${KILL_AFTER_SECONDS}
 ${timedScript}`;
 
-/** What block.ts promises to the bodies of effects; `timeoutSeconds` is how long one program may run. */
+/** Returns the shell library that every operation may use. `timeoutSeconds` is how long one program may run. */
 export function operationLibrary(timeoutSeconds: number): string {
   return `rc_timeout=${timeoutSeconds}\n${STORE}\n${TIMED}`;
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC1091
-# Prints one fact a line as NAME=VALUE. The value is empty where the machine does not tell.
+# Prints one fact per line as NAME=VALUE. The value is empty if it cannot be determined.
 [ ! -r /etc/os-release ] || . /etc/os-release
 case " $ID $ID_LIKE " in
   *' debian '* | *' ubuntu '*) family=debian ;;

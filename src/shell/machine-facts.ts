@@ -7,13 +7,13 @@ import SCRIPT from "./machine-facts.sh";
 
 const KEY = "facts";
 
-/** Asks a machine for the facts that the repository can state about it. */
+/** The queries that collect a machine's facts, such as its OS and addresses. */
 export const MACHINE_FACTS: NodeQueries = {
   ...NO_QUERIES,
   checks: [{ key: KEY, step: { run: SCRIPT, shell: "sh", runAs: null, parcel: "", node: "", payload: null } }],
 };
 
-/** Only plain words are accepted, because they may be written into the repository. */
+/** Parses a machine's facts. Only plain words are accepted, because the values may be written into the repository. */
 export function machineFacts({ checks }: NodeFacts): Facts {
   const result = checks.get(KEY);
   const output = result?.kind === "ran" ? result.output : "";

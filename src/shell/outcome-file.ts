@@ -31,12 +31,12 @@ import { textOf } from "./text.ts";
 export interface RunOutcome {
   readonly run: NodeFence | null;
   readonly ended: boolean;
-  /** A newer run took the node over while the steps ran; `fencedBy` says which, where the node could tell. */
+  /** True if a newer run took over the node while the steps ran. `fencedBy` names that run if it is known. */
   readonly fenced: boolean;
   readonly fencedBy: NodeFence | null;
-  /** null: nothing was taken back. */
+  /** The result of the rollback, or null if nothing was rolled back. */
   readonly undo: Undone | null;
-  /** Of the steps that were begun or left out, in order of their index. */
+  /** The results of the steps that were started or skipped, ordered by index. */
   readonly steps: readonly StepResult[];
   readonly saved?: readonly SavedCopy[];
 }
@@ -96,7 +96,7 @@ function undoneOf(latin1: string): Undone | null {
   return result === undefined ? null : { result, why: printable(textOf(why)).trim().slice(0, 300) };
 }
 
-/** The record that the next connection reads; null when there is none, or it is not ours. */
+/** Converts an outcome to the record of a node's last run, or returns null if it has no valid `run` line. */
 export function runRecord(outcome: RunOutcome): RunRecord | null {
   if (outcome.run === null) return null;
   const { ended, steps, saved } = outcome;
@@ -104,8 +104,8 @@ export function runRecord(outcome: RunOutcome): RunRecord | null {
 }
 
 /**
- * `rc_read_progress`: sets `rc_progress` to what {@link progressOf} makes of the record that the last run has left, or to
- * nothing. Two that are equal are of one run that has recorded nothing in between.
+ * Defines `rc_read_progress`, which sets `rc_progress` to the node's equivalent of {@link runProgress} for its last
+ * run. Equal values mean that the run has made no progress in between.
  */
 export const READ_PROGRESS = `rc_read_progress() {
 rc_progress='' rc_lines=0
@@ -142,7 +142,7 @@ function failureCode(code: string): OperationFailure {
   return OPERATION_FAILURES.find((known) => known === code) ?? "command-failed";
 }
 
-/** How it ended, for when it said nothing; a signal is worth saying always. */
+/** Describes an exit status or the signal that ended a step. */
 function ending(status: number): string {
   return status > 128 && status <= 192 ? `ended by signal ${status - 128}` : `exit status ${status}`;
 }
@@ -157,7 +157,7 @@ function withWords(step: StepResult, lines: readonly string[]): StepResult {
   return { ...step, detail: signalled ? `${said}\n${step.detail}` : said };
 }
 
-/** Without the control characters by which a node could write on the reader's terminal. */
+/** Replaces control characters, with which a node could manipulate the user's terminal. */
 function printable(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is replaced
   return text.replace(/[\u0000-\u0008\u000b-\u001f\u007f-\u009f]/g, "\ufffd");

@@ -11,13 +11,13 @@ import { declareFormat } from "./node-format.ts";
 import { quote } from "./text.ts";
 
 /**
- * `$rc_state/owned`, 0600: what rollcall created on the node, one resource a line, `own ` and ASCII JSON. The word
- * in front tells its lines from those of an outcome file, with which it is read in one go. `owner FLEET` stands before them: a node
- * that changes hands (DESIGN §3.7) takes no fleet's things along, however a run at work there ended.
+ * The prefix of each line in `$rc_state/owned`, which lists the resources that rollcall created as ASCII JSON. It
+ * distinguishes these lines from those of the outcome file, which is read together with it. An `owner FLEET` line comes
+ * first, so that an adopting fleet does not inherit the resources.
  */
 const WORD = "own ";
 const OWNER = "owner ";
-/** Characters; longer ones are not ours. */
+/** The maximum length of a line in characters. Longer lines are rejected. */
 const LINE_LIMIT = 131_072;
 
 export function ownedLine({ role, type, id, removal, on_release, ...rest }: OwnedResource): string {
@@ -30,8 +30,8 @@ export function ownedLine({ role, type, id, removal, on_release, ...rest }: Owne
 }
 
 /**
- * Of lines of any kind, those of the record. Of two lines about one resource the later one counts. `fleet`: the one that the node
- * obeys; what another one recorded is not there.
+ * Parses the owned resources from a node's output, ignoring other lines. The last line about a resource wins, and
+ * resources recorded by a fleet other than `fleet` are ignored.
  */
 export function parseOwned(lines: readonly string[], fleet?: string): OwnedFact {
   const owner = lines.find((line) => line.startsWith(OWNER))?.slice(OWNER.length);
@@ -56,7 +56,10 @@ export function newerOwned(lines: readonly string[]): string | undefined {
   return undefined;
 }
 
-/** Nodes that are alike say the same: it is checked once, and has one value. So much that no node can fill the memory with it. */
+/**
+ * Caches parsed lines, because similar nodes report the same resources. The cache is bounded, so that a node cannot
+ * exhaust memory.
+ */
 const known = new Map<string, OwnedResource>();
 const KNOWN_LINES = 10_000;
 const KNOWN_LENGTH = 1000;
@@ -76,8 +79,8 @@ function checkedLine(text: string): OwnedResource | null {
 const SAVE_UNREADABLE = '(umask 077; cat "$rc_state/owned" >>"$rc_state/owned.unreadable")\n';
 
 /**
- * `rc_own_before` and `rc_own_after` for the runner: the record before the first step and after the last, written only where
- * it differs from what is there. `$rc_done` holds the numbers of the steps that were done, each between blanks.
+ * Defines `rc_own_before` and `rc_own_after`, which update the list of owned resources before the first step and after
+ * the last. `$rc_done` holds the indexes of the completed steps, separated by spaces.
  */
 export function ownedFunctions(change: OwnedChange | undefined, fleet?: string): string {
   if (change === undefined) return "rc_own_before() { :; }\nrc_own_after() { :; }";
@@ -106,8 +109,8 @@ ${after.join("\n")}
 }
 
 /**
- * What one role had in the record when `$rc_attempt/owned` was kept, with what others have in it now: for a way back. The record of
- * another fleet stays as it is.
+ * Returns rollback shell that restores one role's owned resources from `$rc_attempt/owned` and keeps those of other
+ * roles. Another fleet's list is left unchanged.
  */
 export function restoreOwned(role: string, fleet: string | undefined): string {
   const own = quote(`${WORD}{"role":${JSON.stringify(role)},`);

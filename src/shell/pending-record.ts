@@ -3,14 +3,17 @@ import type { PendingRecord } from "../model/node/node-facts.ts";
 import { type UnitName, unitKey } from "../model/node/node-query.ts";
 
 /**
- * The record that a restart or reload of a unit is due (DESIGN §3.2): one file a unit in `$rc_state/pending`, one line of
- * ASCII JSON. `rc_store "$(pendingFile)" "$(pendingLine)"` writes it, removing the file clears it.
+ * A pending restart or reload is stored as one line of ASCII JSON, in one file per unit under `$rc_state/pending`.
+ * Removing the file clears it.
  */
 
-/** More than any node has; what a node sends beyond it is not read. */
+/** The most pending records that are read from a node, far more than any real node has. */
 const PENDING_LIMIT = 10_000;
 
-/** The record's file relative to `$rc_state`. `+` occurs neither in a login nor in a unit's name, so that no two units meet. */
+/**
+ * Returns the path of a unit's pending record, relative to `$rc_state`. The `+` separator occurs in neither account nor
+ * unit names.
+ */
 export function pendingFile(unit: UnitName): string {
   return `pending/${unit.user ?? ""}+${unit.name}`;
 }
@@ -20,7 +23,7 @@ export function pendingLine(unit: UnitName, record: PendingRecord): string {
   return json.replace(/[\u007f-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
-/** Reads the lines of all records, keyed by `unitKey`. What is not a record of ours is left out. */
+/** Parses a node's pending restarts and reloads, keyed by `unitKey`. Malformed lines are ignored. */
 export function parsePending(lines: readonly string[]): ReadonlyMap<string, PendingRecord> {
   const records = new Map<string, PendingRecord>();
   for (const line of lines.slice(0, PENDING_LIMIT)) {

@@ -59,7 +59,8 @@ if ! command -v flock >/dev/null 2>&1; then
     esac
   }
 
-  # After a power loss the link remains, and another process may have the keeper's number.
+  # Succeeds if the lock is held. The keeper is checked by name, because after a power loss another process may have its
+  # pid.
   rc_po_held() {
     rc_po_keeper=$(readlink "$rc_po_lock") && kill -0 "$rc_po_keeper" 2>/dev/null || return 1
     rc_po_keeper=$(ps -A -o pid -o args 2>/dev/null | grep "^ *$rc_po_keeper ") || return 0
@@ -88,12 +89,12 @@ command -v setsid >/dev/null 2>&1 || setsid() { trap '' HUP; exec "$@"; }
 command -v base64 >/dev/null 2>&1 || base64() { tr -d '\n' | openssl base64 -d -A; }
 command -v sha256sum >/dev/null 2>&1 || sha256sum() { shasum -a 256 "$@" 2>/dev/null || openssl dgst -sha256 -r "$@"; }
 
-# uutils is one binary for all tools.
+# Detect uutils coreutils, which is one binary for all tools.
 for rc_po_bin in /usr/local/bin /usr/bin; do
   if [ -z "$rc_portable" ] && [ -e "$rc_po_bin/sync" ] && [ "$rc_po_bin/sync" -ef "$rc_po_bin/stat" ]; then
-    # Its sync flushes every file system unless it is given -d.
+    # The sync of uutils flushes every file system unless it is given -d.
     sync() { { [ "$1" != -f ] && command sync -d "$@" 2>/dev/null; } || command sync "$@"; }
-    # With -k, older versions report a timeout as 125. The clock tells that from a program's own 125.
+    # With -k, older versions report a timeout as 125. The elapsed time distinguishes that from a program's own 125.
     timeout() {
       read -r rc_po_began rc_po_rest </proc/uptime
       command timeout "$@"

@@ -1,13 +1,16 @@
 import apiFunctions from "./container-api.sh";
 
-/** Inside a template in single quotes: what the old image says by itself, to be compared with `eq`. */
+/** The old image's own settings as operands for `eq`, for use inside a single-quoted Go template. */
 const BROUGHT = `"" '"$rc_ct_brought"'`;
 
 const isOwn = (text: string) => `not (eq (print ${text}) ${BROUGHT})`;
 
 const scalar = (name: string) => `{{if ${isOwn(`"${name} " .${name}`)}}},"${name}":{{json .${name}}}{{end -}}`;
 
-/** Builds `,"FIELD":{…}` of those entries that people have added; `keep`: another reason to keep one. */
+/**
+ * Builds the Go template that prints `,"FIELD":{…}` with the entries that the old image did not supply. `keep` is an
+ * extra condition for keeping an entry.
+ */
 const entries = (field: string, text: string, value: string, keep = "") => {
   const test = keep === "" ? isOwn(text) : `or (${isOwn(text)}) (${keep})`;
   return `{{$s = ""}}{{range $k, $v := .${field}}}{{if ${test}}}{{$s = print $s "," (json $k) ":" ${value}}}{{end}}{{end -}}
@@ -20,14 +23,13 @@ const ownHealth = (name: string) =>
   `{{if ${isOwn(`"${name} " (json .${name})`)}}}{{$s = print $s ",\\"${name}\\":" (json .${name})}}{{end}}`;
 
 /**
- * `rc_ct_define CONTAINER FOLDER`: what makes the same container again. `request`; `networks`, a line for each with what people asked for there,
- * which is `-` where the request has it; `image`, its id and an address; `restart`, its policy; `stop`, its time-out. `rc_ct_create FOLDER NAME IMAGE`
- * makes it from that image and sets `rc_ct_id`. The files hold the container's secrets and never leave the node.
+ * Shell functions that recreate a container. `rc_ct_define CONTAINER DIRECTORY` stores its definition in the files
+ * `request`, `networks`, `image`, `restart` and `stop`, which hold secrets and never leave the node. `rc_ct_create
+ * DIRECTORY NAME IMAGE` creates a container from them and sets `rc_ct_id`.
  *
- * Docker tells what people set and what the image brought in one breath. What is equal in the old image is left to the new one, all else is asked
- * for again. Volumes without a name are asked for by the one that they have: else the data would stay behind. Templates see the fields that
- * the docker program knows: one that it does not know makes it print something else, so that newer ones are named only where its version
- * has them. Daemons before API 1.44 take one network with the request; the others are joined before the start.
+ * Docker does not distinguish explicit settings from image defaults, so settings equal to the old image's are left to
+ * the new image. Anonymous volumes are reattached by name to keep their data. Newer fields are used only if the client
+ * knows them. Daemons before API 1.44 accept one network at creation, so the others are connected afterwards.
  */
 export const DEFINITION_FUNCTIONS = `${apiFunctions}
 rc_ct_define() {

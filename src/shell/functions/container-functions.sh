@@ -18,7 +18,7 @@ was started with --rm, so that docker removes it when it stops: make it again wi
   rc_ct_bound=$(rc_ct container inspect -f '{{.Name}} {{with .HostConfig}}{{.NetworkMode}} {{.PidMode}} {{.IpcMode}} {{.Links}}{{end}}' $rc_ct_ids |
     grep -e "container:${rc_ct_long%% *}" -e "[[ ]/$1:" | sed 's|^/||; s| .*||' | tr '\n' ' ')
   rc_ct_unit=$(grep -ls -e "--name[= ]$1 " -e "--name[= ]$1$" /etc/systemd/system/*.service /etc/systemd/system/*/*.conf /lib/systemd/system/*.service | head -n 1)
-  # Where its name is written as %n or %i.
+  # Ask systemd too, because a unit may write the container's name as %n or %i.
   [ -n "$rc_ct_unit" ] || rc_ct_unit=$(systemctl show -p ExecStart -p Id '*.service' 2>/dev/null |
     awk -v RS= -v wanted="--name[= ]$1 " '$0 ~ wanted' | sed -n 's/^Id=//p' | head -n 1)
   [ -z "$rc_ct_unit" ] || echo "$rc_ct_unit recreates it at each start: write the new image there instead"

@@ -3,21 +3,21 @@ import replaceFunctionsScript from "./replace-functions.sh";
 import retiredContainer from "./retired-container.sh";
 
 /**
- * What effects and questions about a container share. `rc_ct_look NAME` sets `rc_ct_own`, `rc_ct_new` and `rc_ct_bak` to the short ids of
- * `NAME`, `NAME.new` and `NAME.bak`, empty where there is none. A daemon that does not answer is a failure and never "none".
+ * Shell functions shared by container operations and queries. `rc_ct_look NAME` sets `rc_ct_own`, `rc_ct_new` and
+ * `rc_ct_bak` to the short ids of `NAME`, `NAME.new` and `NAME.bak`, and fails if the daemon does not respond.
  *
- * `rc_ct_obstacles NAME`, after that, prints why nobody can replace the container without a loss, `rc_ct_lost ID` the files that lie outside of its volumes:
- * not the scratch files that every program leaves.
+ * After that, `rc_ct_obstacles NAME` prints why the container cannot be replaced safely, and `rc_ct_lost ID` prints its
+ * files outside volumes, except scratch files.
  */
 export const CONTAINER_FUNCTIONS = containerFunctionsScript;
 
 /**
- * What effects need beyond that. Of the backup `rc_up_folder` the folder `container` holds what it is made from (container-definition.ts), and
- * short ids: `id` of the container that was there, `made` of the one that took its place.
+ * Shell functions for replacing a container. The backup's `container` directory holds its definition and the ids of the
+ * old (`id`) and new (`made`) container.
  *
- * `rc_ct_begin NAME BACKUP` finds out where things stand; `rc_ct_await` too, and gives a daemon that is just starting a minute.
- * `rc_ct_quiet ID SECONDS` stops one for good; SECONDS until it is killed count where nobody set a time-out of its own, and -1 means never.
- * `rc_ct_still ID SECONDS` does so with one that has just lost its name: a unit of systemd that runs `docker start NAME` starts what was stopped.
+ * `rc_ct_begin NAME BACKUP` loads that state, and `rc_ct_await` retries this for a minute while the daemon starts.
+ * `rc_ct_quiet ID SECONDS` stops a container and disables its restarts; SECONDS is the default kill timeout, or -1 for
+ * none. `rc_ct_still ID SECONDS` stops a renamed container again, in case a systemd unit restarted it.
  */
 export const REPLACE_FUNCTIONS = `${retiredContainer}
 ${replaceFunctionsScript}`;

@@ -1,25 +1,27 @@
 import folderFunctionsScript from "./directory-functions.sh";
 
-/** `rc_bare PATH…` takes away the ACL that a folder gives to all that is made in it. No umask counts there, only an explicit mode does. */
+/**
+ * Defines `rc_bare PATH…`, which removes ACLs inherited from the parent directory. A default ACL would override the
+ * umask.
+ */
 const BARE = `rc_bare() { ! command -v setfacl >/dev/null || setfacl -b -- "$@"; }`;
 
 /**
- * How a folder is entered in which something is written (DESIGN §3.2). A path is only a name: whoever owns one of its parts can make it
- * lead elsewhere, at any moment. So the shell goes there first, and a working directory stays what it is, whatever becomes of its name;
- * then one `stat` tells who owns each part, and that the way up from here is the way that the path names. Once a part belongs to somebody
- * other than root, no later one may be a link, or belong to a third party.
+ * Shell functions for writing safely in a directory. The owner of any path component could redirect it at any time, so
+ * the shell enters the directory first and then verifies its ancestors with one `stat`. Below a component that root
+ * does not own, none may be a link or belong to a third user.
  *
- * `rc_my_enter FOLDER` goes there. It sets `rc_my_shared` where others than root can change names, and `rc_my_here`, by which the folder
- * is known again. `rc_my_stage` makes a private folder in it and goes into that, `rc_my_unstage` removes it: what is new has content,
- * owner and mode before anybody else can reach it. In the folder itself, never in /tmp: a rename cannot leave a file system, and keeps the
- * SELinux label of where the file was made (pitfalls 32, 37).
+ * `rc_my_enter DIRECTORY` does this. It sets `rc_my_shared` if users other than root can rename entries, and
+ * `rc_my_here` to the directory's device and inode. `rc_my_stage` creates and enters a private subdirectory in which
+ * new files are prepared, and `rc_my_unstage` removes it. /tmp is not used, because a rename cannot cross file systems
+ * and would keep the wrong SELinux label.
  */
 export const DIRECTORY_FUNCTIONS = `${BARE}
 ${folderFunctionsScript}`;
 
 /**
- * `rc_sweep`: removes the private folders of a run that was killed. `staged` names them, and is emptied when a run ends. Nothing but what
- * is ours by its own name is removed, since the way there may lead elsewhere by now; unless root was alone there.
+ * Defines `rc_sweep`, which removes the staging directories of a killed run, as listed in `staged`. A path that another
+ * user could have redirected is not removed recursively.
  */
 export const SWEEP = `rc_sweep() {
 [ -s "$rc_state/staged" ] || return 0

@@ -1,6 +1,7 @@
 rc_my_uses_dnf() { ! command -v dpkg-query >/dev/null && command -v dnf >/dev/null; }
 
-# dnf would wait for these itself, but then the other process's changes would count as ours and be rolled back. Sets rc_my_lock.
+# Succeeds if another dnf is running, and sets rc_my_lock. dnf would wait by itself, but the other process's changes
+# would then be rolled back with ours.
 rc_my_dnf_locked() {
   for rc_my_lock in /var/lib/dnf/rpmdb_lock.pid /var/cache/dnf/download_lock.pid /var/cache/dnf/metadata_lock.pid; do
     if [ -s "$rc_my_lock" ] && kill -0 "$(cat "$rc_my_lock")" 2>/dev/null; then return 0; fi
@@ -13,7 +14,7 @@ rc_my_run_dnf() {
     >"$rc_state/dnf-output" 2>&1
 }
 
-# A failing scriptlet does not change dnf's exit status, so its report is read.
+# Runs dnf and checks its output, because a failing scriptlet does not change its exit status.
 rc_my_dnf() {
   : >"$rc_state/dnf-output"
   rc_my_unlocked rc_my_run_dnf "$@"
@@ -26,11 +27,11 @@ rc_my_dnf() {
     head -n 2 | tr '\n' ' ')"
 }
 
-# rpm moves edited configuration files aside, and the reverse transaction does not move them back.
+# Records the edited configuration files that rpm moved aside, because the reverse transaction does not move them back.
 rc_my_journal_configs() {
   [ -n "$rc_my_configs" ] || return 0
   sed -nE 's/^warning: .* (saved|created) as (\/.*\.rpm(save|orig|new))$/\2/p' "$rc_state/dnf-output" | while IFS= read -r rc_my_aside; do
-    # What the rollback itself moves aside was written by the failed change.
+    # Files that the rollback itself moves aside were written by the failed change, so they are not saved.
     if [ -z "$rc_my_reverts" ]; then
       mkdir -p "$rc_my_configs${rc_my_aside%/*}" && cp -a "${rc_my_aside%.rpmnew}" "$rc_my_configs${rc_my_aside%.*}" || continue
     fi
@@ -38,7 +39,8 @@ rc_my_journal_configs() {
   done
 }
 
-# Undoes what the reverse transaction leaves: configuration files that were moved aside, and kernels that were added beside the old ones.
+# Completes a dnf rollback: restores configuration files that were moved aside, and removes kernels that were added
+# beside the old ones.
 rc_my_dnf_finish_revert() {
   [ -s "$rc_my_journal.before" ] || return 0
   rc_my_due=$(rc_my_rpm_inventory | grep -xFf "$rc_my_journal.after" |
@@ -103,7 +105,7 @@ rc_my_dnf_remove() {
   rc_my_dnf remove $rc_my_going && rc_my_going=''
 }
 
-# Whether no repository offers CHANGE, judging by the simulation that has just run.
+# Succeeds if no repository offers CHANGE, according to the simulation that has just run.
 rc_my_dnf_lacks() {
   rc_my_rpm_spec "$1"
   rc_my_versions=''
@@ -152,7 +154,8 @@ rc_my_dnf_reinstate() {
   rc_my_dnf --setopt=obsoletes=false install $rc_my_coming
 }
 
-# INSTALLER. Removals and installs are one transaction each. Removals go first if they can, to make room for a replacement.
+# INSTALLER: runs the removals and the installs as one transaction each. Removals go first if they can, to make room for
+# a replacement.
 rc_my_dnf_transaction() {
   rc_my_going=$(rc_my_rpm_specs $rc_my_going)
   for rc_my_one in $rc_my_due; do
@@ -162,7 +165,7 @@ rc_my_dnf_transaction() {
   if [ $# -gt 1 ]; then
     if [ -n "$rc_my_going" ] && rpm -e --test --allmatches $rc_my_going 2>/dev/null; then rc_my_dnf_remove || return 1; fi
     "$@" || return 1
-    # The new packages may have replaced some.
+    # The new packages may already have replaced some of the packages to remove.
     rc_my_going=$(for rc_my_one in $rc_my_going; do if rpm -q --quiet "$rc_my_one"; then printf ' %s' "$rc_my_one"; fi; done)
   fi
   rc_my_dnf_remove
@@ -184,7 +187,7 @@ rc_my_sync_rpm_keys() {
   [ -z "$rc_code" ]
 }
 
-# NAME, which is empty for all repositories.
+# NAME: refreshes the package lists of a repository, or of all repositories if NAME is empty.
 rc_my_refresh_repository() {
   if rc_my_uses_dnf; then
     rc_my_sync_rpm_keys "$1" && rc_my_dnf makecache --refresh ${1:+--repo="$1"}

@@ -1,4 +1,4 @@
-# Puts the configuration on disk in force, so that the confirming connection meets what the next boot would load.
+# Loads sshd's configuration from disk, so that the confirming connection tests what the next boot would load.
 
 rc_my_load_sshd() {
   command -v sshd >/dev/null || return 0
@@ -27,7 +27,7 @@ rc_my_load_sshd() {
   done
 }
 
-# NAME DIRECTION. A firewall that starts at boot is started now, and a rollback stops it again.
+# NAME DIRECTION: reloads a firewall. A firewall that starts at boot is started now, and a rollback stops it again.
 rc_my_load_firewall() {
   [ -d /run/systemd/system ] || return 0
   rc_my_started=${rc_attempt:-/run}/started-$1
@@ -45,7 +45,7 @@ rc_my_load_firewall() {
   fi || rc_fail unit-failed
 }
 
-# DIRECTION. systemctl only signals firewalld, and returns before the rules are in force or have been refused.
+# DIRECTION: reloads firewalld with firewall-cmd, because systemctl returns before the rules are loaded or rejected.
 rc_my_load_firewalld() {
   [ "$1" = back ] || rc_timed firewall-cmd --check-config || rc_fail config-refused || return 1
   rc_timed firewall-cmd --reload || rc_fail unit-failed

@@ -1,6 +1,6 @@
 # A CHANGE is NAME, NAME=VERSION, or NAME- for a removal.
 
-# Sets rc_my_package, rc_my_pin and rc_my_removes.
+# CHANGE: parses a package change into rc_my_package, rc_my_pin and rc_my_removes.
 rc_my_parse_change() {
   rc_my_package=${1%%=*} rc_my_pin='' rc_my_removes=''
   if [ "$rc_my_package" != "$1" ]; then
@@ -18,7 +18,7 @@ rc_my_offered() {
   [ -n "$(apt-cache show --no-all-versions -- "$1" 2>/dev/null)" ]
 }
 
-# Whether the node already is as CHANGE asks. A name without an architecture means the node's own.
+# Succeeds if the node already satisfies CHANGE. A name without an architecture means the node's native architecture.
 rc_my_satisfied() {
   if rc_my_uses_dnf; then rc_my_rpm_satisfied "$1"; return; fi
   rc_my_parse_change "$1"
@@ -49,7 +49,7 @@ rc_my_select() {
   done
 }
 
-# Prints what apt would remove unasked, or install although only removals are asked for.
+# Prints the packages that apt would remove unexpectedly, or would install during a removal.
 rc_my_side_effects() {
   rc_my_apt -s install ${rc_my_pinned:+--allow-downgrades} $rc_my_due | while read -r rc_my_verb rc_my_name _; do
     if [ "$rc_my_verb" = Remv ]; then
@@ -81,7 +81,7 @@ rc_my_try_transaction() {
   rc_my_apt install "$@" ${rc_my_pinned:+--allow-downgrades} ${rc_my_repair:+--reinstall} $rc_my_due
 }
 
-# Names the cause of a failed transaction, unless newer lists might help.
+# Reports the cause of a failed transaction and succeeds, or fails if refreshing the package lists might help.
 rc_my_explain_failure() {
   [ -z "$rc_code" ] || return 0
   for rc_my_one in $rc_my_coming $rc_my_going; do
@@ -112,7 +112,8 @@ rc_my_apt_transaction() {
   rc_my_explain_unknown "$@"
 }
 
-# An earlier package of the transaction may bring the source of an unknown one, so those are installed first.
+# Handles a package that no source offers. An earlier package of the transaction may add its source, so those are
+# installed first.
 rc_my_explain_unknown() {
   rc_my_first=''
   for rc_my_one in $rc_my_due; do
@@ -143,14 +144,15 @@ rc_my_inventory() {
   dpkg-query -W -f='${db:Status-Status} ${binary:Package}=${Version}\n' | grep -vE '^(not-installed|config-files) ' | cut -d ' ' -f 2
 }
 
-# The inventories before and after a transaction are kept with its rollback, under the name of its first package.
+# Sets the path of a transaction's journal, which holds the package inventories before and after it. It is stored with
+# the rollback, under the name of the first package.
 rc_my_locate_journal() {
   rc_my_parse_change "$1"
   rc_my_journal=${rc_attempt:+$rc_attempt/packages-$rc_my_package}
   rc_my_configs=${rc_my_journal:+$rc_my_journal.configs}
 }
 
-# REPAIR RECOMMENDS CHANGE...
+# REPAIR RECOMMENDS CHANGE...: applies the changes in one transaction, and journals it for a rollback.
 rc_my_change_packages() {
   rc_my_repair=$1 rc_my_recommends=$2 rc_my_split='' rc_my_reverts=''
   shift 2
@@ -185,7 +187,8 @@ rc_my_all_offered() {
   done
 }
 
-# A change that moved to another repository finds its old versions only in the old one, so that is restored first.
+# Succeeds if the old package versions can be installed. If the change switched repositories, the old sources are
+# restored first.
 rc_my_can_revert() {
   rc_my_lacking=$(rc_my_all_offered "$@") && return 0
   rc_my_sources=$(cd "$rc_attempt/before" 2>/dev/null &&
@@ -199,7 +202,7 @@ rc_my_can_revert() {
   return 1
 }
 
-# FROM_ROOT TO_ROOT
+# FROM_ROOT TO_ROOT: copies the package source files in rc_my_sources from one root directory to another.
 rc_my_copy_sources() {
   for rc_my_source in $rc_my_sources; do
     if [ -e "$1/$rc_my_source" ]; then
@@ -217,7 +220,7 @@ rc_my_revert_packages() {
   if rc_my_uses_dnf; then rc_my_dnf_finish_revert; fi
 }
 
-# The lists are not refreshed here, because that could drop the old versions.
+# Reverses a package transaction. The lists are not refreshed, because that could drop the old versions.
 rc_my_revert_transaction() {
   rc_my_repair='' rc_my_recommends=false rc_my_reverts=yes
   rc_my_locate_journal "$1"
@@ -232,7 +235,7 @@ rc_my_revert_transaction() {
     [ -z "$rc_my_automatic" ] || apt-mark auto $rc_my_automatic
     return 0
   fi
-  # Something else needs the new dependencies by now, so only the declared packages go back.
+  # Other packages may now need the new dependencies, so only the declared packages are reverted.
   rc_code='' rc_detail=''
   rc_my_select "$@"
   [ -n "$rc_my_due" ] || return 0

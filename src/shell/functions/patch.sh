@@ -1,7 +1,8 @@
 # Patches a node. A back end provides rc_pa_NAME_inventory, which prints NAME=VERSION lines, and rc_pa_NAME_update SCOPE EXCLUSION...,
 # which succeeds only if it finds no eligible update left afterwards.
 
-# rc_pa_patch RECEIPT_DIRECTORY SCOPE EXCLUSION...
+# rc_pa_patch RECEIPT_DIRECTORY SCOPE EXCLUSION...: installs the updates and writes the receipt, unless it already
+# exists.
 rc_pa_patch() {
   rc_pa_name=$1 rc_pa_home=$rc_state/$1
   shift
@@ -75,7 +76,8 @@ rc_pa_apt_is_clean() {
   [ -z "$rc_pa_said" ] || rc_fail package-failed "dpkg is unfinished: $(echo $rc_pa_said); repair it with dpkg --configure -a"
 }
 
-# Exclusions are pins in a private file: unlike holds, they leave nothing behind when a run is killed.
+# Prints apt pins for the excluded packages. Unlike holds, pins in a private file leave nothing behind if a run is
+# killed.
 rc_pa_apt_pins() {
   for rc_pa_pattern in "$@"; do
     rc_my_inventory | while IFS='=' read -r rc_pa_package rc_pa_version; do
@@ -97,7 +99,7 @@ rc_pa_apt_due() {
   done)
 }
 
-# The newest version may come from another suite and still contain a security fix that the node lacks.
+# Succeeds if a package has a pending security fix, even when its newest version comes from another suite.
 rc_pa_apt_is_security() {
   case ${rc_pa_origin%%)*} in *[Ss]ecurity*) return 0 ;; esac
   for rc_pa_fixed in $(apt-cache madison "$rc_pa_package" | awk -F'|' '$3 ~ /security/ { print $2 }'); do

@@ -6,7 +6,10 @@ import { placeFiles } from "../together.ts";
 
 const OWNED = { mode: "0755", owner: "root", group: "root" } as const;
 
-/** Puts its files on the node. Some may be missing afterwards: whoever needs them looks whether all are there (`hasPayload`). */
+/**
+ * Returns shell that copies a parcel's payload to the node. It may fail partway, so callers must check with
+ * `hasPayload`.
+ */
 export function shipPayload({ digest, files }: Payload): string {
   const directory = `${PAYLOAD_DIRECTORY}/${digest}`;
   const written = files.map(({ name, content }) => ({ path: `${directory}/${name}`, content }));
@@ -29,13 +32,13 @@ export function shipPayload({ digest, files }: Payload): string {
   );
 }
 
-/** From the top. */
+/** Returns the directories between `directory` and `path`, outermost first. */
 function directoriesBelow(directory: string, path: string): readonly string[] {
   const above = directoryOf(path);
   return above === directory ? [] : [...directoriesBelow(directory, above), above];
 }
 
-/** True on the node where the payload's files are there, each as it was signed. */
+/** Returns a shell condition that holds if every payload file is on the node with its signed checksum. */
 export function hasPayload({ digest, files }: Payload): string {
   const sums = files.map(({ content }) => content.sha256).join("\n");
   const names = files.map(({ name }) => quote(`./${name}`)).join(" ");
@@ -43,7 +46,7 @@ export function hasPayload({ digest, files }: Payload): string {
   return `[ "$({ cd ${PAYLOAD_DIRECTORY}/${digest} && sha256sum ${names}; } 2>/dev/null | sed 's/ .*//; s/[^0-9a-f]//')" = '${sums}' ]`;
 }
 
-/** Takes away what no parcel of the node ships any more. */
+/** Returns shell that removes all payloads from the node except those with the given digests. */
 export function prunePayloads(digests: readonly string[]): string {
   return `for rc_my_old in ${PAYLOAD_DIRECTORY}/*; do
 case \${rc_my_old##*/} in ${[...digests, "'*'"].join(" | ")}) ;; *) rm -rf -- "$rc_my_old" ;; esac

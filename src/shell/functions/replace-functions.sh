@@ -26,7 +26,8 @@ rc_ct_policy() { [ "$2" = no ] || rc_ct update --restart "${3:-$2}" "$1" >/dev/n
 rc_ct_quiet() {
   rc_ct_read restart
   rc_ct_set=$rc_ct_said
-  # Of one that dies again and again docker takes it only when it has stopped.
+  # Docker accepts a new restart policy for a crash-looping container only after it has stopped, so this is retried
+  # below.
   rc_ct_policy "$1" "$rc_ct_set" no && rc_ct_set=no
   rc_ct_read stop
   [ "$rc_ct_said" != null ] || rc_ct_said=$2

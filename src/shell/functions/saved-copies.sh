@@ -10,7 +10,7 @@ rc_prune_copies() {
   done
 }
 
-# SIZE: whether this run may keep another copy of so many bytes.
+# SIZE: succeeds if this run may save another copy of SIZE bytes.
 rc_has_room_for_copy() {
   [ -d "$rc_sv_folder" ] || return 0
   rc_sv_size=$(du -sk "$rc_sv_folder") || return 1

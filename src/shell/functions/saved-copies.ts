@@ -6,7 +6,10 @@ import writtenFiles from "./written-files.sh";
 
 const { fileMiB, runFiles, runMiB, runs, totalMiB } = COPY_LIMITS;
 
-/** For operations that learn only on the node which files they overwrite. */
+/**
+ * The shell functions that save copies of files, for operations that find out only on the node which files they
+ * overwrite.
+ */
 export const COPY_FUNCTIONS = `rc_copy_file_kb=${fileMiB * 1024} rc_copy_run_kb=${runMiB * 1024} rc_copy_total_kb=${totalMiB * 1024}
 rc_copy_run_files=${runFiles} rc_copy_runs=${runs}
 ${savedCopies}`;

@@ -5,19 +5,19 @@ import { quote } from "../text.ts";
 import script from "./steps.sh";
 
 /**
- * `rc_my_step SECONDS SHELL LOGIN PARCEL NODE DIGEST`, the text on descriptor 5: in an argument every user of the node could read it,
- * and `pgrep -f` would find the shell that carries it. The shell reads all of it before it runs any, and begins where its payload is.
+ * Defines `rc_my_step SECONDS SHELL LOGIN PARCEL NODE DIGEST`, which runs a script in its payload directory. The script
+ * is read from descriptor 5, because an argument would be visible to every user and to `pgrep -f`.
  */
 export const STEP_FUNCTIONS = `rc_payloads=${PAYLOAD_DIRECTORY}
 ${script}`;
 
-/** The text as a document on descriptor 5, after the command that reads it. */
+/** Returns a here-document that passes a text to the preceding command on descriptor 5. */
 export function onFive(text: string): string {
   const end = `RC_${sha256Hex(text).slice(0, 16)}`;
   return `5<<'${end}'\n${text}\n${end}`;
 }
 
-/** Runs a step; its exit status is the text's own, and 124 when its time ran out. */
+/** Returns shell that runs a step. Its exit status is the step's own, or 124 after a timeout. */
 export function callStep({ run, shell, runAs, parcel, node, payload }: StepText, seconds: string): string {
   const words = [shell, runAs ?? "root", parcel, node, payload?.digest ?? "none"].map(quote);
   return `rc_my_step ${seconds} ${words.join(" ")} ${onFive(run)}`;

@@ -48,5 +48,5 @@ rc_up_unpack() {
   rc_up_sum "$rc_up_new" && rc_store "$2" "$rc_up_said" || rc_fail write-failed
 }
 
-# Whether the installed binary is the one that SUM_FILE describes.
+# Succeeds if the installed binary has the checksum stored in SUM_FILE.
 rc_up_unpacked() { { rc_up_sum "$rc_up_real" && [ "$rc_up_said" = "$(cat "$rc_state/$1")" ]; } 2>/dev/null; }

@@ -100,7 +100,7 @@ rc_up_drop() {
   rm -f -- "$rc_up_new" "$rc_up_new.part" "$rc_up_gone"
 }
 
-# PATH MANIFEST_LINE SHA256...: whether the file is as in the backup, or has one of these checksums.
+# PATH MANIFEST_LINE SHA256...: succeeds if the file matches the backup or one of these checksums.
 rc_up_unedited() {
   rc_up_recorded "$2" && [ -e "$1" ] || return 0
   rc_up_wanted=$rc_up_said

@@ -1,6 +1,9 @@
 import { onFive } from "./steps.ts";
 
-/** Runs a `validate` command. Its output stays in the step's log, from which the failure message is taken. */
+/**
+ * Returns shell that runs a `validate` command. Its output goes to the step's log, from which the failure message is
+ * taken.
+ */
 export function runValidation(command: string): string {
   return `{ rc_timed /bin/sh -c "$rc_my_reader" ${onFive(command)}\n} || rc_fail config-refused`;
 }

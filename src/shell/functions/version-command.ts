@@ -1,15 +1,15 @@
 import { quote } from "../text.ts";
 
 /**
- * Runs a version command with `$file` in the place of `$program`, wherever it names that: both streams count, since programs print
- * their version on either.
+ * Returns shell that runs a version command with `$file` substituted for `$program`. stderr is captured too, since some
+ * programs print their version there.
  */
 export function runVersionCommand(command: string): string {
   return `${setVersionCommand(command)}
 eval "$line" 2>&1`;
 }
 
-/** The same as text, in `$line`. */
+/** Returns shell that sets `$line` to a version command with `$file` substituted for `$program`. */
 export function setVersionCommand(command: string): string {
   return `rest=${quote(command)} line=''
 while :; do

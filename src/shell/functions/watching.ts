@@ -6,8 +6,8 @@ const POLLS_AT_LEAST = 3;
 const POLL_EVERY_MS = 5000;
 
 /**
- * The last poll counts, and the same process must run through the last third of the wait (DESIGN §3.5). `asks`: how the functions begin that
- * ask for it and say what is wrong, `_process` and `_sick`.
+ * Returns shell that polls a service's health. The last poll decides, and the same process must survive the last third
+ * of the wait. `asks` is the prefix of the runtime's `_process` and `_sick` functions.
  */
 export function watching(name: string, { waitMs, restarts, application, sync }: Watched, asks: string): string {
   const polls = Math.max(POLLS_AT_LEAST, Math.ceil(waitMs / POLL_EVERY_MS));
@@ -50,8 +50,8 @@ const CHECKS = [
 ] as const;
 
 /**
- * Notes in the backup which checks the old version passes. A check that succeeds with an unknown answer could never pass afterwards either,
- * so it fails the upgrade before the stop. An interrupted upgrade keeps its first baseline.
+ * Returns shell that records which health checks the old version passes. A check with unrecognized output could never
+ * pass, so it fails the upgrade before the stop. An interrupted upgrade keeps its first baseline.
  */
 export function recordBaseline(commands: Pick<Watched, "application" | "sync">): string {
   const checks = CHECKS.flatMap(({ key, words, bad }) => {

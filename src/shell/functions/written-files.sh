@@ -1,5 +1,5 @@
-# $rc_state/written has lines "SHA256 TIME PATH" for the content that rollcall wrote. TIME is - for the newest content.
-# The content before it has its modification time, which a rollback restores and a manual revert does not.
+# $rc_state/written has a line "SHA256 TIME PATH" for each content that rollcall wrote. TIME is - for the newest
+# content. The previous content has its modification time, which a rollback restores and a manual revert does not.
 
 # PATH...: takes "SAVES SHA256 PATH" lines, and writes written.new. Prints "edit|unknown SAVES SHA256 PATH" for each
 # existing file that has other content than rollcall wrote, edits first.
@@ -65,7 +65,7 @@ rc_compare_written() {
     }'
 }
 
-# SAVES SHA256 PATH: whether a package, an archive or an upgrade put this content there.
+# SAVES SHA256 PATH: succeeds if a package, an archive or an upgrade put this content there.
 rc_is_shipped() {
   if [ "$1" = edited ]; then
     grep -qsF "$2" "$rc_state"/unpacked/* "$rc_state"/upgrade-backup/*/forward/manifest.json
@@ -80,7 +80,8 @@ rc_is_shipped() {
   rc_sv_md5=$(timeout "$rc_timeout" md5sum -- "$3") && grep -qsxF " $3 ${rc_sv_md5%% *}" /var/lib/dpkg/status
 }
 
-# $rc_overwrites has "SAVES SHA256 PATH" lines. Saves what would be lost, then records what is about to be written.
+# Saves the files that would be lost, then records what is about to be written. $rc_overwrites has "SAVES SHA256 PATH"
+# lines.
 rc_save_overwritten() {
   set --
   while read -r rc_sv_saves _ rc_sv_path; do

@@ -4,14 +4,17 @@ import LOAD_FUNCTIONS from "../functions/load-config.sh";
 import { quote } from "../text.ts";
 import type { OperationDefinitions } from "./contract.ts";
 
-/** Of sudoers the file alone: its check of all also fails for modes that sudo itself accepts. */
+/**
+ * The syntax check for each program. Only the changed sudoers file is checked, because a full check rejects modes that
+ * sudo accepts.
+ */
 const CHECKS = {
   sshd: ["sshd", () => "mkdir -p /run/sshd && rc_timed sshd -t"],
   sudo: ["visudo", (path: string) => `rc_timed visudo -c -f ${quote(path)}`],
   nft: ["nft", (path: string) => `rc_timed nft -c -f ${quote(path)}`],
 } as const;
 
-/** A node without the program has nobody who could read it wrong. */
+/** Renders the syntax check of a configuration file. It is skipped if the program is not installed. */
 const checkConfig: OperationBlock<"check-config"> = ({ program, path }) => {
   const [command, check] = CHECKS[program];
   return `command -v ${command} >/dev/null 2>&1 && [ -f ${quote(path)} ] || return 0

@@ -38,7 +38,7 @@ rc_my_add_account ${quoteWords(name, number, directory, system ? "yes" : "", gro
 fi && rc_my_reopen_home ${quote(name)}`;
 };
 
-/** The home directory is kept, because it may hold the only copy of something. */
+/** Renders the removal of an account. The home directory is kept, because it may hold the only copy of some data. */
 const removeAccount: OperationBlock<"remove-account"> = ({ name, keepsHomeOpen, keepsGroup }) =>
   `rc_my_remove_account ${quoteWords(name, keepsHomeOpen ? "yes" : "", keepsGroup ? "yes" : "")}`;
 

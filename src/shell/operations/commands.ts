@@ -8,9 +8,8 @@ import type { OperationDefinitions } from "./contract.ts";
 import { undeclaredRollback } from "./contract.ts";
 
 /**
- * host-state §2 `command`: the line runs in a shell of its own, so that nothing in it (an open quote, an `exit`) reaches
- * the rest of the script. `creates` stands for "it has run": when it is there, a link that leads nowhere included, nothing
- * is done.
+ * Renders a `command` resource. It runs in its own shell, so an open quote or an `exit` cannot affect the rest of the
+ * script. It is skipped if `creates` exists, even as a dangling link.
  */
 const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
   const timed = `rc_timed /bin/sh -c "$rc_my_reader" ${onFive(run)}`;
@@ -19,7 +18,7 @@ const runCommand: OperationBlock<"run-command"> = ({ run, creates }) => {
   return `if [ -e ${path} ] || [ -L ${path} ]; then return 0; fi\n${timed}`;
 };
 
-/** In a moment: this run must end first, and tell that it did. */
+/** Schedules a reboot in one second, so that the script can finish and report its result first. */
 const reboot: OperationBlock<"reboot"> = () =>
   "systemd-run --quiet --collect --on-active=1s --timer-property=AccuracySec=100ms systemctl --no-block reboot || rc_fail manager-unreachable";
 

@@ -27,26 +27,38 @@ export interface RollbackStep {
   readonly operation: UndoOperation;
 }
 
-/** What rolls an operation back, or why nothing can, as the predicate of a sentence: "removes an account". */
+/**
+ * The steps that roll an operation back, or a phrase that says why it cannot be rolled back, such as "removes an
+ * account".
+ */
 export type Inverse = readonly RollbackStep[] | string;
 
-/** Everything that rollcall knows about one way to change a node. */
+/** The definition of one operation on a node: its shell code, its simulation and its rollback. */
 export interface OperationDefinition<Input> {
-  /** The body of a shell function, under the rules of `OperationBlock`. It must be safe to repeat after an interruption. */
+  /**
+   * Returns the body of a shell function, under the rules of `OperationBlock`. It must be safe to repeat after an
+   * interruption.
+   */
   readonly shell: (input: Input) => string;
   /** Shell functions that the body calls. Each text is sent once per script. */
   readonly functions?: readonly string[];
-  /** Does the same to a simulated node, from which plans are computed. Null means success. */
+  /** Applies the operation to a simulated node, from which plans are computed. Returns null on success. */
   readonly simulate: (node: MemoryNode, input: Input) => OperationResult;
-  /** `facts` describe the node before the change. The plan's statement about rollback comes from this too. */
+  /**
+   * Returns the operation's rollback, given the node's facts before the change. Plans also use it to report whether a
+   * rollback is possible.
+   */
   readonly inverse: (input: Input, facts: NodeFacts) => Inverse;
-  /** The files that it replaces or removes. systemd, sshd and firewalls are reloaded when theirs are among them. */
+  /**
+   * Returns the files that the operation replaces or removes. systemd, sshd and firewalls are reloaded if their files
+   * are among them.
+   */
   readonly writes?: (input: Input) => readonly string[];
-  /** The file whose content it replaces or removes, so that a manual edit is saved first. */
+  /** Returns the file whose content the operation replaces or removes, so that manual edits can be saved first. */
   readonly overwrites?: (input: Input) => Overwrite;
-  /** It starts a program that the step's timeout applies to. */
+  /** If true, the operation starts a program to which the step's timeout applies. */
   readonly runsProgram?: true;
-  /** Services are watched for `health_wait` afterwards. */
+  /** If true, services are monitored for `health_wait` after the operation. */
   readonly mayStartServices?: true;
 }
 
@@ -54,7 +66,7 @@ export type OperationDefinitions = {
   readonly [Do in Exclude<NodeOperation["do"], "own">]: OperationDefinition<NodeOperation & { readonly do: Do }>;
 };
 
-/** Declares an operation in the folder of the resource type that needs it, and returns the function that requests it. */
+/** Defines an operation that belongs to one resource type, and returns the function that creates instances of it. */
 export function defineOperation<Input extends object>(
   name: string,
   operation: OperationDefinition<Input>,
@@ -62,7 +74,9 @@ export function defineOperation<Input extends object>(
   return (input) => ({ do: "own", name, input, operation: () => operation });
 }
 
-/** Puts back the file or link that was at a path, or removes it if there was none. */
+/**
+ * Returns the rollback step that restores the previous file or link at a path, or removes the path if there was none.
+ */
 export function restoreFile(path: string): RollbackStep {
   return { phase: "path", operation: { do: "restore-file", path } };
 }
@@ -74,7 +88,7 @@ export function restoreDirectory(path: string, facts: NodeFacts): RollbackStep {
   return { phase: "path", operation: { do: "make-directory", path, mode, owner, group } };
 }
 
-/** For operations of parcels, whose actions declare their own rollback. */
+/** The `inverse` of parcel operations, whose rollback is declared by their action instead. */
 export function undeclaredRollback(): Inverse {
   return "declares no rollback";
 }

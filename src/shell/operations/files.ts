@@ -9,13 +9,13 @@ import { quote } from "../text.ts";
 import type { OperationDefinitions } from "./contract.ts";
 import { restoreDirectory, restoreFile } from "./contract.ts";
 
-/** Removes a file, or a link itself; what is anything else stays. */
+/** Renders the removal of a file or link. It fails for anything else. */
 const removeFile: OperationBlock<"remove-file"> = ({ path }) => remove("rc_my_remove_file", path);
 
-/** Only an empty one: what it holds may be somebody's. */
+/** Renders the removal of a directory, which must be empty so that no user data is lost. */
 const removeDirectory: OperationBlock<"remove-directory"> = ({ path }) => remove("rc_my_remove_folder", path);
 
-/** Where the folder above it is gone too, there is nothing to go to. */
+/** Renders a removal that is skipped if the path does not exist, since its parent directory may be gone too. */
 function remove(verb: string, path: string): string {
   const target = quote(path);
   return `[ -e ${target} ] || [ -L ${target} ] || return 0\nrc_my_at 0 ${verb} ${target}`;
@@ -48,7 +48,8 @@ export const FILE_OPERATIONS = {
     simulate: (node, { path }) => simulatedFiles.removeFile(node, path),
     inverse: ({ path }) => [restoreFile(path)],
     writes: ({ path }) => [path],
-    // A file that rollcall never wrote may be declared absent to destroy it, such as a leaked key.
+    // Only edits of files that rollcall wrote are saved. Any other file may be declared absent to destroy it, such as a
+    // leaked key.
     overwrites: ({ path }) => ({ path, sums: [], saves: "edited" }),
   },
   "remove-directory": {

@@ -32,12 +32,12 @@ function inputOf(operation: NodeOperation): object {
   return operation.do === "own" ? operation.input : operation;
 }
 
-/** The body of a shell function. {@link operationFunctions} must come before it. */
+/** Renders an operation as the body of a shell function. The script must first define {@link operationFunctions}. */
 export function renderOperation(operation: NodeOperation): string {
   return operationOf(operation).shell(inputOf(operation));
 }
 
-/** The shell functions that these operations call, once each. */
+/** Returns the definitions of the shell functions that these operations call, without duplicates. */
 export function operationFunctions(operations: readonly NodeOperation[]): string {
   const functions = operations.flatMap((operation) => operationOf(operation).functions ?? []);
   return [...new Set([...functions, ...contentFunctions(operations)])].join("\n");
@@ -59,7 +59,7 @@ export function writtenPaths(operation: NodeOperation): readonly string[] {
   return operationOf(operation).writes?.(inputOf(operation)) ?? [];
 }
 
-/** The files whose content these steps replace or remove, apart from rollcall's own state. */
+/** Returns the files whose content these steps replace or remove, except rollcall's own state. */
 export function overwritesOf(steps: readonly Step[]): readonly Overwrite[] {
   return steps
     .flatMap(({ operations }) =>

@@ -9,7 +9,10 @@ import { PATCH_FUNCTIONS, patchPackages } from "../parcels/patch.ts";
 import { quoteWords } from "../text.ts";
 import type { OperationDefinitions, RollbackStep } from "./contract.ts";
 
-/** Does exactly what the reviewer saw, in one transaction. It removes nothing else and lifts no hold. */
+/**
+ * Renders package changes as one transaction that does only what the plan showed: it removes no other package and lifts
+ * no hold.
+ */
 const changePackages: OperationBlock<"change-packages"> = ({ changes, reverts }) => {
   if (reverts) return `rc_my_revert_packages ${packageWords(changes)}`;
   const installs = changes.filter((change) => change.do === "install-package");

@@ -16,7 +16,10 @@ interface OnUnit {
   readonly unit: UnitName;
 }
 
-/** Failures are forgotten first: a start limit outlives the repair (pitfall 5). Waits until the unit is up or has failed. */
+/**
+ * Renders the start of a unit and waits for the result. Its failed state is reset first, unless `forgiven`, because a
+ * start limit would outlast the fix.
+ */
 const startUnit = ({ unit, forgiven = false }: OnUnit & { readonly forgiven?: boolean }): string =>
   forgiven
     ? `rc_my_manager ${who(unit)} || return 1
@@ -25,17 +28,19 @@ rc_my_systemctl start -- ${quote(unit.name)} || rc_my_explain_unit_failure ${quo
 
 const restartUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} restart ${quote(unit.name)}`;
 
-/** Starts a unit that is down, and restarts one that cannot reload. */
+/** Renders the reload of a unit. A stopped unit is started, and a unit that cannot reload is restarted. */
 const reloadUnit = ({ unit }: OnUnit): string => `rc_my_run ${who(unit)} reload-or-restart ${quote(unit.name)}`;
 
-/** Also what is only about to start (pitfall 2). */
+/** Renders the stop of a unit, including a unit that is still starting. */
 const stopUnit = ({ unit }: OnUnit): string => `rc_my_stop ${who(unit)} ${quote(unit.name)}`;
 
-/** By the unit's own name, since an alias is refused (pitfall 11); never cut at `@` (pitfall 12). */
+/**
+ * Renders the enabling of a unit by its real name, because systemctl rejects aliases. An instance keeps its `@` suffix.
+ */
 const enableUnit = ({ unit, anew = false }: OnUnit & { readonly anew?: boolean }): string =>
   `rc_my_enable ${who(unit)} ${quote(unit.name)} ${anew ? "reenable" : "enable"}`;
 
-/** The links that last until the next boot go too. */
+/** Renders the disabling of a unit, including runtime links that would last until the next boot. */
 const disableUnit = ({ unit }: OnUnit): string => `rc_my_disable ${who(unit)} ${quote(unit.name)}`;
 
 const reloadDaemon = ({ user }: { readonly user: string | null }): string => `rc_my_reload ${quote(user ?? "")}`;
@@ -44,16 +49,19 @@ function who(unit: UnitName): string {
   return quote(unit.user ?? "");
 }
 
-/** On the disk before what makes the restart due, so that a killed run never loses it (DESIGN §3.2). */
+/**
+ * Records a pending restart. It is flushed to disk before the change that causes it, so that a killed run cannot lose
+ * it.
+ */
 const notePending: OperationBlock<"note-pending"> = ({ unit, how, because }) =>
   `rc_store ${quote(pendingFile(unit))} ${quote(pendingLine(unit, { how, because }))} &&
 sync "$rc_state/pending" || rc_fail write-failed`;
 
-/** Not flushed: should it be back after a power cut, the unit is restarted once more. */
+/** Clears a pending restart. This is not flushed to disk, because a power cut would only cause one extra restart. */
 const clearPending: OperationBlock<"clear-pending"> = ({ unit }) =>
   `rm -f "$rc_state"/${quote(pendingFile(unit))} || rc_fail write-failed`;
 
-/** A service that is just starting, or starts again and again, is on. */
+/** The systemd states in which a service counts as running, including while it starts or restarts. */
 const RUNNING = new Set(["active", "activating", "reloading"]);
 
 function enablementBefore(operation: NodeOperation & { readonly unit: UnitName }, facts: NodeFacts): Inverse {
@@ -73,7 +81,10 @@ function activityBefore(operation: NodeOperation & { readonly unit: UnitName }, 
   ];
 }
 
-/** systemd does not pass a restart on to a dependent that has stopped or failed meanwhile. */
+/**
+ * Returns the rollback steps that start a unit's dependents again, because systemd does not restart a dependent that
+ * has stopped or failed.
+ */
 function dependentsBefore(unit: UnitName, facts: NodeFacts): readonly RollbackStep[] {
   return (facts.units.get(unitKey(unit))?.dependents ?? [])
     .map((name) => ({ name, user: unit.user }))

@@ -36,7 +36,7 @@ import { renderWatchService, WATCH_FUNCTIONS } from "../parcels/watch-service.ts
 import type { OperationDefinitions } from "./contract.ts";
 import { undeclaredRollback } from "./contract.ts";
 
-/** All of them go through the same states. */
+/** The shell functions that every container operation needs. */
 const CONTAINERS = [UPGRADE_FUNCTIONS, CONTAINER_FUNCTIONS, REPLACE_FUNCTIONS, CONTAINER_WATCH_FUNCTIONS] as const;
 
 export const UPGRADE_OPERATIONS = {
@@ -58,7 +58,7 @@ export const UPGRADE_OPERATIONS = {
     shell: renderStageFile,
     functions: [UPGRADE_FUNCTIONS],
     simulate: simulatedBinaries.stageFile,
-    // The upgrade's backup has the content that was there first.
+    // Only edits are saved separately, because the upgrade's backup has the original content.
     overwrites: ({ path, content }) => ({ path, sums: [content.sha256], saves: "edited" }),
     inverse: undeclaredRollback,
   },

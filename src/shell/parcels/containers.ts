@@ -10,7 +10,7 @@ const begin = ({ container, backup }: ContainerReplacement) =>
   `rc_ct_begin ${quote(container)} ${quote(backup)} || return 1`;
 
 export const renderKeepContainer: OperationBlock<"keep-container"> = ({ container: name, backup, from, configs }) => {
-  // One that a rollback brings back may stand there.
+  // An existing NAME.bak is expected if it is the container that this rollback restores.
   const isWanted =
     from === null
       ? "false"
@@ -45,7 +45,7 @@ export const renderFetchImage: OperationBlock<"fetch-image"> = ({ artifacts, fro
     ? chosen(artifacts, ({ url }) => `rc_ct_pull ${quote(url)} ${quote(registryOf(url))} && rc_ct_fits ${quote(url)}`)
     : `rc_up_backup ${quote(from)}\nrc_ct_fetch_again`;
 
-/** As `docker login` spells it. */
+/** Returns an image's registry as `docker login` expects it, or an empty string for the default registry. */
 function registryOf(url: string): string {
   const [first = ""] = url.split("/");
   return url.includes("/") && /[.:]|^localhost$/.test(first) ? first : "";
@@ -92,7 +92,7 @@ rc_ct_start "$rc_ct_own"`;
 
 export const renderWatchContainer: OperationBlock<"watch-container"> = (operation) => {
   const { container: name, backup, version, says } = operation;
-  // Who says another version is taken back in a moment, and then the old one is still there.
+  // If the new container reports another version, a rollback follows, so the old container is not removed.
   const own = quote((version ?? "").replace(/^v(?=[0-9])/, ""));
   return `rc_up_backup ${quote(backup)}
 ${watching(name, operation, "rc_ct")}
@@ -118,7 +118,7 @@ if [ "$rc_ct_new" = "$rc_ct_said" ]; then rc_ct rename "$rc_ct_new" ${name}.bak;
 ${kept}rc_ct rm -f -v "$rc_ct_new" >/dev/null`;
 };
 
-/** Of a container that the upgrade has not stopped there is nothing to take back. */
+/** Wraps rollback shell so that it does nothing if the upgrade has not stopped the container. */
 const ifUpgradeBegan = (operation: ContainerReplacement, then: string) => `rc_up_backup ${quote(operation.backup)}
 rc_up_touched || return 0
 ${awaitContainer(operation)}
@@ -152,5 +152,5 @@ export const renderUndoContainerStop: OperationBlock<"undo-container-stop"> = (o
 rm -f -- "$rc_up_folder/stopped" "$rc_up_folder/${UNWATCHED}"`,
   );
 
-/** As in watch-service.ts, in the words of systemd. */
+/** Shell functions that monitor a container, mapping Docker's states to the systemd states that `watching` expects. */
 export const CONTAINER_WATCH_FUNCTIONS = containerWatchFunctionsScript;

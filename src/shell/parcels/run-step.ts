@@ -7,8 +7,8 @@ import { quote } from "../text.ts";
 import { undoStack } from "../undo/undo-directory.ts";
 
 /**
- * A step of a parcel (DESIGN §3.3). What it is about to change is copied first; a second run after a cut keeps the copies of the first,
- * which are how it was before. 124 is the exit status of a step that ran out of time.
+ * Renders a parcel's step, after backing up the files in `backup`. A retry keeps the first attempt's copies, which hold
+ * the original content. Exit status 124 means a timeout.
  */
 export const renderRunStep: OperationBlock<"run-step"> = ({ step, backup, ships }) => {
   const before = `${undoStack(unitId("parcel", step.parcel))}/before`;

@@ -7,12 +7,12 @@ import { recordBaseline } from "../functions/watching.ts";
 import { quote, seconds } from "../text.ts";
 import { printContent } from "../upload.ts";
 
-/** In a backup, by the whole path: two configs may share a name. */
+/** Returns a file's location in a backup. It includes the whole path, because two config files may share a name. */
 function copyOf(path: string): string {
   return `files${path}`;
 }
 
-/** How the line of a path begins in `manifest.json`. */
+/** Returns the start of a path's line in a backup's `manifest.json`. */
 function lineOf(path: string): string {
   return `  ${JSON.stringify(path)}: "`;
 }
@@ -72,7 +72,10 @@ rc_up_check ${quote(path)} || return 1
 ${query === null || !query.run.includes(query.program) ? "" : checkVersion(query.run, query.program, version)}`;
 };
 
-/** Run once before the service stops: a library that is missing, or a file system without programs, shows here. */
+/**
+ * Returns shell that runs the new binary's version command before the service stops, which reveals missing libraries
+ * and noexec mounts.
+ */
 function checkVersion(run: string, program: string, version: string): string {
   const other = `[0-9]+(\\.[0-9A-Za-z]+)+`;
   const own = version.replace(/^v(?=[0-9])/, "").replace(/[^0-9A-Za-z]/g, "\\$&");
@@ -150,7 +153,7 @@ rc_up_note_dependents ${quote(unit.name)} &&
 rc_my_reset_failed ${quote(unit.user ?? "")} ${quote(unit.name)}
 rc_my_stop ${quote(unit.user ?? "")} ${quote(unit.name)}`;
 
-/** Of a service that the upgrade has not touched there is nothing to take back. */
+/** Wraps rollback shell so that it does nothing if the upgrade has not stopped the service. */
 function ifUpgradeBegan(backup: string, then: string): string {
   return `rc_up_backup ${quote(backup)}
 rc_up_touched || return 0

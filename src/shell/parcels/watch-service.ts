@@ -13,5 +13,8 @@ ${watching(operation.unit.name, operation, "rc_up")}
 rc_up_start_dependents || return 1
 rm -f -- "$rc_up_folder/${UNWATCHED}"`;
 
-/** `rc_up_lasts NAME SECONDS`: what was just started is still the same process then. */
+/**
+ * Shell functions that monitor a systemd service. `rc_up_lasts NAME SECONDS` checks that its process survives that
+ * long.
+ */
 export const WATCH_FUNCTIONS = watchFunctionsScript;

@@ -6,12 +6,8 @@ import { callStep, STEP_FUNCTIONS } from "../functions/steps.ts";
 import { textOf } from "../text.ts";
 
 /**
- * Runs each check and tells its exit status:
- *
- *     check <index> <status>|missing
- *      <what it printed, each line behind a blank>
- *
- * What it prints goes to a file: through a pipe a child that it left behind would hold up the whole look.
+ * Renders shell that runs each check and prints `check INDEX STATUS` (or `missing`), followed by its output indented by
+ * a space. Output goes to a file, because a leftover child process would keep a pipe open and block the script.
  */
 export function renderChecks(checks: readonly CheckQuery[], payloads: readonly Payload[]): string {
   const digests = checks.flatMap(({ step }) => step.payload?.digest ?? []);
@@ -20,7 +16,7 @@ export function renderChecks(checks: readonly CheckQuery[], payloads: readonly P
     STEP_FUNCTIONS,
     ...ship,
     "rc_my_said=$(mktemp) || rc_my_said=/dev/null",
-    // A check may print a secret, and the link may be cut meanwhile.
+    // The output may contain a secret, so its file is removed even if the connection drops.
     `trap '${REMOVE}; exit 1' HUP PIPE TERM`,
     ...checks.map(renderCheck),
     REMOVE,

@@ -7,7 +7,7 @@ rc_hashed_lines() {
   shift 2
   [ -f "$rc_path" ] && [ ! -L "$rc_path" ] && [ -r "$rc_path" ] || return 0
   rc_count=0 rc_carriage='' rc_byte_order=''
-  # An edited file keeps its CRLF endings and byte order mark, which are no part of a declared line.
+  # An edited file keeps its CRLF endings and byte order mark, which are not part of a declared line.
   [ $# -eq 0 ] || rc_carriage=$(printf '\r') rc_byte_order=$(printf '\357\273\277')
   while IFS= read -r rc_line || [ -n "$rc_line" ]; do
     rc_count=$((rc_count + 1))
@@ -29,13 +29,13 @@ rc_cut_assignment() {
   rc_shown=''
   case $rc_line in
     '#'*) rc_shown='#' ;;
-    # The last line of a base64 value ends in equals signs, and is no assignment.
+    # The last line of a base64 value ends in equals signs, and must not be read as an assignment.
     *=*[A-Za-z0-9]* | *=\"\") rc_shown=${rc_line%%=*}= ;;
   esac
   case $rc_shown in *[!A-Za-z0-9_=\#]*) rc_shown='' ;; esac
 }
 
-# FILE...: hashes all of them with one process, for rc_is_whole.
+# FILE...: hashes all the files with one process, for rc_is_whole.
 rc_hash_files() {
   for rc_path; do
     shift

@@ -4,7 +4,7 @@ import type { SecretTextQuery } from "../../model/node/node-query.ts";
 import { quote, textOf } from "../text.ts";
 import FUNCTIONS from "./hashed-lines.sh";
 
-/** Reads files without sending their secrets, which sudo's session log would record. */
+/** Renders shell that reads files without sending their secrets, which sudo's session log would record. */
 export function renderHashedLines(queries: readonly SecretTextQuery[]): string {
   const calls = queries.map(({ path, prefixes, whole }, index) => {
     const byLine = `rc_hashed_lines ${index} ${[path, ...prefixes].map(quote).join(" ")}`;
@@ -19,7 +19,10 @@ interface Line {
   readonly shown: string;
 }
 
-/** Each file with the expected lines restored, and a stand-in for every other line that was cut. */
+/**
+ * Reconstructs each file from its hashed lines. Expected lines are restored, and other truncated lines get a
+ * placeholder.
+ */
 export function parseHashedLines(section: string, queries: readonly SecretTextQuery[]): [string, Uint8Array | null][] {
   const byFile = groupBy(
     textOf(section)
@@ -49,7 +52,7 @@ function restored(lines: readonly Line[], expected: readonly string[]): string {
     if (index < result.length) continue;
     const match = candidates.find((candidate) => candidate.every((line, offset) => fits(line, lines[index + offset])));
     if (match !== undefined) result.push(...match.map((line) => line.shown));
-    // What follows an unknown value without a name of its own is a further line of that value.
+    // An unnamed line after an unknown value continues that value, so it becomes a comment.
     else result.push(hash === "-" ? shown : `${shown || (isInValue ? "#" : "")}hidden-${hash}`);
     isInValue = match === undefined && (isInValue || shown.endsWith("="));
   }

@@ -10,21 +10,21 @@ import { PRINT_UNDO_RECORDS, parseUndoRecords } from "../undo/undo-directory.ts"
 import script from "./identity.sh";
 import rpmReboot from "./rpm-reboot.sh";
 
-/** The part of {@link NodeReachability} that is asked of every node. */
+/** The facts that are read from every node, regardless of its resources. */
 export type IdentityFacts = Pick<
   NodeFacts,
   "identity" | "pending" | "fence" | "authority" | "busy" | "lastRun" | "undone" | "owned" | "newerState"
 >;
 
-/** Sections of the answer. */
+/** The names of the output sections of the identity query. */
 const IDENTITY = "identity";
 const PENDING = "pending";
-/** The record of what is rollcall's, and the last run's outcome file: the lines of the one differ from all of the other. */
+/** The section with the owned resources and the last run's outcome, whose lines have distinct prefixes. */
 const LEFT_BEHIND = "left-behind";
 
 /**
- * Which machine this is and what earlier runs left on it. One process where a run has ever been here, `cat` for what it left behind; and
- * `flock` where one is at work, or was killed. The rest the shell reads by itself.
+ * Renders the query for a machine's identity and the state that earlier runs left on it. It uses shell builtins
+ * wherever possible, to start few processes.
  */
 export function renderIdentity(): string {
   return `${READ_FENCE}
@@ -72,7 +72,7 @@ export function parseIdentity(sections: ReadonlyMap<string, string>): IdentityFa
   };
 }
 
-/** SHA-256 of the file's bytes: its lines, and what stands after its last newline. */
+/** Returns the SHA-256 of /etc/machine-id, reassembled from its complete lines and the text after the last newline. */
 function machineId(lines: readonly string[], rest: readonly string[]): string | null {
   if (rest[0] === undefined) return null;
   return sha256Hex(latin1Bytes(lines.map((line) => `${line}\n`).join("") + rest[0]));

@@ -11,13 +11,13 @@ import { parseTerminals, renderTerminals } from "./terminals.ts";
 import { READ_ARGUMENTS, texts } from "./texts.ts";
 import { units } from "./units.ts";
 
-/** What the questions of resources are answered with; the rest of the facts is asked of every node. */
+/** The facts that are read from a node only when a resource queries them. */
 export type AnsweredFacts = Pick<
   NodeFacts,
   "packages" | "paths" | "units" | "texts" | "checks" | "probes" | "survey" | "terminals"
 >;
 
-/** Sections of the answer. */
+/** The names of the output sections of the resource queries. */
 const PACKAGES = "packages";
 const PATHS = "paths";
 const UNITS = "units";
@@ -40,7 +40,7 @@ rc_section probed-texts
 ${READ_ARGUMENTS}
 fi`;
 
-/** The questions as shell; a kind nobody asks costs nothing (DESIGN §3.2: a fixed number of processes). */
+/** Renders queries as shell. Each kind of query that is used starts a fixed number of processes. */
 export function renderQueries(queries: NodeQueries): string {
   const parts: string[] = [];
   const ask = (section: string, shell: string): void => {
@@ -59,12 +59,12 @@ export function renderQueries(queries: NodeQueries): string {
   if (queries.probes !== undefined) parts.push(renderProbes(queries.probes), READ_ALSO);
   if (queries.terminals) ask(TERMINALS, renderTerminals());
   if (queries.survey === true) ask(MACHINE, SURVEY);
-  // Last: what people wrote may do anything, and all else is read by then.
+  // User-written checks run last, because they could affect the other queries.
   if (queries.checks.length > 0) ask(CHECKS, renderChecks(queries.checks, queries.payloads));
   return parts.join("\n");
 }
 
-/** What has no entry could not be asked: the node lacks the program, or another one goes by its name. */
+/** Parses the output of the queries into facts. An entry is missing if the node lacks the program that answers it. */
 export function parseQueries(sections: ReadonlyMap<string, string>, queries: NodeQueries): AnsweredFacts {
   const facts = parseBuiltIn(sections, queries);
   if (queries.probes === undefined) return facts;

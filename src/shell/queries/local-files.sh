@@ -1,4 +1,5 @@
-# Lists what is under /etc and what packages put there. The difference was made on the machine.
+# Lists the files under /etc and those that packages installed there. The difference is the machine's local
+# configuration.
 find /etc -name .git -prune -o \( -type f -o -type l ! -path '/etc/ssl/certs/*' \) -print 2>/dev/null | sed 's/^/etc /'
 if [ -d /var/lib/dpkg/info ]; then
   cat /var/lib/dpkg/info/*.list 2>/dev/null | sed -n 's|^/etc/|packaged &|p'
