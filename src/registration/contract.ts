@@ -1,53 +1,56 @@
 import type { NodeOs } from "../model/node/node.ts";
 
-/** Facts of names alone, which `validate` already checks of a draft. */
+/** The facts about a parcel's targets, which `validate` checks even for a draft. */
 export interface TargetFacts {
-  /** Each entry of `targets:` with the nodes that it stands for. */
+  /** Each entry of `targets`, with any problem in resolving it. */
   readonly selectors: readonly SelectorFacts[];
-  /** All of them, each once, in roster order. */
+  /** All target nodes, without duplicates, in roster order. */
   readonly targets: readonly { readonly name: string; readonly os: NodeOs }[];
   readonly canary: string | null;
 }
 
 export interface SelectorFacts {
   readonly written: string;
-  /** null: it names something that the roster has. */
+  /** Why the selector is invalid, or null if it names something in the roster. */
   readonly problem: { readonly message: string; readonly hint: string } | null;
 }
 
-/** All that a gate may know of a parcel. It was read before, so that a gate is a pure function (DESIGN §3.3). */
+/**
+ * Everything that a registration gate may know about a parcel. It is gathered in advance, so that gates are pure
+ * functions.
+ */
 export interface GateFacts extends TargetFacts {
   readonly title: string;
-  /** Empty: its kind has none. */
+  /** The parcel's steps. Empty for kinds of parcel that have none. */
   readonly steps: readonly StepFacts[];
-  /** Files under payload/, by their path from there. */
+  /** The paths of the shipped files, relative to payload/. */
   readonly payload: ReadonlySet<string>;
 }
 
-/** A text of the manifest that runs on a node, or a path there. */
+/** The analysis of a command or path in a parcel's manifest. */
 export interface StepFacts {
-  /** Where it stands in parcel.yaml. */
+  /** The location of the step in parcel.yaml. */
   readonly at: ManifestPath;
   readonly field: "apply" | "verify" | "rollback" | "backup";
   readonly text: string;
   readonly shell: "sh" | "bash" | "powershell";
-  /** Of `judgeStep` (src/shell-analysis); what rollcall reads itself is provable. */
+  /** The verdict from `judgeStep` in src/shell-analysis. Checks that rollcall performs itself are always provable. */
   readonly verdict: string;
   readonly provable: boolean;
-  /** Why, and what to write instead; both empty where there is nothing to say. */
+  /** The reason for the verdict and what to write instead. Both are empty if there is no problem. */
   readonly reason: string;
   readonly hint: string;
-  /** Names under `$PAYLOAD/` that it uses. */
+  /** The names under `$PAYLOAD/` that the step uses. */
   readonly payload: readonly string[];
-  /** Relative paths that it uses: `./install.sh`. */
+  /** The relative paths that the step uses, such as `./install.sh`. */
   readonly relative: readonly string[];
-  /** Paths in one person's home: `/home/bob/x`. */
+  /** The paths in a user's home directory that the step uses, such as `/home/bob/x`. */
   readonly home: readonly string[];
-  /** Programs that it calls. */
+  /** The programs that the step calls. */
   readonly programs: readonly string[];
 }
 
-/** Keys from the root of parcel.yaml. */
+/** A path of keys from the root of parcel.yaml. */
 export type ManifestPath = readonly (string | number)[];
 
 export interface GateFinding {
@@ -56,13 +59,13 @@ export interface GateFinding {
   readonly hint: string;
 }
 
-/** What must hold before a parcel is registered. One file a gate, listed in `index.ts`. */
+/** A check that a parcel must pass before it is registered. Each gate has its own file and is listed in `index.ts`. */
 export interface Gate<Facts = GateFacts> {
-  /** The code of its findings, and its name in `registration.yaml`. */
+  /** The gate's name in `registration.yaml`, which is also the code of its findings. */
   readonly name: string;
-  /** One line for the docs: what it blocks. */
+  /** A one-line description for the docs of what the gate blocks. */
   readonly blocks: string;
-  /** The flag of `register` that lets this gate pass, and no other; null: there is none. */
+  /** The `register` flag that bypasses this gate alone, or null if it cannot be bypassed. */
   readonly overrideFlag: string | null;
   check(facts: Facts): readonly GateFinding[];
 }

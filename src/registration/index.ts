@@ -8,8 +8,8 @@ import { unknownTarget } from "./unknown-target.ts";
 import { unresolvableFile } from "./unresolvable-file.ts";
 import { zeroTargets } from "./zero-targets.ts";
 
-/** Of names alone: `validate` checks them of a draft too. */
+/** The gates that check a parcel's targets. `validate` runs them on drafts too. */
 export const TARGET_GATES: readonly Gate<TargetFacts>[] = [unknownTarget, zeroTargets, canaryNotATarget];
 
-/** Of steps and payload: checked by `register`. */
+/** The gates that check a parcel's steps and payload. `register` runs them. */
 export const STEP_GATES: readonly Gate[] = [promisedDelivery, unresolvableFile, nodeLocalPath, portability, rollback];

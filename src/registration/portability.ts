@@ -1,10 +1,10 @@
 import type { NodeOs } from "../model/node/node.ts";
 import type { Gate, StepFacts } from "./contract.ts";
 
-/** `Set-Content`, and the programs that run such lines. */
+/** Matches PowerShell cmdlets such as `Set-Content`, and the PowerShell executables. */
 const POWERSHELL = /^(?:[A-Z][a-z]+-[A-Z]\w+|powershell(?:\.exe)?|pwsh)$/;
 
-/** Programs that one kind of Unix has and the other lacks. */
+/** The programs that exist only on Linux or only on macOS. */
 const ONLY_ON: Readonly<Record<"linux" | "macos", ReadonlySet<string>>> = {
   linux: new Set(
     "apt apt-get dpkg dnf yum rpm zypper pacman apk systemctl journalctl loginctl hostnamectl timedatectl useradd usermod groupadd ufw nft iptables update-grub update-initramfs".split(

@@ -1,28 +1,31 @@
 import type { Gate } from "./contract.ts";
 
-/** What brings files to machines without anybody. */
+/** Matches the names of tools that deliver files to machines automatically. */
 const CARRIER =
   "(?:[\\w-]*sync|syncthing|dropbox|nextcloud|onedrive|git(?: pull)?|cron(?: ?job)?|(?:ci|deploy(?:ment)?|backup)(?: job| pipeline)?|pipeline|replication|mirror(?:ing)?|shared (?:folder|drive))";
 const ARTICLES = "(?:(?:the|our|a|an|next|nightly|hourly|daily|regular|usual) )*";
 const DELIVERED =
   "synced|synchroni[sz]ed|delivered|distributed|replicated|mirrored|propagated|pushed|pulled|copied|rolled out|picked up";
 
-/** A promise is one of these in one sentence. A program's name alone (`rsync -a`), or a service that comes up by itself, is none. */
+/**
+ * Patterns for a sentence that promises automatic delivery. A command such as `rsync -a`, or a service that "comes up",
+ * does not match.
+ */
 const PROMISES = [
-  // "will arrive via sync", "copied over by the nightly deploy job"
+  // Matches "will arrive via sync" or "copied over by the nightly deploy job".
   `\\b(?:arrives?|lands?|appears?|comes?(?! up)|(?:be|is|are) there|${DELIVERED})\\b.*\\b(?:via|by|through|with|over|after|on) ${ARTICLES}${CARRIER}\\b`,
-  // "is delivered automatically", "the node pulls it on its own"
+  // Matches "is delivered automatically" or "the node pulls it on its own".
   `\\b(?:arrives?|lands?|syncs?|pulls? it|${DELIVERED})\\b.*\\b(?:automatically|by itself|on (?:its|their) own)\\b`,
-  // "automatically synced"
+  // Matches "automatically synced".
   `\\b(?:automatically|auto-?) ?(?:${DELIVERED})\\b`,
-  // "sync brings it", "wait for the next sync"
+  // These two match "sync brings it" and "wait for the next sync".
   `\\b${CARRIER} (?:will )?(?:brings?|delivers?|copies|copy|pushes|push|distributes?)\\b`,
   `\\bwait(?:s|ing)? for ${ARTICLES}${CARRIER}\\b`,
 ].map((pattern) => new RegExp(pattern, "i"));
 
 function promiseIn(text: string): string | undefined {
   const sentences = text.split(/[.!?](?=\s|$)|\n/);
-  // Who promises does so early; a line of thousands of words is no sentence.
+  // Test only the first 1,000 characters, since anything longer is not a real sentence.
   return sentences.find((sentence) => PROMISES.some((promise) => promise.test(sentence.slice(0, 1000))))?.trim();
 }
 

@@ -1,6 +1,9 @@
 import type { Gate } from "./contract.ts";
 
-/** Whether the parcel is risky is not asked here: `--risk safe` is this gate's escape, and is recorded as such. */
+/**
+ * Requires a rollback step. It ignores the parcel's risk, because `--risk safe` is recorded as an override of this
+ * gate.
+ */
 export const rollback: Gate = {
   name: "rollback",
   blocks: "A risky parcel without a `rollback` command. If `apply` is a manual instruction, `rollback` may be one too.",

@@ -18,7 +18,7 @@ export const unresolvableFile: Gate = {
     }),
 };
 
-/** A folder counts when something in it is shipped. */
+/** Returns whether the payload has this file, or any file inside this directory. */
 function isShipped(name: string, payload: ReadonlySet<string>): boolean {
   const path = name.replace(/\/+$/, "");
   return path === "" || payload.has(path) || [...payload].some((file) => file.startsWith(`${path}/`));

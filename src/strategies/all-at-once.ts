@@ -2,7 +2,7 @@ import { inOrder, overThreshold } from "./batches.ts";
 import type { Strategy } from "./contract.ts";
 import { names } from "./reachability.ts";
 
-/** `all_at_once` (DESIGN §3.4): one wave, for a deadline that no wave would meet. */
+/** The `all_at_once` strategy changes all nodes in one wave, for deadlines that several waves would miss. */
 export const allAtOnce: Strategy = {
   name: "all_at_once",
   summary: "one wave, for deadlines; with `force_continue` no failure keeps others back",

@@ -2,12 +2,12 @@ import { sha256Hex } from "../kit/digest.ts";
 import type { BatchPolicy, Candidate, HoldReason, Kin, WavePolicy } from "./contract.ts";
 import { unreachableRank } from "./reachability.ts";
 
-/** What rolling, canary and all_at_once share: batches, and the share that may fail (DESIGN §3.4). */
+/** The default batch settings of the `rolling`, `canary` and `all_at_once` strategies: one node at a time. */
 export const ONE_BY_ONE: BatchPolicy = { size: 1, canaries: 1, seed: "", force: false, approval: false };
 
 /**
- * Who was left halfway comes first, then who is likely to answer; who failed before comes last. Among equals a seed draws the lots, or
- * their names decide.
+ * Orders the available candidates: nodes with an unfinished change first, then those likely to answer, and those that
+ * failed before last. Ties are broken by a seeded hash, or by name.
  */
 export function inOrder(candidates: readonly Candidate[], seed?: string): readonly Candidate[] {
   const lots = new Map(candidates.map(({ node }) => [node, seed === undefined ? node : sha256Hex(`${seed} ${node}`)]));
@@ -30,7 +30,7 @@ export function batchesOf(candidates: readonly Candidate[], size: number): reado
   );
 }
 
-/** Failed ÷ attempted above the threshold. */
+/** Returns `threshold` if the share of attempted nodes that failed exceeds the failure threshold, or else null. */
 export function overThreshold(failed: readonly Kin[], proved: readonly Kin[], policy: WavePolicy): HoldReason | null {
   return failed.length > policy.failureThreshold * (failed.length + proved.length) ? "threshold" : null;
 }

@@ -3,7 +3,7 @@ import { batchesOf, inOrder, ONE_BY_ONE, overThreshold } from "./batches.ts";
 import type { Strategy } from "./contract.ts";
 import { names } from "./reachability.ts";
 
-/** `canary` (DESIGN §3.4): a few nodes that are watched twice as long, then batches. */
+/** The `canary` strategy changes a few nodes, watches them twice as long, and then continues in batches. */
 export const canaryFirst: Strategy = {
   name: "canary",
   summary: "`canary_size` nodes, watched twice as long, then `batch_size` nodes at a time",

@@ -8,7 +8,10 @@ export interface CanaryChoice {
   readonly warnings: readonly string[];
 }
 
-/** Who goes first: who was left halfway, else whom the author named, else one of the majority (rollout-model §4). */
+/**
+ * Chooses the canary: a node with an unfinished change, else the node that the author named, else one of the majority
+ * class.
+ */
 export function canaryOf(pool: readonly Candidate[], { policy, candidates, others }: WaveInput): CanaryChoice {
   const { canary: wanted } = policy;
   const all = [...candidates, ...others];
@@ -47,13 +50,16 @@ function passedOver(wanted: string, instead: string, all: readonly Candidate[]):
   return `the declared canary ${wanted} ${reason}; ${instead} goes first`;
 }
 
-/** Such a canary will most likely not answer and cost a look: better said before. */
+/** Warns in advance about a canary that will probably not answer. */
 function unreachableWarning(canary: Candidate): readonly string[] {
   if (unreachableRank(canary) === 0) return [];
   return [`the canary ${canary.node} ${lastAnswered(canary).replace("never", "has never")}`];
 }
 
-/** Those of the majority class, and of the OS that most of it have: of all targets, whether they can go first or not. */
+/**
+ * Returns the candidates of the most common class and, within it, the most common OS. All targets are counted,
+ * including unavailable ones.
+ */
 function majorityOf(
   pool: readonly Candidate[],
   all: readonly Kin[],
@@ -71,12 +77,12 @@ function majorityOf(
 interface Group {
   readonly key: string;
   readonly members: readonly Candidate[];
-  /** Of all targets. */
+  /** The group's size among all targets, not only the candidates. */
   readonly size: number;
   readonly fresh: number;
 }
 
-/** Largest first; then where more answered lately; then by name. */
+/** Groups candidates by key and sorts the groups by size, then by how many answered recently, then by name. */
 function ranked(pool: readonly Candidate[], all: readonly Kin[], keyOf: (one: Kin) => string): readonly Group[] {
   const sizes = groupBy(all, keyOf);
   return [...groupBy(pool, keyOf)]
@@ -99,7 +105,10 @@ export interface SecondCanary {
   readonly warning?: string;
 }
 
-/** The second node of a concurrent first wave: the canary's like, since two that differ need not meet in the same code. */
+/**
+ * Chooses the second node of a concurrent first wave. It should resemble the canary, since different nodes may not run
+ * the same code.
+ */
 export function secondCanaryOf(canary: Candidate, pool: readonly Candidate[]): SecondCanary {
   const others = pool.filter((candidate) => candidate !== canary);
   if (others.length === 0)

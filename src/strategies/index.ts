@@ -6,7 +6,9 @@ import { rolling } from "./rolling.ts";
 import { safe } from "./safe.ts";
 import { waves } from "./waves.ts";
 
-/** The catalogue (STYLE): adding a strategy is one file and one line here, and its name in `model/record/rollout-event.ts`. */
+/**
+ * The catalogue of strategies. A new one needs a file, a line here, and its name in `model/observed/rollout-event.ts`.
+ */
 const BY_NAME = { waves, safe, rolling, canary: canaryFirst, all_at_once: allAtOnce } as const satisfies Record<
   StrategyName,
   Strategy

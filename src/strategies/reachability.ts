@@ -1,9 +1,12 @@
 import type { Candidate, Kin } from "./contract.ts";
 
-/** In place of a moment: nobody knows yet whether it answers, and a run finds out before it plans. */
+/** A placeholder for `observedAt` of a node that has never answered and that the run reads before it plans. */
 export const READ_FIRST = "the run reads it first";
 
-/** Whether a node is likely to answer: only as much as lasts, so that the same fleet gets the same waves an hour later. */
+/**
+ * Ranks a node by how likely it is to answer, lowest first. It ignores the age of an answer, so that waves stay the
+ * same over time.
+ */
 export function unreachableRank({ missedLastContact, observedAt }: Candidate): number {
   if (observedAt === null) return 2;
   return missedLastContact ? 1 : 0;

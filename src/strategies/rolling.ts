@@ -1,7 +1,7 @@
 import { batchesOf, inOrder, ONE_BY_ONE, overThreshold } from "./batches.ts";
 import type { Strategy } from "./contract.ts";
 
-/** `rolling` (DESIGN §3.4): so many nodes at a time, as long as few enough fail. */
+/** The `rolling` strategy changes a fixed number of nodes at a time, while failures stay below the threshold. */
 export const rolling: Strategy = {
   name: "rolling",
   summary: "`batch_size` nodes at a time; pauses when more than `failure_threshold` of those attempted failed",

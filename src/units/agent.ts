@@ -14,8 +14,9 @@ import type { Assignment, Conduct, Declaration, Unit, UnitKind, UnitTarget } fro
 import { unitTarget } from "./unit-target.ts";
 
 /**
- * Long-running interactive programs (DESIGN §3.6). Agents of one name are one unit on all nodes that have them, so that a change goes to a
- * canary first (docs/decisions/028); what they all need on a node, the tmux server first, is a unit of its own that each requires.
+ * The unit kind for terminal agents. Agents with the same name form one unit across all nodes, so that a change reaches
+ * a canary first (docs/decisions/028). The tmux server and other shared parts are a separate unit that each agent
+ * requires.
  */
 export const AGENTS: UnitKind = {
   name: "agent",
@@ -48,9 +49,12 @@ function digestIn(name: string, files: DesiredFiles): string | null {
   return (state && groupsOf(state).get(name)?.digest) ?? null;
 }
 
-/** All of one name, with the digest that names the unit's rollout: of what is asked, whoever has it, so that a node that joins begins none. */
+/**
+ * All agents with the same name. The digest covers their declarations but not their nodes, so adding a node starts no
+ * new rollout.
+ */
 interface Group {
-  /** null: the server. */
+  /** The agent's declaration on each node. Null stands for the tmux server. */
   readonly agents: readonly (Agent | null)[];
   readonly targets: readonly UnitTarget[];
   readonly digest: string;
@@ -58,7 +62,7 @@ interface Group {
 
 const remembered = new WeakMap<DesiredState, ReadonlyMap<string, Group>>();
 
-/** By name; the server first. */
+/** Groups a fleet's agents by name, with the tmux server first. */
 function groupsOf(state: DesiredState): ReadonlyMap<string, Group> {
   const known = remembered.get(state);
   if (known !== undefined) return known;
@@ -125,14 +129,14 @@ function secretsOf(agents: Group["agents"]): readonly string[] {
   return [...new Set(values.flatMap((value) => (typeof value === "string" ? [] : value.secret_ref)))].sort();
 }
 
-/** With the resources of every node that has it: each may name other secrets. */
+/** Builds an agent's declaration with the resources of all its variants, since each node may use different secrets. */
 function declaration({ agents, digest }: Group, fleet: Fleet): Declaration {
   const variants = new Map(agents.map((agent) => [digestOf(agent, fleet), agent]));
   const resources = [...variants.values()].flatMap((agent) => declaredFor(agent, writtenOf(agent, fleet)));
   return { ...conduct(agents[0] ?? null, fleet), resources, version: null, digest };
 }
 
-/** Of each group: a node is read again and again, and of sixty agents each time all. */
+/** Caches the assignments of each group, because every read of a node needs those of all its agents. */
 const assigned = new WeakMap<Group, Map<Agent | null, Assignment>>();
 
 function assignment(agent: Agent | null, group: Group, fleet: Fleet): Assignment {

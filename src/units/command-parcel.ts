@@ -8,7 +8,7 @@ import { quote } from "../shell/text.ts";
 import { judgeStep, type Verdict } from "../shell-analysis/proof.ts";
 import type { Unit } from "./contract.ts";
 
-/** What is particular to `kind: command`. */
+/** The fields of a unit that depend on its kind of parcel. */
 export type KindOfParcel = Pick<
   Unit,
   | "provable"
@@ -50,14 +50,16 @@ export function commandConduct(parcel: Parcel, steps: ParcelSteps, node: Node | 
   return [{ spec: node?.os === "macos" ? { ...spec, verify: portableVerify(spec.verify) } : spec }];
 }
 
-/** The built-in file query needs GNU stat. */
+/**
+ * Rewrites a `check_file` verification as a shell command for macOS, because the built-in file query needs GNU stat.
+ */
 function portableVerify(verify: ProcedureSpec["verify"]): ProcedureSpec["verify"] {
   if (verify === null || typeof verify === "string" || !("check_file" in verify)) return verify;
   const { path, sha256 } = verify.check_file;
   return `{ sha256sum || shasum -a 256 || openssl dgst -sha256; } <${quote(path)} 2>/dev/null | grep ${sha256}`;
 }
 
-/** No run carries it out. */
+/** Returns whether a parcel must be applied manually. */
 export function isByHand({ change }: Parcel): boolean {
   return change.kind === "command" && proofOf(change).byHand !== null;
 }
@@ -80,15 +82,15 @@ function procedureOf({ id, files }: Parcel, steps: ParcelSteps, node: string): P
 }
 
 interface ParcelProof {
-  /** A machine can say that it is applied. */
+  /** Whether rollcall can verify that the parcel is applied. */
   readonly provable: boolean;
-  /** Its verify says something, so that it is worth running. */
+  /** Whether the parcel's `verify` step is meaningful and worth running. */
   readonly verifies: boolean;
-  /** Why no run carries it out; null: runs do. */
+  /** Why the parcel must be applied manually, or null if runs apply it. */
   readonly byHand: string | null;
 }
 
-/** These are no commands, or never end: no node is asked to run them. */
+/** The verdicts of steps that are not valid commands or never finish. Such steps are never sent to a node. */
 const NEVER_RUN = new Set<Verdict>(["empty", "prose", "syntax-error", "hangs"]);
 
 const judged = new WeakMap<ParcelSteps, ParcelProof>();

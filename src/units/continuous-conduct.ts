@@ -1,6 +1,8 @@
 import type { Unit } from "./contract.ts";
 
-/** What holds of every unit that is a state to keep, not something that happens once. */
+/**
+ * The settings shared by units that describe a lasting state, such as roles and agents, rather than a one-time change.
+ */
 export const CONTINUOUS_CONDUCT = {
   provable: true,
   repeats: true,

@@ -8,161 +8,175 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Declared } from "../resources/contract.ts";
 import type { WavePolicy } from "../strategies/contract.ts";
 
-/** One kind of unit (DESIGN §1). Nothing outside of its own file and of how its files are read knows it. */
+/** A kind of unit: role, parcel or agent. Code outside its own file and its loader treats all kinds alike. */
 export interface UnitKind {
   readonly name: KindName;
-  /** What leaves desired state is released on its nodes; false: it happened there, and stays done. */
+  /** Whether an undeclared unit is released from its nodes. False for one-time changes, which stay done. */
   readonly releases: boolean;
-  /** Name of the unit on which all others of the kind rest; null: there is none. */
+  /** The name of the unit that all others of this kind depend on, or null if there is none. */
   readonly base: string | null;
-  /** Every unit that is declared, in the order of a run, with the nodes that should have it. */
+  /** Returns every declared unit of this kind with its target nodes, in run order. */
   units(state: DesiredState): readonly Unit[];
-  /** The same as they are declared, whoever has them. */
+  /** Returns the declarations of these units, independent of any node. */
   declarations(state: DesiredState): readonly Declaration[];
-  /** What they ask of one node, in apply order. */
+  /** Returns what these units require of one node, in apply order. */
   assignments(node: Node, state: DesiredState): readonly Assignment[];
-  /** How the repository is taken back to an earlier state of one; null: it happens once, and has none. */
+  /** How to revert a unit of this kind in the repository, or null for one-time changes. */
   readonly earlier: EarlierState | null;
 }
 
-/** One unit by its name, in the files of a fleet repository. */
+/** Reads and restores one unit, by name, in the files of a fleet repository. `revert` uses it. */
 export interface EarlierState {
-  /** Those that declare it, or did. */
+  /** Returns the paths that declare the unit or used to declare it. */
   files(name: string, files: DesiredFiles): readonly string[];
-  /** Unit digest; null: it is not declared, or not validly. */
+  /** Returns the unit's digest, or null if it is undeclared or invalid. */
   digest(name: string, files: DesiredFiles): string | null;
-  /** The same without its version number, so that a revert has the digest of what it restored. */
+  /** Returns the unit's digest without its version number, so that a revert matches the version it restored. */
   content(name: string, files: DesiredFiles): string | null;
-  /** Names of nodes that declare it. */
+  /** Returns the names of the nodes that declare the unit. */
   nodes(name: string, files: DesiredFiles): readonly string[];
-  /** Where `then` does not have it, no node has it any more. */
+  /**
+   * Returns the edits that restore the unit to its state in `then`. If it did not exist there, it is removed from all
+   * nodes.
+   */
   restored(name: string, then: DesiredFiles, now: DesiredFiles): Restored;
 }
 
 export type Restored =
-  /** `alsoDue`: commands for what is a person's to say. */
+  /** The file edits to make. `alsoDue` lists further commands that an operator must decide on. */
   | { readonly kind: "writes"; readonly writes: readonly FileWrite[]; readonly alsoDue: readonly string[] }
   | { readonly kind: "by-hand"; readonly path: string; readonly why: string };
 
-/** All that the loop on a node (observe, compare, act, observe again) knows of a unit. */
+/** The part of a unit that is needed to compare and apply it on a node. */
 export interface Conduct {
-  /** As drift items and the node's own record name it: `ownerOf` its id. */
+  /** The unit's name in drift items and node state, which is `ownerOf` its id. */
   readonly name: string;
-  /** `observe`: it is compared, and never acted on. */
+  /** Whether the unit is applied (`enforce`) or only compared (`observe`). */
   readonly mode: "enforce" | "observe";
-  /** Names of what must be in place before. */
+  /** The names of the units that must be applied first. */
   readonly requires: readonly string[];
-  /** What becomes of it on a node that does not have it any more. */
+  /** Whether the unit's resources are kept or removed when a node no longer has it. */
   readonly onRelease: OnRelease;
-  /** It has nothing to do with others that say so too: on a node their steps go side by side. */
+  /** Set if the unit's steps may be interleaved with those of other independent units on a node. */
   readonly independent?: true;
   readonly resources: readonly Declared[];
 }
 
 export interface Declaration extends Conduct {
   readonly version: number | null;
-  /** Unit digest: names the rollout. */
+  /** The unit's digest, which identifies its rollout. */
   readonly digest: string;
 }
 
-/** What a unit asks of one node. */
+/** A unit as it applies to one node. */
 export interface Assignment extends Conduct {
   readonly unit: UnitId;
   readonly unitDigest: string;
-  /** Of all that it asks of this node (DESIGN §3.2). */
+  /** The digest of everything that the unit requires of this node. */
   readonly digest: string;
-  /** How long a service must run before it is read. */
+  /** How long a started service must run before it is checked. */
   readonly healthWaitMs: number;
-  /** Equal for nodes whose results differ only by their names and addresses. Absent: `digest` is. */
+  /** A digest that is equal for nodes that differ only by name and address. Defaults to `digest`. */
   readonly anonymousDigest?: string;
-  /** RFC 3339: when it was registered; null: it is kept, not done once. */
+  /** When the parcel was registered (RFC 3339), or null for roles and agents. */
   readonly registeredAt: string | null;
-  /** No run may carry it out, so that none of its text runs there, not even what reads. */
+  /** Whether the unit must not run, in which case none of its commands runs on the node, not even read-only ones. */
   readonly isRefused: boolean;
 }
 
 /**
- * One unit of change as planner, status, board and rollouts know it, whatever its kind (DESIGN §1). What is particular to a
- * kind is in how it is made from desired state (`role.ts`).
+ * Anything that is rolled out (a role, parcel or agent), in the form that the planner, status and board use for all
+ * kinds.
  */
 export interface Unit {
-  /** `role:edge`. */
+  /** The unit's id, such as `role:edge`. */
   readonly id: string;
   readonly kind: KindName;
-  /** One line for people: a role's description, a parcel's title. */
+  /** A one-line title: a role's description or a parcel's title. */
   readonly title: string;
-  /** Of a role; null for others. */
+  /** A role's version, or null for other units. */
   readonly version: number | null;
-  /** Unit digest: names the rollout. */
+  /** The unit's digest, which identifies its rollout. */
   readonly digest: string;
   /**
-   * Digest of all that it asks of its nodes, name and address left out. A node that proved this spec is a canary for the others:
-   * a changed description needs none, a changed value of a hundred nodes does.
+   * The digest of what the unit requires of all its nodes, ignoring their names and addresses. A node verified with
+   * this spec counts as a canary, so a changed description needs no new canary but a changed value does.
    */
   readonly spec: string;
-  /** References of the secrets that it names, sorted: `env:API_TOKEN`. */
+  /** The sorted references of the secrets that the unit uses, such as `env:API_TOKEN`. */
   readonly secrets: readonly string[];
-  /** False: it is only observed (`mode: observe`): never acted on, never counted. */
+  /** False for a unit with `mode: observe`, which is never applied or counted. */
   readonly enforced: boolean;
   readonly risk: "risky" | "safe";
   readonly strategy: StrategyName;
   readonly policy: WavePolicy;
   readonly pace: Pace;
-  /** It has nothing to do with others that say so too: new ones of them go to a node in one visit. */
+  /** Set if the unit may be applied in one visit together with other new independent units. */
   readonly independent?: true;
-  /** Only a machine's word counts where it is provable (parcels); roles always are. */
+  /** Whether rollcall can verify the unit on a node. Roles always can be, but some parcels cannot. */
   readonly provable: boolean;
-  /** False: it happens once. Where a machine proved it, no run applies it there again by itself (DESIGN §3.3). */
+  /** False for a one-time change, which no run repeats automatically on a machine where it was verified. */
   readonly repeats: boolean;
-  /** Some node must be seen without it before it: else what was there before would pass for proof. */
+  /**
+   * Whether verification must first fail on some node, so that a pre-existing state cannot pass as proof that the
+   * change works.
+   */
   readonly mustFailFirst: boolean;
-  /** Why no run carries it out, so that only an operator can; null: runs do. */
+  /** Why the unit must be applied manually, or null if runs apply it. */
   readonly byHand: string | null;
-  /** Why no run may carry it out, and what to do; null: runs may. */
+  /** Why no run may apply the unit and what to do about it, or null if runs may. */
   readonly refusal: { readonly detail: string; readonly hint: string } | null;
-  /** After the merge it waits for `rollout start`. */
+  /** Whether the unit waits for `rollout start` after it is merged. */
   readonly startsByHand: boolean;
-  /** What takes it back on a node, as declared; null: its files in git do. */
+  /** The declared way to roll the unit back on a node, or null if it is reverted in git. */
   readonly rollback: string | null;
-  /** For those who decide, beside what the plan finds out: a line each. */
+  /** One-line notes for reviewers, shown in the plan. */
   readonly notes: readonly string[];
-  /** What a person does where a node did not get back by itself; null: nobody has said. */
+  /** Instructions for an operator if a node's automatic rollback fails, or null if there are none. */
   readonly recovery: string | null;
-  /** `rollout rollback` puts back what was there before on every node (DESIGN §3.5). */
+  /** Whether `rollout rollback` can restore the previous state on every node. */
   readonly reversible: boolean;
-  /** It needs only SSH and a POSIX shell, so it also runs on `os: macos`. */
+  /** Set if the unit needs only SSH and a POSIX shell, so that it also runs on `os: macos`. */
   readonly portable?: true;
-  /** Its rollback was forced, so it replaces files that were edited after the upgrade. */
+  /** Whether the rollback was forced, so that it replaces files that were edited after the upgrade. */
   readonly overwritesEdits?: boolean;
-  /** Others that change the very same: what was applied last is there, whoever is asked for now. Left out: none. */
+  /** Other upgrades of the same service. Whichever was applied last is the one in effect on a node. */
   readonly kin?: readonly string[];
-  /** `rollback`: a run does that by itself where it fails. */
+  /** Whether a run rolls back a failed change automatically, or only prints how to. */
   readonly onFailure: "print" | "rollback";
-  /** How long a change that could cut the way in waits for a new connection before the node takes it back. */
+  /**
+   * How long a node waits for a confirming connection before it rolls back a change that could lock the controller out.
+   */
   readonly confirmWaitMs: number;
-  /** `if-needed`: a node boots anew after the change when its system asks for it. */
+  /** With `if-needed`, a node reboots after the change if its OS requests it. */
   readonly reboot: "never" | "if-needed";
-  /** Gates that were bypassed when it was registered. */
+  /** The gates that were bypassed when the unit was registered. */
   readonly escapes: readonly GateOverride[];
-  /** All nodes that should have it, by name, declined and claimed ones too; and those that must let go of it. */
+  /**
+   * All nodes that should have the unit, including those that decline or claim it, and all that must release it. Sorted
+   * by name.
+   */
   readonly targets: readonly UnitTarget[];
-  /** Units that must be applied on a node before this one. */
+  /** The units that must be applied on a node before this one. */
   readonly requires: readonly string[];
-  /** The group in which it has a place (DESIGN §3.5); left out: none. */
+  /** The unit's position in an upgrade group, if it belongs to one. */
   readonly group?: GroupPlace;
 }
 
-/** A component of a group: it begins when those before it are done everywhere, and goes back after those that follow it. */
+/**
+ * A unit's position in an upgrade group. It starts after earlier components finish everywhere, and is rolled back after
+ * later ones.
+ */
 export interface GroupPlace {
   readonly id: UnitId;
   readonly policy: "partial_ok" | "rollback_all" | "manual";
-  /** From 0. */
+  /** The zero-based position in `components`. */
   readonly index: number;
-  /** All components as units, in their order. */
+  /** All components of the group, in order. */
   readonly components: readonly { readonly name: string; readonly version: string; readonly unit: UnitId }[];
 }
 
-/** A named bypass of one gate, with its reason: shown wherever the unit is (DESIGN §2). */
+/** An operator's bypass of one gate, with its reason. It is shown wherever the unit is. */
 export interface GateOverride {
   readonly gate: string;
   readonly reason: string;
@@ -170,20 +184,20 @@ export interface GateOverride {
   readonly at: string;
 }
 
-/** How many nodes of a wave change at one time (DESIGN §3.4). */
+/** The limits on how fast a unit is rolled out. */
 export interface Pace {
   readonly parallel: number;
-  /** Services may be away meanwhile: of each class a quarter of the unit's targets at a time. */
+  /** Whether the change may interrupt services, in which case only a quarter of each class changes at a time. */
   readonly interrupts: boolean;
-  /** When a scheduled run may begin with further nodes; null: always. */
+  /** The hours in which a scheduled run may start more nodes, or null for any time. */
   readonly hours: Hours | null;
 }
 
 export interface UnitTarget extends RolloutTarget {
   readonly class: string;
   readonly os: string;
-  /** Targets that were rendered from the same values. A canary proves its own cohort only. */
+  /** Identifies the targets that are rendered from the same values. A canary counts only for its own cohort. */
   readonly cohort?: string;
-  /** Why it cannot get the unit yet. */
+  /** Why the node cannot receive the unit yet. */
   readonly blocked?: { readonly detail: string; readonly hint: string };
 }

@@ -11,7 +11,7 @@ export interface DeclaredConfig extends ConfigChange {
   readonly parcel: Parcel;
 }
 
-/** The upgrades of the same profile that were registered before this one and are neither withdrawn nor superseded, oldest first. */
+/** Returns the earlier upgrades of the same profile that are neither withdrawn nor superseded, oldest first. */
 function upgradesBefore({ id, change }: Parcel, { parcels, fleet }: DesiredState): readonly UpgradeParcel[] {
   if (change.kind !== "upgrade") return [];
   const withdrawn = new Set(fleet.withdrawn.map(({ parcel }) => parcel));
@@ -35,7 +35,10 @@ function upgradesBefore({ id, change }: Parcel, { parcels, fleet }: DesiredState
     .filter((one) => !superseded.has(one.id));
 }
 
-/** The newest content of each config that earlier upgrades declared and this one does not. A node that missed them gets it with this one. */
+/**
+ * Returns the newest version of each config file that earlier upgrades declared and this one does not, for nodes that
+ * missed them.
+ */
 export function inheritedConfigs(parcel: Parcel, state: DesiredState): readonly DeclaredConfig[] {
   const byPath = new Map<string, DeclaredConfig>();
   for (const earlier of upgradesBefore(parcel, state))
@@ -44,7 +47,10 @@ export function inheritedConfigs(parcel: Parcel, state: DesiredState): readonly 
   return [...byPath.values()];
 }
 
-/** For an upgrade of configs alone: the artifacts with which an earlier upgrade installed its version. */
+/**
+ * For an upgrade that changes only config files, returns the artifacts of the earlier upgrade that installed its
+ * version.
+ */
 export function baseArtifactsOf(
   parcel: Parcel,
   { artifacts, version }: Upgrade,

@@ -4,7 +4,7 @@ import type { Assignment, Declaration, Unit } from "./contract.ts";
 import { KINDS } from "./kinds.ts";
 import { type KnownNodes, withLeaving } from "./leaving.ts";
 
-/** Every unit of a fleet, whatever its kind, in the order of a run; last those that some node has to let go of. */
+/** Returns all units of a fleet in run order, ending with undeclared units that some node must still release. */
 export function unitsOf(state: DesiredState, observedState: KnownNodes): readonly Unit[] {
   const declared = KINDS.flatMap((kind) => kind.units(state));
   const units = withLeaving(declared, state, observedState);
@@ -13,7 +13,7 @@ export function unitsOf(state: DesiredState, observedState: KnownNodes): readonl
   return units.map((unit) => ({ ...unit, targets: unit.targets.filter(({ node }) => !retired.has(node)) }));
 }
 
-/** What one node is to be, in apply order. */
+/** Returns all units assigned to one node, in apply order. */
 export function assignmentsOf(node: Node, state: DesiredState): readonly Assignment[] {
   return KINDS.flatMap((kind) => kind.assignments(node, state));
 }
@@ -21,8 +21,8 @@ export function assignmentsOf(node: Node, state: DesiredState): readonly Assignm
 const READ_FOR_MS = 30 * 24 * 3_600_000;
 
 /**
- * Whether a node is still asked for it (DESIGN §3.3): for 30 days what happened once is read again, then it stays as it was proved.
- * `provedAt`: on this node; null: it was not, or nobody knows.
+ * Returns whether an assignment is still checked on a node. Parcels are rechecked for 30 days after `provedAt`, or
+ * after their registration if that is null.
  */
 export function isStillRead(
   { registeredAt }: Pick<Assignment, "registeredAt">,
@@ -34,7 +34,7 @@ export function isStillRead(
 
 const remembered = new WeakMap<DesiredState, ReadonlyMap<string, Declaration>>();
 
-/** By name, see {@link Declaration}. */
+/** Returns the declarations of all units, keyed by {@link Declaration} name. */
 export function declarationsOf(state: DesiredState): ReadonlyMap<string, Declaration> {
   const known = remembered.get(state);
   if (known !== undefined) return known;
@@ -44,7 +44,7 @@ export function declarationsOf(state: DesiredState): ReadonlyMap<string, Declara
   return byName;
 }
 
-/** undefined: the state declares nothing under this id. */
+/** Returns a unit's declaration, or undefined if no unit has this id. */
 export function declarationOf(unit: string, state: DesiredState): Declaration | undefined {
   return declarationsOf(state).get(ownerOf(unit));
 }

@@ -4,16 +4,16 @@ import type { UnitKind } from "./contract.ts";
 import { PARCELS } from "./parcel.ts";
 import { ROLES } from "./role.ts";
 
-/** In the order in which a run takes them. */
+/** The kinds of unit, in the order in which a run applies them. */
 export const KINDS: readonly UnitKind[] = [ROLES, PARCELS, AGENTS];
 
-/** undefined: of a newer rollcall. */
+/** Returns the kind of a unit, or undefined if only a newer rollcall knows it. */
 export function kindOf(unit: string): UnitKind | undefined {
   const kind = parseUnit(unit)?.kind;
   return KINDS.find(({ name }) => name === kind);
 }
 
-/** A state that nodes keep, and that git takes back; else it happens once. */
+/** Returns whether a unit is a lasting state that is reverted in git, rather than a one-time change. */
 export function isContinuous(unit: string): boolean {
   return kindOf(unit)?.releases === true;
 }

@@ -13,10 +13,13 @@ import type { Unit, UnitTarget } from "./contract.ts";
 import { KINDS, kindOf } from "./kinds.ts";
 import { unitTarget } from "./unit-target.ts";
 
-/** What nodes proved, and how they were seen last. */
+/** The markers and latest reports of all nodes. */
 export type KnownNodes = Pick<ObservedState, "states" | "reports">;
 
-/** With the nodes that must let go of a unit; last those units that nothing declares and some node still has. */
+/**
+ * Adds release targets for nodes that no longer should have a unit, and appends the undeclared units that some node
+ * still has.
+ */
 export function withLeaving(units: readonly Unit[], state: DesiredState, observedState: KnownNodes): readonly Unit[] {
   const leaving = leavingByUnit(units, state, observedState);
   const present = units.map((unit) => ({
@@ -28,13 +31,13 @@ export function withLeaving(units: readonly Unit[], state: DesiredState, observe
   return [...present, ...gone.flatMap(([id, targets]) => goneUnit(id, targets.sort(byNode), state.fleet))];
 }
 
-/** In the order of a run, as far as it is known of what nothing declares. */
+/** Returns a sort key that approximates the run order of an undeclared unit. */
 function placeOf(unit: string): string {
   const [kind, name] = [kindOf(unit), parseUnit(unit)?.name];
   return [kind === undefined ? -1 : KINDS.indexOf(kind), kind?.base === name ? 0 : 1, unit].join(" ");
 }
 
-/** Nodes that have something of a unit and are not asked for it any more. */
+/** Returns, for each unit, the nodes that have it but are no longer assigned it. */
 function leavingByUnit(
   units: readonly Unit[],
   state: DesiredState,
@@ -63,9 +66,9 @@ function leavingByUnit(
   return leaving;
 }
 
-/** Whether nothing is known of a node but what its roles have made, as of most. */
+/** Returns a fast test for the common case that a node has nothing except its assigned roles. */
 function rolesAlone({ roles }: DesiredState, { states, reports }: KnownNodes): (node: Node) => boolean {
-  /** By the list of roles, which many nodes share. */
+  /** Caches the unit ids for each list of roles, which many nodes share. */
   const asked = new Map<readonly string[], ReadonlySet<string>>();
   return (node) => {
     if (node.os !== "linux") return false;
@@ -78,14 +81,14 @@ function rolesAlone({ roles }: DesiredState, { states, reports }: KnownNodes): (
   };
 }
 
-/** Who stands at another address may still have what the machine before has released. */
+/** A release counts only at the same address, since a different machine may still have the unit. */
 function isReleased({ result, address }: Marker, node: Node): boolean {
   return result === "released" && address === addressOf(node);
 }
 
 /**
- * What a machine says is rollcall's and can be removed, though no marker of this node knows of it: it came from elsewhere. A visit
- * does nothing about what cannot go, such as a directory that holds something else.
+ * Returns the units with removable resources in a node's report, which may have been applied under another node name.
+ * Resources that cannot be removed are ignored.
  */
 function leftovers(report: NodeReport | undefined): readonly string[] {
   const items = report?.items ?? [];
@@ -95,10 +98,13 @@ function leftovers(report: NodeReport | undefined): readonly string[] {
     .map(unitOfItem);
 }
 
-/** Without its manifest no run can tell that releasing it is harmless, so it goes in waves. */
+/**
+ * Builds the unit that releases a deleted role or agent. Without a manifest its risk is unknown, so it is rolled out in
+ * waves.
+ */
 function goneUnit(id: string, targets: readonly UnitTarget[], { rollout, defaults }: Fleet): Unit[] {
   const kind = kindOf(id)?.name;
-  // Of a newer rollcall: what this one does not know it leaves alone.
+  // Leave alone a kind of unit that only a newer rollcall knows.
   if (kind === undefined) return [];
   const digest = sha256Hex(`${id} released`);
   return [
@@ -123,7 +129,7 @@ function goneUnit(id: string, targets: readonly UnitTarget[], { rollout, default
   ];
 }
 
-/** Mostly they are. */
+/** Sorts targets by node name, skipping the sort in the usual case that they are already in order. */
 function inOrder(targets: UnitTarget[]): readonly UnitTarget[] {
   const isSorted = targets.every(({ node }, index) => index === 0 || (targets[index - 1]?.node ?? "") <= node);
   return isSorted ? targets : targets.sort(byNode);

@@ -12,15 +12,18 @@ import { nodeScope } from "../templates/node-scope.ts";
 import type { TemplateScope } from "../templates/render-template.ts";
 
 /**
- * SHA-256 of what a role asks of one node: its resources, health checks and `on_release`. Content counts as rendered,
- * wherever it comes from, and a secret by its reference. Version, description and rollout policy change nothing on a
- * node and are left out. Observed state stores this digest, so the way it is computed must never change.
+ * Returns the SHA-256 of what a role requires of one node: its resources, health checks and `on_release`. Content is
+ * hashed as rendered, and secrets by reference. Version, description and rollout policy are excluded. Observed state
+ * stores this digest, so its computation must never change.
  */
 export function roleNodeDigest(role: Role, node: Node): string {
   return digestOf(role, () => nodeScope(node));
 }
 
-/** The same without the node's name and address. Equal for nodes whose results differ in nothing else. */
+/**
+ * Returns a role's node digest without the node's name and address, so that otherwise identical nodes get the same
+ * value.
+ */
 export function anonymousDigest(role: Role, node: Node): string {
   if (role.rendering === undefined) return digestOf(role, () => nodeScope({ ...node, name: "", address: "" }));
   if (!role.resources.some(({ isOwn }) => isOwn)) return roleNodeDigest(role, node);
@@ -31,7 +34,10 @@ export function anonymousDigest(role: Role, node: Node): string {
   );
 }
 
-/** Ids and commands stay as they are: a plan shows each of them for every node. */
+/**
+ * Serializes a resource without the node's name and address. Ids and commands are left intact, because plans show each
+ * one.
+ */
 function anonymousPart({ spec, content }: Declared, node: Node): string {
   const text =
     content === null || content.size > TEXT_LIMIT ? (content?.sha256 ?? "") : new TextDecoder().decode(content.bytes());
@@ -46,7 +52,7 @@ function anonymousPart({ spec, content }: Declared, node: Node): string {
   ]);
 }
 
-/** Text that is the same on every node, or a template of the simple syntax, which is rendered for each. */
+/** A part of a digest: text that is the same on every node, or a simple-syntax template that is rendered per node. */
 type Part = string | Declared;
 
 const partsCache = new WeakMap<Declared, readonly Part[]>();
@@ -65,7 +71,9 @@ function partsOf(resource: Declared): readonly Part[] {
 }
 
 interface RoleDigests {
-  /** The names that its templates read. The simple syntax has no conditions, so one rendering finds them all. */
+  /**
+   * The variables that the role's templates read. The simple syntax has no conditions, so one rendering finds them all.
+   */
   readonly names: readonly string[];
   readonly byValues: Map<string, string>;
 }

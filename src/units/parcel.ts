@@ -10,7 +10,7 @@ import { patchSpec, patchUnit } from "./patch-parcel.ts";
 import { unitTarget } from "./unit-target.ts";
 import { upgradeConduct, upgradeUnit } from "./upgrade-parcel.ts";
 
-/** Changes that happen once (DESIGN §3.3). */
+/** The unit kind for parcels, which are changes that happen once. */
 export const PARCELS: UnitKind = {
   name: "parcel",
   releases: false,
@@ -30,7 +30,7 @@ export type Registered = Enlisted & { readonly change: Exclude<Parcel["change"],
 
 const remembered = new WeakMap<DesiredState, readonly Registered[]>();
 
-/** Registered and not withdrawn, in the order of their registration. */
+/** Returns the parcels that are registered and not withdrawn, in run order. */
 function inForce(state: DesiredState): readonly Registered[] {
   const known = remembered.get(state);
   if (known !== undefined) return known;
@@ -39,7 +39,7 @@ function inForce(state: DesiredState): readonly Registered[] {
     (parcel): parcel is Enlisted => parcel.registration !== null && !withdrawn.has(parcel.id),
   );
   all.sort((a, b) => a.registration.generation - b.registration.generation || (a.id < b.id ? -1 : 1));
-  // A group runs as its components.
+  // A group is not a unit itself; only its components run.
   const grouped = inOrder(all.reduce(withGroup, all)).filter(
     (parcel): parcel is Registered => parcel.change.kind !== "group",
   );
@@ -47,7 +47,7 @@ function inForce(state: DesiredState): readonly Registered[] {
   return grouped;
 }
 
-/** Each after those that it names, and after the component before it: who waits is planned later. */
+/** Sorts parcels so that each follows those in its `after` and the previous component of its group. */
 function inOrder(all: readonly Enlisted[]): readonly Enlisted[] {
   const byUnit = new Map<string, Enlisted>(all.map((parcel) => [idOf(parcel), parcel]));
   const placed = new Set<Enlisted>();
@@ -64,7 +64,7 @@ function inOrder(all: readonly Enlisted[]): readonly Enlisted[] {
   return [...placed];
 }
 
-/** The components of a group, each with what it takes from it. */
+/** Applies a group's settings, such as its strategy and `after`, to its component parcels. */
 function withGroup(
   all: readonly Enlisted[],
   { change: group, id, start, after, refusal }: Enlisted,
@@ -84,7 +84,7 @@ function withGroup(
       ...parcel,
       ...(strategy === null ? {} : { change: { ...change, strategy } as Upgrade }),
       start: start === "manual" ? start : parcel.start,
-      // What nobody signed must not decide how signed upgrades go.
+      // An unsigned group must not control signed upgrades, so its refusal applies to its components.
       refusal: parcel.refusal ?? (refusal && { ...refusal, detail: `its group ${id}: ${refusal.detail}` }),
       after: [...new Set([...after, ...parcel.after])],
       group: { id: unitId("parcel", id), policy: group.policy, index: place(parcel), components },
@@ -92,17 +92,17 @@ function withGroup(
   });
 }
 
-/** Without nodes that left the roster, and those where a newer parcel takes its place. */
+/** Returns the names of a parcel's targets, excluding those for which a newer parcel supersedes it. */
 function targetsOf(parcel: Registered, state: DesiredState): readonly string[] {
   const { id, change } = parcel;
   const all = inForce(state);
   if (change.kind === "upgrade") {
-    // The newest upgrade of a profile is what its nodes are asked for, also those that get the profile later (DESIGN §3.5).
+    // Only the newest upgrade of a profile applies, and it targets all nodes with that profile, including later ones.
     const newest = all.findLast((one) => one.change.kind === "upgrade" && one.change.profile === change.profile);
     const { profile } = change;
     return newest === parcel ? state.nodes.filter((one) => one.profiles.includes(profile)).map(({ name }) => name) : [];
   }
-  // Of a renamed node a registration has the former name.
+  // A registration lists renamed nodes under their former names.
   const now = namesOfNow(state.nodes);
   const targets = (one: Registered) => one.registration.targets.map((name) => now.get(name) ?? name);
   const gone = new Set(all.filter(({ supersedes }) => supersedes.includes(id)).flatMap(targets));
@@ -151,7 +151,10 @@ function resourcesOf(parcel: Registered, node: Node | null, state: DesiredState)
   return change.kind === "upgrade" ? upgradeConduct(parcel, change, node, state) : commandConduct(parcel, change, node);
 }
 
-/** What an upgrade leaves out stands in its signed text, and is as loud as what its author left out when it was registered. */
+/**
+ * Reports an upgrade's `skip_validation` as a gate override, so that it is as visible as overrides made at
+ * registration.
+ */
 function bypassed({ change, registration }: Registered): Registered["registration"]["escapes"] {
   if (change.kind !== "upgrade" || change.strategy.skip_validation !== true) return [];
   return [{ gate: "health", reason: "skip_validation: its health is not checked", by: registration.by }];
@@ -169,7 +172,7 @@ function assignment(parcel: Registered, node: Node, state: DesiredState): Assign
   };
 }
 
-/** `node`: null: of no node in particular. */
+/** Returns a parcel's resources for a node, or for no particular node if `node` is null. */
 function conduct(parcel: Registered, node: Node | null, state: DesiredState): Conduct {
   const name = idOf(parcel);
   const declared = resourcesOf(parcel, node, state).map((one) => ({ role: name, content: null, ...one }));

@@ -38,7 +38,7 @@ export function patchSpec(
   };
 }
 
-/** Updating a package whose version a role declares would only create drift. */
+/** Returns the packages whose version a role pins, since updating them would only create drift. */
 function pinnedPackages(node: Node, state: DesiredState): readonly string[] {
   const specs = ROLES.assignments(node, state).flatMap(({ resources }) => resources.map(({ spec }) => spec));
   return specs.flatMap((spec) =>

@@ -17,7 +17,9 @@ import type { Assignment, EarlierState, Unit, UnitKind, UnitTarget } from "./con
 import { anonymousDigest, roleNodeDigest } from "./node-digest.ts";
 import { unitTarget } from "./unit-target.ts";
 
-/** Its manifest and what it ships. A role that had been retired is on no node: which ones get it back is for a person to say. */
+/**
+ * Reverts a role's manifest and files. A deleted role is restored without nodes; an operator decides which get it back.
+ */
 const EARLIER_ROLE: EarlierState = {
   files: (name) => [roleManifest(name), roleFilesDirectory(name)],
   digest(name, files) {
@@ -54,7 +56,7 @@ export const ROLES: UnitKind = {
     rolesOf(node, state).map((role) => assignment(roleOnNode(role, node, state), node, state.fleet)),
 };
 
-/** Few kinds of nodes, however many nodes. */
+/** Caches assignments by digest, since even a large fleet has few distinct ones. */
 const assigned = new WeakMap<Role, Map<string, Assignment>>();
 
 function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
@@ -75,7 +77,8 @@ function assignment(role: Role, node: Node, { rollout }: Fleet): Assignment {
 function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs: number): Assignment {
   return {
     name: role.name,
-    // A role that could not be rendered has no resources, and what it left on the node must not be removed for that.
+    // A role that could not be rendered has no resources, so observe it to keep its existing resources from being
+    // removed.
     mode: role.rendering?.blockedBy ? "observe" : role.mode,
     requires: role.requires,
     onRelease: role.onRelease,
@@ -91,13 +94,13 @@ function newAssignment(role: Role, digest: string, healthWaitMs: number, retryMs
   };
 }
 
-/** In the order in which a run takes them: `host` first, each after those that it requires, otherwise by name. */
+/** Returns the role units in run order: `host` first, each role after those it requires, and otherwise by name. */
 function roleUnits(state: DesiredState): Unit[] {
   const having = nodesByRole(state);
   return inOrder(state.roles).map((role): Unit => {
     const nodes = having.get(role.name) ?? [];
     const targets = nodes.map((node) => targetOf(roleOnNode(role, node, state), node));
-    // Values may be swapped between nodes, so a canary of a Jinja role counts for this very assignment of results.
+    // Values may be swapped between nodes, so the spec of a Jinja role includes which node gets which result.
     const asked =
       role.byNode === undefined
         ? nodes.map((node) => anonymousDigest(roleOnNode(role, node, state), node))
@@ -117,7 +120,7 @@ function targetOf(role: Role, node: Node): UnitTarget {
   };
 }
 
-/** The node is asked whether the facts that the role was rendered with are true. */
+/** Returns a resource that verifies on the node the facts that the role was rendered with. */
 function factsGuard({ name, rendering }: Role): readonly Declared[] {
   const spec = { type: "facts", id: "facts:roster", stated: rendering?.facts ?? {} } as const;
   return Object.keys(spec.stated).length === 0 ? [] : [{ role: name, spec, content: null }];
@@ -156,7 +159,7 @@ function secretsOf({ resources }: Role): readonly string[] {
   return [...new Set(resources.flatMap(secretRefsOf))].sort();
 }
 
-/** A node may serve nobody for a moment. */
+/** Returns whether applying a role may briefly interrupt a node's services. */
 function isAway({ resources, reboot }: Role): boolean {
   return reboot !== "never" || resources.some(({ spec }) => resourceType(spec.type).unit !== undefined);
 }
@@ -184,16 +187,19 @@ function inOrder(roles: ReadonlyMap<string, Role>): Role[] {
   return [...ordered.values()];
 }
 
-/** By which of its resources are left. Few kinds of nodes, however many nodes. */
+/** Caches filtered roles by which resources they keep, since even a large fleet has few variants. */
 const remembered = new WeakMap<Role, Map<string, Role>>();
 
-/** A role with what it asks of this node alone (`only:`, DESIGN §3.2): the same value for nodes that are asked for the same. */
+/**
+ * Returns a role with only the resources that apply to this node (`only:`). Nodes with the same resources share one
+ * object.
+ */
 export function roleOnNode(role: Role, node: Node, { roles }: Pick<DesiredState, "roles">): Role {
   const expanded = role.byNode?.get(node.name);
   if (expanded !== undefined) return expanded;
   const known = remembered.get(role) ?? new Map<string, Role>();
   remembered.set(role, known);
-  // Most roles ask all their nodes for everything, and are not looked at twice.
+  // Most roles have no `only:` conditions, so remember that and skip the filtering.
   const whole = known.get("") ?? (role.resources.some(({ only }) => only !== undefined) ? undefined : role);
   if (whole !== undefined) {
     known.set("", whole);

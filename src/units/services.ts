@@ -9,7 +9,10 @@ export function serviceOf(profile: Profile): ServiceSpec {
   return { profile: profile.profile, runtime, program: programOf(profile), versionCommand: version?.command ?? null };
 }
 
-/** Every look asks the services of a node which version runs (DESIGN §3.5): also before the first upgrade. */
+/**
+ * Returns the queries for the running version of each of a node's profiles. Every check includes them, even before the
+ * first upgrade.
+ */
 export function versionChecks({ profiles }: Node, state: DesiredState): readonly CheckQuery[] {
   return profiles.flatMap((name) => {
     const profile = state.profiles.get(name);

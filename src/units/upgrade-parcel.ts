@@ -16,16 +16,18 @@ import { baseArtifactsOf, inheritedConfigs } from "./earlier-upgrades.ts";
 import { ROLES } from "./role.ts";
 import { serviceOf } from "./services.ts";
 
-/** The source watches a service for that long after its start. */
+/** The default time for which a service is watched after an upgrade starts it. */
 const HEALTH_WAIT_MS = 60_000;
-/** How far a way back leads (DESIGN §3.5): program and configs always come back. */
+/**
+ * Describes how complete a rollback is for each migration type. The program and its config files are always restored.
+ */
 const TIERS: Readonly<Record<Upgrade["migration"], string>> = {
   none: "by itself, program and configs (tier 1)",
   compatible: "by itself, program and configs; the old version reads the new state (tier 2)",
   breaking: "by itself, program and configs; the old version may not start on the new state (tier 3)",
 };
 
-/** What is particular to `kind: upgrade` (DESIGN §3.5): it goes back by itself. */
+/** Returns the unit settings of a `kind: upgrade` parcel, which rolls back automatically on failure. */
 export function upgradeUnit(
   parcel: Parcel,
   upgrade: Upgrade,
@@ -79,14 +81,17 @@ function notesOf({ profile, program, version, artifacts, notes }: Upgrade): read
   ];
 }
 
-/** The state is not taken back (DESIGN §3.5): who repairs a node at night needs to know what was said of it. */
+/** Returns the recovery instructions for an operator, since a rollback does not restore the service's data. */
 function recoveryOf({ migration, recoveryPlan }: Upgrade, profile: Profile | undefined): string {
   const state = profile?.data_dir === undefined ? "its state" : `its state in ${profile.data_dir}`;
   if (recoveryPlan !== null) return `recovery plan: ${recoveryPlan.trim()} (${state} is as the new version left it)`;
   return `${state} should suit the version before (migration_type: ${migration}); if not, restore it from a copy`;
 }
 
-/** The service with its program, and each config file that changes, to be shown by itself. */
+/**
+ * Returns an upgrade's resources: the service with its program, plus one for each changed config file so that plans
+ * show it separately.
+ */
 export function upgradeConduct(
   parcel: Parcel,
   upgrade: Upgrade,
@@ -137,7 +142,10 @@ function healthOf({ strategy }: Upgrade, { health }: Profile): UpgradeSpec["heal
   };
 }
 
-/** That every variable is defined is a rule of `register`; a node that lost one since gets no wrong file. */
+/**
+ * Renders an upgrade's config files for a node. `register` checked that all variables exist, so it throws rather than
+ * write a wrong file if one has since been removed.
+ */
 function renderedConfigs(
   parcel: Parcel,
   upgrade: Upgrade,
@@ -168,7 +176,7 @@ function rendered({ parcel, template, overrides }: DeclaredConfig, profile: Prof
   return result.kind === "problems" ? null : textContent(result.text);
 }
 
-/** A role may have taken a file over since an earlier upgrade wrote it. */
+/** Returns whether a role manages this path, which it may have taken over since an earlier upgrade wrote it. */
 function isManagedByRole(path: string, node: Node, state: DesiredState): boolean {
   return ROLES.assignments(node, state).some(({ resources }) =>
     resources.some(
@@ -179,7 +187,10 @@ function isManagedByRole(path: string, node: Node, state: DesiredState): boolean
   );
 }
 
-/** Without an inherited config a node would get half of the upgrade, so no node gets any of it. */
+/**
+ * Refuses the upgrade for all nodes if an inherited config file is unusable, since a node would otherwise get only part
+ * of it.
+ */
 function unusableConfig(
   inherited: readonly DeclaredConfig[],
   profile: Profile | undefined,

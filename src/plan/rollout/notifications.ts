@@ -6,7 +6,7 @@ import { wayOn } from "./fold-rollout-signal.ts";
 import type { Rollout, RolloutState } from "./rollout.ts";
 import type { RolloutDraft } from "./rollout-draft.ts";
 
-/** A change that is worth telling others. */
+/** A rollout event that is sent to the fleet's webhook. */
 export type Notification = Pick<CloudEvent, "id" | "type" | "subject" | "time" | "data">;
 
 const NEWS_OF: Readonly<Partial<Record<RolloutState, CloudEvent["type"]>>> = {
@@ -18,13 +18,15 @@ const NEWS_OF: Readonly<Partial<Record<RolloutState, CloudEvent["type"]>>> = {
   rolled_back: "rollcall.rollout.rollback_completed",
 };
 
-/** What no run mends by itself. The message has the recovery plan of an upgrade. */
+/**
+ * The outcomes that need an operator, with their incident categories. The message includes an upgrade's recovery plan.
+ */
 const INCIDENTS: Readonly<Partial<Record<OutcomeCode, string>>> = {
   "failed-rollback": "upgrade_failed",
   "health-unknown": "upgrade_stalled",
 };
 
-/** What an event log has to tell, in its order; `from`: nothing of events before this place in it. Pure and linear. */
+/** Converts an event log to notifications, in order. Events before the index `from` produce none. */
 export function notificationsOf(events: readonly RolloutEvent[], from = 0): readonly Notification[] {
   const found: Notification[] = [];
   let draft: RolloutDraft | null = null;
@@ -34,7 +36,7 @@ export function notificationsOf(events: readonly RolloutEvent[], from = 0): read
     draft = draftAfter(draft, event);
     if (draft === null) return;
     const before = state;
-    // Forward, the state of a node that succeeded decides nothing alone, and asking after each would take too long.
+    // Skip recomputing the state after each successful node, which is slow and matters only during a rollback.
     if (event.event !== "node-succeeded" || draft.rolledBack !== null)
       state = rolloutState(draft, draft.supersededBy).state;
     if (index >= from) found.push(...toldBy(event, draft, { isFirst, before, state: state ?? "pending" }));
@@ -43,8 +45,8 @@ export function notificationsOf(events: readonly RolloutEvent[], from = 0): read
 }
 
 /**
- * What a run has added to a log since others were `told` of so many of its events; `own`: how many they are now. What operators said before goes
- * along with the first thing that a run does after it.
+ * Returns the notifications for a run's events after the first `told`, and the run's total event count as `own`.
+ * Operator signals that came just before those events are included.
  */
 export function runNotifications(events: readonly RolloutEvent[], runId: string, told: number) {
   const own = events.flatMap(({ run_id }, index) => (run_id === runId ? [index] : []));
@@ -100,7 +102,7 @@ function toldBy(
   return stopped;
 }
 
-/** Counted, never stored. */
+/** Counts a rollout's waves and nodes. These numbers are derived and never stored. */
 export function rolloutProgress({ nodes, wave, waves }: Pick<Rollout, "nodes" | "wave" | "waves">) {
   const all = [...nodes.values()];
   const count = (state: string) => all.filter((node) => node.state === state).length;

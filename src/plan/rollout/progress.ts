@@ -1,16 +1,16 @@
 import type { Rollout, RolloutNode } from "./rollout.ts";
 
-/** What became of a rollout's nodes, wave by wave: for who was not there. */
+/** A summary of a rollout's results, wave by wave. */
 export interface UnitCourse {
   readonly unit: string;
   readonly rollout: string;
   readonly round: number;
   readonly waves: readonly (readonly CourseNode[])[];
-  /** One sentence on the first wave's nodes. */
+  /** One sentence that explains the choice of the first wave's nodes. */
   readonly canary: string;
-  /** Why nobody of another class or OS saw it before the others; null: somebody did, or the strategy has no such look. */
+  /** Why there was no second canary of another class or OS, or null if there was one or the strategy needs none. */
   readonly second_canary_missing: string | null;
-  /** The first release's name for the same value. */
+  /** The name that 0.1.0 used for `second_canary_missing`. */
   readonly second_look_missing: string | null;
   readonly warnings: readonly string[];
 }
@@ -18,9 +18,9 @@ export interface UnitCourse {
 export interface CourseNode {
   readonly node: string;
   readonly state: RolloutNode["state"];
-  /** Of the last attempt; null: there was none. */
+  /** The outcome of the last attempt, or null if there was none. */
   readonly outcome: RolloutNode["outcome"];
-  /** `signal`: an operator skipped the node. */
+  /** `signal` if an operator skipped the node, or null if it was not skipped. */
   readonly skipped: "signal" | null;
 }
 

@@ -5,16 +5,15 @@ import { type Rollout, TERMINAL } from "./rollout.ts";
 
 type Logs = ReadonlyMap<string, readonly RolloutEvent[]>;
 
-/** `lastMs`: when anything was last said of it. Clocks differ, so it is not simply when its last event was. */
+/** A rollout with the latest timestamp in its log. Clocks differ, so that need not be the last event's. */
 interface Aged {
   readonly rollout: Rollout;
   readonly lastMs: number;
 }
 
 /**
- * Ids of rollouts whose event logs may go (DESIGN §4, decision 014): they are terminal, and all of their events are older than
- * `before`. Of each unit the newest rollout stays, however old, and so does the one that `revert` would go back to: later
- * rounds and the board stand on them. A log that begins no rollout stays as well.
+ * Returns the ids of finished rollouts whose events are all older than `before`, so that their logs may be deleted
+ * (docs/decisions/014). Each unit keeps its newest rollout and the one that `revert` would return to.
  */
 export function outlivedRollouts(logs: Logs, before: Date): readonly string[] {
   const aged = [...logs.values()].flatMap((events): readonly Aged[] => {
@@ -27,7 +26,9 @@ export function outlivedRollouts(logs: Logs, before: Date): readonly string[] {
   return over.flatMap(({ rollout: { id, unit, digest } }) => (kept.has(`${unit} ${digest}`) ? [] : id)).sort();
 }
 
-/** The newest of a unit by generation and by clock, which may be two, and what each would be taken back to. */
+/**
+ * Returns the rollouts of a unit to keep: the newest by generation, the newest by time, and the revert target of each.
+ */
 function keptOf(unit: string, aged: readonly Aged[], logs: Logs): readonly string[] {
   const own = aged.filter(({ rollout }) => rollout.unit === unit);
   const byGeneration = own.toSorted((a, b) => a.rollout.generation - b.rollout.generation || a.lastMs - b.lastMs);

@@ -6,8 +6,8 @@ import { withdrawCommand } from "./fold-rollout-signal.ts";
 import type { Rollout } from "./rollout.ts";
 
 /**
- * After `rollout rollback` every node that began with a unit lets go of it: what was there before is put back (DESIGN §3.5). That needs no
- * canary, nothing keeps others back, and no hours either.
+ * Turns a unit into its own rollback after `rollout rollback`: every node that started it gets its previous state back.
+ * This needs no canary, and neither failures nor `rollout.hours` stop it.
  */
 export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: Pick<ObservedState, "states">): Unit {
   if (rollout === null || rollout.rolledBack === null) return unit;
@@ -28,7 +28,7 @@ export function rolledBackUnit(unit: Unit, rollout: Rollout | null, { states }: 
   };
 }
 
-/** Main still asks for it: it is taken out of there, or meant after all. */
+/** Returns the two ways to resolve a rolled-back unit that main still declares: withdraw it, or start it again. */
 export function recoveryCommands(unit: string): readonly string[] {
   return [withdrawCommand(unit), `rollcall rollout start ${unit}`];
 }

@@ -2,7 +2,10 @@ import type { RolloutDocument } from "../../model/document/rollout-document.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Rollout } from "./rollout.ts";
 
-/** The folded state as `rollout get --json` prints it (DESIGN §5). `current`: see the schema. `about`: the unit as main declares it. */
+/**
+ * Builds the output of `rollout get --json`. `current` is whether main declares this version, and `about` is the unit
+ * as declared there.
+ */
 export function rolloutDocument(
   rollout: Rollout,
   current: boolean | null,

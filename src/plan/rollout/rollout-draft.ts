@@ -1,19 +1,19 @@
 import type { Failure, OpenVisit, Rollout, RolloutNode } from "./rollout.ts";
 
-/** A rollout while it is being folded: it may be written, so that a fold of 10,000 nodes copies none of them twice. */
+/** A mutable rollout used while replaying its log, which avoids copying 10,000 nodes for each event. */
 export type RolloutDraft = { -readonly [Key in keyof Rollout]: Rollout[Key] } & {
   skipped: Set<string>;
   succeeded: Map<string, string | null>;
   failures: Map<string, Failure>;
   openVisits: Map<string, OpenVisit>;
-  /** By node: its last visit. */
+  /** The run and address of each node's last visit. */
   begun: Map<string, { readonly run: string; readonly address: string }>;
-  /** Nodes that are to be tried again; the waves that were formed last may not have them. */
+  /** The nodes to retry, which may not be in the latest waves. */
   due: Set<string>;
   nodes: Map<string, RolloutNode>;
   escapes: Rollout["escapes"][number][];
   ignored: Rollout["ignored"][number][];
   supersededBy: string | null;
-  /** What was asked last of each node that ever was in a wave. */
+  /** The latest digest for every node that was ever in a wave. */
   digests: Map<string, string>;
 };

@@ -13,8 +13,8 @@ export type RolloutState = (typeof ROLLOUT_STATES)[number];
 export type RolloutNodeState = (typeof NODE_STATES)[number];
 
 /**
- * What an event log comes to (DESIGN §3.4). Signals, failures and open visits decide what may happen next; all else is history
- * for people, and nothing decides by it.
+ * The state of a rollout, computed from its event log. Signals, failures and unfinished visits decide what happens
+ * next. The `RolloutHistory` fields are mainly for display.
  */
 export interface Rollout extends RolloutHistory {
   /** Set from `rollout start` until waves are formed again. */
@@ -23,77 +23,77 @@ export interface Rollout extends RolloutHistory {
   readonly unit: string;
   readonly digest: string;
 
-  /** `pause` or `cancel`, until an operator takes it back. It holds the unit, not this version alone: see `holderOf`. */
+  /** An operator's active `pause` or `cancel`, or null. It blocks every version of the unit; see `holdingRollout`. */
   readonly hold: { readonly signal: "pause" | "cancel"; readonly detail: string } | null;
-  /** `force`: no proof is waited for any more. */
+  /** Whether an operator sent `force`, so that waves no longer wait for verification. */
   readonly forced: boolean;
-  /** `resume --accept-already-true`: what was there before counts. */
+  /** Whether an operator sent `resume --accept-already-true`, so that a change already in place counts as verified. */
   readonly acceptsAlreadyTrue: boolean;
-  /** `approve-canary`: the nodes after the canary may follow. */
+  /** Whether an operator sent `approve-canary`, which releases the nodes after the canary. */
   readonly approved: boolean;
-  /** Every node that finished in any round, with its address at the time; null if it needed no change. */
+  /** Every node that succeeded in any round, mapped to its address at the time, or to null if it needed no change. */
   readonly succeeded: ReadonlyMap<string, string | null>;
   /** The nodes that had finished when an operator last sent `approve-canary`. */
   readonly approvedNodes: ReadonlySet<string>;
-  /** `rollback`: its nodes are to have what was there before, until `start`; null: nobody asked for that. */
+  /** The operator's `rollback` request, which lasts until `rollout start`, or null if there is none. */
   readonly rolledBack: { readonly by: string; readonly at: string; readonly reason: string } | null;
-  /** `skip`: left out until `start`, or `retry` with their names. */
+  /** The nodes that an operator skipped. They stay excluded until `rollout start` or a `retry` that names them. */
   readonly skipped: ReadonlySet<string>;
-  /** By node: it answered and failed, and nobody signalled `retry` since. */
+  /** The failures since the last `retry`, keyed by node. */
   readonly failures: ReadonlyMap<string, Failure>;
-  /** By address: a visit began there whose end is not known, and nobody signalled `retry` since. */
+  /** The visits with an unknown result since the last `retry`, keyed by address. */
   readonly openVisits: ReadonlyMap<string, OpenVisit>;
 }
 
-/** A machine that may have been cut off. */
+/** A visit that started and has no known result, so that the change may have made the machine unreachable. */
 export interface OpenVisit {
-  /** Its name then. */
+  /** The node's name at the time of the visit. */
   readonly node: string;
-  /** Begins its `machine_id`; null: it has none. */
+  /** The first digits of the node's `machine_id`, or null if it has none. */
   readonly machine: string | null;
-  /** RFC 3339. */
+  /** When the visit started, in RFC 3339 format. */
   readonly at: string;
 }
 
 export interface RolloutHistory {
   readonly state: RolloutState;
   readonly reason: { readonly code: (typeof REASON_CODES)[number]; readonly detail: string } | null;
-  /** How often waves were formed. */
+  /** The number of times that waves have been formed. */
   readonly round: number;
   readonly generation: number;
-  /** null: it was applied without being merged. */
+  /** The commit that was applied, or null for unmerged changes. */
   readonly commit: string | null;
   readonly createdBy: string;
   readonly createdAt: string;
   readonly strategy: StrategyName;
-  /** As they were formed last. */
+  /** The node names of each wave in the latest round. */
   readonly waves: readonly (readonly string[])[];
   readonly reasons: WaveReasons;
   readonly targets: readonly RolloutTarget[];
   readonly leftOut: readonly { readonly node: string; readonly reason: SkipReason; readonly detail: string }[];
-  /** By name, in wave order. */
+  /** The nodes of the latest round, keyed by name, in wave order. */
   readonly nodes: ReadonlyMap<string, RolloutNode>;
-  /** Number of the wave that began last, from 1; 0: none did. */
+  /** The number of the last wave that started, counting from 1, or 0 if none has. */
   readonly wave: number;
-  /** Named, reasoned bypasses, shown for ever. */
+  /** The gates that operators bypassed, with their reasons. They stay visible permanently. */
   readonly escapes: readonly {
     readonly gate: string;
     readonly reason: string;
     readonly by: string;
     readonly at: string;
   }[];
-  /** Signals that could not be taken. Shown, never applied. */
+  /** The signals that were not valid when they arrived. They are shown but never applied. */
   readonly ignored: readonly { readonly seq: number; readonly event: string; readonly why: string }[];
   readonly lastSeq: number;
   readonly lastAt: string;
 }
 
 export interface Failure {
-  /** Its name then. */
+  /** The node's name at the time of the failure. */
   readonly node: string;
-  /** Where it was; null: no visit had begun. */
+  /** The node's address at the time, or null if no visit had started. */
   readonly address: string | null;
-  /** What was asked of it then. */
+  /** The digest that was being applied to the node. */
   readonly digest: string;
   readonly outcome: OutcomeCode;
   readonly message: string;
@@ -103,21 +103,21 @@ export interface Failure {
 export interface RolloutNode {
   readonly node: string;
   readonly state: RolloutNodeState;
-  /** From 1. */
+  /** The node's wave, starting at 1. */
   readonly wave: number;
-  /** How often a visit to it began. */
+  /** The number of visits started on the node. */
   readonly attempts: number;
   readonly grade: Grade | null;
   readonly outcome: OutcomeCode | null;
   readonly message: string;
-  /** Of its last event. */
+  /** The time of the node's last event, or null if it has none. */
   readonly at: string | null;
 }
 
-/** Over for good: another digest took its place, or all of it is applied. */
+/** The final states of a rollout: fully applied, or replaced by another version. */
 export const TERMINAL: ReadonlySet<RolloutState> = new Set(["completed", "superseded"]);
 
-/** What a signal would do to a rollout now, for the command that sends it. */
+/** Whether a rollout accepts a signal now and, if not, why. */
 export type SignalAnswer =
   | { readonly allowed: true }
   | { readonly allowed: false; readonly code: string; readonly message: string; readonly hint: string };
@@ -126,6 +126,6 @@ export interface WantedSignal {
   readonly signal: Signal;
   readonly nodes: readonly string[];
   readonly acceptAlreadyTrue: boolean;
-  /** False or absent for units that a machine verifies, whose canaries never wait as claimed. */
+  /** Whether the unit's canary may be only claimed. False or absent for units that rollcall can verify. */
   readonly mayBeClaimed?: boolean;
 }

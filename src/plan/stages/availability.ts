@@ -11,7 +11,7 @@ import { declaredPath } from "../../resources/paths/declared-path.ts";
 import type { Unit } from "../../units/contract.ts";
 import { declarationsOf } from "../../units/index.ts";
 
-/** Which roles a change disturbs on a node, and how many nodes of those roles may be out of service. */
+/** Determines which roles a change interrupts on a node, and which nodes of those roles are out of service. */
 export class Availability {
   readonly #state: DesiredState;
   readonly #observedState: ObservedState;
@@ -29,7 +29,10 @@ export class Availability {
     this.#nodes = new Map(this.#roles.length === 0 ? [] : state.nodes.map((node) => [node.name, node]));
   }
 
-  /** The roles with `drain` or `max_unavailable` that this unit may interrupt there. A first install interrupts nothing. */
+  /**
+   * Returns the roles with `drain` or `max_unavailable` that this unit may interrupt on a node. A first install
+   * interrupts nothing.
+   */
   disturbed(unit: Unit, node: string): readonly Role[] {
     const roles = cached(this.#disturbed, unit.id, () =>
       this.#roles.filter((role) => mayInterrupt(unit, role, this.#state)),
@@ -41,7 +44,7 @@ export class Availability {
     return this.disturbed(unit, node).filter(({ drain }) => drain !== undefined);
   }
 
-  /** All nodes that count against a `max_unavailable` which a change of these nodes uses. */
+  /** Returns all nodes that share a `max_unavailable` budget with the given nodes. */
   peers(unit: Unit, nodes: readonly string[]): readonly string[] {
     const roles = [...new Set(nodes.flatMap((node) => this.disturbed(unit, node)))].filter(
       ({ rollout }) => rollout.maxUnavailable !== undefined,
@@ -51,7 +54,7 @@ export class Availability {
       .map(({ name }) => name);
   }
 
-  /** The nodes that run a role's drain commands for this node: those of its own stage, if there are any. */
+  /** Returns the nodes that run a role's drain commands for this node, preferring those in the same stage. */
   hosts({ name, drain }: Role, node: string): readonly string[] {
     const on = drain?.on ?? [];
     if (on.length === 0) return [node];
@@ -67,7 +70,7 @@ export class Availability {
     });
   }
 
-  /** The nodes of a role, in the stage of `node`, that are drained, unhealthy or unreachable. */
+  /** Returns a role's nodes in the stage of `node` that are drained, unhealthy or unreachable. */
   unavailable({ name }: Role, node: string): readonly string[] {
     const isOut = (other: string): boolean =>
       drainedRoles(this.#observedState, other).includes(name) ||
@@ -78,7 +81,7 @@ export class Availability {
     );
   }
 
-  /** By marking a node down or disabling it, an operator accepts the lower capacity. */
+  /** A node that is marked as down or disabled does not count, because the operator has accepted the lower capacity. */
   #isUnreachable(name: string): boolean {
     const node = this.#nodes.get(name);
     return (
@@ -113,12 +116,15 @@ export class Availability {
   }
 }
 
-/** The roles for which a node is out of service, as far as observed state knows. */
+/** Returns the roles for which observed state records a node as drained. */
 export function drainedRoles({ states }: Pick<ObservedState, "states">, node: string): readonly string[] {
   return states.get(node)?.markers.flatMap(({ drained = [] }) => drained) ?? [];
 }
 
-/** A failing check counts only if the node has passed it before: a new one may need the change. */
+/**
+ * Returns a node's roles with a failing health check. Only checks that passed before count, since a new one may need
+ * the change.
+ */
 export function unhealthyRoles({ reports, states }: ObservedState, node: string): readonly string[] {
   const failing = reports.get(node)?.items.filter(({ resource }) => isHealthCheck(resource)) ?? [];
   return failing.flatMap(({ role, resource }) => {
@@ -133,7 +139,10 @@ export function drainedNodes({ states }: Pick<ObservedState, "states">): Readonl
   );
 }
 
-/** The role itself, any parcel, anything that may reboot, and a role that restarts one of its services or writes a file that one reads. */
+/**
+ * Returns whether a unit may interrupt a role. That holds for the role itself, any parcel, anything that may reboot,
+ * and a role that restarts its services or writes their files.
+ */
 export function mayInterrupt(unit: Unit, role: Role, state: DesiredState): boolean {
   if (unit.id === unitOfOwner(role.name) || !unit.repeats || unit.reboot !== "never") return true;
   const services = role.resources.flatMap(({ spec }) => resourceType(spec.type).unit?.(spec).name ?? []);

@@ -17,7 +17,10 @@ export interface StageContext {
   /** The index of each node's stage. Empty for a fleet without stages. */
   readonly stageOf: ReadonlyMap<string, number>;
   readonly observedState: ObservedState;
-  /** A soak must have ended by then. A run passes its own start, because that is when it checks the earlier stages again. */
+  /**
+   * The time by which a soak must have ended. A run passes its start time, because that is when it rechecks the earlier
+   * stages.
+   */
   readonly soakedBy: Date;
 }
 
@@ -38,16 +41,16 @@ export interface GateInput extends Pick<UnitSituation, "unit" | "cells"> {
   readonly index: number;
   /** The nodes of this stage that wait for the gate. */
   readonly waiting: readonly string[];
-  /** Nodes of earlier stages that this run changes first. */
+  /** The nodes of earlier stages that this run changes first. */
   readonly coming: ReadonlySet<string>;
 }
 
 export interface StageGate extends Pick<UnitStage, "state" | "detail" | "version"> {
-  /** Nodes of earlier stages whose health the gate relies on. */
+  /** The nodes of earlier stages whose health the gate relies on. */
   readonly witnesses: readonly string[];
 }
 
-/** Whether a stage may get a unit's change. */
+/** Decides whether a stage may receive a unit's change. */
 export function stageGate(input: GateInput, context: StageContext): StageGate {
   const { unit, index, coming } = input;
   const { stages, stageOf: indexes } = context;
@@ -88,7 +91,10 @@ interface EarlierNode {
   readonly problem: string | null;
 }
 
-/** The targets of this change in earlier stages: those that lack their result, or got it after the waiting nodes got their last. */
+/**
+ * Returns this change's targets in earlier stages: those that still lack it, or received it after the waiting nodes
+ * last changed.
+ */
 function changedEarlier(
   { unit, cells, index, waiting }: GateInput,
   { stages, stageOf: indexes, observedState }: StageContext,
@@ -143,7 +149,10 @@ function soakOf(earlier: readonly EarlierNode[], now: Date): string | null {
 
 type Promotion = Extract<RolloutEvent, { event: "promoted" }>;
 
-/** A promotion counts for the results that it named, and only once: a node that was changed since needs a new one. */
+/**
+ * Returns the promotion that opens this stage, if any. It is valid only for the version it named, and not after a
+ * waiting node has changed.
+ */
 function promotionOf(
   { unit, index, waiting }: GateInput,
   version: string,

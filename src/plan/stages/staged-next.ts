@@ -8,15 +8,15 @@ import { stageGate } from "./stage-gate.ts";
 export interface Staged {
   readonly next: UnitNext;
   readonly stages: readonly UnitStage[];
-  /** Nodes to check before a stage opens. */
+  /** The nodes to check before a stage opens. */
   readonly witnesses: readonly string[];
 }
 
 type Start = Extract<UnitNext, { kind: "start" }>;
 
 /**
- * Plans each stage like a fleet of its own, so that no node of a later stage can stand in for a canary. `all` has
- * the due nodes that wait for other units too. `shape` divides the waves of one stage further.
+ * Plans each stage as a separate fleet, so that a node of a later stage cannot serve as a canary. `all` includes due
+ * nodes that wait for other units. `shape` subdivides the waves of one stage.
  */
 export function stagedNext(
   situation: UnitSituation,
@@ -68,7 +68,10 @@ export function stagedNext(
 
 const OPEN: StageGate = { state: "open", detail: "", version: "", witnesses: [] };
 
-/** Repairs, returns to a node's last applied content, rollbacks of upgrades, and new nodes that get what their stage already runs. */
+/**
+ * Returns the nodes that bypass the stage gate: repairs, reverts to a node's last applied content, upgrade rollbacks,
+ * and new nodes that get what their stage already runs.
+ */
 function exemptions(
   { unit, cells }: UnitSituation,
   due: readonly DueTarget[],
@@ -99,7 +102,7 @@ function joined([first, ...later]: readonly Start[]): Start | undefined {
 function waitingAt(stages: readonly UnitStage[], situation: UnitSituation): UnitNext | undefined {
   const stage = closedStage(stages);
   if (stage === undefined) return undefined;
-  // A pause is more telling than the gate behind it.
+  // Report an operator's pause in preference to the closed gate.
   if (situation.held !== null) return nextOf(situation);
   return { kind: "waiting", on: [`stage ${stage.name}`], nodes: stages.flatMap(({ nodes }) => nodes), stage };
 }

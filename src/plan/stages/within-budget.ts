@@ -6,8 +6,8 @@ import type { UnitNext } from "../fleet/fleet-plan.ts";
 import type { Availability } from "./availability.ts";
 
 /**
- * Divides the waves of one stage so that none exceeds a role's `max_unavailable`, and none changes a balancer together
- * with a node that it drains. A run plans again after each wave, so a node that did not recover is counted then.
+ * Splits the waves of one stage so that none exceeds a role's `max_unavailable` or changes a load balancer together
+ * with a node that it drains. A run replans after each wave, which accounts for nodes that did not recover.
  */
 export function withinBudget(next: UnitNext, unit: Unit, availability: Availability): UnitNext {
   if (next.kind !== "start") return next;

@@ -9,18 +9,18 @@ import { ignoredDrift, isExpiredIgnore } from "./ignored-drift.ts";
 import { type AsideFinding, type NodeFinding, setAside, statementOn, unitModeOf } from "./set-aside.ts";
 
 export interface AuditFindings {
-  /** The machine proved just this, and is not so any more: it changed there (DESIGN §3.2). */
+  /** True drift: the node was verified at this version and has changed since. */
   readonly corrective: readonly NodeFinding[];
-  /** Desired state changed, and is not rolled out there yet: pending, no fault of the node. */
+  /** Differences caused by a change of desired state that has not been rolled out to the node yet. */
   readonly intentional: readonly NodeFinding[];
   readonly aside: readonly AsideFinding[];
-  /** Entries of `drift.ignore` whose `until` has passed: they hide nothing any more. */
+  /** The entries of `drift.ignore` whose `until` has passed, and which no longer hide anything. */
   readonly expiredIgnores: readonly IgnoredDrift[];
-  /** Enforced units that some node was asked for and that it neither declines nor claims. */
+  /** The number of enforced units compared across all nodes, excluding those declined or claimed. */
   readonly compared: number;
 }
 
-/** What the nodes' answers mean beside what they proved. Pure; `reports` are those of the nodes that were read just now. */
+/** Classifies the differences in fresh `reports` as drift, pending changes, or excluded from the result. */
 export function auditFindings(
   state: DesiredState,
   observedState: ObservedState,
@@ -49,7 +49,7 @@ export function auditFindings(
   return { corrective, intentional, aside, expiredIgnores, compared };
 }
 
-/** What a parcel did not bring before it was withdrawn, or before a newer one took its place, is nobody's task any more. */
+/** Returns whether a parcel no longer applies to a node because it was withdrawn or superseded. */
 function isOver(unit: UnitId, node: Node, state: DesiredState): boolean {
   return !isContinuous(unit) && !assignmentsOf(node, state).some((one) => one.unit === unit);
 }

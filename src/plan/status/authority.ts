@@ -5,14 +5,14 @@ import type { Heartbeat } from "../../model/observed/node-record.ts";
 type Identity = Fleet["identity"];
 
 /**
- * A node obeys one fleet (DESIGN §3.7). `own`: this one, or none yet · `takeover`: another one, until the next visit, as its
- * `adopt` line says · `foreign`: another one.
+ * Which fleet manages a node: this one or none yet (`own`), another until the next visit adopts it (`takeover`), or
+ * another (`foreign`).
  */
 export type AuthorityStatus = "own" | "takeover" | "foreign";
 
 /**
- * An `adopt` line takes the node from the fleet that had it when the line was written, and from none that came later: so it has no
- * effect any more once it was carried out, also where the other fleet takes the node back.
+ * Determines which fleet manages a node. An `adopt` entry applies only to the fleet that had the node when it was
+ * written, so it has no effect if that fleet later takes the node back.
  */
 export function authorityStatus(
   { adopt }: Pick<Node, "adopt">,
@@ -24,14 +24,14 @@ export function authorityStatus(
   return isMeant ? "takeover" : "foreign";
 }
 
-/** What a visit leaves on the node; undefined: this fleet has no identity to leave. */
+/** Returns the fleet identity that a visit records on the node, or undefined if this fleet has none. */
 export function authorityToLeave(fleet: Identity, found: NodeAuthority | null, now: Date): NodeAuthority | undefined {
   if (fleet === null) return undefined;
   const since = found?.fleet === fleet.id ? found.since : now.toISOString().replace(/\.\d+Z$/, "Z");
   return { fleet: fleet.id, since, home: fleet.home };
 }
 
-/** The other fleet as people know it. */
+/** Formats the name of the fleet that manages a node, for messages. */
 export function fleetName({ fleet, home }: NodeAuthority): string {
   return home === null ? `fleet ${fleet}` : `fleet ${fleet} (${home})`;
 }
@@ -40,23 +40,29 @@ export function adoptCommand(node: string): string {
   return `rollcall node adopt ${node} --reason "…"`;
 }
 
-/** Says why it is silent, and keeps it where it answers again: a check would keep nothing. */
+/**
+ * Returns the command to diagnose an unreachable node. It uses `audit` because, unlike `check`, that records a
+ * recovery.
+ */
 export function auditCommand(node: string): string {
   return `rollcall audit ${node}`;
 }
 
-/** What to do about a node of which nothing is known as it is now. `staleMs`: for so long runs wait for it, then somebody says that it is down. */
+/**
+ * Returns the next step for an unreachable node. After `staleMs` without an answer, it suggests marking the node as
+ * down.
+ */
 export function unreachableHint(
   { name, adopt }: Pick<Node, "name" | "adopt">,
   heartbeat: Heartbeat | undefined,
   { now, staleMs }: { readonly now: Date; readonly staleMs: number },
 ): string {
   const isForeign = heartbeat?.outcome === "foreign-fleet";
-  // An `adopt` line that no run has seen yet is carried out by the next one.
+  // An `adopt` entry that no run has seen yet is applied by the next run.
   const isAdopted = adopt !== null && Date.parse(adopt.at) > Date.parse(heartbeat?.attempted_at ?? "");
   if (isForeign && !isAdopted) return adoptCommand(name);
   const { failing_since: since = null, observed_at: last = null } = heartbeat ?? {};
-  // It answered the last time, and nobody has asked it since.
+  // The node answered its last attempt and has not been contacted since.
   if (since === null && last !== null) return "rollcall audit";
   const isGone = since !== null && last !== null && now.getTime() - Date.parse(last) > staleMs;
   return isGone ? `rollcall node down ${name} --reason "…"` : auditCommand(name);

@@ -12,38 +12,38 @@ import type { ProofStatus } from "./proof-status.ts";
 
 export type PendingCause = Pick<Extract<Cell, { state: "pending" }>, "reason" | "since" | "detail" | "hint">;
 
-/** All that is known of a target that is behind. */
+/** Everything known about a pending target, used to explain why it is pending. */
 export interface Behind {
   readonly unit: Unit;
   readonly target: UnitTarget;
   readonly node: Node;
   readonly proof: Exclude<ProofStatus, { kind: "valid" }>;
   readonly heartbeat: Heartbeat | undefined;
-  /** Whom to look at when it is silent: itself, or a jump host. */
+  /** The node to investigate if this one is unreachable: the node itself or a jump host. */
   readonly silentBy: string;
   readonly down: DownStatus;
-  /** Of the unit's digest; null: there was none. */
+  /** The rollout of the unit's current version, or null if there is none. */
   readonly rollout: Rollout | null;
   readonly open: OpenVisits;
-  /** In which an operator holds the unit, of whichever digest. */
+  /** The rollout, of any version, that an operator paused or canceled. Null if there is none. */
   readonly held: Holder | null;
-  /** Of that rollout's log; null: it can be read. */
+  /** The damage to the unit's rollout log, or null if the log is readable. */
   readonly damage: LogDamage | null;
-  /** Secrets that the last run did not have. */
+  /** The unit's secrets that the last run lacked. */
   readonly missing: readonly string[];
-  /** What the node proved cannot be read. */
+  /** Whether the node's state file is unreadable. */
   readonly illegible: boolean;
-  /** What differed when it was last read; null: it was not read since it is asked for as it is. */
+  /** The drift found by the last check, or null if the node has not been compared with the current version. */
   readonly compared: readonly RecordedItem[] | null;
   readonly now: Date;
-  /** By node: the upgrade that could not be taken back there. */
+  /** For each affected node, the upgrade whose rollback failed there. */
   readonly brokenBy: ReadonlyMap<string, string>;
-  /** A later change undid it somewhere, and one of the two is to be withdrawn. */
+  /** Whether a later change undid this unit on some node, so that one of the two must be withdrawn. */
   readonly contested: boolean;
-  /** `rollout.heartbeat_stale`, in milliseconds. */
+  /** The value of `rollout.heartbeat_stale`, in milliseconds. */
   readonly staleMs: number;
-  /** `drift.heal`: a lost proof is due by itself. */
+  /** Whether runs repair drift automatically (`drift.heal`). */
   readonly heal: boolean;
-  /** That is current, for the commands in hints. */
+  /** The current generation, used in suggested commands. */
   readonly generation: number;
 }

@@ -2,14 +2,14 @@ import type { Grade } from "../../model/observed/marker.ts";
 import { SKIP_REASONS, type SkipReason } from "../../model/observed/rollout-event.ts";
 
 /**
- * The state of one unit on one node (DESIGN §3.3, rollout-model §1): computed each time, stored nowhere. The four are never
- * added together.
+ * The state of one unit on one node: applied, not for me, claimed or pending. It is computed on demand and never
+ * stored.
  */
 export type Cell = { readonly node: string; readonly unit: string } & (
   | {
       readonly state: "applied";
       readonly grade: Grade;
-      /** When it was proved first, and when the fact was last read (RFC 3339). */
+      /** When the unit was first verified and, in `lastRead`, most recently confirmed. Both are in RFC 3339 format. */
       readonly at: string;
       readonly lastRead: string;
     }
@@ -18,83 +18,83 @@ export type Cell = { readonly node: string; readonly unit: string } & (
   | {
       readonly state: "pending";
       readonly reason: PendingReason;
-      /** RFC 3339, since when; null where nobody knows. */
+      /** When the node became pending (RFC 3339), or null if unknown. */
       readonly since: string | null;
-      /** One line for people, what happened; may be empty. */
+      /** A human-readable line about what happened, or an empty string. */
       readonly detail: string;
-      /** The command that would move it on, or what to do. */
+      /** The next command or action for the operator. */
       readonly hint: string;
     }
 );
 
-/** Why a cell is behind: closed, stable codes, most telling first where several hold (DESIGN §3.3). */
+/** The stable codes for why a unit is pending on a node. If several apply, the first in this list is reported. */
 export const PENDING_REASONS = [
-  /** Nothing is ever done to it, so it is in no wave. */
+  /** The unit cannot run on the node's operating system, so the node is in no wave. */
   "unsupported-os",
-  /** Its node file says `enabled: false`. */
+  /** The node's file has `enabled: false`. */
   "disabled",
-  /** Its steps are for a person. */
+  /** The unit's steps must be performed manually. */
   "by-hand",
-  /** It does not run the profile, or another version than those that the upgrade starts from. */
+  /** The node does not run the profile, or runs a version that the upgrade does not start from. */
   "not-qualified",
-  /** It must not run: its signature does not hold. */
+  /** The parcel must not run, because its signature is missing or invalid. */
   "refused",
-  /** An operator has put back what was there before. */
+  /** An operator rolled the unit back. */
   "rolled-back",
-  /** Its verify passed before anything ran: an operator accepts that, or changes it. */
+  /** The parcel's `verify` passed before anything ran. An operator must accept that or change the parcel. */
   "inconclusive",
-  /** Its new version runs, and a health check did not say how it is. */
+  /** The new version runs, but a health check gave no result. */
   "health-unknown",
-  /** The last visit failed, and nobody signalled `retry` since. */
+  /** The last visit failed, and no `retry` has been sent since. */
   "failed",
-  /** Marked down. */
+  /** The node is marked as down. */
   "down",
-  /** It has not answered since a visit began: the change may have cut it off. */
+  /** The node has not answered since a visit began, so the change may have made it unreachable. */
   "cut-off",
-  /** It did not answer the last time. */
+  /** The node did not answer the last attempt. */
   "unreachable",
-  /** It was never read at all. */
+  /** The node has never been read. */
   "never-reported",
-  /** Its last sign of life is too old. */
+  /** The node's last heartbeat is too old. */
   "stale",
-  /** The last run did not have a secret that it names. */
+  /** The last run lacked a secret that the unit needs. */
   "waits-for-secret",
-  /** Applied once, and found changed since by reading the node. */
+  /** The unit was applied, but a later check found drift. */
   "proof-lost",
-  /** Its resources are as declared, and a health check fails. */
+  /** The unit's resources are as declared, but a health check fails. */
   "unhealthy",
-  /** The last run had an earlier value of a secret than the node has. */
+  /** The last run had an older value of a secret than the node does. */
   "stale-secret",
-  /** It was taken out of service for a change, and has not been put back. */
+  /** The node was taken out of service for a change and has not been put back. */
   "drained",
-  /** Another machine stands where this was applied. */
+  /** The node is now a different machine from the one that the unit was applied to. */
   "other-machine",
   /** The parcel ran before the node's name or address changed, and only an explicit `apply` runs it again. */
   "not-repeated",
-  /** A visit left it halfway. */
+  /** The last visit failed or was interrupted. */
   "unfinished",
-  /** It was not read since its address or what is asked of it changed and changed back. */
+  /** The node has not been checked since its address changed, or since its declaration changed and changed back. */
   "unread",
-  /** A secret has another value than the node was given. */
+  /** A secret's value differs from the one that the node received. */
   "secret-changed",
-  /** Another version is applied: desired state has changed. */
+  /** The node has another version, because desired state has changed. */
   "other-digest",
-  /** Its rollout is stopped. */
+  /** The unit's rollout is stopped. */
   "paused",
   "canceled",
   /** Nothing has been done yet. */
   "due",
-  /** What its role left there is not released yet. */
+  /** The node no longer has the role, but the role's resources have not been released yet. */
   "leaving",
 ] as const;
 export type PendingReason = (typeof PENDING_REASONS)[number];
 
-/** No apply helps there. Each run reads the node again, to notice when it is over. */
+/** Returns whether an apply cannot fix this pending reason. Each run rereads such a node to notice when it recovers. */
 export function isUnrepairable(reason: PendingReason): boolean {
   return reason === "unhealthy" || reason === "drained" || reason === "stale-secret";
 }
 
-/** Why a pending node is not even a candidate for waves; null: it is one. */
+/** Returns why a target is excluded from waves, or null if it is a candidate. */
 export function skipReasonOf(cell: Cell): SkipReason | null {
   if (cell.state === "not-for-me") return "declined";
   if (cell.state === "claimed") return "claimed";

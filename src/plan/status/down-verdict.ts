@@ -1,24 +1,27 @@
 import type { DownVerdict } from "../../desired/desired-state.ts";
 import type { Heartbeat } from "../../model/observed/node-record.ts";
 
-/** A verdict lasts 30 days (rollout-model §6): undated it would be a rumour that outlives its evidence. */
+/** The number of days after which a node's down mark expires, so that it cannot outlive its evidence. */
 const DOWN_DAYS = 30;
 const DAY_MS = 86_400_000;
 
 export type DownStatus =
   | { readonly standing: "none" }
-  /** Only this keeps a node out of waves. `until`: RFC 3339. */
+  /** The node counts as down until `until` (RFC 3339). Only this status keeps a node out of waves. */
   | { readonly standing: "down"; readonly until: string }
-  /** `until` is null where nobody can tell from when it counts: then it does not count at all. */
+  /** The down mark has expired. `until` is null if its date is invalid, in which case it never counted. */
   | { readonly standing: "expired"; readonly until: string | null }
-  /** Its own recheck has passed since. `at`: RFC 3339. */
+  /** The node's recheck passed at `at` (RFC 3339), after it was marked as down. */
   | { readonly standing: "recovered"; readonly until: string; readonly at: string };
 
-/** Whether a down verdict still holds. In doubt it does not: the node is attempted then, and its failure is loud. */
+/**
+ * Returns whether a node's down mark is still in effect. In doubt it is not, so the node is attempted and any failure
+ * is visible.
+ */
 export function downStatus(down: DownVerdict | null, heartbeat: Heartbeat | undefined, now: Date): DownStatus {
   if (down === null) return { standing: "none" };
   const since = Date.parse(down.since);
-  // A date is its whole day, and somewhere it has begun a day earlier; beyond that a verdict of the future is none yet.
+  // Allow a date up to one day in the future, because of time zones. Anything later is invalid.
   if (Number.isNaN(since) || since - now.getTime() > DAY_MS) return { standing: "expired", until: null };
   const until = new Date(since + DOWN_DAYS * DAY_MS).toISOString();
   const passed = lastPass(down, heartbeat);
@@ -27,7 +30,9 @@ export function downStatus(down: DownVerdict | null, heartbeat: Heartbeat | unde
   return Date.parse(until) <= now.getTime() ? { standing: "expired", until } : { standing: "down", until };
 }
 
-/** When the recheck passed, if that is the last that is known of it; null otherwise. To be read is to be reachable. */
+/**
+ * Returns when a down node's latest recheck passed, or null if it failed. For `reachable`, any successful read counts.
+ */
 function lastPass(down: DownVerdict, heartbeat: Heartbeat | undefined): string | null {
   if (heartbeat === undefined) return null;
   if (heartbeat.recheck !== null) return heartbeat.recheck.passed ? heartbeat.recheck.at : null;

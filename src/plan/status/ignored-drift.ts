@@ -1,16 +1,16 @@
 import type { IgnoredDrift } from "../../desired/desired-state.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 
-/** The entry that an item of a node falls under; undefined: it counts. */
+/** Returns the `drift.ignore` entry that matches a node's drift item, or undefined if none does. */
 export type Ignores = (node: string, item: Pick<RecordedItem, "resource">) => IgnoredDrift | undefined;
 
-/** `drift.ignore` at a moment (DESIGN §3). Where nothing is ignored it costs nothing. */
+/** Builds a matcher for the `drift.ignore` entries that have not expired. */
 export function ignoredDrift(entries: readonly IgnoredDrift[], now: Date): Ignores {
   const live = entries.filter((entry) => !isExpiredIgnore(entry, now));
   return (node, { resource }) => live.find((entry) => entry.host === node && entry.resource === resource.id);
 }
 
-/** A date is its whole day, in UTC. */
+/** Returns whether an ignore entry has expired. A plain date lasts until the end of that day in UTC. */
 export function isExpiredIgnore({ until }: IgnoredDrift, now: Date): boolean {
   const end = Date.parse(until) + (/T/.test(until) ? 0 : DAY_MS);
   return end <= now.getTime();

@@ -1,4 +1,4 @@
-/** An `age:` secret with a revision or a path is stored in the repository, so a run can only lack its key. */
+/** Matches `age:` secrets that are stored in the repository, for which a run can lack only the key. */
 const ENCRYPTED = /^age:.*(@\w+|\.age)$/;
 
 export function missingSecretsText(references: readonly string[]): string {

@@ -5,7 +5,7 @@ import { type ObservedState, withCurrentNodeNames } from "../../observed/observe
 import { downStatus } from "./down-verdict.ts";
 import { unreachabilityOf } from "./reachability.ts";
 
-/** One node by repository and record: what `node list` and `node show` print. */
+/** The status of one node, as printed by `node list` and `node show`. */
 export interface NodeStatus {
   readonly node: string;
   readonly class: string;
@@ -16,32 +16,32 @@ export interface NodeStatus {
   readonly jump: string | null;
   readonly aliases: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
-  /** `never-reported`, `unreachable` and `stale` as on the board. */
+  /** The node's reachability. `never-reported`, `unreachable` and `stale` mean the same as on the board. */
   readonly contact: "ok" | "down" | "never-reported" | "unreachable" | "stale" | "not-kept";
-  /** Why it is down or does not answer; may be empty. */
+  /** Why the node is down or unreachable, or an empty string. */
   readonly detail: string;
-  /** RFC 3339; null: never. */
+  /** When the node last answered (RFC 3339), or null if it never has. */
   readonly last_answer: string | null;
   readonly units: readonly UnitThere[];
-  /** What differed when it was last read. */
+  /** The drift found when the node was last read. */
   readonly items: NodeReport["items"];
 }
 
 export interface UnitThere {
   readonly unit: string;
   readonly state: "applied" | "claimed" | "pending" | "not-for-me" | "observed";
-  /** Of what is pending: the code that the board has. */
+  /** The board's reason code if the unit is pending, or null. */
   readonly reason: string | null;
-  /** More of it; may be empty. */
+  /** Further explanation, or an empty string. */
   readonly detail: string;
-  /** What to do next; empty where nothing is to be done. */
+  /** The next step for the operator, or an empty string if there is none. */
   readonly hint: string;
-  /** What was last applied here; null: nothing of it ever was. */
+  /** The version last applied to this node, or null if the unit was never applied. */
   readonly last_applied: {
     readonly at: string;
     readonly commit: string | null;
     readonly digest: string;
-    /** Who started that run; null: its log is gone. */
+    /** The actor who started that run, or null if its log was deleted. */
     readonly by: string | null;
   } | null;
 }
@@ -69,7 +69,7 @@ export function nodeStatuses(
   });
 }
 
-/** Of a moment that is over. */
+/** The contact status for a past time, since heartbeats have no history. */
 const NOT_KEPT = { contact: "not-kept", detail: "", last_answer: null } as const;
 
 function contactOf(node: Node, { heartbeats }: ObservedState, { fleet }: DesiredState, now: Date) {
@@ -112,7 +112,7 @@ function lastApplied(
   return { at, commit, digest, by: actors.get(run_id) ?? null };
 }
 
-/** By run. */
+/** Maps each run id to the actor who started that run. */
 function actorsOf({ rollouts }: ObservedState): ReadonlyMap<string, string> {
   return new Map([...rollouts.values()].flat().map(({ run_id, actor }) => [run_id, actor]));
 }

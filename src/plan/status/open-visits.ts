@@ -4,20 +4,20 @@ import { addressOf } from "../../desired/node-address.ts";
 import type { ObservedState } from "../../observed/observed-state.ts";
 import type { OpenVisit, Rollout } from "../rollout/rollout.ts";
 
-/** By node: its name in the log of the rollout. */
+/** Maps each node with an unfinished visit to the name that it has in the rollout log. */
 export type OpenVisits = ReadonlyMap<string, string>;
 
 const NONE: OpenVisits = new Map();
 
-/** What is known of nodes, beside what is asked of them. */
+/** The roster's nodes and their observed state. */
 interface Known {
   readonly nodes: ReadonlyMap<string, Node>;
   readonly observedState: ObservedState;
 }
 
 /**
- * Nodes on which a visit for just this version began and nobody knows its end: the change itself may have cut the way there. It is the
- * machine that was visited, whatever its name is now.
+ * Returns the nodes on which a visit for this version started and has no known result. It follows the visited machine,
+ * even if the node was renamed.
  */
 export function openVisitsOf(rollout: Rollout | null, known: Known): OpenVisits {
   if (rollout === null || rollout.openVisits.size === 0) return NONE;
@@ -33,7 +33,10 @@ export function openVisitsOf(rollout: Rollout | null, known: Known): OpenVisits 
   return new Map(open);
 }
 
-/** Silent where they are now: any of them may be the machine that has left its address and its name. */
+/**
+ * Returns the unreachable nodes never seen at their current address. Any of them may be the visited machine under a new
+ * name and address.
+ */
 function neverMet({ nodes, observedState }: Known): readonly Node[] {
   const isUnreachable = ({ name }: Node) => (observedState.heartbeats.get(name)?.failing_since ?? null) !== null;
   return [...nodes.values()].filter((node) => isUnreachable(node) && !isMetAt(node, observedState));
@@ -43,7 +46,7 @@ function isMetAt(node: Node, { reports }: ObservedState): boolean {
   return reports.get(node.name)?.address === addressOf(node);
 }
 
-/** Another machine has answered since, where the node is now. */
+/** Returns whether a different machine has answered at the node's address since the visit. */
 function isReplaced(node: Node, { machine, at }: OpenVisit, { observedState }: Known): boolean {
   const readAt = observedState.heartbeats.get(node.name)?.observed_at ?? null;
   if (machine === null || readAt === null || !isMetAt(node, observedState)) return false;
@@ -51,7 +54,10 @@ function isReplaced(node: Node, { machine, at }: OpenVisit, { observedState }: K
   return !isSame && Date.parse(readAt) > Date.parse(at);
 }
 
-/** Those that nobody has asked where they are now: whether it is the machine that may have been cut off is told by a look. */
+/**
+ * Returns the nodes with unfinished visits that were never read at their current address, and so must be read to
+ * identify the machine.
+ */
 export function movedSince(open: OpenVisits, { nodes, observedState }: Known): readonly string[] {
   return [...open.keys()].filter((name) => {
     const node = nodes.get(name);
@@ -59,7 +65,7 @@ export function movedSince(open: OpenVisits, { nodes, observedState }: Known): r
   });
 }
 
-/** A machine has failed, whatever its name is now: by the node that stands at its address, where there is one. */
+/** Reassigns each failure to the node that now has the failed machine's address, or else to the node's current name. */
 export function withFailuresWhereTheyAre(
   rollout: Rollout,
   nodes: ReadonlyMap<string, Node>,
@@ -70,7 +76,7 @@ export function withFailuresWhereTheyAre(
   const now = namesOfNow(nodes.values());
   const failures = [...rollout.failures].map(([name, one]) => {
     const here = at.get(one.address ?? "") ?? now.get(name) ?? name;
-    // What was asked of it named it otherwise.
+    // The node had another name when it failed, which changes its digest, so use the current one.
     const asked = here === name ? undefined : targets.find(({ node }) => node === here);
     return [here, asked === undefined ? one : { ...one, digest: asked.digest }] as const;
   });

@@ -12,8 +12,8 @@ import { unreachabilityOf } from "./reachability.ts";
 import { rolloutCause } from "./rollout-cause.ts";
 
 /**
- * Why a target is behind: the most telling reason in the order of `PENDING_REASONS`. A verdict that has run out is said
- * beside whatever it is, and so is a record that cannot be read.
+ * Explains why a target is pending, using the first matching reason in `PENDING_REASONS`. Notes about an expired down
+ * mark or an unreadable state file are added to any reason.
  */
 export function pendingCause(behind: Behind): PendingCause {
   const cause =
@@ -57,7 +57,7 @@ function refused({ unit }: Behind): PendingCause | null {
   return unit.refusal === null ? null : { reason: "refused", since: null, ...unit.refusal };
 }
 
-/** As its last look told. It is read again before each run. */
+/** Explains why a node does not qualify for a unit, according to its last check. Each run reads it again. */
 function unqualified({ unit, target, node, compared }: Behind): PendingCause | null {
   if (target.blocked !== undefined) return { reason: "not-qualified", since: null, ...target.blocked };
   if (!unit.reversible || target.action === "release") return null;
@@ -69,7 +69,10 @@ function unqualified({ unit, target, node, compared }: Behind): PendingCause | n
   return { reason: "not-qualified", since: firstSeen([item]), detail, hint: `rollcall node show ${node.name}` };
 }
 
-/** Another upgrade would stand on what nobody knows (DESIGN §3.5). The one that failed goes on there: by a fix, a retry or a rollback. */
+/**
+ * Blocks other upgrades on a node where one failed to roll back, since its state is unknown. The failed upgrade itself
+ * may continue there.
+ */
 function broken({ unit, target, node, brokenBy }: Behind): PendingCause | null {
   const other = brokenBy.get(node.name);
   if (!unit.reversible || target.action === "release" || other === undefined || other === unit.id) return null;
@@ -81,7 +84,7 @@ function reasonOf(params: Readonly<Record<string, unknown>> | undefined): string
   return Array.isArray(params?.reasons) ? String(params.reasons[0]) : "";
 }
 
-/** Reasons of the resource type `upgrade` for which nothing is done. */
+/** Messages for the reasons why the `upgrade` resource type skips a node. */
 const WHY_NOT: ReadonlyMap<string, string> = new Map([
   ["no-service", "it does not run the service of the profile"],
   ["no-program", "it does not have the program of the profile"],
@@ -94,14 +97,14 @@ function rolledBack({ unit, target, rollout }: Behind): PendingCause | null {
   return { reason: "rolled-back", since: rollout.rolledBack.at, detail: describeRollback(rollout.rolledBack), hint };
 }
 
-/** Work for a person: no run can do it. */
+/** Explains a unit that must be applied manually. */
 function byHand({ node, unit, target, generation }: Behind): PendingCause | null {
   if (unit.byHand === null || target.action === "release") return null;
   const hint = `rollcall node claim ${node.name} ${unit.id} --generation ${generation} --note "…"`;
   return { reason: "by-hand", since: null, detail: `must be done by hand: ${unit.byHand}`, hint };
 }
 
-/** The last visit, as long as nobody has signalled `retry`. */
+/** Explains a failed visit that has not been retried. */
 function failed({ unit, target, node, rollout, damage }: Behind): PendingCause | null {
   const failure = rollout?.failures.get(node.name);
   if (failure === undefined || failure.digest !== target.digest || damage !== null) return null;
@@ -118,7 +121,7 @@ function known({ node, down, generation }: Behind): PendingCause | null {
   if (down.standing !== "down" || node.down === null) return null;
   const { since, reason, by } = node.down;
   const back = `when it is back: rollcall node up ${node.name} --generation ${generation}`;
-  // No command helps now: a recheck or `node up` ends it.
+  // No command helps yet. A passing recheck or `node up` ends the down status.
   return { reason: "down", since, detail: `${reason} (${by}), until ${day(down.until)}; ${back}`, hint: "" };
 }
 
@@ -141,7 +144,7 @@ function secretless({ missing }: Behind): PendingCause | null {
   return { reason: "waits-for-secret", since: null, detail, hint: "" };
 }
 
-/** It had proved something; what its rollout does about it is said beside. */
+/** Explains why a previously applied unit is no longer verified, and adds what its rollout will do about that. */
 function unproved(behind: Behind): PendingCause | null {
   const { unit, proof, rollout } = behind;
   if (!unit.enforced || proof.kind === "none") return null;
@@ -208,13 +211,13 @@ function lost(
   const isSkipped = rollout?.skipped.has(node.name) === true;
   const apply = unit.repeats ? "apply" : `apply --unit ${unit.id}`;
   const verb = items.every(isBeyondApply) ? "check" : apply;
-  // An apply does nothing either while somebody holds the unit.
+  // Do not suggest an apply while the unit is paused or canceled, because it would do nothing.
   const isHeld = held !== null && verb === apply;
   const hint =
     (heal && unit.repeats && !needsExplicitApply(items)) || isSkipped || isHeld
       ? next
       : `rollcall ${verb} ${node.name}`;
-  // The shell in which that is typed may lack what scheduled runs have.
+  // The operator's shell may lack the secrets that scheduled runs have, so name them.
   const isAsked = hint.startsWith("rollcall apply ") && unit.secrets.length > 0;
   const needs = isAsked ? `the apply needs ${unit.secrets.join(", ")}` : "";
   return { ...of("proof-lost", since, joined(what, needs)), hint };
@@ -236,7 +239,7 @@ function otherMachine(
   return { ...of("other-machine", null, "its machine_id differs from the roster"), hint };
 }
 
-/** Who claims what is asked for now is not behind. */
+/** Notes a claim for an earlier version. A node that claims the current version is not pending at all. */
 function claimNote({ unit, target, node }: Behind): string {
   const claim = target.action === "release" ? undefined : node.claims.find((one) => one.unit === unit.id);
   return claim === undefined ? "" : `claimed for an earlier version (${claim.by}, ${day(claim.at)})`;
@@ -255,7 +258,7 @@ function joined(...parts: readonly string[]): string {
   return parts.filter((part) => part !== "").join("; ");
 }
 
-/** 2026-11-30, UTC. */
+/** Formats a time as its UTC date, such as 2026-11-30. */
 function day(moment: string): string {
   return new Date(moment).toISOString().slice(0, 10);
 }

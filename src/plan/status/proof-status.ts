@@ -16,39 +16,44 @@ import { UNSEEN } from "../../resources/upgrade/upgrade-spec.ts";
 import type { Unit } from "../../units/contract.ts";
 import type { Ignores } from "./ignored-drift.ts";
 
-/** What the marker of a unit on a node is worth now (DESIGN §3.4): computed each time, stored nowhere. */
+/**
+ * Whether a unit's marker on a node still shows that the unit is applied. It is computed on demand and never stored.
+ */
 export type ProofStatus =
-  /** Nothing of it was ever begun there, or all of it was released. */
+  /** The unit was never started on the node, or was fully released. */
   | { readonly kind: "none" }
-  /** Applied. `lastRead`: the newest observation that found it so (RFC 3339). */
+  /** The unit is applied. `lastRead` is the latest observation that confirmed it (RFC 3339). */
   | { readonly kind: "valid"; readonly marker: Marker; readonly proof: Proof; readonly lastRead: string }
-  /** The last visit left it halfway, or no run knows its end: rollcall's own doing. */
+  /** The last visit failed or has no known result, so any difference is rollcall's own doing. */
   | { readonly kind: "unfinished"; readonly marker: Marker }
-  /** It proved something else than what is asked now. */
+  /** The node was verified at a different version from the one now declared. */
   | { readonly kind: "other-digest"; readonly marker: Marker; readonly proof: Proof }
-  /** `known`: the machine that stands there now, by its own word; null where it has no id. */
+  /** The machine was replaced. `known` is the id that the current machine reports, or null if it has none. */
   | { readonly kind: "other-machine"; readonly marker: Marker; readonly known: string | null }
-  /** Nothing says that it changed, and nothing says that it is still so: a look settles it. */
+  /** It is unknown whether the unit is still applied, until the node is read again. */
   | { readonly kind: "unread"; readonly marker: Marker; readonly why: string }
-  /** A parcel ran under this name or at this address before. `isUnread`: a check may still find that it is the same machine. */
+  /**
+   * A parcel already ran under this name or at this address. With `isUnread`, a check may still show that it is the
+   * same machine.
+   */
   | { readonly kind: "elsewhere"; readonly why: string; readonly isUnread: boolean }
   /** A parcel for a macOS node that the run of the current commit left out, as releases before 0.2 did. */
   | { readonly kind: "merged-earlier" }
-  /** It was applied, and another one that changes the very same was after it. */
+  /** The upgrade was applied, but a later one for the same service replaced it. */
   | { readonly kind: "overtaken"; readonly marker: Marker; readonly by: Marker }
-  /** A secret has another value than the node was given. */
+  /** A secret's value differs from the one that the node received. */
   | { readonly kind: "secret-changed"; readonly marker: Marker; readonly references: readonly string[] }
-  /** A later look found that it is not so any more: it changed on the node; `items` is not empty. */
+  /** A later check found drift. `items` is never empty. */
   | { readonly kind: "lost"; readonly marker: Marker; readonly items: readonly RecordedItem[] };
 
-/** What a node's markers are held against. */
+/** The data that a node's markers are evaluated against. */
 export interface ProofContext {
   readonly observedState: ObservedState;
-  /** What `drift.ignore` names takes no proof away. */
+  /** The `drift.ignore` rules. Ignored drift does not invalidate a marker. */
   readonly ignores: Ignores;
 }
 
-/** `digest`: what the node is asked for. Applied is `valid`, and nothing else is. */
+/** Evaluates a unit's marker on a node against the declared `digest`. Only the result `valid` means applied. */
 export function proofStatus(
   { id, repeats, kin = [] }: Pick<Unit, "id" | "repeats" | "kin">,
   digest: string,
@@ -58,15 +63,15 @@ export function proofStatus(
   return proofOn({ id, repeats, kin }, digest, seenNode(node, context.observedState), context);
 }
 
-/** All that the record has of one node, for who asks it for each of its units. */
+/** The observed state of one node, gathered once for evaluating all of its units. */
 export interface SeenNode {
   readonly node: Node;
   readonly state: NodeState | undefined;
   readonly report: NodeReport | undefined;
-  /** When it last answered (RFC 3339). */
+  /** When the node last answered, in RFC 3339 format. */
   readonly observedAt: string | null;
   readonly machine: string | null;
-  /** The newest look was held against all that the node proved, and found nothing. */
+  /** Whether the latest report covers all of the node's current markers and found no drift. */
   readonly isClean: boolean;
 }
 
@@ -80,7 +85,7 @@ export function seenNode(node: Node, { states, reports, heartbeats }: ObservedSt
     report.items.length === 0 &&
     held.length === markers.length &&
     markers.every(({ unit, digest }) => report.digests[unit] === digest);
-  // Of the last look where it was made after the last visit, else of that visit.
+  // Take the machine id from the last report if that is newer than the last visit, and otherwise from the visit.
   const isNewest = report !== undefined && (state === undefined || held.length > 0);
   const machine = isNewest ? report.machine_id : (state?.machine_id ?? null);
   return { node, state, report, observedAt, machine, isClean };
@@ -98,7 +103,7 @@ export function proofOn(
   const { result, proved: proof } = marker;
   if (result !== "converged" || proof === null) return { kind: "unfinished", marker };
   if (marker.digest !== digest) return { kind: "other-digest", marker, proof };
-  // What happened on a machine has happened there, wherever it stands: a look tells whether it is that one.
+  // A parcel stays applied on a machine that changes its address, but only a read shows whether it is the same machine.
   const hasMoved = marker.address !== addressOf(node);
   if (hasMoved && (repeats || seen.report?.address !== addressOf(node)))
     return { kind: "unread", marker, why: `its address changed; it was applied at ${marker.address}` };
@@ -118,7 +123,7 @@ function isAfter({ result, at }: Marker, { at: before }: Marker): boolean {
   return result === "converged" && Date.parse(at) > Date.parse(before);
 }
 
-/** What looks say that were held against this very marker. */
+/** Evaluates a marker against the latest report, if that report was compared with this marker. */
 function afterLooks(
   marker: Marker,
   proof: Proof,
@@ -136,7 +141,9 @@ function afterLooks(
   return { kind: "valid", marker, proof, lastRead: laterOf(observedAt ?? marker.at, marker.at) };
 }
 
-/** What differed when the node was last read, of what it is to be now and what counts; null: it was not read since. */
+/**
+ * Returns a unit's drift from the node's last check, excluding ignored items, or null if this digest was not compared.
+ */
 export function comparedItems(
   unit: string,
   digest: string,
@@ -150,7 +157,7 @@ export function comparedItems(
   );
 }
 
-/** An upgrade of which nobody knows whether it is healthy. */
+/** Returns whether an item is an upgrade whose health was never confirmed. */
 export function isUnseen({ action_to_apply: { params } }: RecordedItem): boolean {
   return Array.isArray(params?.reasons) && params.reasons.includes(UNSEEN);
 }

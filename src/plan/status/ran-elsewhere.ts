@@ -11,8 +11,9 @@ interface Known {
 }
 
 /**
- * A parcel's targets are frozen as names, but a name can come to mean another machine. This marks the targets where the parcel has already
- * run under that name or at that address, so that no run repeats it unasked. Upgrades follow their profile to any machine.
+ * Marks the targets where a parcel already ran under the same name or at the same address, so that no run repeats it
+ * automatically. Targets are fixed by name, but a name can move to another machine. Upgrades are exempt, since they
+ * follow their profile.
  */
 export function withRunsElsewhere(
   unit: Unit,

@@ -4,28 +4,28 @@ import type { ObservedState } from "../../observed/observed-state.ts";
 import { READ_FIRST } from "../../strategies/reachability.ts";
 import { downStatus } from "./down-verdict.ts";
 
-/** Why nothing is known of a node as it is now (rollout-model §6). */
+/** The reason why a node's current state is unknown. */
 export interface Unreachability {
   readonly reason: "never-reported" | "unreachable" | "stale";
-  /** RFC 3339; null: nobody knows. */
+  /** When the node became unreachable or stale (RFC 3339), or null if unknown. */
   readonly since: string | null;
-  /** One line for people. */
+  /** A human-readable description in one line. */
   readonly detail: string;
 }
 
-/** null: it answered the last time, and that is no longer ago than `staleMs`. */
+/** Returns why a node counts as unreachable, or null if it answered its last attempt within `staleMs`. */
 export function unreachabilityOf(heartbeat: Heartbeat | undefined, now: Date, staleMs: number): Unreachability | null {
   if (heartbeat === undefined) return { reason: "never-reported", since: null, detail: "" };
   const { observed_at, failing_since, message, outcome } = heartbeat;
   if (failing_since !== null)
     return { reason: "unreachable", since: failing_since, detail: message === "" ? outcome : `${outcome}: ${message}` };
   if (observed_at === null) return { reason: "never-reported", since: null, detail: "" };
-  // A clock that is ahead must not keep a node alive for ever.
+  // Use the absolute difference, so that a timestamp from a fast clock cannot keep a node fresh forever.
   const fresh = Math.abs(now.getTime() - Date.parse(observed_at)) <= staleMs;
   return fresh ? null : { reason: "stale", since: observed_at, detail: `last read ${observed_at}` };
 }
 
-/** Whom to look at first: the furthest jump host on the way there that does not answer either, or the node itself. */
+/** Returns the node to investigate first: the first unreachable jump host on the route, or else the node itself. */
 export function unreachableCause(
   node: string,
   nodes: ReadonlyMap<string, Pick<Node, "jump">>,
@@ -35,16 +35,16 @@ export function unreachableCause(
   return jump !== null && isFailing(node) && isFailing(jump) ? unreachableCause(jump, nodes, isFailing) : node;
 }
 
-/** How a node was last reached, as waves are formed by it. */
+/** The reachability of a node, as used to form waves. */
 export interface NodeReachability {
   readonly down: boolean;
   readonly observedAt: string | null;
   readonly missedLastContact: boolean;
-  /** It did not answer the last time. */
+  /** Whether the node failed to answer its last attempt. */
   readonly unreachable: boolean;
 }
 
-/** `readFirst`: nodes that a run reads before it plans. */
+/** Returns the reachability of every node. `readFirst` names the nodes that the run reads before it plans. */
 export function nodeReachability(
   { nodes, fleet }: DesiredState,
   observedState: ObservedState,

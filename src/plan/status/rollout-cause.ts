@@ -5,7 +5,7 @@ import { auditCommand } from "./authority.ts";
 import type { Behind, PendingCause } from "./behind.ts";
 import { firstSeen, itemsWords } from "./item-words.ts";
 
-/** What keeps a target behind that nothing else explains: an operator, or that nothing has begun. */
+/** Explains a pending target by its rollout's state, such as paused or not started, when no other reason applies. */
 export function rolloutCause(behind: Behind): PendingCause {
   const { unit, target, node, rollout, held, damage } = behind;
   const idle = target.action === "release" ? "leaving" : "due";
@@ -23,12 +23,12 @@ export function rolloutCause(behind: Behind): PendingCause {
   return { reason: "paused", since: rollout.lastAt, detail: stopWords(rollout), hint: wayOn(rollout) };
 }
 
-/** The same of all its nodes. */
+/** Describes a stopped rollout, in the same words for all of its nodes. */
 export function stopWords({ state, reason }: Pick<Rollout, "state" | "reason">): string {
   return `the rollout is ${state}${reason === null ? "" : `: ${reason.detail}`}`;
 }
 
-/** What is never acted on is told as it was last seen. */
+/** Describes an observe-only unit by what the node's last check found. */
 function onlyObserved({ node, compared }: Behind): Omit<PendingCause, "reason"> {
   const hint = `rollcall check ${node.name}`;
   if (compared === null)

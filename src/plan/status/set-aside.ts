@@ -5,19 +5,19 @@ import { type RecordedItem, recordedItems, unitOfItem } from "../../observed/rec
 import { declarationOf } from "../../units/index.ts";
 import { type Ignores, ignoredDrift } from "./ignored-drift.ts";
 
-/** One fact that is not as declared, on one node. */
+/** One difference between a node and its declaration. */
 export interface NodeFinding {
   readonly node: string;
   readonly unit: string;
   readonly item: RecordedItem;
 }
 
-/** Why a finding counts for nothing: closed, stable codes. */
+/** The stable codes for why a finding does not count as drift. */
 export type AsideReason = "observe-mode" | "declined" | "claimed" | "ignored" | "below-alert-after";
 
 export interface AsideFinding extends NodeFinding {
   readonly why: AsideReason;
-  /** One line for people. */
+  /** A human-readable explanation in one line. */
   readonly detail: string;
 }
 
@@ -26,7 +26,7 @@ export interface AsideRules {
   readonly ignores: Ignores;
 }
 
-/** What the repository says of this fact on this node, so that it is no drift; null: it counts. */
+/** Returns why the repository excludes a finding from drift, or null if the finding counts. */
 export function setAside(
   { node: name, unit, item }: NodeFinding,
   node: Node,
@@ -39,7 +39,10 @@ export function setAside(
   return ignored === undefined ? null : { why: "ignored", detail: `"${ignored.reason}", until ${ignored.until}` };
 }
 
-/** An operator declines the unit on this node, or claims just what is asked for now; null: neither. */
+/**
+ * Returns an operator's decline of the unit on this node, or a claim of its current version. Returns null if there is
+ * neither.
+ */
 export function statementOn(
   unit: string,
   { declines, claims }: Node,
@@ -62,7 +65,9 @@ export interface ComparedNodes {
   readonly outcomes: readonly NodeOutcome[];
 }
 
-/** The same with what counts alone, and what does not beside it: no drift, and no influence on an exit code. */
+/**
+ * Moves excluded findings from the reports to `aside`, so that they count neither as drift nor toward the exit code.
+ */
 export function withoutSetAside<Result extends ComparedNodes>(
   result: Result,
   state: DesiredState,

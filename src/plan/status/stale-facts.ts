@@ -6,7 +6,7 @@ export interface StaleFacts {
   readonly detail: string;
 }
 
-/** The facts of the roster that machines contradicted when they were read. */
+/** Returns the facts declared in the roster that the machines contradicted when they were read. */
 export function staleFacts(
   reports: Iterable<{ readonly items: readonly (DriftItem | RecordedItem)[] }>,
 ): readonly StaleFacts[] {

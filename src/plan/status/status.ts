@@ -13,7 +13,7 @@ import { withRunsElsewhere } from "./ran-elsewhere.ts";
 import { unreachableCause } from "./reachability.ts";
 import { orUnrepairable } from "./unrepairable-cause.ts";
 
-/** What the states of a unit's targets follow from, beside the unit itself. */
+/** The context needed to compute a unit's state on each of its targets. */
 export interface StatusContext
   extends Pick<
     Behind,
@@ -22,23 +22,23 @@ export interface StatusContext
   readonly nodes: ReadonlyMap<string, Node>;
   readonly observedState: ObservedState;
   readonly ignores: Ignores;
-  /** Units that a later change has undone somewhere. */
+  /** The units that a later change has undone on some node. */
   readonly contested: ReadonlySet<string>;
-  /** Nodes that are out of service for some role. */
+  /** The nodes that are out of service for some role. */
   readonly drainedNodes: ReadonlySet<string>;
 }
 
 /**
- * The state of a unit on each of its targets, in their order (DESIGN §3.3, rollout-model §1). A fact that was read counts
- * before an operator's statement: a node that declines a unit which it has proved is `applied` until the fact is lost or asked
- * for otherwise, and `not-for-me` from then on. What is to be released is neither declined nor claimed.
+ * Returns a unit's state on each target, in target order. Verification outranks an operator's statement: a declined
+ * unit stays `applied` until it drifts or changes, and then becomes `not-for-me`. A release can be neither declined nor
+ * claimed.
  */
 export function cellsOf(unit: Unit, context: StatusContext, proofs = proofsOf(unit, context)): Cell[] {
   const cells = unit.targets.map((target, index) => cellOf(unit, target, proofs[index] ?? NO_PROOF, context));
   return context.drainedNodes.size === 0 ? cells : cells.map((cell) => orDrained(cell, context));
 }
 
-/** A role that serves no requests is not applied, whichever unit's change left it so. */
+/** Marks a role as pending while its node is drained, whichever unit's change drained it. */
 function orDrained(cell: Cell, { observedState }: StatusContext): Cell {
   const { node, unit } = cell;
   const marker = observedState.states.get(node)?.markers.find(({ drained }) => drained?.includes(ownerOf(unit)));
@@ -50,7 +50,7 @@ function orDrained(cell: Cell, { observedState }: StatusContext): Cell {
 
 const NO_PROOF = { kind: "none" } as const;
 
-/** What the targets of a unit have proved, in their order. */
+/** Returns the verification status of each of a unit's targets, in target order. */
 export function proofsOf(
   unit: Unit,
   context: Pick<StatusContext, "nodes" | "observedState" | "ignores" | "rollout">,
@@ -81,10 +81,10 @@ function cellOf(unit: Unit, target: UnitTarget, proof: ProofStatus, context: Sta
   const of = { node: target.node, unit: unit.id };
   const decline = node.declines.find((one) => one.unit === unit.id);
   if (decline !== undefined) return { ...of, state: "not-for-me", reason: decline.reason, by: decline.by };
-  // A claim is of one digest: it says nothing of what is asked for later.
+  // A claim covers one digest only, and not later versions.
   const claim = node.claims.find((one) => one.unit === unit.id && unit.digest.startsWith(one.digest));
   if (claim !== undefined) return { ...of, state: "claimed", note: claim.note, by: claim.by, at: claim.at };
-  // What was never provable ran and said so itself: that is no more than a claim.
+  // A successful run of an unverifiable parcel counts only as a claim.
   if (proof.kind === "valid") {
     const { evidence, run_id, at } = proof.proof;
     return { ...of, state: "claimed", note: evidence, by: run_id, at };
@@ -122,7 +122,7 @@ function pendingCell(
     damage,
     missing: target.action === "release" ? [] : missing,
     illegible,
-    // Told by it: what is never acted on, and nodes that do not qualify for an upgrade.
+    // Only observe-mode units and upgrades need the last comparison to explain their status.
     compared: unit.enforced && !unit.reversible ? null : comparedItems(unit.id, target.digest, node, context),
     contested: contested.has(unit.id),
     brokenBy,
@@ -131,7 +131,7 @@ function pendingCell(
     heal,
     generation,
   };
-  // Written out, since this is done for every node of every unit and spreading costs more than the rest.
+  // Avoid object spread here, because this runs for every node of every unit and spreading would dominate the cost.
   const { reason, since, detail, hint } = orUnrepairable(pendingCause(known), proof, node.name);
   return { node: node.name, unit: unit.id, state: "pending", reason, since, detail, hint };
 }

@@ -5,7 +5,7 @@ import { isHealthCheck } from "../../resources/health-check.ts";
 import type { PendingCause } from "./behind.ts";
 import type { ProofStatus } from "./proof-status.ts";
 
-/** A failing health check or a stale secret is not a change on the node, and no apply repairs it. */
+/** Reclassifies drift that is only a failing health check or a stale secret, since no apply repairs those. */
 export function orUnrepairable(cause: PendingCause, proof: ProofStatus, node: string): PendingCause {
   if (cause.reason !== "proof-lost" || proof.kind !== "lost") return cause;
   const stale = proof.items.filter(isStaleSecret);

@@ -4,10 +4,10 @@ import { type KnownHostsLine, knownHostsLines } from "../../kit/ssh/known-hosts-
 import { fingerprint } from "../../kit/ssh/public-key.ts";
 import type { TrustFact } from "./trust-facts.ts";
 
-/** Node names by what known_hosts calls them. */
+/** Node names, keyed by the host names that known_hosts uses for them. */
 export type NodesByHost = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** As OpenSSH looks them up: at another port than 22 by `[address]:port`, and then by the address alone. */
+/** Indexes nodes as OpenSSH looks them up: by address and, for ports other than 22, also by `[address]:port`. */
 export function nodesByHost(nodes: Iterable<Pick<Node, "name" | "address" | "port">>): NodesByHost {
   const found = new Map<string, Set<string>>();
   for (const { name, address, port } of nodes) {
@@ -18,7 +18,10 @@ export function nodesByHost(nodes: Iterable<Pick<Node, "name" | "address" | "por
   return found;
 }
 
-/** By node and type of key; a name that no node has stands for itself, also where it is a pattern or hashed. */
+/**
+ * Lists the host keys in known_hosts by node and key type. A host that matches no node, including a pattern or hash, is
+ * listed under its own name.
+ */
 export function hostKeyFacts(knownHosts: string, nodes: NodesByHost): readonly TrustFact[] {
   return knownHostsLines(knownHosts).flatMap((line) =>
     [...new Set(namesOf(line))].flatMap((host): TrustFact[] => {
@@ -31,7 +34,7 @@ export function hostKeyFacts(knownHosts: string, nodes: NodesByHost): readonly T
   );
 }
 
-/** Nodes of which known_hosts has another key than before, of the same type: another machine, for all that anybody knows. */
+/** Returns the nodes whose host key was replaced by another of the same type, which suggests a different machine. */
 export function rekeyedNodes(before: string, after: string, nodes: Iterable<Node>): readonly string[] {
   if (before === after) return [];
   const hosts = nodesByHost(nodes);

@@ -1,7 +1,7 @@
 import { fingerprint, readPublicKey } from "../../kit/ssh/public-key.ts";
 import type { TrustFact } from "./trust-facts.ts";
 
-/** Lines of an allowed_signers file (ssh-keygen(1)); one that cannot be read is shown as it is. */
+/** Parses an allowed_signers file (see ssh-keygen(1)) into trust facts. A malformed line is shown verbatim. */
 export function signerFacts(allowedSigners: string): readonly TrustFact[] {
   return allowedSigners.split(/\r?\n/).flatMap((written): TrustFact[] => {
     const line = written.trim();
@@ -11,7 +11,7 @@ export function signerFacts(allowedSigners: string): readonly TrustFact[] {
   });
 }
 
-/** Options, type and fingerprint, without the comment, which is anybody's. */
+/** Formats a signer's options, key type and fingerprint. The comment is dropped because it is arbitrary text. */
 function signingKey(text: string): string {
   const words = text.split(/\s+/);
   for (const [index, word] of words.entries()) {

@@ -18,20 +18,20 @@ import {
   type TrustFact,
 } from "./trust-facts.ts";
 
-/** One side of a change: what is declared, and the files beside it that say whom to believe. */
+/** One revision to compare: its desired state and its files, which include known_hosts and the allowed signers. */
 export interface TrustSource {
   readonly state: DesiredState;
   readonly files: DesiredFiles;
 }
 
 /**
- * What `head` trusts otherwise than `base` (DESIGN §6), the gravest first; null: nothing was trusted before. Pure, linear, and
- * the same for the same two states, whatever stands on any node.
+ * Returns the differences in trust between `base` and `head`, most serious first. A null `base` means that nothing was
+ * trusted before. The result depends only on the two revisions.
  */
 export function trustChanges(base: TrustSource | null, head: TrustSource): TrustChange[] {
   const staying = new Set(head.state.nodes.map(({ name }) => name));
   const same = sameOf(base, head);
-  // By where nodes are and were: a key whose node only moves is the same key.
+  // Index both the old and new addresses, so that moving a node does not look like a key change.
   const hosts = same.hostKeys ? new Map() : nodesByHost([...(base?.state.nodes ?? []), ...head.state.nodes]);
   const known = new Set(base?.state.nodes.map(({ name }) => name));
   const renamed = new Map(
@@ -46,7 +46,7 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
     const at = (is ?? was)?.fact;
     const [from, to] = [trustedValue(was), trustedValue(is)];
     if (at === undefined || from === to) return [];
-    // A node that leaves, and a secret that goes nowhere any more, take their trust with them.
+    // Do not report trust that ends because its node was removed or its secret is no longer used.
     if (to === null && (at.code === "secret" || (at.node !== null && !staying.has(at.node)))) return [];
     return [{ code: at.code, node: at.node, subject: at.subject, from, to }];
   });
@@ -55,7 +55,7 @@ export function trustChanges(base: TrustSource | null, head: TrustSource): Trust
 
 type Changed = Omit<TrustChange, "nodes"> & { readonly node: string | null };
 
-/** All that is trusted in one place; `fact` is one of them. */
+/** All trusted values for one code, node and subject. `fact` is a representative of them. */
 interface Trusted {
   readonly fact: TrustFact;
   readonly values: string[];
@@ -67,10 +67,10 @@ function trustedValue(side: Trusted | undefined): string | null {
   return others.length === 0 ? first : [...new Set(side.values)].sort().join(", ");
 }
 
-/** What a fleet is whose file says nothing. */
+/** A fleet with only default settings. */
 const NO_FLEET = fleetSchema.parse({ version: "2", generation: "1" });
 
-/** What both sides have alike, and so is no change: of 10,000 nodes most. */
+/** The parts that are identical in both revisions and can be skipped, which is most nodes in a large fleet. */
 interface Same {
   readonly nodes: ReadonlySet<Node>;
   readonly hostKeys: boolean;
@@ -103,7 +103,7 @@ function trustedIn(
   for (const said of facts) {
     const now = renamed.get(said.node);
     const fact = now === undefined ? said : { ...said, node: now };
-    // Neither a code nor a node's name has a line break.
+    // A newline is a safe separator, because codes and node names never contain one.
     const place = `${fact.code}\n${fact.node ?? ""}\n${fact.subject}`;
     const there = places.get(place);
     if (there === undefined) places.set(place, { fact, values: [fact.value] });
@@ -116,7 +116,7 @@ function textOf(files: DesiredFiles, path: string): string {
   return new TextDecoder().decode(files.read(path)?.bytes() ?? new Uint8Array());
 }
 
-/** Nodes on which the same changes, in one; in an order that depends on nothing else. */
+/** Merges identical changes on several nodes into one entry, in a deterministic order. */
 function together(changes: readonly Changed[]): TrustChange[] {
   const alike = groupBy(changes, ({ code, node, subject, from, to }) =>
     JSON.stringify([code, node === null, subject, from, to]),

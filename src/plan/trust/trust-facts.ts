@@ -7,16 +7,16 @@ import { resourceType } from "../../resources/index.ts";
 import { secretRefsOf } from "../../resources/marked-secrets.ts";
 import { declarationsOf } from "../../units/index.ts";
 
-/** One thing that is trusted; several values of the same place are one set. */
+/** One thing that the fleet trusts. Facts with the same code, node and subject form one set of values. */
 export interface TrustFact {
   readonly code: TrustCode;
-  /** null: it is about the fleet. */
+  /** The node that the fact concerns, or null for the whole fleet. */
   readonly node: string | null;
   readonly subject: string;
   readonly value: string;
 }
 
-/** How a node is reached and known. */
+/** Returns the settings that determine how a node is reached and identified. */
 export function connectionFacts(node: Node): readonly TrustFact[] {
   const { name, user, address, port, become, transport, jump, machineId } = node;
   const fact = (code: TrustCode, value: string | null): TrustFact[] =>
@@ -31,7 +31,7 @@ export function connectionFacts(node: Node): readonly TrustFact[] {
   ];
 }
 
-/** What people said of it, which a run believes. */
+/** Returns the operator statements about a node that runs accept without verification, such as claims and declines. */
 export function statementFacts({ name: node, declines, claims, down, adopt, inactive }: Node): readonly TrustFact[] {
   return [
     ...(inactive === undefined
@@ -104,7 +104,7 @@ export function fleetFacts(fleet: Fleet): readonly TrustFact[] {
 function rolloutSettings(rollout: Fleet["rollout"]): Readonly<Record<string, string>> {
   const { parallel, failureThreshold, healthWaitMs, healthTimeoutMs, heartbeatStaleMs, onFailure, hours, ...rest } =
     rollout;
-  // A setting that is added to the fleet is one that the plan shows: the compiler asks for it here.
+  // This fails to compile when a rollout setting is added, so that plans never omit one.
   rest satisfies Record<string, never>;
   return {
     "rollout.parallel": String(parallel),
@@ -117,7 +117,7 @@ function rolloutSettings(rollout: Fleet["rollout"]): Readonly<Record<string, str
   };
 }
 
-/** Who gets in by what roles declare, or may do more. */
+/** Returns the logins and privileges that roles grant. */
 export function grantFacts(state: DesiredState): readonly TrustFact[] {
   return [...declarationsOf(state).values()].flatMap(({ name, resources }) =>
     resources.flatMap(({ spec }) =>
@@ -131,7 +131,7 @@ export function grantFacts(state: DesiredState): readonly TrustFact[] {
   );
 }
 
-/** Grants that `head` no longer declares and that nothing takes away: they stay in force on the nodes. */
+/** Returns the grants that `head` no longer declares and does not revoke, which stay in force on the nodes. */
 export function keptGrantFacts(base: DesiredState, head: DesiredState): readonly TrustFact[] {
   const specs = [...declarationsOf(head).values()].flatMap(({ resources }) => resources.map(({ spec }) => spec));
   const declared = groupBy(specs, (spec) => resourceName(spec, spec));
@@ -155,7 +155,7 @@ export function keptGrantFacts(base: DesiredState, head: DesiredState): readonly
   );
 }
 
-/** Which secrets are written where. */
+/** Returns the keys that can decrypt secrets, and the resources that each secret is written to. */
 export function secretFacts(state: DesiredState): readonly TrustFact[] {
   const readers = recipientsIn(
     new TextDecoder().decode(state.secretFiles.get(RECIPIENTS_FILE)?.bytes() ?? new Uint8Array()),

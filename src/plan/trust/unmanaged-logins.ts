@@ -2,7 +2,7 @@ import type { DriftItem } from "../../model/node/drift-item.ts";
 import { itemName } from "../../model/node/resource-name.ts";
 import type { RecordedItem } from "../../observed/recorded-items.ts";
 
-/** A way into an account that the repository does not describe, or a declared key that sshd refuses. */
+/** A way to log in to an account that the repository does not declare, or a declared key that sshd refuses. */
 export interface UnmanagedLogin {
   readonly account: string;
   readonly text: string;

@@ -14,10 +14,10 @@ import { RELEASED_SESSION_SCRIPT, SESSION_PROGRAM, SESSION_SCRIPT } from "./sess
 
 const UNITS = "/etc/systemd/system";
 
-/** A resource as a manifest would write it, every scalar a text. */
+/** A resource as a manifest would declare it, with every scalar as a string. */
 export type Written = Readonly<Record<string, unknown>> & { readonly type: ResourceTypeName };
 
-/** The tmux server of a node and what its agents run with. */
+/** Returns the resources for a node's tmux server and for everything else that its agents share. */
 export function holderResources(fleet: Fleet): readonly Written[] {
   return [
     { type: "package", name: "tmux" },
@@ -32,7 +32,7 @@ export function holderResources(fleet: Fleet): readonly Written[] {
   ];
 }
 
-/** Projection, service and session of one agent (DESIGN §3.6). What does not run keeps its files, for people to look at. */
+/** Returns the environment file, service and session of one agent. A stopped agent keeps its files for inspection. */
 export function agentResources(agent: Agent, fleet: Fleet): readonly Written[] {
   const { name } = agent;
   const runs = agent.enabled && agent.desiredState === "running";
@@ -46,7 +46,7 @@ export function agentResources(agent: Agent, fleet: Fleet): readonly Written[] {
       path: `${UNITS}/${agentService(name)}`,
       content: agentUnit(agent, agent.user ?? fleet.agents.user, file),
     },
-    // Else an agent that was stopped, or disabled, would be back after a reboot.
+    // Disable the service too, or a stopped or disabled agent would come back after a reboot.
     { type: "systemd_unit", name: agentService(name), enabled: String(runs) },
     {
       ...sessionOf(name, state, projection, fleet),
@@ -60,12 +60,12 @@ function sessionOf(name: string, state: string, projection: string, fleet: Fleet
   return { type: "session", name, state, projection, fleet: fleetId(fleet), home: fleet.agents.home };
 }
 
-/** A fleet without an identity marks its sessions too. */
+/** Returns the fleet id that marks sessions, with a placeholder for a fleet that has none. */
 function fleetId({ identity }: Fleet): string {
   return identity?.id ?? "unnamed";
 }
 
-/** Names what an agent was started with. Whether it is to run is no part of it. */
+/** Returns a digest of the settings that an agent is started with, excluding whether it should run. */
 function projectionOf({ name, user, class: agentClass, runtime, provider, model, launch, env }: Agent): string {
   // The fields are listed because a new one with a default would restart every agent after an upgrade of rollcall.
   const { command, restart } = launch;
@@ -73,7 +73,7 @@ function projectionOf({ name, user, class: agentClass, runtime, provider, model,
   return sha256Hex(stableJson(asked)).slice(0, 12);
 }
 
-/** The session's script keeps the first three for itself. */
+/** Returns an agent's environment. The session script removes the first three variables before it starts the agent. */
 function variables(agent: Agent, projection: string, fleet: Fleet): Written["vars"] {
   const chosen = Object.entries({
     ROLLCALL_AGENT: agent.name,
@@ -91,7 +91,7 @@ function variables(agent: Agent, projection: string, fleet: Fleet): Written["var
   };
 }
 
-/** `agent`: null for the server's own. */
+/** Parses an agent's generated resources into declarations. `agent` is null for the tmux server. */
 export function declaredFor(agent: Agent | null, resources: readonly Written[]): readonly Declared[] {
   const role = ownerOf(unitId("agent", agent?.name ?? HOLDER));
   return resources.map((written) => ({
@@ -102,7 +102,10 @@ export function declaredFor(agent: Agent | null, resources: readonly Written[]):
   }));
 }
 
-/** The released script keeps the unit's digest and may stay on a node, so that an upgrade changes nothing. New copies get the fixed one. */
+/**
+ * Substitutes the fixed session script for the released one. The released text stays in the digest and is accepted on
+ * nodes, so that upgrading rollcall changes nothing.
+ */
 function contentOf(text: string): FileContent {
   return text === RELEASED_SESSION_SCRIPT ? SESSION_CONTENT : textContent(text);
 }

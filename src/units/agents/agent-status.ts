@@ -5,31 +5,31 @@ import { agentService, HOLDER } from "../../model/node/terminals.ts";
 import { ownerOf, unitId } from "../../model/unit.ts";
 import { AGENT_CODES, type AgentCode } from "./drift-code.ts";
 
-/** One agent as `status` shows it (DESIGN §3.6). */
+/** The state of one agent, as `status` shows it. */
 export interface AgentStatus {
   readonly node: string;
-  /** null: what all agents of the node share, their tmux server first. */
+  /** The agent's name, or null for the tmux server and other parts that the node's agents share. */
   readonly agent: string | null;
   readonly desired: "running" | "stopped" | "disabled";
-  /** systemd's `active`, `inactive`, `failed`, `activating`. */
+  /** systemd's ActiveState, such as `active`, `inactive`, `failed` or `activating`. */
   readonly active_state: string;
   readonly session: boolean;
-  /** How many terminals look at it. */
+  /** The number of terminals attached to the session. */
   readonly attached: number;
-  /** Since it was started by hand or by rollcall. */
+  /** The number of automatic restarts since an operator or rollcall started the agent. */
   readonly restarts: number;
-  /** How long it runs, milliseconds. */
+  /** How long the agent has been running, in milliseconds. */
   readonly active_for_ms: number | null;
   readonly findings: readonly AgentFinding[];
 }
 
 export interface AgentFinding {
   readonly code: AgentCode;
-  /** Ids of resources, names of variables and sessions; never a value. */
+  /** The ids of resources and names of variables or sessions involved. It never contains a value. */
   readonly detail: string;
 }
 
-/** All agents of a node as it answered, those with nothing to say too; the server only where something is amiss. */
+/** Returns the status of every agent on a node, plus an entry for the tmux server if that has a problem. */
 export function agentStatuses(node: Node, facts: NodeFacts, items: readonly DriftItem[]): readonly AgentStatus[] {
   const of = (agent: string) => items.filter(({ role }) => role === ownerOf(unitId("agent", agent))).flatMap(findingOf);
   const shared = of(HOLDER);
@@ -60,7 +60,9 @@ function statusOf(node: Node, agent: Agent, facts: NodeFacts, findings: readonly
   };
 }
 
-/** What a run without the secret cannot compare is no difference. */
+/**
+ * Converts a drift item to an agent finding. An item that a missing secret prevented from being compared is dropped.
+ */
 function findingOf({ code, resource, action_to_apply: { params } }: DriftItem): AgentFinding[] {
   const known = AGENT_CODES.find((one) => one === code);
   const { reasons, vars, sessions } = params;

@@ -10,7 +10,7 @@ import { SESSION_PROGRAM } from "./session-script.ts";
 
 const accountService = (login: string): string => `rollcall-account@${login}.service`;
 
-/** Makes a login where there is none, each time that somebody is started who needs it. */
+/** Returns the systemd template unit that creates an agent's account, if it is missing, whenever the agent starts. */
 export function accountTemplate({ home }: Fleet["agents"]): string {
   return `[Unit]
 Description=Login %i of the rollcall agents
@@ -21,8 +21,8 @@ ExecStart=${SESSION_PROGRAM} account %i ${home}/%i
 }
 
 /**
- * The tmux server. It is up once it answers; a reload makes a deleted socket again. Its restart restarts all agents of the node
- * (`PartOf=`), and it may fail as often as it likes: a start limit would keep them down for ever.
+ * The systemd unit of the tmux server. It is up once it answers, and a reload recreates a deleted socket. Restarting it
+ * restarts all agents (`PartOf=`). It has no start limit, which would keep them down forever.
  */
 export const TERMINALS_UNIT = `[Unit]
 Description=Terminals of the rollcall agents
@@ -48,7 +48,10 @@ WantedBy=multi-user.target
 
 const RESTART = { "on-failure": "on-failure", always: "always", never: "no" } as const;
 
-/** `Wants=`, not `Requires=`: else one failed start of the server leaves the agents down after it has recovered. */
+/**
+ * Returns an agent's systemd unit. It uses `Wants=` because with `Requires=` one failed server start would leave the
+ * agent down.
+ */
 export function agentUnit({ name, launch }: Agent, login: string, environmentFile: string): string {
   const needed = `${TERMINALS_SERVICE} ${accountService(login)}`;
   return `[Unit]

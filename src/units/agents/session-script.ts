@@ -1,9 +1,10 @@
-/** Where {@link SESSION_SCRIPT} lies on a node. */
+/** The path of {@link SESSION_SCRIPT} on a node. */
 export const SESSION_PROGRAM = "/usr/local/lib/rollcall/agent-session";
 
 /**
- * What systemd runs, as root, for an agent: it makes the session, takes over the terminal of its pane, and becomes the agent with the
- * agent's login. tmux only draws, so that systemd itself sees exits, restarts and kills; no secret passes tmux.
+ * The script that systemd runs as root to start an agent. It creates the tmux session, takes over its terminal, and
+ * executes the agent as the agent's user. tmux only displays it, so systemd sees exits and kills, and no secret passes
+ * through tmux.
  *
  * This text is part of a stored digest and must not change. Fixes belong in {@link SESSION_SCRIPT}.
  */
@@ -52,8 +53,9 @@ exec setsid --ctty --wait setpriv --reuid="$USER" --regid="$(id -g "$USER")" --i
 `;
 
 /**
- * What is written to nodes. The `env` of older uutils takes any argument that begins with -S for its own, so these flags are combined.
- * The pane outlives `tail`, which may notice the agent's exit before its last screen has been copied to the journal.
+ * The session script that is written to nodes. It combines flags because older uutils `env` consumes any argument
+ * starting with -S. It keeps the pane open after `tail` exits, so that the agent's last screen can be copied to the
+ * journal.
  */
 export const SESSION_SCRIPT: string = RELEASED_SESSION_SCRIPT.replace(" -N -S ", " -NS ")
   .replace(" -p -S ", " -pS ")
