@@ -1,4 +1,4 @@
-/** What the page has beside its text: its age, a filter and buttons that copy. Without it nothing is missing. */
+/** The board page's optional script, which adds the page's age, a filter and copy buttons. */
 export const SCRIPT = `"use strict";
 const age = document.getElementById("age");
 const minutes = () => Math.max(0, Math.floor((Date.now() - Date.parse(age.querySelector("time").dateTime)) / 60000));

@@ -2,20 +2,19 @@ import { EMPTY_HTML, type Html, html, raw } from "./html.ts";
 import { type Mark, mark } from "./mark.ts";
 import { number } from "./words.ts";
 
-/** Later ones are drawn over earlier ones. */
+/** The order in which marks are drawn. Later ones cover earlier ones. */
 const DRAWN = ["seen", "none", "claimed", "waits", "silent", "you"] as const satisfies readonly Mark[];
 
 export interface Column {
   readonly name: string;
   readonly nodes: readonly string[];
-  /** Pixels. */
+  /** The column's width in pixels. */
   readonly width: number;
 }
 
 /**
- * The nodes of a class under one unit: the ground means applied and only exceptions are drawn. Each node has the same place in
- * every row, so that a site without power is one mark through all of them.
- * Below it stand the counts of `told`, since a mark is wider than one node's share.
+ * Draws one unit's states across a class of nodes as a strip whose background means "applied". Nodes keep their
+ * position in every row, so an outage shows as a vertical line. The counts of the `told` marks appear below.
  */
 export function strip({ nodes, width }: Column, marks: ReadonlyMap<string, Mark>, told: readonly Mark[]): Html {
   const there = nodes.map((node) => marks.get(node));
@@ -34,7 +33,7 @@ export function strip({ nodes, width }: Column, marks: ReadonlyMap<string, Mark>
   return html`<td>${svg}${words.length === 0 ? EMPTY_HTML : html`<div>${words}</div>`}`;
 }
 
-/** Neighbours of one kind as one rectangle. */
+/** Builds an SVG path with one rectangle for each run of adjacent nodes that have the given mark. */
 function runs(there: readonly (Mark | undefined)[], which: Mark | undefined): string {
   let path = "";
   for (let from = 0; from < there.length; from++) {

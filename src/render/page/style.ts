@@ -1,4 +1,4 @@
-/** Light and dark. All text has a contrast of at least 5 : 1 to its ground (test/browser measures it). */
+/** The light and dark colour schemes. All text has a contrast ratio of at least 5:1, which the browser tests check. */
 const COLOURS = `:root{--ground:#fcfcfb;--ink:#1b2025;--dim:#59626c;--line:#dfe3e6;--soft:#f2f3f3;--link:#17588a;
 --applied:#24695a;--fill:#b7d8d0;--you:#ab2e0e;--waits:#7a4f00;--claimed:#5a44b3;--silent:#59626c}
 @media(prefers-color-scheme:dark){:root{--ground:#14171a;--ink:#e4e7ea;--dim:#a0a9b3;--line:#30363c;--soft:#1e2327;--link:#8bc0ec;

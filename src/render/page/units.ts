@@ -4,7 +4,7 @@ import { EMPTY_HTML, type Html, html } from "./html.ts";
 import type { PageView } from "./page-view.ts";
 import { commands, number, told } from "./words.ts";
 
-/** Each unit in the words of `rollcall board`. */
+/** Renders the section that describes each unit, with the same text as `rollcall board`. */
 export function unitsSection({ board }: PageView, causes: readonly Cause[]): Html {
   return html`<section id=units><h2>Units</h2>
 ${board.units.map((unit) => article(boardBlock(unit, false), causes))}</section>
@@ -13,7 +13,7 @@ ${board.units.map((unit) => article(boardBlock(unit, false), causes))}</section>
 
 function article({ unit, name, targets, standing, rows, loud, next }: BoardBlock, causes: readonly Cause[]): Html {
   const filled = rows.filter(({ count }) => count > 0);
-  // Each command once, beside the first that it is for.
+  // Each command is shown only once, next to the first line that suggests it.
   const first = new Map(
     [...filled].reverse().flatMap(({ lines }) => [...lines].reverse().map((line) => [line.hint, line])),
   );

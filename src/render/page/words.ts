@@ -2,7 +2,7 @@ import { EMPTY_HTML, type Html, html } from "./html.ts";
 
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/** `30 Nov 09:20`; the page says once that it is UTC. */
+/** Renders a timestamp as `30 Nov 09:20`. The page header states that times are in UTC. */
 export function when(at: string | null): Html {
   if (at === null) return html`never`;
   const time = new Date(at);
@@ -13,12 +13,12 @@ export function when(at: string | null): Html {
 
 const MOMENT = /(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)/;
 
-/** Words of the board, with their moments as the rest of the page has them. */
+/** Renders text, formatting any timestamps in it like the rest of the page. */
 export function told(text: string): Html {
   return html`${text.split(MOMENT).map((part, index) => (index % 2 === 1 ? when(part) : html`${part}`))}`;
 }
 
-/** A command as it is to be typed; two that are joined by ", or " stand apart. */
+/** Renders a hint as copyable commands, with one paragraph for each alternative separated by ", or ". */
 export function commands(hint: string): Html {
   if (hint === "") return EMPTY_HTML;
   const ways = hint.split(", or ");
@@ -28,7 +28,7 @@ export function commands(hint: string): Html {
   })}`;
 }
 
-/** Thousands apart, as people read them. */
+/** Formats a number with thousands separators. */
 export function number(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ",");
 }

@@ -4,8 +4,8 @@ import type { PlanDecision, PlanDocument, PlanFinding } from "../../model/docume
 import { type Annotation, MAX_ANNOTATIONS } from "../../ports/workflow-run.ts";
 
 /**
- * What stands beside the lines of the change (DESIGN §6): what blocks as errors, decisions and warnings as warnings, the most
- * telling first. What there is no room for is counted in the last.
+ * Converts a plan's blocks into error annotations, and its decisions and warnings into warning annotations. Any beyond
+ * GitHub's limit are counted in the last one.
  */
 export function planAnnotations({ blocks, warnings, decisions }: PlanDocument): readonly Annotation[] {
   const errors = blocks.map((finding) => ofFinding(finding, "error"));
@@ -17,7 +17,7 @@ function ofFinding({ code, message, hint, file, line }: PlanFinding, level: Anno
   return { level, title: `rollcall: ${code}`, text: hint === "" ? message : `${message}\n${hint}`, file, line };
 }
 
-/** A decision about a unit stands beside its manifest. */
+/** Builds the annotation for a decision, attached to its unit's manifest. */
 function ofDecision({ code, unit, nodes, text }: PlanDecision): Annotation {
   const on = nodes.length === 0 ? "" : ` (${abbreviateList(nodes, 5, " ")})`;
   const file = unit === null ? null : manifestOf(unit);

@@ -6,12 +6,15 @@ import { nodeNames } from "../text/node-names.ts";
 import { visible } from "../text/printable.ts";
 import { unitName } from "./plan-comment-words.ts";
 
-/** Most characters that commands take of a comment. A change with more cannot be reviewed in it, and is blocked. */
+/**
+ * The maximum number of characters for commands in the plan comment. A change that needs more is blocked as
+ * unreviewable.
+ */
 const ROOM = 14_000;
 
 type Run = PlannedItem["runs"][number] & { readonly unit: string; readonly node: string; readonly label: string };
 
-/** What shells of nodes will run, whole and never folded (DESIGN §6); `left` is how many do not fit. */
+/** Renders in full every command that will run on nodes. `left` is the number of commands that do not fit. */
 export function commandSection(units: readonly PlannedUnit[]): {
   readonly lines: readonly string[];
   readonly left: number;
@@ -40,12 +43,12 @@ export function commandSection(units: readonly PlannedUnit[]): {
   return { lines: ["", "**Runs on nodes**", ...lines, ...rest], left };
 }
 
-/** A command that is only written to the node, such as a cron job's, does not run during the apply. */
+/** Labels a command with its step, or with its resource if it is only written to the node, like a cron job. */
 function labelOf({ verb, resource }: PlannedItem, step: Run["step"]): string {
   return step === "apply" && verb === "write" ? markdownCode(resource) : step;
 }
 
-/** One line stands in its place; more of them below it, as they are. */
+/** Renders a command inline if it has one line, and as a code block otherwise. */
 function commandBlock(those: readonly Run[]): readonly string[] {
   const [first] = those;
   if (first === undefined) return [];

@@ -12,12 +12,12 @@ import { markdownCode, markdownText } from "../text/markdown-text.ts";
 import type { Detail, PlanFrame } from "./plan-comment-frame.ts";
 import { cut, isDestructive, namesCode, sentence, unitName } from "./plan-comment-words.ts";
 
-/** What makes it the same decision in two plans. */
+/** Returns a key that identifies the same decision across two plans. */
 export function decisionKey({ code, unit, subject, nodes }: PlanDecision): string {
   return JSON.stringify([code, unit, subject, nodes]);
 }
 
-/** What blocks, never folded. */
+/** Renders the problems that block the merge. They are never collapsed. */
 export function blockLines({ blocks }: PlanDocument, frame: PlanFrame, detail: Detail): readonly string[] {
   if (blocks.length === 0) return [];
   return [
@@ -30,7 +30,7 @@ export function blockLines({ blocks }: PlanDocument, frame: PlanFrame, detail: D
   ];
 }
 
-/** What a bump raises. */
+/** The diagnostic codes that `generation bump` fixes. */
 export const NUMBERS = ["stale-generation", "role-version"];
 const BUMP = "\nTo increment the numbers, comment `/rollcall bump` on the pull request.";
 
@@ -45,12 +45,12 @@ function findingLine({ code, message, hint, file, line }: PlanFinding, frame: Pl
   return `- **${markdownText(code)}** ${placeWords(file, line, frame, detail)}${sentence(message, detail)}${way}`;
 }
 
-/** `roster/fleet.yaml:2`, as a link where there is something to link to. */
+/** Renders a location such as `roster/fleet.yaml:2`, as a link if possible. */
 function placeWords(file: string | null, line: number | null, { files }: PlanFrame, detail: Detail): string {
   if (file === null) return "";
   const place = markdownCode(cut(`${file}${line === null ? "" : `:${line}`}`, detail.characters));
   if (files === null || file.length > 400) return `${place} `;
-  // Half a character has no encoding.
+  // Lone surrogates are replaced because `encodeURIComponent` would throw on them.
   const whole = file.replace(/[\ud800-\udfff]/gu, "\ufffd");
   const address = whole.split("/").map(encodeURIComponent).join("/").replace(/[()']/g, escaped);
   return `[${place}](${files}/${address}${line === null ? "" : `#L${line}`}) `;
@@ -75,7 +75,7 @@ const LABELS: Readonly<Record<DecisionCode, string>> = {
   "no-node": "No node available",
 };
 
-/** The gravest first; of each kind as many as there is room for, and how many more. */
+/** Renders the plan's decisions, most serious first, truncating each kind with a count of the rest. */
 export function decisionLines(document: PlanDocument, frame: PlanFrame, detail: Detail): readonly string[] {
   const { decisions } = document;
   if (decisions.length === 0) return [];
@@ -149,7 +149,7 @@ function decisionWords(decision: PlanDecision, items: ItemsByPlace, detail: Deta
   }
 }
 
-/** Names may stand as the ends of runs, so that how many there are is said of more than a few. */
+/** Returns a node count for longer lists, since their names may be abbreviated as ranges. */
 function manyNodes(nodes: readonly string[]): readonly string[] {
   return nodes.length > 3 ? [`${nodes.length} nodes`] : [];
 }
@@ -164,7 +164,7 @@ interface Loss {
   readonly nodes: readonly string[];
 }
 
-/** Destructive and released items that no decision names, never folded; what meets the same nodes alike stands in one line. */
+/** Renders destructive and released items that no decision covers. Similar items on the same nodes share a line. */
 export function lossLines(document: PlanDocument, detail: Detail): readonly string[] {
   const losses = lossesOf(document);
   if (losses.length === 0) return [];
@@ -216,12 +216,12 @@ export function countOf(word: string): (count: number) => string {
   return (count) => (count === 1 ? word : `${word}s`);
 }
 
-/** What is cut is counted, never dropped without a word. */
+/** Renders at most `lines` entries, followed by a count of those omitted. */
 export function bounded<One>(
   all: readonly One[],
   { lines }: Pick<Detail, "lines">,
   line: (one: One) => string,
-  /** For so many. */
+  /** Returns the singular or plural noun for a count. */
   word: (count: number) => string,
 ): readonly string[] {
   const shown = all.slice(0, lines);

@@ -1,53 +1,53 @@
 import type { Moved } from "../../plan/document/plan-diff.ts";
 import type { PlanMark } from "./plan-mark.ts";
 
-/** All that a plan comment says besides the plan itself. */
+/** The context that a plan comment shows in addition to the plan itself. */
 export interface PlanFrame {
-  /** null: this text is no comment (a summary). */
+  /** The plan's hidden marker, or null when rendering a job summary instead of a comment. */
   readonly mark: PlanMark | null;
-  /** The run's page, where the artifact is; null: there is none. */
+  /** The URL of the workflow run that has the artifact, or null if there is none. */
   readonly run: string | null;
-  /** Address of the repository's files at the commit that was planned, without a slash at the end; null: no links. */
+  /** The base URL of the files at the planned commit, without a trailing slash, or null to omit links. */
   readonly files: string | null;
-  /** Sentences of our own on how this plan came to be: of a fork, without what could not be asked. */
+  /** Notes on how the plan was made, such as that it comes from a fork. */
   readonly notes: readonly string[];
   readonly previous: PreviousPlan;
 }
 
-/** What became of the plan that people saw before. */
+/** How the current plan compares with the one that the comment showed before. */
 export type PreviousPlan =
   | { readonly kind: "first" }
   | { readonly kind: "same"; readonly head: string }
   | {
       readonly kind: "moved";
-      /** Newest commit of the change then and now. */
+      /** The pull request's head commit in the previous and the current plan. */
       readonly head: { readonly from: string; readonly to: string };
       readonly base: { readonly from: string | null; readonly to: string | null };
       readonly observed: { readonly from: string | null; readonly to: string | null };
       readonly moved: readonly Moved[];
-      /** `decisionKey` of those that stood there already. */
+      /** The `decisionKey` of each decision that the previous plan already had. */
       readonly seen: ReadonlySet<string>;
     }
-  /** It cannot be made again. */
+  /** The previous plan cannot be recomputed. */
   | { readonly kind: "gone"; readonly head: string; readonly why: string };
 
-/** How much of it is told; the less, the further down {@link STAGES}. */
+/** A level of detail for the plan comment. {@link STAGES} lists the levels from most to least detailed. */
 export interface Detail {
-  /** Lines of each diff; 0: none. */
+  /** The maximum number of lines in each diff, or 0 to omit diffs. */
   readonly diffLines: number;
-  /** Groups that read the same but for what files hold share a fold, with the diff of the first as an example. */
+  /** True to merge node groups that differ only in file content, showing the first one's diff as an example. */
   readonly merged: boolean;
-  /** Items of a unit's groups in full, only how many of what kind, or not at all. */
+  /** Whether a unit's items are listed in full, counted by kind, or omitted. */
   readonly items: "full" | "counts" | "none";
-  /** Units with a section of their own. */
+  /** The maximum number of units that get their own section. */
   readonly sections: number;
-  /** Rows of the table of units. */
+  /** The maximum number of rows in the table of units. */
   readonly rows: number;
-  /** Decisions of one code, blocks, destructive and released items, moves: lines of each. */
+  /** The maximum number of lines in each list, such as decisions, blocks or destructive items. */
   readonly lines: number;
-  /** Characters of one text that somebody else wrote. */
+  /** The maximum length of each untrusted text. */
   readonly characters: number;
-  /** What was left out, in words; empty: nothing. */
+  /** A description of what this level omits, or an empty string. */
   readonly left: string;
 }
 
@@ -62,7 +62,7 @@ const ALL: Detail = {
   left: "",
 };
 
-/** From everything to the least that still lets a reader decide. The last ones fit for any plan. */
+/** The levels of detail for the plan comment, from the fullest to one that fits any plan. */
 export const STAGES: readonly Detail[] = [
   ALL,
   { ...ALL, diffLines: 60, left: "diffs are cut after 60 lines" },

@@ -9,7 +9,7 @@ import type { Detail } from "./plan-comment-frame.ts";
 import { codeCell, cut, htmlCode, htmlText, knownFrom, type NodesByName, sentence } from "./plan-comment-words.ts";
 import { verbWords } from "./plan-words.ts";
 
-/** Folded, class by class; classes on which the very same is done share a fold. */
+/** Renders a unit's items in collapsible blocks by class. Classes with identical items share a block. */
 export function groupBlocks(groups: readonly PlannedGroup[], nodes: NodesByName, detail: Detail): readonly string[] {
   if (detail.items === "none") return [];
   const alike = [...groupBy(groups, (group) => (detail.merged ? looksOf(group) : group.same)).values()];
@@ -29,10 +29,10 @@ export function groupBlocks(groups: readonly PlannedGroup[], nodes: NodesByName,
   });
 }
 
-/** A unit's items and diffs are unfolded up to about one screen. */
+/** The number of lines of a unit's items and diffs to show expanded, about one screen. */
 const OPEN_LINES = 60;
 
-/** All that a fold says of a group, but for what files hold. */
+/** Returns a key for a group's items that ignores file content. */
 function looksOf({ items }: PlannedGroup): string {
   const looks = items.map(({ role, resource, kind, verb, params, severity, reasons, basis, why, content, detail }) => {
     const { sha256: _digest, size: _size, ...rest } = params;
@@ -41,7 +41,7 @@ function looksOf({ items }: PlannedGroup): string {
   return JSON.stringify(looks);
 }
 
-/** `told`: diffs that stand above already. */
+/** A level of detail, plus the set of diffs that have already been shown. */
 type Telling = Detail & { readonly told: Set<string> };
 
 function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: Telling): readonly string[] {
@@ -75,7 +75,7 @@ function groupBlock(those: readonly PlannedGroup[], nodes: NodesByName, detail: 
   ];
 }
 
-/** A class stands once, however many of its groups share the fold. */
+/** Merges groups of the same class, so that each class is named once in a block's heading. */
 function mergedGroups(those: readonly PlannedGroup[]): readonly PlannedGroup[] {
   return [...groupBy(those, (group) => group.class).values()].flatMap((groups) => {
     const [first] = groups;
@@ -92,7 +92,7 @@ function headOf(those: readonly PlannedGroup[], code: (text: string) => string, 
     .join(" · ");
 }
 
-/** Whence it is known that this is to be done (DESIGN §6: live, from the audit of, never observed). */
+/** Describes the evidence for a planned item, such as a live check or an earlier audit. */
 function basisWords({ basis }: PlannedItem, names: readonly string[], nodes: NodesByName): string {
   const from = knownFrom(names, nodes);
   switch (basis) {
@@ -128,7 +128,7 @@ function itemRow(item: PlannedItem, known: string, detail: Detail): string {
   return `| ${MARKS[item.kind]} | ${what} | ${verbCell(item, detail)} | ${sentence(why, detail)} |`;
 }
 
-/** `write 0644 root:root`, `upgrade 2.6 → 2.7`, `start, enable`. */
+/** Renders an item's action, such as `write 0644 root:root` or `upgrade 2.6 → 2.7`. */
 function verbCell(item: PlannedItem, detail: Detail): string {
   const { params } = item;
   const text = (key: string) => (typeof params[key] === "string" ? (params[key] as string) : "");
@@ -156,7 +156,9 @@ function contentBlock({ content, resource }: PlannedItem, detail: Telling): read
   return ["", ...codeBlock(shown, "diff"), ...rest];
 }
 
-/** Half of a hunk could pass for all of it. Of one that is too long by itself the beginning is shown. */
+/**
+ * Truncates a diff at a hunk boundary, since a partial hunk could look complete. Only an oversized first hunk is cut.
+ */
 function wholeHunks(lines: readonly string[], max: number): readonly string[] {
   if (lines.length <= max) return lines;
   const next = lines.findLastIndex((line, at) => at <= max && line.startsWith("@@ "));

@@ -11,7 +11,7 @@ import { groupBlocks } from "./plan-comment-items.ts";
 import { codeCell, cut, type NodesByName, namesCode, sentence, unitName, unitTitle } from "./plan-comment-words.ts";
 import { durationLine, endedWords, nextWords, quietWords, rebootWords, secondCanaryWords } from "./plan-words.ts";
 
-/** The summary has one row per unit. */
+/** Renders the summary table, with one row per unit. */
 export function unitTable({ units }: PlanDocument, detail: Detail): readonly string[] {
   const shown = units.slice(0, detail.rows);
   const more = units.length - shown.length;
@@ -59,7 +59,7 @@ function rollbackCell({ automatic, tier }: PlannedUnit["rollback"]): string {
   return tier === "none" ? "**none**" : "**manual**";
 }
 
-/** An unusual fact is shown above the diffs. Routine ones are folded below them. */
+/** A labelled fact about a unit. Unusual facts are shown above the diffs, and routine ones are collapsed below. */
 type Fact = readonly [label: string, text: string, isUnusual?: boolean];
 
 function factLine([label, text]: Fact): string {
@@ -125,7 +125,7 @@ function unitSection(unit: PlannedUnit, unusual: readonly Fact[], detail: Detail
   ];
 }
 
-/** One for each architecture, and what the author says. */
+/** The maximum number of notes per unit, enough for one per architecture plus the author's. */
 const MAX_NOTES = 6;
 
 function waveFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
@@ -142,7 +142,7 @@ function waveFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
   return [...facts, ...changeFacts(unit, detail), ["Duration", durationLine(unit.duration)]];
 }
 
-/** A change that waits for its stage has no waves yet, but this is its only review. */
+/** Returns the facts of a change that is waiting for its stage. It has no waves yet, but this is its only review. */
 function laterFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
   return affectedNodes(unit).length === 0 ? [] : changeFacts(unit, detail).map(([label, text]) => [label, text, true]);
 }
@@ -161,7 +161,10 @@ function changeFacts(unit: PlannedUnit, detail: Detail): readonly Fact[] {
   return facts;
 }
 
-/** Several lines need a code block inside the list item. Joined into one, they would be a different command. */
+/**
+ * Renders a command as code. A multi-line command needs a code block, because joining its lines would change its
+ * meaning.
+ */
 function commandCode(command: string): string {
   const lines = command.trimEnd().split("\n");
   if (lines.length === 1) return markdownCode(command.trimEnd());
@@ -170,7 +173,7 @@ function commandCode(command: string): string {
     .join("");
 }
 
-/** `web-01` (canary) → `desk-01` (second canary) → `web-02 … web-09` (8 nodes). */
+/** Renders the sequence of waves, such as `web-01 (canary) → web-02 … web-09 (8 nodes)`. */
 function wavesLine({ waves, reasons, strategy }: PlannedUnit, detail: Detail): string {
   const isStaged = strategy === "waves" && reasons !== null;
   const shown = waves.slice(0, 12).map(({ nodes }, index) => {
@@ -189,7 +192,7 @@ function wavesLine({ waves, reasons, strategy }: PlannedUnit, detail: Detail): s
   return [...shown, ...(more > 0 ? [plural(more, "more wave")] : [])].join(" → ");
 }
 
-/** What restarts, wave by wave; what is the same in all waves is said once. */
+/** Lists the services that restart in each wave, or once if all waves are the same. */
 function restartsLine({ waves }: PlannedUnit, detail: Detail): string {
   const told = waves.map(({ restarts, nodes }) =>
     restarts
@@ -222,7 +225,7 @@ function radiusLine(unit: PlannedUnit, detail: Detail): string {
   return `${plural(nodes.length, "node")} before the first gate; ${[...what, ...rebootWords(unit), ...last].join("; ")}.`;
 }
 
-/** Nodes of one reason and detail together. */
+/** Lists the nodes that stay pending, grouped by reason. */
 function pendingLines({ pending }: PlannedUnit, detail: Detail): readonly string[] {
   const alike = groupBy(pending, ({ reason, detail: why }) => reasonWords(reason, why));
   const lines = [...alike].map(([words, those]) => {

@@ -7,29 +7,32 @@ import { visible } from "../text/printable.ts";
 import type { Detail } from "./plan-comment-frame.ts";
 import { versionWords } from "./plan-words.ts";
 
-/** Somebody else's sentence, no longer than the stage allows. */
+/** Truncates untrusted text and escapes it for Markdown. */
 export function sentence(text: string, { characters }: Pick<Detail, "characters">): string {
   return markdownText(cut(text, characters));
 }
 
-/** Code points are never halved. */
+/** Truncates text with an ellipsis, without splitting a surrogate pair. */
 export function cut(text: string, characters: number): string {
   if (text.length <= characters) return text;
   const kept = text.slice(0, characters - 1).replace(/[\ud800-\udbff]$/, "");
   return `${kept}…`;
 }
 
-/** Node names as code, the many as ends of runs. */
+/** Renders node names as inline code, abbreviating consecutive names as ranges. */
 export function namesCode(names: readonly string[], { characters }: Pick<Detail, "characters">): string {
   return markdownCode(cut(nodeNames(names), Math.max(120, characters)));
 }
 
-/** Code in a table cell. Parsers disagree about a backslash before an escaped pipe, so such text is not set as code. */
+/**
+ * Renders inline code for a table cell. Text that contains `\|` is left plain, because Markdown parsers disagree about
+ * it.
+ */
 export function codeCell(text: string): string {
   return text.includes("\\|") ? markdownText(text) : markdownCode(text).replaceAll("|", "\\|");
 }
 
-/** Text inside of HTML, where Markdown is not read: no tag, entity, mention or reference. */
+/** Escapes text for use inside HTML in a GitHub comment, and disables mentions and references. */
 export function htmlText(text: string): string {
   const escaped = visible(text).replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
   return unlinked(escaped.replaceAll('"', "&quot;"));
@@ -39,18 +42,18 @@ export function htmlCode(text: string): string {
   return `<code>${htmlText(text)}</code>`;
 }
 
-/** ``role `edge` 7 → 8``. */
+/** Renders a unit's name with its version change, such as ``role `edge` 7 → 8``. */
 export function unitTitle({ unit, version }: Pick<PlannedUnit, "unit" | "version">): string {
   return version === null ? unitName(unit) : `${unitName(unit)} ${versionWords(version)}`;
 }
 
-/** ``role `edge` `` for `role:edge`. */
+/** Renders a unit ID as Markdown, such as ``role `edge` `` for `role:edge`. */
 export function unitName(unit: string): string {
   const { kind, name } = parseUnit(unit) ?? { kind: null, name: unit };
   return kind === null ? markdownCode(name) : `${kind} ${markdownCode(name)}`;
 }
 
-/** Something is taken away, stopped, or taken back to an older version. */
+/** Returns true if the item removes, stops, disables or downgrades something. */
 export function isDestructive({ kind, verb, params }: PlannedItem): boolean {
   return (
     kind === "remove" || verb === "stop" || verb === "disable" || (verb === "upgrade" && params.downgrade === true)
@@ -63,7 +66,7 @@ export function nodesByName({ nodes }: Pick<PlanDocument, "nodes">): NodesByName
   return new Map(nodes.map((node) => [node.node, node]));
 }
 
-/** Whence what is said of a node is known: `audit of 2026-11-29 06:00 UTC`. */
+/** Describes where the facts about these nodes come from, such as `audit of 2026-11-29 06:00 UTC`. */
 export function knownFrom(names: readonly string[], nodes: NodesByName): string {
   const facts = names.flatMap((name) => nodes.get(name) ?? []);
   const moments = [

@@ -14,15 +14,14 @@ import { countsWords, durationWords, generationWords } from "./plan-words.ts";
 import { trustSection } from "./trust-words.ts";
 
 /**
- * The plan comment (DESIGN §6): what blocks and what is to be decided, then how much, then every unit. It reads the document
- * and nothing else; the same inputs give the same bytes, of at most `limit` UTF-16 units. What does not fit goes in the order
- * of {@link STAGES}; blocks, decisions, counts and destructive items stay, or are counted where there are too many.
+ * Renders the plan as a pull request comment of at most `limit` characters, using the most detailed of the {@link
+ * STAGES} that fits. The output is deterministic.
  */
 export function planComment(document: PlanDocument, frame: PlanFrame, limit: number): string {
   const [all, ...less] = STAGES.map((detail) => () => withDetail(document, frame, detail));
   const whole = all?.() ?? "";
   if (whole.length <= limit) return whole;
-  // Each stage says less than the one before, and a large plan takes a while to be written.
+  // A binary search is used because each level is shorter than the one before, and rendering a large plan is slow.
   let fitting: string | null = null;
   for (let [from, to] = [0, less.length - 1]; from <= to; ) {
     const middle = Math.floor((from + to) / 2);
@@ -84,7 +83,7 @@ function countLines(document: PlanDocument, { run }: PlanFrame, detail: Detail):
   return ["", line];
 }
 
-/** Units go one after the other; where one never ran there is no sum. */
+/** Returns the total expected duration, or nothing if any unit has no estimate. */
 function durations({ units }: PlanDocument): readonly string[] {
   const attempted = units.filter(({ waves }) => waves.length > 0);
   const known = attempted.flatMap(({ duration }) => duration.expected_ms ?? []);
@@ -95,7 +94,7 @@ function durations({ units }: PlanDocument): readonly string[] {
   return known.length < attempted.length ? [] : [`about ${durationWords(sum)}`];
 }
 
-/** From when the facts are; nodes with the same story share it. */
+/** Renders the "Based on" line, which groups nodes by when they were last checked. */
 function factLines({ nodes, observed, live }: PlanDocument, detail: Detail): readonly string[] {
   const record =
     observed.commit === null

@@ -1,21 +1,21 @@
-/** The first line of the one plan comment of a pull request (DESIGN §6); it counts only in a comment of our own. */
+/** The hidden marker on the first line of the plan comment. It is trusted only in comments that rollcall wrote. */
 export const PLAN_MARK = "<!-- rollcall:plan -->";
 
-/** What a plan that people looked at was made from, so that it can be made again. Ids of commits are full. */
+/** The full commit IDs from which a posted plan was made, so that it can be recomputed. */
 export interface PlanMark {
-  /** What nodes were taken to be at. */
+  /** The base commit that the nodes were assumed to be at. */
   readonly base: string | null;
-  /** The newest commit of the change itself: it stays, whatever becomes of the merge. */
+  /** The pull request's head commit, which remains available however it is merged. */
   readonly head: string;
-  /** The commit whose files were planned: of the change merged into its base for a trial, or `head` itself. */
+  /** The commit whose files were planned: the trial merge, or `head` itself. */
   readonly merge: string;
-  /** Of the observed branch; null: there was none. */
+  /** The commit of the observed branch, or null if there was none. */
   readonly observed: string | null;
-  /** sha256 of the document. */
+  /** The SHA-256 of the plan document. */
   readonly digest: string;
 }
 
-/** The first two lines of the comment. */
+/** Formats the two hidden marker lines that start the plan comment. */
 export function planMarkLines({ base, head, merge, observed, digest }: PlanMark): readonly [string, string] {
   const facts = `base=${base ?? "none"} head=${head} merge=${merge} observed=${observed ?? "none"} digest=${digest}`;
   return [PLAN_MARK, `<!-- v=1 ${facts} -->`];
@@ -24,7 +24,7 @@ export function planMarkLines({ base, head, merge, observed, digest }: PlanMark)
 const SECOND_LINE =
   /^<!-- v=1 base=(none|[0-9a-f]{40,64}) head=([0-9a-f]{40,64}) merge=([0-9a-f]{40,64}) observed=(none|[0-9a-f]{40,64}) digest=([0-9a-f]{64}) -->$/;
 
-/** Of a comment that is known to be ours. undefined: it bears no mark of this kind, and is looked for nowhere else in it. */
+/** Parses the marker from the first two lines of rollcall's own comment, or returns undefined if there is none. */
 export function readPlanMark(body: string): PlanMark | undefined {
   const [first, second = ""] = body.split(/\r?\n/, 2);
   const [, base = "none", head, merge, observed = "none", digest] = SECOND_LINE.exec(second) ?? [];

@@ -4,10 +4,10 @@ import { markdownText } from "../text/markdown-text.ts";
 import { planComment } from "./plan-comment.ts";
 import type { PlanFrame } from "./plan-comment-frame.ts";
 
-/** No UTF-16 unit takes more bytes of UTF-8. */
+/** The maximum number of UTF-8 bytes for one UTF-16 code unit. */
 const MAX_BYTES = 3;
 
-/** The plan comment with more room, for a job's summary; `trouble`: what could not be told or asked, a sentence each. */
+/** Renders the plan for the job summary, which has more room than a comment. `trouble` lists warnings to show first. */
 export function planSummary(document: PlanDocument, frame: PlanFrame, trouble: readonly string[]): string {
   const lines = trouble.map((sentence) => `> ${markdownText(sentence.slice(0, 2000))}`);
   const warning = lines.length === 0 ? "" : `> [!WARNING]\n${lines.join("\n>\n")}\n\n`;

@@ -2,7 +2,7 @@ import { abbreviateList } from "../../kit/text.ts";
 import type { PlanCounts, PlanDocument, PlannedItem, PlannedUnit } from "../../model/document/plan-document.ts";
 import { restartOf } from "../../plan/document/blast-radius.ts";
 
-/** Names beyond these are counted; the document has all. */
+/** The maximum number of node names to list. The rest are only counted. */
 const MAX_NAMES = 12;
 
 export function namesWords(names: readonly string[]): string {
@@ -19,7 +19,7 @@ const COUNTED: Readonly<Record<keyof PlanCounts, string>> = {
   obstacle: "not possible",
 };
 
-/** `4 to create · 11 to change · up to 2 to remove`, without what there is none of. `unread`: see {@link unreadRemovals}. */
+/** Formats the non-zero counts, as in `4 to create · up to 2 to remove`. `unread` comes from {@link unreadRemovals}. */
 export function countsWords(counts: PlanCounts, unread = 0): string {
   const kinds = ["create", "change", "unknown", "remove", "restart", "keep", "obstacle"] as const;
   const told = kinds
@@ -28,7 +28,7 @@ export function countsWords(counts: PlanCounts, unread = 0): string {
   return told.length === 0 ? "nothing to change" : told.join(" · ");
 }
 
-/** How many of the removals are of something that nobody has read to be there. */
+/** Counts the planned removals of resources that are not known to exist on their nodes. */
 export function unreadRemovals(units: readonly Pick<PlannedUnit, "groups">[]): number {
   let count = 0;
   for (const { nodes, items } of units.flatMap(({ groups }) => groups))
@@ -42,7 +42,7 @@ export function generationWords({ base, head, blocks }: Pick<PlanDocument, "base
   return String(base.generation) === to ? `generation ${to}` : `generation ${base.generation} → ${to}`;
 }
 
-/** `role:edge 7 → 8`. */
+/** Formats a unit with its version change, such as `role:edge 7 → 8`. */
 export function unitWords({ unit, version }: Pick<PlannedUnit, "unit" | "version">): string {
   return version === null ? unit : `${unit} ${versionWords(version)}`;
 }
@@ -52,7 +52,7 @@ export function versionWords({ from, to }: NonNullable<PlannedUnit["version"]>):
   return from === to ? `${to}` : `${from} → ${to}`;
 }
 
-/** What the next run does, in words. */
+/** Describes what the next run will do with a unit. */
 export function nextWords({ next }: Pick<PlannedUnit, "next">): string {
   switch (next.kind) {
     case "start":
@@ -79,7 +79,7 @@ const BECAUSE: Readonly<Record<NonNullable<PlannedUnit["next"]["because"]>, stri
   leaving: "released from nodes that no longer declare it",
 };
 
-/** How far a rollout came that another version ends: no run is at work on it. */
+/** Describes the state of a rollout that a newer version is about to supersede. */
 export function endedWords(state: string): string {
   return state === "running" || state === "pending" ? "not finished" : state;
 }
@@ -99,14 +99,14 @@ export function rollbackWords({ how, tier }: PlannedUnit["rollback"]): string {
   return tier === "none" ? `none: ${how}` : how;
 }
 
-/** 90000 → `2 min`; milliseconds. */
+/** Formats milliseconds as a rounded duration, such as `2 min` for 90000. */
 export function durationWords(ms: number): string {
   if (ms < 60_000) return `${Math.max(1, Math.round(ms / 1000))} s`;
   if (ms < 5_400_000) return `${Math.round(ms / 60_000)} min`;
   return `${(ms / 3_600_000).toFixed(1)} h`;
 }
 
-/** `restart`, or the verb with what it was for. */
+/** Describes an item's action, adding any restart or reload in parentheses. */
 export function verbWords(item: PlannedItem): string {
   const restart = restartOf(item);
   if (item.kind === "restart" && restart !== null) return restart;
@@ -115,7 +115,10 @@ export function verbWords(item: PlannedItem): string {
   return restart === null ? item.verb : `${item.verb} (${restart})`;
 }
 
-/** Codes of reasons. What is not there yet is started, and not restarted as well; of what nobody has read there is none. */
+/**
+ * Lists an item's reason codes. It omits restart reasons for a service that is only being started, and all reasons for
+ * an unverified removal.
+ */
 export function reasonsWords(item: PlannedItem): string {
   const { kind, basis, verb, reasons } = item;
   if (kind === "remove" && basis === "unknown") return "";
@@ -123,7 +126,10 @@ export function reasonsWords(item: PlannedItem): string {
   return reasons.filter((reason) => !(starts && (reason === "restart-due" || reason === "reload-due"))).join(", ");
 }
 
-/** Where no restart is declared: what a command or a parcel does beside its own change, no plan can tell. */
+/**
+ * Describes the impact of a unit that declares no restarts. Commands may still restart services, which a plan cannot
+ * know.
+ */
 export function quietWords({ blast_radius, groups }: Pick<PlannedUnit, "blast_radius" | "groups">): readonly string[] {
   const first = new Set(blast_radius.nodes);
   const here = groups.filter(({ nodes }) => nodes.some((node) => first.has(node)));

@@ -36,13 +36,13 @@ import {
 import { trustWords } from "./trust-words.ts";
 
 export interface PlanView {
-  /** Also how the content of files would change. */
+  /** True to show changes to file content. */
   readonly diff: boolean;
-  /** What to do next so that it happens; left out, null: nothing, or whoever asks knows. */
+  /** The next command to suggest, if any. */
   readonly next?: string | null;
 }
 
-/** `plan` for people: what blocks, what is to be decided, then unit by unit (DESIGN §6). Reads the document and nothing else. */
+/** Renders a plan for the terminal: blocking problems, then decisions, then each unit. */
 export function renderPlan(document: PlanDocument, paint: Paint, view: PlanView = { diff: false }): string {
   const { blocks, warnings, trust, decisions, units } = document;
   return [
@@ -69,7 +69,7 @@ function headline(document: PlanDocument, paint: Paint): string[] {
   return [...broken([...parts, ...risk].join(" · "), PAGE_WIDTH).map(paint.bold), ...facts.map(paint.dim)];
 }
 
-/** From when the facts are; nodes with the same story share it. */
+/** Describes what the plan is based on, grouping nodes by when they were last checked. */
 function factsLine({ nodes, observed, live }: PlanDocument): string[] {
   if (nodes.length === 0) return [];
   const stories = groupBy(nodes, storyOf);
@@ -101,12 +101,12 @@ function findingLines(findings: readonly PlanFinding[], colour: (text: string) =
   });
 }
 
-/** In full, however long it is. */
+/** Wraps a trust change across lines without ever truncating it. */
 function trustLines(change: TrustChange): string[] {
   return broken(trustWords(change), PAGE_WIDTH - 4).map((line, index) => (index === 0 ? `  ${line}` : `    ${line}`));
 }
 
-/** What is so of several units is told once. */
+/** Renders the plan's decisions, merging those that are the same for several units. */
 function decisionLines(decisions: readonly PlanDecision[], paint: Paint): string[] {
   const facts = [...groupBy(decisions, (decision) => `${decision.code} ${factOf(decision)}`).values()];
   const rows = facts.map((those) => {
@@ -124,12 +124,12 @@ function decisionLines(decisions: readonly PlanDecision[], paint: Paint): string
   return fittedColumns(rows, "  ").flatMap((lines, index) => painted(lines, rows[index]?.[0] ?? "", paint.yellow));
 }
 
-/** Without the one node that it is about. */
+/** Returns a decision's text without its single node's name, so that similar decisions can be grouped. */
 function factOf({ text, nodes }: PlanDecision): string {
   return nodes.length === 1 ? text.replace(` ${nodes[0]}`, "") : text;
 }
 
-/** The first cell of a fitted row in its colour: what that costs in characters must move no column. */
+/** Colours a row's first cell after alignment, because escape codes would distort the column widths. */
 function painted(lines: readonly string[], cell: string, colour: (text: string) => string): string[] {
   return lines.map((line, index) => (index === 0 ? line.replace(cell, () => colour(cell)) : line));
 }
@@ -179,7 +179,7 @@ function waveFacts(unit: PlannedUnit): Fact[] {
   return facts.filter(([, text]) => text !== "");
 }
 
-/** These also hold for a change that waits for its stage and has no waves yet. */
+/** Returns the rollback facts and notes, which also apply to a change that is waiting for its stage. */
 function changeFacts(unit: PlannedUnit): Fact[] {
   if (affectedNodes(unit).length === 0) return [];
   const { rollback } = unit;
@@ -201,7 +201,7 @@ function radiusWords(unit: PlannedUnit): string {
   return [`${plural(nodes.length, "node")} before the first gate`, ...what, ...rebootWords(unit), ...last].join("; ");
 }
 
-/** Groups of other classes that do the very same are told together; what is known of most items is said once. */
+/** Renders node groups with identical items together. An explanation that most items share is printed once. */
 function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: PlanView, paint: Paint): string[] {
   const [{ items }] = groups;
   const count = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
@@ -228,7 +228,7 @@ function groupLines(groups: readonly [PlannedGroup, ...PlannedGroup[]], view: Pl
   ];
 }
 
-/** Whole, and each line as it is: joined ones could hide behind a comment. */
+/** Prints a command in full, line by line, because joining the lines could hide code behind a shell comment. */
 function runLines({ step, text, as }: PlannedItem["runs"][number], paint: Paint): string[] {
   const lines = text.trim().split("\n");
   return [
@@ -237,7 +237,7 @@ function runLines({ step, text, as }: PlannedItem["runs"][number], paint: Paint)
   ];
 }
 
-/** What more than half of the items rest on. */
+/** Returns the explanation that more than half of the items share, or null. */
 function sharedGround(items: readonly PlannedItem[]): string | null {
   const grounds = [...groupBy(items.map(groundWords), (ground) => ground).values()];
   return grounds.find((those) => those.length * 2 > items.length)?.[0] ?? null;

@@ -32,7 +32,7 @@ function labelOf({ code, from }: TrustChange): string {
   return code === "address" && from === null ? "New node" : LABELS[code];
 }
 
-/** One change on one line, in full: `Login web-01: deploy → root`. */
+/** Formats a trust change in full on one line, such as `Login web-01: deploy → root`. */
 export function trustWords(change: TrustChange): string {
   const { subject, from, to } = change;
   const about = [nodeNames(change.nodes, ALL), subject].filter((part) => part !== "").join(" ");
@@ -45,7 +45,7 @@ function trustLine(change: TrustChange): string {
   return `- **${labelOf(change)}**${about.map((part) => ` ${part}`).join("")}: ${movement(from, to, markdownCode)}`;
 }
 
-/** Whatever is hidden behind "and 3 more" was not reviewed. */
+/** Trust changes list every node, because an abbreviated name would not be reviewed. */
 const ALL = Number.POSITIVE_INFINITY;
 
 function movement(from: string | null, to: string | null, code: (text: string) => string): string {
@@ -53,10 +53,13 @@ function movement(from: string | null, to: string | null, code: (text: string) =
   return to === null ? `${code(from)} no longer` : `${code(from)} → ${code(to)}`;
 }
 
-/** Most characters that trust takes of a comment. A change with more cannot be reviewed in it, and is blocked. */
+/**
+ * The maximum number of characters for trust changes in the plan comment. A change that needs more is blocked as
+ * unreviewable.
+ */
 const ROOM = 32_000;
 
-/** Never folded, never cut (DESIGN §6): `left` is how many do not fit, which blocks the change. */
+/** Renders trust changes in full. `left` is the number that do not fit, which blocks the pull request. */
 export function trustSection(trust: readonly TrustChange[]): {
   readonly lines: readonly string[];
   readonly left: number;

@@ -2,7 +2,7 @@ import type { Node } from "../../desired/desired-state.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 
-/** For who sends the user-data into a file. */
+/** Renders the next steps after `bootstrap`. They go to stderr, because stdout has the user data. */
 export function bootstrapSteps(
   { name, port, replaced }: Pick<Node, "name" | "port"> & { readonly replaced: string | null },
   changed: readonly string[],
@@ -10,7 +10,7 @@ export function bootstrapSteps(
 ): string {
   const steps = [
     "give the user-data to the new machine as it is created: the first lines of it say how",
-    // Never all there is: the user-data may stand beside it, with the private host key.
+    // `git add -A` is avoided because the user data, which contains the private host key, may be in this directory.
     `git add roster && git commit -m "new machine ${name}" roster   # its host key is in roster/known_hosts`,
     `rollcall apply ${name} --wait 10m   # once the machine was started with this user-data`,
   ];

@@ -1,6 +1,6 @@
 import type { ResourceField } from "../../desired/schema/resource-fields.ts";
 
-/** The keys of a file or of a part of one. */
+/** Renders the reference table for the keys of a file or one of its sections. */
 export function fieldTable(fields: readonly ResourceField[]): string {
   return table(["Key", "Type", "Default", "Description"], fields.map(fieldRow));
 }

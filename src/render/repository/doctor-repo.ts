@@ -2,7 +2,7 @@ import { FINDING_LEVELS, type FindingLevel, type RepoFinding } from "../../model
 import type { Paint } from "../text/colour.ts";
 import { visible } from "../text/printable.ts";
 
-/** What must be changed first; what is fine last, a line each. */
+/** Renders the findings of `doctor --repo`, with problems first and passed checks last. */
 export function renderDoctorRepo(repository: string, findings: readonly RepoFinding[], paint: Paint): string {
   const sorted = FINDING_LEVELS.flatMap((level) => findings.filter((one) => one.level === level));
   const lines = sorted.flatMap(({ level, code, about, found, change }) => [

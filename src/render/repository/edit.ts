@@ -2,7 +2,7 @@ import type { FileWrite } from "../../ports/desired-editor.ts";
 import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 
-/** What an edit did: the number it left, the files it wrote or removed, and what to do next. */
+/** Renders the result of an edit: the new generation, the changed files and the next steps. */
 export function renderEdit(
   generation: number | null,
   writes: readonly FileWrite[],

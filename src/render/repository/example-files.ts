@@ -1,4 +1,4 @@
-/** A file of each kind with every key, as its page shows it. */
+/** An example of each kind of file that uses every key, for the reference pages. */
 const EXAMPLES = {
   "roster/fleet.yaml": `version: 2
 fleet: { id: 7c1f0a3b5d7e9f10, home: acme/fleet }

@@ -11,9 +11,9 @@ interface ImportedNodeAnswer {
   readonly generation: number | null;
   readonly name: string;
   readonly role: string;
-  /** The role was there before, and is what the machine was compared with. */
+  /** True if the role already existed and the machine was only compared with it. */
   readonly isShared: boolean;
-  /** Another fleet manages it. */
+  /** True if another fleet manages the machine. */
   readonly isForeign: boolean;
   readonly changed: readonly string[];
   readonly resources: readonly ProposedResource[];
@@ -30,7 +30,7 @@ const WHY: Readonly<Record<MissedReason, string>> = {
   differs: "changes by itself, or cannot be declared as it is",
 };
 
-/** As people call what a type declares. */
+/** The human-readable plural name of each resource type. */
 const NAMES: Readonly<Record<string, string>> = {
   package: "packages",
   directory: "folders",
@@ -39,7 +39,7 @@ const NAMES: Readonly<Record<string, string>> = {
   user: "accounts",
 };
 
-/** What a machine became, and what of it did not arrive. */
+/** Renders the result of `node import`: what was written and what could not be imported. */
 export function renderImportedNode(answer: ImportedNodeAnswer, paint: Paint): string {
   const { generation, role, isShared, changed, missed } = answer;
   const rows = missed.map(({ what, reason, detail }) => {

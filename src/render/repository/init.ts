@@ -17,7 +17,7 @@ const EXAMPLE_NODES = [
   "openssl rand -hex 16 | rollcall secret set NAME        # for each secret in that list",
 ];
 
-/** What was made, and the way to the first machine, as commands that run as printed once their capitals are filled in. */
+/** Renders the result of `init`: the created files and the commands for adding a first machine. */
 export function renderInit(directory: string, created: readonly string[], example: boolean, paint: Paint): string {
   const steps = [
     ...(directory === "." ? [] : [`cd ${quote(directory.replace(/^-/, "./-"))}`]),

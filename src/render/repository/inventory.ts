@@ -9,9 +9,9 @@ import type { Paint } from "../text/colour.ts";
 import { nextSteps } from "../text/next-steps.ts";
 import { fittedColumns } from "../text/wrap.ts";
 
-/** Something that has no place here, with all hosts that have it. */
+/** An inventory setting that could not be imported, with all hosts that have it. */
 export interface LeftOutOfAll {
-  /** A variable; null: the hosts themselves. */
+  /** The name of the omitted variable, or null if the hosts themselves were omitted. */
   readonly what: string | null;
   readonly reason: LeftOutReason;
   readonly hosts: readonly string[];
@@ -49,7 +49,7 @@ const UNREAD: Readonly<Record<UnreadReason, string>> = {
   "ignored-by-ansible": "Ansible passes it over in a directory",
 };
 
-/** What an inventory became, and then everything that did not arrive, each with what to do. */
+/** Renders the result of an inventory import: the new nodes, then everything omitted, with advice. */
 export function renderInventory(
   { generation, nodes, leftOut, unread, emptyGroups }: InventoryAnswer,
   paint: Paint,
@@ -74,12 +74,12 @@ export function renderInventory(
   ].join("\n");
 }
 
-/** The host keys that Ansible trusts on this machine are taken over as they stand there. */
+/** A shell command that copies the nodes' host keys from the user's own known_hosts into the roster. */
 export const COPY_HOST_KEYS = `for a in $(sed -n 's/^address: //p' roster/nodes/*.yaml | tr -d '"'); do ssh-keygen -F "$a" | grep -v '^#'; done >> roster/known_hosts`;
 
 const NEXT = [COPY_HOST_KEYS, "rollcall check"];
 
-/** The files, hosts and connection settings that a playbook import leaves out. It reports other variables itself. */
+/** Lists the inventory files, hosts and connection settings that a playbook import omits. */
 export function inventoryNotes({ unread, leftOut }: ImportedInventory): readonly Note[] {
   const hosts = leftOut.filter(({ what, host }) => what === host || what.startsWith("ansible_"));
   return [

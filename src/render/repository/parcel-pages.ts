@@ -15,7 +15,7 @@ import { reasonRow } from "./resource-pages.ts";
 
 const TYPES = ["upgrade", "upgrade_config"] as const;
 
-/** Every key of a parcel's files, and of what an upgrade knows of a service (DESIGN §3.3, §3.5). */
+/** Generates the reference pages for parcels and upgrades, keyed by file name. */
 export function parcelPages(): ReadonlyMap<string, string> {
   return new Map([
     ["parcel-keys.md", page()],
@@ -23,7 +23,7 @@ export function parcelPages(): ReadonlyMap<string, string> {
   ]);
 }
 
-/** For docs/parcels.md. */
+/** Generates the table of registration checks for docs/parcels.md. */
 export function gateTable(): string {
   const rows = [...TARGET_GATES, ...STEP_GATES].map(({ name, blocks, overrideFlag: flag }) => [
     code(name),

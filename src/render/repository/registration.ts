@@ -11,14 +11,14 @@ import { renderEdit } from "./edit.ts";
 export interface RegisteredParcel {
   readonly id: string;
   readonly registration: Registration;
-  /** null: it did not have to be signed. */
+  /** The name of the signer, or null if no signature was required. */
   readonly signer: string | null;
   readonly generation: number | null;
   readonly writes: readonly FileWrite[];
   readonly warnings: readonly Diagnostic[];
 }
 
-/** What `register` did. Bypassed gates and steps that prove nothing come first, so that nobody overlooks them. */
+/** Renders the result of `register`. Overrides and warnings come first, so that they are not overlooked. */
 export function renderRegistration(parcel: RegisteredParcel, paint: Paint): string {
   const { id, registration, signer, generation, writes, warnings } = parcel;
   const { targets } = registration;

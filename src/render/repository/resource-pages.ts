@@ -10,7 +10,7 @@ const GENERATED = "<!-- Generated from src/resources/ by `npm run docs`; a test 
 const PROCEDURE = resourceType("procedure");
 const SESSION = resourceType("session");
 
-/** docs/resources/: file name → Markdown, a page per type of the catalogue and one that lists them (DESIGN §3.2). */
+/** Generates the pages of docs/resources/, one for each resource type plus an index, keyed by file name. */
 export function resourcePages(): ReadonlyMap<string, string> {
   const types = RESOURCE_CATALOGUE as unknown as readonly ResourceType[];
   return new Map([

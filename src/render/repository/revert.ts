@@ -6,9 +6,9 @@ import { renderEdit } from "./edit.ts";
 export interface PreparedRevert {
   readonly generation: number | null;
   readonly writes: readonly FileWrite[];
-  /** One line: what goes back to where. */
+  /** A one-line description of what is reverted, and to which state. */
   readonly why: string;
-  /** What to do next, in order. */
+  /** The commands to run next, in order. */
   readonly next: readonly string[];
 }
 

@@ -6,7 +6,7 @@ import { wholeRoleSchema } from "../../desired/schema/role.ts";
 import { fieldTable } from "./docs-table.ts";
 import { type ExampleFile, exampleFile } from "./example-files.ts";
 
-/** Every key of the files that say what machines are (DESIGN §3). */
+/** Generates the reference pages for the fleet, node and role files, keyed by file name. */
 export function rosterPages(): ReadonlyMap<string, string> {
   return new Map([
     ["fleet-keys.md", page("fleet", "the fleet", "roster/fleet.yaml", fieldTable(fileFields(fleetSchema)))],

@@ -4,30 +4,30 @@ import { contentLines } from "../text/content-diff.ts";
 
 const DIRECTORY = ".github/workflows";
 
-/** One workflow file, before and after. */
+/** A workflow file before and after regeneration. */
 export interface WorkflowChange {
-  /** In .github/workflows. */
+  /** The file name within .github/workflows. */
   readonly file: string;
-  /** null: there is none. */
+  /** The current content, or null if the file does not exist. */
   readonly before: string | null;
-  /** As this version writes it where nobody changed anything. */
+  /** The content that this version generates, without the user's edits. */
   readonly fresh: string;
-  /** null: what people changed and what has to change are the same lines. */
+  /** The new content with the user's edits merged in, or null if they conflict. */
   readonly after: string | null;
-  /** Nobody changed it since rollcall wrote it. */
+  /** True if the file has not been edited since rollcall wrote it. */
   readonly isOurs: boolean;
-  /** Since people changed it, rollcall's own text has changed too. */
+  /** True if the file was edited and rollcall's template has also changed since. */
   readonly isNewer: boolean;
 }
 
 interface Asked {
   readonly inSubdirectory: boolean;
   readonly write: boolean;
-  /** The command that writes them. */
+  /** The command that writes the workflow files. */
   readonly again: string;
 }
 
-/** What was written or would be, and what of it somebody has to look at. */
+/** Renders which workflow files were or would be written, with diffs for those that need attention. */
 export function renderWorkflows(changes: readonly WorkflowChange[], asked: Asked, paint: Paint): string {
   const { write } = asked;
   const stuck = changes.filter(({ after }) => after === null);

@@ -8,7 +8,7 @@ interface Answers {
   readonly outcomes: readonly NodeOutcome[];
 }
 
-/** `ask`: a line an answer, the commonest first, then who could not be asked. */
+/** Renders the result of `ask`: one line per distinct answer, followed by the nodes that could not be read. */
 export function renderAnswers({ answers, outcomes }: Answers, paint: Paint): string {
   const rows = answers.map(({ answer, nodes }) => [visible(answer), String(nodes.length), nodes.join(", ")]);
   const unreachable = outcomes.map(({ node, outcome, message }) =>

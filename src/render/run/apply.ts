@@ -8,18 +8,18 @@ import { type StopView, statusLines, stopLine, type UnitView, unitCells, unrecor
 
 export interface RecordedApplyView extends FleetResult {
   readonly outcomes: readonly NodeOutcome[];
-  /** How the units stand that were applied or are due on these nodes. */
+  /** The status of the units that were applied or are due on these nodes. */
   readonly units: readonly UnitView[];
   readonly retried: readonly { readonly unit: string; readonly nodes: readonly string[] }[];
   readonly despiteVerdict: readonly string[];
   readonly stopped: StopView | null;
   readonly unrecorded: readonly string[];
   readonly escapes: readonly ShownOverride[];
-  /** From whom the lock was taken, and why; null: it was free. */
+  /** The previous lock holder and the reason for the takeover, or null if the lock was free. */
   readonly tookOver: string | null;
 }
 
-/** `apply` for people: what was bypassed, each node as it was met and left, then how its units stand and what to do next. */
+/** Renders the result of `apply`: overrides, then each node's changes, then unfinished units and next steps. */
 export function renderRecordedApply(view: RecordedApplyView, fleet: FleetView, paint: Paint): string {
   const { despiteVerdict, retried, tookOver, units, stopped, unrecorded } = view;
   const before = [

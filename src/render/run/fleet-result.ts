@@ -18,18 +18,18 @@ export interface FleetResult {
   readonly reports: readonly DriftReport[];
   readonly outcomes: readonly NodeOutcome[];
   readonly diffs?: readonly ContentDiff[];
-  /** What differs and is no drift. */
+  /** Differences that do not count as drift, such as ignored or declined ones. */
   readonly aside?: readonly AsideFinding[];
 }
 
-/** What the reader should know of the run beside its result. */
+/** Context about the fleet that is needed to render a run's result. */
 export interface FleetView {
-  /** Of a node, by its name. */
+  /** Returns the class of the named node. */
   readonly classOf: (node: string) => string;
   readonly leftOut: LeftOut;
 }
 
-/** `check` and `apply --dry-run` for people: per node what differs, then one line that adds it up. */
+/** Renders the result of `check` or `apply --dry-run`: each node's differences, then a summary line. */
 export function renderCheck(result: FleetResult, view: FleetView, paint: Paint): string {
   const reports = groupBy(result.reports, ({ host }) => host);
   const diffsOf = groupBy(result.diffs ?? [], ({ node }) => node);
@@ -45,7 +45,7 @@ export function renderCheck(result: FleetResult, view: FleetView, paint: Paint):
   return ending(blocks, result, view, "as declared", paint);
 }
 
-/** `apply` for people: per node what was done, and what still differs where something does. */
+/** Renders what `apply` changed on each node and what still differs. */
 export function renderApply(result: FleetResult, view: FleetView, paint: Paint): string {
   const reports = groupBy(result.reports, ({ host }) => host);
   const blocks = result.outcomes.map((outcome): NodeBlock => {
@@ -96,7 +96,7 @@ function blockOf(outcome: NodeOutcome, { classOf }: FleetView, paint: Paint): No
   };
 }
 
-/** What was released and is kept leaves the record of what is rollcall's, and is not spoken of again (DESIGN §3.2). */
+/** Returns "kept" for a released resource that stays on the node, and "done" for any other item. */
 function doneWord({ action_to_apply: { verb, params } }: DriftItem): string {
   return verb === "noop" && params.on_release === "keep" ? "kept" : "done";
 }
@@ -125,7 +125,10 @@ function severityWord(item: DriftItem, paint: Paint): string {
   return item.severity === "warn" ? paint.yellow("warn") : paint.yellow("drift");
 }
 
-/** The verb with what rides on it: `start+enable`, `start+restart`. What is not running is started, not restarted. */
+/**
+ * Formats an item's action with its side actions, such as `start+enable`. A restart is shown only for a running
+ * service.
+ */
 function verb(item: DriftItem): string {
   const { verb: first, params } = item.action_to_apply;
   const isUp = item.observed !== null && item.observed.active === true;
@@ -164,7 +167,7 @@ function summary(result: FleetResult, goodWord: string): string {
   return `${plural(outcomes.length, "node")}: ${parts.join(", ")}`;
 }
 
-/** The last lines of a partial run. */
+/** Lists the nodes and roles that a partial run did not select. */
 function leftOutLines({ nodes, roles }: LeftOut): readonly string[] {
   const parts = [
     ...(nodes.length === 0 ? [] : [`${plural(nodes.length, "node")} (${abbreviateNodes(nodes)})`]),

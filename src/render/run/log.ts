@@ -4,7 +4,7 @@ import { columns } from "../text/columns.ts";
 import { shownMoment } from "../text/moment.ts";
 import { visible } from "../text/printable.ts";
 
-/** `log`: a line an entry, newest first. */
+/** Renders `log` with one line per entry, newest first. */
 export function renderLog(entries: readonly LogEntry[], more: number, paint: Paint): string {
   if (entries.length === 0) return "nothing is recorded yet\nnext: rollcall reconcile\n";
   const rows = columns(

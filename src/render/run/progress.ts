@@ -6,7 +6,9 @@ import { nodeNames } from "../text/node-names.ts";
 import { visible } from "../text/printable.ts";
 import { broken, PAGE_WIDTH } from "../text/wrap.ts";
 
-/** A rollout's waves in their order, `db-01 → web-01 (failed) → db-02 desk-01 (not yet)`, and who goes first and why. */
+/**
+ * Renders a rollout's waves in order, such as `db-01 → web-01 (failed) → db-02 (not yet)`, and the choice of canary.
+ */
 export function courseLines({ waves, canary, second_canary_missing, warnings }: UnitCourse, paint: Paint): string[] {
   const loud = [...(second_canary_missing === null ? [] : [`no second canary: ${second_canary_missing}`]), ...warnings];
   return [
@@ -16,18 +18,18 @@ export function courseLines({ waves, canary, second_canary_missing, warnings }: 
   ];
 }
 
-/** `text` of nodes and git, in lines that keep to the page. */
+/** Escapes untrusted text and wraps it to the page width with the given indent. */
 export function wrapped(text: string, indent: string, colour: (line: string) => string = same): string[] {
   return broken(visible(text), PAGE_WIDTH - indent.length).map((line) => `${indent}${colour(line)}`);
 }
 
-/** What it looks like, and how long it is without colours. */
+/** A piece of text with and without colours. The plain form is used to measure its width. */
 interface Piece {
   readonly plain: string;
   readonly painted: string;
 }
 
-/** Nodes of a wave that fared alike, in the order of `WORDS`. What is well or still to come is folded; what is not is named. */
+/** Groups a wave's nodes by result: applied first, then problems, then those not started. */
 function groupsOf(wave: readonly CourseNode[], paint: Paint): Piece[] {
   const weight = (fate: string): number => (fate === APPLIED ? 0 : fate === LATER ? 2 : 1);
   return [...groupBy(wave, fateOf)]
@@ -68,7 +70,7 @@ function joined(groups: readonly Piece[]): Piece {
   };
 }
 
-/** A line goes on below where the page ends, at an arrow. */
+/** Joins waves with arrows, wrapping before an arrow at the page width. */
 function inLines(waves: readonly Piece[], paint: Paint): string[] {
   const lines: { plain: string; painted: string }[] = [];
   for (const wave of waves) {

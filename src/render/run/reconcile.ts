@@ -10,7 +10,7 @@ import { nodeNames } from "../text/node-names.ts";
 import { visible } from "../text/printable.ts";
 import { courseLines, wrapped } from "./progress.ts";
 
-/** How a unit stands after a run, for its text. */
+/** A unit's status after a run, prepared for display. */
 export interface UnitView {
   readonly unit: string;
   readonly standing: UnitStatusCode;
@@ -21,7 +21,7 @@ export interface UnitView {
   readonly escapes: readonly { readonly gate: string; readonly reason: string; readonly by: string }[];
 }
 
-/** Why a run ended before it was finished. */
+/** The reason why a run ended early. */
 export type StopView =
   | { readonly reason: "budget" | "interrupted" }
   | { readonly reason: "lock-lost"; readonly by: string }
@@ -37,13 +37,13 @@ export function leftWords({ unit, nodes, jobs }: LeftToJobs): string {
   return `${unit}: ${nodes} nodes are left to ${plural(jobs, "job")} of this run`;
 }
 
-/** What a merge run came to, as far as its text is concerned. */
+/** The result of a merge run, prepared for display. */
 export interface ReconcileView {
   readonly run_id: string;
   readonly generation: number;
   readonly commit: string | null;
   readonly units: readonly UnitView[];
-  /** Of the rollouts that the run was at work on. */
+  /** The progress of each rollout that this run worked on. */
   readonly courses: readonly UnitCourse[];
   readonly outcomes: readonly (NodeOutcome & { readonly unit: string })[];
   /** Nodes that did not answer. */
@@ -52,18 +52,15 @@ export interface ReconcileView {
   readonly unrecorded: readonly string[];
   readonly unpublished: { readonly code: string; readonly message: string } | null;
   readonly damaged: readonly { readonly path: string; readonly message: string }[];
-  /** A wave that other jobs of this run carry out now; null: none. */
+  /** The wave that was handed to shard jobs, or null if there is none. */
   readonly left: LeftToJobs | null;
-  /** From whom and why the lock was taken; null: it was free. */
+  /** The previous lock holder and the reason for the takeover, or null if the lock was free. */
   readonly tookOver: string | null;
-  /** What brings changes of this folder to main, which lacks them; null: it has them all. */
+  /** The command that gets local changes onto main, or null if there are none. */
   readonly toMain: string | null;
 }
 
-/**
- * `reconcile` for people: what bypassed a gate first, then how each rollout went, and last what to do next. Text of nodes and of git
- * is made visible.
- */
+/** Renders the result of `reconcile`: overrides first, then each rollout, then the next step. */
 export function renderReconcile(view: ReconcileView, paint: Paint): string {
   const courses = new Map(view.courses.map((course) => [course.unit, course]));
   const quiet = view.units.filter(({ unit, standing }) => !courses.has(unit) && QUIET.has(standing));
@@ -72,7 +69,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
   const stories = told.map((unit) => unitLines(unit, courses.get(unit.unit), view, paint).join("\n"));
   const lines = [
     ...loudLines(view, paint),
-    // Units that fared alike, such as new roles of one node, are told of together.
+    // Consecutive units with identical details print those details only once.
     ...headings.flatMap((heading, index) => {
       const story = stories[index] ?? "";
       return story === "" || story === stories[index + 1] ? [heading] : [heading, story];
@@ -87,7 +84,7 @@ export function renderReconcile(view: ReconcileView, paint: Paint): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** Roles that are gone: no node has anything of them left, so that no unit tells of what was just let go. */
+/** Lists roles that this run released from their last nodes, since they no longer appear as units. */
 function releasedLines({ units, outcomes }: ReconcileView, paint: Paint): readonly string[] {
   const known = new Set(units.map(({ unit }) => unit));
   const gone = groupBy(
@@ -99,12 +96,12 @@ function releasedLines({ units, outcomes }: ReconcileView, paint: Paint): readon
   );
 }
 
-/** What nothing was done about and nothing is to be done about. */
+/** The unit statuses that need no attention and are summarized on one line. */
 const QUIET: ReadonlySet<UnitStatusCode> = new Set(["applied", "observed", "no-targets"]);
 
 function quietLines(units: readonly UnitView[], paint: Paint): readonly string[] {
   const folded = (label: string, standing: UnitStatusCode): readonly string[] => {
-    // A role that no node has is no news.
+    // Roles that no node has are not listed.
     const names = units.filter((one) => one.standing === standing && one.targets > 0).map(({ unit }) => unit);
     return names.length === 0 ? [] : wrapped(`${label}: ${names.join(" ")}`, "", paint.dim);
   };
@@ -115,7 +112,7 @@ function quietLines(units: readonly UnitView[], paint: Paint): readonly string[]
   ];
 }
 
-/** How it went, what failed, why it stands as it does, and the next command: each once. */
+/** Renders a unit's waves, failures, status and next command, without repeating any message. */
 function unitLines(
   unit: UnitView,
   course: UnitCourse | undefined,
@@ -143,12 +140,12 @@ function unitLines(
   ];
 }
 
-/** More failures that differ are in the document, and on the status screen of the rollout. */
+/** The maximum number of distinct failures to print. The rest are in the JSON output and in `rollout nodes`. */
 const MAX_FAILED = 10;
 
-/** `said`: what the lines before have said already. */
+/** Renders a unit's status detail and next command, omitting messages that are already in `said`. */
 export function statusLines({ detail, hint }: UnitView, said: readonly string[], paint: Paint): readonly string[] {
-  // A message may have parts itself.
+  // Printed messages are split the same way as the detail, because they may contain semicolons too.
   const told = new Set(said.flatMap((words) => words.split("; ")));
   const why = detail
     .split("; ")
@@ -179,7 +176,7 @@ export function unitCells({ unit, standing, applied, targets }: UnitView, paint:
   return [paint.bold(unit), word, `${applied} of ${targets} applied`];
 }
 
-/** As a unit's detail has it (plan/rollout/fold-rollout.ts). */
+/** Formats an outcome exactly as plan/rollout/fold-rollout.ts does, so that duplicates can be detected. */
 function outcomeWords({ outcome, message }: ReconcileView["outcomes"][number]): string {
   return `${outcome}${message === "" ? "" : `: ${message}`}`;
 }
@@ -187,7 +184,7 @@ function outcomeWords({ outcome, message }: ReconcileView["outcomes"][number]): 
 function summary({ generation, commit, units, courses, outcomes, silent, left }: ReconcileView): string {
   const asked = new Set(outcomes.map(({ node }) => node));
   const bad = new Set(outcomes.filter(({ outcome }) => !OUTCOMES[outcome].good).map(({ node }) => node));
-  // What a run does follows from what is known: it does not look whether anybody has changed something since.
+  // A run with nothing due does not check nodes for drift, so the summary points to `audit`.
   const isBlind = courses.length === 0 && silent.length === 0;
   const nothing = `nothing to do${isBlind ? " (rollcall audit finds what was changed by hand)" : ""}`;
   const isDue = left !== null || units.some(({ standing }) => standing === "due");
@@ -222,7 +219,7 @@ export function stopLine(stopped: StopView, paint: Paint): string {
   }
 }
 
-/** The last line is the one that stays on the screen. */
+/** Renders the suggested next command. It comes last, so that it stays on the screen. */
 function nextLine({ units, stopped, toMain, left }: ReconcileView, paint: Paint): readonly string[] {
   const told = (words: string): readonly string[] => [paint.bold(`next: ${visible(words)}`)];
   if (left !== null) return [paint.bold(leftWords(left))];

@@ -7,17 +7,17 @@ import { shownMoment } from "../text/moment.ts";
 import { visible } from "../text/printable.ts";
 import { stateWord } from "./rollout.ts";
 
-/** One rollout in a list; keys as `rollout list --json` prints them. */
+/** One rollout in a list, with the field names of `rollout list --json`. */
 export interface RolloutLine {
   readonly id: string;
   readonly unit: string;
   readonly digest: string;
-  /** Main asks for this digest; null: nobody knows. */
+  /** True if this is the version on main, or null if main could not be loaded. */
   readonly current: boolean | null;
   readonly ended: boolean;
   readonly round: number;
   readonly state: Rollout["state"];
-  /** How the unit stands by the plan; null: it is history, or main cannot be read. */
+  /** The unit's status from the plan, or null for an older version or if main could not be loaded. */
   readonly standing: UnitStatusCode | null;
   readonly reason: Rollout["reason"];
   readonly generation: number;
@@ -31,7 +31,7 @@ export interface RolloutLine {
   readonly last_at: string;
 }
 
-/** A line each, and what is not shown. */
+/** Renders `rollout list` with one line per rollout and a count of hidden ones. */
 export function renderRolloutList(
   lines: readonly RolloutLine[],
   { leftOut, damaged }: { readonly leftOut: number; readonly damaged: readonly string[] },

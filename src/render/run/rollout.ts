@@ -9,15 +9,15 @@ import { GRADE_WORDS } from "../text/grade-words.ts";
 import { shownMoment } from "../text/moment.ts";
 import { visible } from "../text/printable.ts";
 
-/** What the status screen says beside the rollout itself. */
+/** The additional information that `rollout status` shows with a rollout. */
 export interface RolloutAspects {
-  /** null: it is history. */
+  /** The unit's status, or null for a finished rollout of an older version. */
   readonly status: UnitStatus | null;
   readonly signals: readonly AllowedSignal[];
   readonly damaged: readonly string[];
 }
 
-/** One screen: how it stands, why, and what to type next (DESIGN §5). */
+/** Renders `rollout status`: the status, its reason, the waves and the next command. */
 export function renderRolloutStatus(rollout: Rollout, aspects: RolloutAspects, paint: Paint): string {
   const { id, generation, commit, createdBy, createdAt, lastAt, reasons } = rollout;
   const { status, signals, damaged } = aspects;
@@ -44,7 +44,7 @@ export function renderRolloutStatus(rollout: Rollout, aspects: RolloutAspects, p
   return `${lines.join("\n")}\n`;
 }
 
-/** Of a unit without a rollout of what main asks for. */
+/** Renders the status of a unit whose current version has no rollout yet. */
 export function renderUnitStatus(unit: string, status: UnitStatus, paint: Paint): string {
   return [...headLines(unit, status, paint), ...nextLines(status, paint), ""].join("\n");
 }
@@ -74,14 +74,14 @@ function waveLines(rollout: Rollout, paint: Paint): readonly string[] {
   return columns(rows);
 }
 
-/** Names where they are few; of many only those that are neither done nor still to come. */
+/** Lists a wave's nodes with their states. For a large wave, succeeded and pending nodes are omitted. */
 function memberWords(nodes: readonly RolloutNode[], paint: Paint): string {
   const telling = nodes.length > 4 ? nodes.filter(({ state }) => state !== "succeeded" && state !== "pending") : nodes;
   const words = telling.slice(0, 6).map((node) => `${visible(node.node)} ${nodeWord(node, paint)}`);
   return [...words, ...(telling.length > 6 ? [`and ${telling.length - 6} more`] : [])].join(", ");
 }
 
-/** A line for each node, in wave order; then who was left out before waves were formed. */
+/** Renders `rollout nodes`: one line per node in wave order, followed by the skipped nodes. */
 export function renderRolloutNodes(rollout: Rollout, paint: Paint): string {
   const rows = [...rollout.nodes.values()].map((node) => [
     visible(node.node),
@@ -104,7 +104,7 @@ function gradeWord({ grade }: RolloutNode): string {
   return grade === null ? "" : GRADE_WORDS[grade];
 }
 
-/** `paused (signal)`. */
+/** Formats a rollout's state with its reason, such as `paused (signal)`. */
 export function stateWord({ state, reason }: Pick<Rollout, "state" | "reason">, paint: Paint): string {
   const why = reason !== null && reason.code !== state ? ` (${reason.code})` : "";
   return `${COLOURS[state](paint)(state)}${why}`;
@@ -126,7 +126,7 @@ function nodeWord({ state }: RolloutNode, paint: Paint): string {
   return state === "failed" ? paint.red("failed") : state;
 }
 
-/** An operator's signal, as it stands on the record now, and what follows. */
+/** A recorded operator signal, with the rollout before and after it and a description of its effect. */
 export interface Signalled {
   readonly word: {
     readonly say: string;

@@ -7,7 +7,9 @@ interface RotatedNode {
   readonly message: string;
 }
 
-/** `all`: nodes of the fleet; of fewer only the first was tried. */
+/**
+ * Renders the result of `key rotate`. If `nodes` has fewer than `all` entries, the rotation stopped at the first node.
+ */
 export function renderRotatedKey(nodes: readonly RotatedNode[], all: number): string {
   const open = nodes.filter(({ state }) => state !== "rotated");
   if (open.length === 0)

@@ -8,7 +8,7 @@ import { contentLines } from "../text/content-diff.ts";
 import { visible } from "../text/printable.ts";
 import { reasonList } from "../text/reason-list.ts";
 
-/** What differs and is no drift, each with why (DESIGN §3.3), and with its content where that was compared. */
+/** Lists differences that do not count as drift, each with the reason and any content diff. */
 export function asideLines(
   aside: readonly AsideFinding[],
   paint: Paint,

@@ -7,12 +7,12 @@ import { visible } from "../text/printable.ts";
 
 export interface ShardView {
   readonly unit: string;
-  /** Of its part of the wave. */
+  /** The number of nodes in this shard. */
   readonly nodes: number;
   readonly outcomes: readonly NodeOutcome[];
 }
 
-/** One part of a wave for people: nodes by what became of them, then why some are not as they should be. */
+/** Renders a shard job's result: nodes grouped by outcome, followed by the failure messages. */
 export function renderShard({ unit, nodes, outcomes }: ShardView, paint: Paint): string {
   const groups = [...groupBy(outcomes, ({ outcome }) => outcome)].map(([outcome, members]) => {
     const colour = OUTCOMES[outcome].good ? paint.green : paint.red;

@@ -13,17 +13,17 @@ interface Sample {
 
 export type MetricsFormat = "openmetrics" | "prometheus";
 
-/** Seconds. */
+/** The histogram bucket boundaries, in seconds. */
 const ROLLOUT_BUCKETS = [10, 60, 300, 1800, 7200, 43_200, 259_200];
 const NODE_BUCKETS = [1, 5, 15, 60, 300, 1800];
 const NODE_STATES: readonly RolloutNodeState[] = ["pending", "in_progress", "succeeded", "failed"];
 
 /**
- * The record as metrics (upgrade-rollout §22), folded from event logs, so that they survive every run. Equal meaning has
- * equal bytes. `profileOf`: of an upgrade its profile, of all else the unit itself.
+ * Renders deterministic metrics from the rollout logs, so that counters persist across runs. `profileOf` gives each
+ * unit's `profile` label.
  *
- * OpenMetrics declares a counter without its `_total`, and Prometheus's text format with it. Without a `format` the text must be valid
- * as both, so the counters have no type.
+ * OpenMetrics and Prometheus declare counters differently. Without a `format`, counters have no type, which is valid in
+ * both.
  */
 export function metricsText(
   { units }: Pick<Board, "units">,
@@ -112,7 +112,7 @@ function hasEnded({ state }: Rollout): boolean {
   return TERMINAL.has(state) || state === "canceled" || state === "rolled_back";
 }
 
-/** Each change of a node that came to an end. */
+/** Returns the status and duration of each finished node change in a rollout's events. */
 function visitsIn(events: readonly RolloutEvent[]) {
   const begun = new Map<string, string>();
   return events.flatMap((event) => {

@@ -1,4 +1,4 @@
-/** Colours, passed in: the identity functions when there is no terminal or `NO_COLOR` is set. */
+/** The functions that colour terminal output. They return the text unchanged without a terminal or with `NO_COLOR`. */
 export interface Paint {
   readonly bold: (text: string) => string;
   readonly dim: (text: string) => string;

@@ -1,7 +1,7 @@
-/** What is longer stands out of its column, so that one long path does not push the reasons of all others off the screen. */
+/** The maximum column width. Longer cells overflow, so that one long path does not push other rows off the screen. */
 const WIDEST = 60;
 
-/** Rows as left-aligned columns two spaces apart, the last one ragged. Cells are measured in code points. */
+/** Aligns rows into columns separated by two spaces. Widths are measured in code points. */
 export function columns(rows: readonly (readonly string[])[], indent = ""): string[] {
   const widths = columnWidths(rows);
   return rows.map((row) => {
@@ -22,7 +22,7 @@ export function columnWidths(rows: readonly (readonly string[])[]): readonly num
   return widths;
 }
 
-/** Code points. */
+/** Returns the length of a string in code points. */
 export function length(cell: string): number {
   return /^[ -~]*$/.test(cell) ? cell.length : [...cell].length;
 }

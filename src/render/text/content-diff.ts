@@ -2,12 +2,12 @@ import type { ContentComparison } from "../../model/node/content-diff.ts";
 import type { Paint } from "./colour.ts";
 import { visible } from "./printable.ts";
 
-/** Lines of one diff on a terminal; the document has all of them. */
+/** The maximum number of lines of one diff on a terminal. The JSON output has all of them. */
 const MAX_LINES = 400;
 
 /**
- * A comparison for people, a line each. Every line of a diff stands behind a bar, since what a node wrote must not be taken
- * for a line of ours, nor for a command to a CI runner, which reads `::` at the start of a line.
+ * Renders a content comparison. Each line is prefixed with a bar, so that text from a node cannot pass for rollcall's
+ * output or a CI command.
  */
 export function contentLines(comparison: ContentComparison, paint: Paint): readonly string[] {
   const bar = paint.dim("│");
@@ -18,7 +18,7 @@ export function contentLines(comparison: ContentComparison, paint: Paint): reado
   return more === 0 ? shown : [...shown, `${bar} ${paint.dim(`… ${more} more lines; use --json to see all`)}`];
 }
 
-/** Of a comparison without a diff. */
+/** Describes a comparison that has no diff, such as that of a binary file. */
 export function contentSentence(comparison: Exclude<ContentComparison, { status: "text" }>): string {
   switch (comparison.status) {
     case "binary":
@@ -43,7 +43,7 @@ function size(bytes: number | null): string {
 }
 
 function painted(line: string, paint: Paint): string {
-  // A tab moves no cursor back, and what is indented with it should look so.
+  // Tabs are kept because they are harmless and preserve indentation.
   const safe = line.split("\t").map(visible).join("\t");
   if (line.startsWith("@@")) return paint.cyan(safe);
   if (line.startsWith("--- ") || line.startsWith("+++ ")) return paint.bold(safe);

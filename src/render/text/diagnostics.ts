@@ -3,7 +3,7 @@ import { plural } from "../../kit/text.ts";
 import type { Paint } from "./colour.ts";
 import { visible } from "./printable.ts";
 
-/** Diagnostics for people: place, code and message on one line, what to do below it, and a last line that counts them. */
+/** Renders diagnostics with their location, code, message and hint, followed by a count. */
 export function renderDiagnostics(diagnostics: readonly Diagnostic[], paint: Paint): string {
   return [...diagnosticLines(diagnostics, paint), summary(diagnostics), ""].join("\n");
 }

@@ -1,6 +1,6 @@
 import type { Grade } from "../../model/observed/marker.ts";
 
-/** What a visit did to a node that has the unit now. */
+/** Labels for whether a run changed a node or found it already as declared. */
 export const GRADE_WORDS: Readonly<Record<Grade, string>> = {
   transition: "changed",
   "already-true": "already as declared",

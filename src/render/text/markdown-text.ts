@@ -7,8 +7,8 @@ import { visible } from "./printable.ts";
 const EMOJI_START = /:(?!\d{1,2}:)(?!(?<=\w:)[\w-]+:(?: |$))(?=[a-z0-9_+-]+:)/g;
 
 /**
- * Text that somebody else wrote, as plain words of a Markdown page on GitHub: it makes no link, image, table cell, HTML,
- * mention or reference, and stays one line (DESIGN §8). Not for the beginning of a line.
+ * Escapes untrusted text for GitHub Markdown, so that it stays on one line and creates no links, HTML or mentions. It
+ * is not safe at the start of a line.
  */
 export function markdownText(text: string): string {
   return unlinked(
@@ -18,7 +18,9 @@ export function markdownText(text: string): string {
   );
 }
 
-/** What GitHub looks for in the page that is made already, an escape does not stop: there a character without width does. */
+/**
+ * Breaks mentions, references and URLs with a zero-width space, because GitHub links them even when they are escaped.
+ */
 export function unlinked(text: string): string {
   return text
     .replace(/@(?=[A-Za-z0-9])/g, "@\u200b")
@@ -28,14 +30,14 @@ export function unlinked(text: string): string {
     .replace(/\bwww\./gi, "www\u200b.");
 }
 
-/** Lines that are safe to show already, in a fence that none of them can close. */
+/** Wraps already sanitized lines in a code fence that none of them can close. */
 export function codeBlock(lines: readonly string[], language: string): readonly string[] {
   const longest = Math.max(2, ...lines.flatMap((line) => [...line.matchAll(/`+/g)].map(([ticks]) => ticks.length)));
   const fence = "`".repeat(longest + 1);
   return [`${fence}${language}`, ...lines, fence];
 }
 
-/** The same as code, in a fence that the text itself cannot close. Not for a cell of a table where it may hold a `|`. */
+/** Formats untrusted text as inline code that it cannot break out of. In a table cell, use `codeCell` instead. */
 export function markdownCode(text: string): string {
   const shown = visible(text);
   const longest = Math.max(0, ...[...shown.matchAll(/`+/g)].map(([ticks]) => ticks.length));

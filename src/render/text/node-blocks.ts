@@ -1,27 +1,24 @@
 import { groupBy } from "../../kit/group-by.ts";
 import type { Paint } from "./colour.ts";
 
-/** What is printed of one node. */
+/** The output for one node in a run's result. */
 export interface NodeBlock {
   readonly node: string;
   readonly class: string;
-  /** The outcome, painted, and what happened. */
+  /** The node's outcome, already coloured. */
   readonly outcome: string;
   readonly message: string;
-  /** Of what it has below its first line, in words: `2 items`; empty for nothing. */
+  /** The number of items as text, such as `2 items`, or an empty string. */
   readonly count: string;
   readonly lines: readonly string[];
 }
 
-/** More nodes than this that would print the same are one block. */
+/** The maximum number of nodes with identical output that are printed separately instead of as a group. */
 const APART = 3;
-/** Names in the first line of a group; the document has all. */
+/** The maximum number of node names in a group's heading. */
 const MAX_NAMES = 12;
 
-/**
- * Blocks in order; nodes of one class that have the same to say, word for word, say it once, in the place of the first:
- * `headless-server · web-01 web-02 web-03 web-04  drift · the same 2 items on all 4`.
- */
+/** Renders each node's block in order. Many nodes of one class with identical output share a single block. */
 export function nodeBlockLines(blocks: readonly NodeBlock[], paint: Paint): readonly string[] {
   const groups = groupBy(blocks, (block) => JSON.stringify({ ...block, node: "" }));
   const ofBlock = new Map([...groups.values()].flatMap((group) => group.map((block) => [block, group] as const)));

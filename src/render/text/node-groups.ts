@@ -1,9 +1,9 @@
 import { groupBy } from "../../kit/group-by.ts";
 
-/** What is to be said of one node. */
+/** A status message about one node. */
 export interface NodeWords {
   readonly node: string;
-  /** Groups never mix these: a reason's code. */
+  /** The reason code. Messages with different codes are never grouped. */
   readonly kind: string;
   readonly since: string | null;
   readonly what: string;
@@ -11,24 +11,23 @@ export interface NodeWords {
 }
 
 export interface GroupWords {
-  /** By name. */
+  /** The names of the nodes in the group, sorted. */
   readonly nodes: readonly string[];
   readonly kind: string;
-  /** Earliest of them; null: nobody knows. */
+  /** The earliest `since` in the group, or null if it is unknown. */
   readonly since: string | null;
-  /** Not all of them have the same `since`. */
+  /** True if some nodes in the group have a later `since`. */
   readonly andLater: boolean;
   readonly what: string;
   readonly hint: string;
 }
 
-/** So few stay apart when their own names stand in what is said of them, so that a command can be taken as it is. */
+/**
+ * Groups up to this size stay separate if their messages name the node, so that their commands can be pasted unchanged.
+ */
 const APART = 3;
 
-/**
- * Nodes of which the same is to be said, but for their own name, as one group, in the order of their first; the name stands
- * as `NODE` in the words of a group.
- */
+/** Groups nodes whose messages differ only in the node's name, which is replaced with `NODE`. */
 export function sameWords(words: readonly NodeWords[]): readonly GroupWords[] {
   const all = words.map((one, place) => ({ one, place, what: nameless(one.what, one), hint: nameless(one.hint, one) }));
   const alike = groupBy(all, ({ one, what, hint }) => JSON.stringify([one.kind, what, hint]));

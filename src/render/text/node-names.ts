@@ -1,14 +1,11 @@
 import { compareText } from "../../kit/compare-text.ts";
 
-/** Parts of one line before the rest is only counted. */
+/** The maximum number of names and ranges on one line. The rest are only counted. */
 const MAX_PARTS = 6;
-/** So many in a row are written as their ends. */
+/** The minimum number of consecutive names that are abbreviated as a range. */
 const RUN = 4;
 
-/**
- * Node names on one line: runs of numbered ones as their ends, `web-01 … web-12`, and what does not fit as a number, `and 40
- * more`. What stands between two ends is all there: a name that is missing splits the run.
- */
+/** Formats node names on one line, such as `web-01 … web-12 and 40 more`. A range never spans a missing name. */
 export function nodeNames(names: readonly string[], max = MAX_PARTS): string {
   if (names.length < 2) return names.join();
   const runs = runsOf(names);
@@ -20,12 +17,12 @@ export function nodeNames(names: readonly string[], max = MAX_PARTS): string {
   return `${shown.join(" ")} and ${left} more`;
 }
 
-/** In the order of their numbers, next to their like. */
+/** Sorts names by prefix and number, and splits them into runs of consecutive numbers. */
 function runsOf(names: readonly string[]): string[][] {
   const runs: string[][] = [];
   let before: Numbered | null = null;
   const all = names.map(numbered);
-  // Mostly they are in order.
+  // The names are usually sorted already, so the sort is skipped when possible.
   const isSorted = all.every((one, index) => index === 0 || compare(all[index - 1] as Numbered, one) <= 0);
   for (const one of isSorted ? all : all.sort(compare)) {
     if (before !== null && follows(before, one)) runs.at(-1)?.push(one.name);
@@ -38,7 +35,7 @@ function runsOf(names: readonly string[]): string[][] {
 interface Numbered {
   readonly name: string;
   readonly before: string;
-  /** null: there is none, or one that no number can hold. */
+  /** The last number in the name, or null if it has none. */
   readonly number: number | null;
   readonly width: number;
   readonly after: string;
@@ -61,7 +58,7 @@ function isDigit(text: string, at: number): boolean {
 
 function follows(a: Numbered, b: Numbered): boolean {
   if (a.number === null || b.number !== a.number + 1 || a.before !== b.before || a.after !== b.after) return false;
-  // web-9 is followed by web-10, web-09 too, but web-009 by web-010 alone.
+  // Zero padding must be consistent: web-10 follows web-9 and web-09, but only web-010 follows web-009.
   return a.width === b.width || (b.width === a.width + 1 && String(a.number).length === a.width);
 }
 

@@ -1,11 +1,11 @@
 import type { Paint } from "./colour.ts";
 import { visible } from "./printable.ts";
 
-/** A named, reasoned bypass of one gate (DESIGN §2): printed loudly wherever it is spoken of. */
+/** A bypassed check and the reason for it, which is always displayed prominently. */
 export interface ShownOverride {
   readonly gate: string;
   readonly reason: string;
-  /** Left out where it is whoever runs this. */
+  /** The author of the override. It is omitted for the current user. */
   readonly by?: string;
 }
 

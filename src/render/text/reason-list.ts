@@ -3,7 +3,10 @@ import { resourceType } from "../../resources/index.ts";
 
 const OTHER_PROGRAM: ReadonlySet<string> = new Set(["program", "version", "other-version"]);
 
-/** The reasons of a difference. Where a service has another program than its upgrade declares, the version follows. */
+/**
+ * Returns the reason codes of a difference. If a service runs another version than its upgrade declares, that version
+ * is appended.
+ */
 export function reasonList({
   resource,
   action_to_apply,

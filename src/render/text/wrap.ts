@@ -1,15 +1,15 @@
 import { columnWidths, length } from "./columns.ts";
 
-/** Columns of a terminal that a text for people keeps to where its words allow. */
+/** The width in columns to which terminal output is wrapped. */
 export const PAGE_WIDTH = 120;
 
-/** What is longer ends in an ellipsis. Code points. */
+/** Truncates text to `width` code points, ending it with an ellipsis. */
 export function clipped(text: string, width: number): string {
   const letters = [...text];
   return letters.length > width ? `${letters.slice(0, width - 1).join("")}…` : text;
 }
 
-/** One text as lines of at most `width` code points, broken between words; a longer word has a line of its own. */
+/** Wraps text between words into lines of at most `width` code points. A longer word gets its own line. */
 export function broken(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of wordsOf(text)) {
@@ -20,11 +20,11 @@ export function broken(text: string, width: number): readonly string[] {
   return lines;
 }
 
-/** A command that a message offers after a colon. It ends with its clause. */
+/** Matches a shell command at the start of a message or after a colon, up to the next semicolon. */
 const COMMAND =
   /(?:^|(?<=:) )((?:rollcall|git|gh|sh|sudo|ssh|ssh-keygen|ssh-keyscan|systemctl|journalctl) (?:"[^"]*"|'[^']*'|[^;])*;?) ?/;
 
-/** A command counts as one word, so that it stays on one line and can be pasted. */
+/** Splits text into words. A command counts as one word, so that it stays on one line and can be pasted. */
 function wordsOf(text: string): readonly string[] {
   const parts = text.split(COMMAND);
   if (parts.length === 1) return text.split(" ");
@@ -34,7 +34,7 @@ function wordsOf(text: string): readonly string[] {
   });
 }
 
-/** As `columns`, but the last cell goes on below itself where the page ends. The lines of each row. */
+/** Like `columns`, but wraps the last cell at the page width. Returns the lines of each row. */
 export function fittedColumns(rows: readonly (readonly string[])[], indent: string): readonly (readonly string[])[] {
   const widths = columnWidths(rows);
   return rows.map((row) => {
@@ -42,7 +42,7 @@ export function fittedColumns(rows: readonly (readonly string[])[], indent: stri
       .slice(0, -1)
       .map((cell, index) => cell.padEnd((widths[index] ?? 0) + cell.length - length(cell)));
     const start = [...before, ""].join("  ");
-    // Where hardly any room is left, breaking helps nobody.
+    // The last cell gets a minimum width, because very narrow wrapping is unreadable.
     const room = Math.max(PAGE_WIDTH - indent.length - length(start), NARROWEST);
     const below = " ".repeat(length(start));
     return broken(row.at(-1) ?? "", room).map((line, index) =>

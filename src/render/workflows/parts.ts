@@ -1,27 +1,27 @@
-/** What a fleet repository's workflows are written for. */
+/** The settings from which a fleet's GitHub workflows are generated. */
 export interface WorkflowSetup {
   readonly controller: Controller;
-  /** The default branch; `main` if absent. */
+  /** The repository's default branch. It defaults to `main`. */
   readonly branch?: string;
-  /** The fleet's directory in the repository; absent or empty at the root. */
+  /** The fleet's directory within the repository. It is absent or empty for the root. */
   readonly directory?: string;
-  /** Further write permissions for the merge run's reports: `deployments`, `statuses`. */
+  /** Additional write permissions that the merge run needs for reporting, such as `deployments` and `statuses`. */
   readonly reports?: readonly string[];
-  /** Environment variables that secret references may name (`secrets.env` of fleet.yaml). */
+  /** The environment variables that secret references may use, from `secrets.env` in fleet.yaml. */
   readonly secrets: readonly string[];
-  /** Who signs the key that a run makes for the nodes (`ssh_signer` of fleet.yaml); null: the key is a secret. */
+  /** The URL of the SSH certificate signer from fleet.yaml, or null if the SSH key is stored as a secret. */
   readonly signer: string | null;
-  /** Waves of more nodes go to jobs of about so many each (`shard_size` of fleet.yaml); null: one job carries out all. */
+  /** The approximate number of nodes per shard job from fleet.yaml, or null to apply each wave in one job. */
   readonly shardSize: number | null;
 }
 
 export type Controller =
-  /** The action at a commit: `OWNER/rollcall@…`; `version` is told beside it. */
+  /** The action is pinned as `OWNER/rollcall@COMMIT`, with `version` shown in a comment next to it. */
   | { readonly kind: "released"; readonly action: string; readonly version: string }
-  /** Built from the default branch in each job: the repository of rollcall itself. */
+  /** Each job builds the action from the default branch. Only rollcall's own repository uses this. */
   | { readonly kind: "built" };
 
-/** An expression of GitHub's. */
+/** Wraps text in GitHub Actions expression syntax. */
 export const x = (expression: string): string => `\${{ ${expression} }}`;
 
 export const DEFAULT_BRANCH = x("github.event.repository.default_branch");
@@ -32,10 +32,13 @@ const DOWNLOAD = "actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a546
 
 const DEPLOY_PAGES = "actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0";
 
-/** How far apart the runs of reconcile.yml are: the longest wait that a plan names. */
+/** The arguments that tell a plan how often reconcile.yml runs, so that it can estimate the longest wait. */
 export const SCHEDULE = ["--schedule", "1h"];
 
-/** The fleet repository, with its history unless only files are needed; `ref` null: the change itself, of which only data is read. */
+/**
+ * Renders the steps that check out the fleet at `ref`. A null `ref` checks out the pull request, which is only read as
+ * data.
+ */
 export function checkout({ controller }: WorkflowSetup, ref: string | null, history = true): string {
   const beside = controller.kind === "built";
   return lines(
@@ -48,9 +51,13 @@ export function checkout({ controller }: WorkflowSetup, ref: string | null, hist
   );
 }
 
-/** For jobs that write observed state. While the secret is not set, git uses the job's token. */
+/**
+ * Renders the checkout for jobs that push observed state. If the deploy key secret is not set, git uses the job's
+ * token.
+ */
 export function pushingCheckout(setup: WorkflowSetup): string {
-  // The line stays clear of the action's pin, so that an upgrade still merges into an edited file that lacks it.
+  // The `ssh-key` line is kept away from the action's pin, so that an upgrade still merges into an edited file that
+  // lacks it.
   const history = lines("    fetch-depth: 0");
   return [
     checkout(setup, DEFAULT_BRANCH, false),
@@ -65,7 +72,10 @@ export function reporting({ reports = [] }: WorkflowSetup): string {
 
 const REAL_FLEET = "vars.ROLLCALL_FLEET == 'true'";
 
-/** The fleet in rollcall's own repository is an example. Jobs that reach nodes are skipped there unless a variable turns them on. */
+/**
+ * Renders the `if` of a job that connects to nodes. In rollcall's own repository the fleet is an example, so a variable
+ * must enable such jobs.
+ */
 export function ifReachesNodes({ controller }: WorkflowSetup, ...conditions: readonly string[]): string {
   const all = controller.kind === "built" ? [REAL_FLEET, ...conditions] : conditions;
   return all.length === 0 ? "" : `\n    if: ${x(all.join(" && "))}`;
@@ -95,11 +105,11 @@ const BUILT = [
 export interface ActionCall {
   readonly id: string | null;
   readonly command: string;
-  /** Name → value, in order. */
+  /** The action's inputs, in the order in which they are written. */
   readonly inputs?: Readonly<Record<string, string>>;
-  /** More words of the command line. */
+  /** Additional command-line arguments. */
   readonly words?: readonly string[];
-  /** It reaches nodes: what roles reference is read from its environment. */
+  /** True to pass the fleet's secrets to the step as environment variables. */
   readonly secrets?: boolean;
 }
 
@@ -119,24 +129,27 @@ export function action(setup: WorkflowSetup, { id, command, inputs = {}, words =
   );
 }
 
-/** How a job that reaches nodes gets its key. */
+/** Returns the action input that gives a job SSH access: either the key or the certificate signer. */
 export function sshKey({ signer }: WorkflowSetup): Readonly<Record<string, string>> {
   return signer === null ? { "ssh-key": x("secrets.ROLLCALL_SSH_KEY") } : { "ssh-signer": signer };
 }
 
-/** For its permissions. */
+/** Renders the `id-token` permission that a job needs if an SSH certificate signer is configured. */
 export function identity({ signer }: WorkflowSetup): string {
   return signer === null ? "" : "\n      # Proves to the signer of its SSH key which job it is.\n      id-token: write";
 }
 
 interface ArtifactOptions {
-  /** Uploads also after the step was cancelled. */
+  /** True to upload the artifact even if the job was cancelled. */
   readonly always?: boolean;
-  /** Whether the job survives a failed upload, as YAML. It must not where later jobs read the artifact. */
+  /** The YAML value of `continue-on-error`. It must be false if later jobs need the artifact. */
   readonly optional?: string;
 }
 
-/** Uploads the full documents of the step `id`. Uploads fail while the account's storage is full, and that must not block merges. */
+/**
+ * Renders the step that uploads the output of step `id`. By default a failure is ignored, so that full storage cannot
+ * block merges.
+ */
 export function artifact(
   id: string,
   name: string,
@@ -155,13 +168,13 @@ export function artifact(
   );
 }
 
-/** Where {@link handedOver} puts what earlier jobs of this run kept. No other run is asked. */
+/** The directory into which {@link handedOver} downloads the artifacts of this run's earlier jobs. */
 export const HANDED = `${x("runner.temp")}/handed`;
 
 export const handedOver = (pattern: string): string =>
   lines(`- uses: ${DOWNLOAD}`, "  with:", `    pattern: ${pattern}`, "    merge-multiple: true", `    path: ${HANDED}`);
 
-/** The board that the step `id` left behind, as a site; only where the repository's variable ROLLCALL_PAGES says so. */
+/** Renders the steps that package the board from step `id` for GitHub Pages, if the variable ROLLCALL_PAGES is true. */
 export function site(id: string): string {
   const directory = `steps.${id}.outputs.folder`;
   return lines(
@@ -170,7 +183,7 @@ export function site(id: string): string {
     `  if: ${x(`!cancelled() && vars.ROLLCALL_PAGES == 'true' && ${directory} != ''`)}`,
     "  env:",
     `    FOLDER: ${x(directory)}`,
-    // The checkout may have a folder of any name.
+    // The site is built in the runner's temporary directory, because the checkout may already have a `site` directory.
     '  run: cd "$RUNNER_TEMP" && mkdir site && cp "$FOLDER/board.html" site/index.html && tar -cf artifact.tar -C site .',
     `- if: ${x("!cancelled() && steps.site.outcome == 'success'")}`,
     `  uses: ${UPLOAD}`,
@@ -183,7 +196,7 @@ export function site(id: string): string {
 
 export const deploySite = lines("- id: pages", `  uses: ${DEPLOY_PAGES}`);
 
-/** At the depth of a job's steps. */
+/** Joins lines, indenting them to the level of a job's steps. */
 function lines(...all: readonly string[]): string {
   return all.map((line) => `      ${line}`).join("\n");
 }

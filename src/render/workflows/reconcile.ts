@@ -82,7 +82,7 @@ ${action(setup, {
 ${artifact("reconcile", "rollcall-reconcile", { optional: x("steps.reconcile.outputs.wave == ''") })}
 ${setup.shardSize === null ? "" : shardJobs(setup)}`;
 
-/** It was given for the lock or the history of that moment: "Re-run all jobs" may find others. */
+/** Passes an override input only on the first attempt, because a rerun may meet a different lock or history. */
 const reason = (input: string): string => x(`github.run_attempt == 1 && inputs.${input} || ''`);
 
 const OUTPUTS = `

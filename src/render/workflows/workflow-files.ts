@@ -4,7 +4,10 @@ import type { WorkflowSetup } from "./parts.ts";
 import { pullRequestWorkflow } from "./pull-request.ts";
 import { reconcileWorkflow } from "./reconcile.ts";
 
-/** The workflows of a fleet repository (DESIGN §6): file name → text. comment.yml starts reconcile.yml by its name. */
+/**
+ * Generates a fleet's workflows, keyed by file name. The names matter, because comment.yml starts reconcile.yml by
+ * name.
+ */
 export function workflowTexts(setup: WorkflowSetup): ReadonlyMap<string, string> {
   return new Map([
     ["pull-request.yml", pullRequestWorkflow(setup)],
