@@ -48,7 +48,7 @@ export function addWorkflows(program: Command, run: Run): void {
               const hint = "run git push -u origin HEAD, then this command again";
               throw new Refused({ code: "no-main-branch", message: "origin has no default branch yet", hint });
             }
-            // Reading moves observed state that exists only in this clone to the remote.
+            // Reading the store has the side effect of moving local-only observed state to the remote.
             await fleet.store(observedBranch).read();
             const both = `origin has its own branch ${observedBranch}, which runs will use; the local one was not pushed`;
             return [...notes, (await isLocal()) ? both : "moved the observed state to origin"];

@@ -5,8 +5,8 @@ import type { DesiredFiles } from "../ports/desired-files.ts";
 import type { Repository } from "../ports/repository.ts";
 
 /**
- * Whether a commit in `since..head` increments the generation, to at most `generation`. Two branches that both went from 10 to 11 merge
- * without a conflict, so only the history shows that the second one did its part.
+ * Returns true if a commit in `since..head` increments the generation, to at most `generation`. Two branches that both
+ * go from 10 to 11 merge cleanly, so only the history shows the second increment.
  */
 export async function isIncremented(
   repository: Pick<Repository, "fleetFileEdits">,

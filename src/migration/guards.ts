@@ -7,7 +7,9 @@ import type { ObservedFiles, ObservedStore, ObservedWrites } from "../ports/obse
 import type { Repository } from "../ports/repository.ts";
 import { isLegacyState, MIGRATION_RECORD } from "./legacy-format.ts";
 
-/** Every command passes through these wrappers, so they load the converters only for a fleet that needs them. */
+// Every command passes through these wrappers, so they load the converters only for a fleet that needs them.
+
+/** A function that computes writes to observed state from its current files. */
 
 type Edit = (files: ObservedFiles) => ObservedWrites;
 

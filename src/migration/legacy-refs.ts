@@ -20,7 +20,7 @@ import type { ObservedFiles, ObservedWrites } from "../ports/observed-store.ts";
 import type { Branches } from "./convert-state.ts";
 import { MIGRATION_RECORD } from "./legacy-format.ts";
 
-/** Migration always produces this format, which both 0.1.0 builds refuse. */
+/** The state format version that migration produces. Both 0.1.0 builds refuse to read it. */
 const FORMAT = 2;
 
 export const BACKUP_PREFIX = "refs/rollcall/before-migration";

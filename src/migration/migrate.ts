@@ -67,7 +67,7 @@ interface Conversion {
   readonly state: ConvertedState | null;
 }
 
-/** Makes the last checks that can refuse, so that a dry run refuses too. Returns the function that writes. */
+/** Runs the final checks, which a dry run must also pass, and returns the function that performs the writes. */
 async function prepareWrites(
   { tree, current, writes, stored, state }: Conversion,
   { directory, signing, editor }: MigratePorts,
@@ -94,7 +94,7 @@ function needsConversion(tree: DesiredFiles, stored: StoredState | null, isLegac
   return isLegacy || stored.observed.paths.includes(MIGRATION_RECORD);
 }
 
-/** Digests and addresses are taken from the working tree, so it must not be older than main. */
+/** Refuses a working tree that is behind main, because digests and addresses are taken from it. */
 async function requireUpToDate({ repository }: MigratePorts): Promise<void> {
   await repository.main();
   if ((await repository.status()).behind === null) return;

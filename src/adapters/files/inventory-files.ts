@@ -12,7 +12,7 @@ interface InventoryFile {
 
 interface InventoryFiles {
   readonly files: readonly InventoryFile[];
-  /** Files that Ansible skips. */
+  /** The files in the inventory that Ansible would skip. */
   readonly ignored: readonly string[];
   /** Variable directories above the inventory, which Ansible reads only for a playbook beside them. */
   readonly nearby: readonly string[];

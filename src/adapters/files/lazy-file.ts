@@ -45,7 +45,7 @@ export class LazyFile implements FileContent {
   #measure(): number {
     this.#kept = readSmall(this.path);
     const size = this.#kept?.length ?? statSync(this.path).size;
-    // readSmall has left the start of the file in ROOM.
+    // `readSmall` has left the start of the file in the shared read buffer.
     if (size <= CONVERSION_LIMIT && ROOM.subarray(0, size).includes("\r\n") && this.#isConverted())
       this.#kept = Buffer.from(readFileSync(this.path, "latin1").replaceAll("\r\n", "\n"), "latin1");
     return size;

@@ -4,7 +4,7 @@ import { Trouble } from "../../kit/expected-error.ts";
 import { buildCommits } from "../observed/build-commits.ts";
 import { REMOTE, refusalOf, runRemoteGit } from "./git-remote.ts";
 
-/** The action's files, each with its name in the installed package. */
+/** Maps each file of the GitHub action to its name in the installed package. */
 const FILES = {
   "action.yml": "action.yml",
   "main.mjs": "action.mjs",

@@ -16,8 +16,8 @@ export function gitEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEn
 }
 
 /**
- * These variables say how a remote is reached. With a deploy key, actions/checkout writes a `core.sshCommand` that finds the key and the
- * known hosts through `$RUNNER_TEMP`.
+ * Matches the variables that configure git's connection to a remote. `RUNNER_TEMP` is included because
+ * actions/checkout's `core.sshCommand` uses it to find the deploy key.
  */
 const WAY_TO_REMOTES = /^(GIT_(SSH|ASKPASS|SSL|HTTP|PROXY)|RUNNER_TEMP$)/;
 

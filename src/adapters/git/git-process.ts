@@ -90,7 +90,8 @@ export function gitWords(complaint: string): string {
     (kind) => lines.find((line) => kind.test(line)) ?? [],
   );
   const first = telling[0] ?? lines[0] ?? "";
-  // This line says only that ssh ended. The last lines before it are ssh's or the server's, and say why.
+  // git's "Could not read from remote" only means that ssh exited. The preceding lines from ssh or the server give the
+  // cause.
   const beforeIt = /^fatal: Could not read from remote/.test(first) ? lines.slice(0, lines.indexOf(first)) : [];
   if (beforeIt.length > 0) return [...new Set(beforeIt)].slice(-3).join(" ").slice(-400);
   // A line that ends in a colon has its cause on the next one.

@@ -82,7 +82,7 @@ async function readStatus(
     (await gitLine(root, "rev-list", "--max-count=1", ...range)) === "";
   const apart = head !== null && main !== null && head !== main.commit;
   const merged = head !== null && main !== null && (!apart || (await none(head, "--not", main.ref)));
-  // The main branch has commits that HEAD lacks and that change desired files.
+  // HEAD is behind if the main branch has desired-state changes that it lacks.
   const isBehind = apart && !(await none(main.ref, "--not", head, "--", ...DESIRED_DIRECTORIES));
   // Unrelated histories have no merge base, so the tip of main is used instead.
   const behind = isBehind ? ((await askGit(root, "merge-base", head, main.ref)) ?? main.commit) : null;

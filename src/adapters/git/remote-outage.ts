@@ -6,7 +6,10 @@ const DEFAULT_SECONDS = 60;
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 5000;
 
-/** When each repository stops waiting for its remote. All git commands share the deadline, so one outage costs one minute in total. */
+/**
+ * The time at which each repository stops retrying its remote. All git commands share it, so an outage delays a run
+ * only once.
+ */
 const deadlines = new Map<string, number>();
 
 /** Repeats `attempt` with backoff until `outageIn` reports no outage or the deadline passes. */

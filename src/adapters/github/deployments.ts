@@ -2,7 +2,7 @@ import type { Forge } from "../../ports/forge.ts";
 import { answered } from "./answered.ts";
 import type { Repo } from "./repo.ts";
 
-/** GitHub rejects longer descriptions. */
+/** The maximum length of a status description that GitHub accepts. */
 const DESCRIPTION_LIMIT = 140;
 
 export function deployments({ client, place }: Repo): Pick<Forge, "setCommitStatus" | "setDeployment"> {
@@ -41,7 +41,7 @@ export function deployments({ client, place }: Repo): Pick<Forge, "setCommitStat
           state,
           description: description.slice(0, DESCRIPTION_LIMIT),
           log_url: url ?? "",
-          // The rollout of one unit says nothing about the deployments of the others.
+          // Deploying one unit must not mark the deployments of other units as inactive.
           auto_inactive: false,
         });
       }),

@@ -179,7 +179,10 @@ interface Renewal {
   readonly record: LockRecord;
 }
 
-/** The lock declares the format too, because older builds check nothing else before `apply --allow-unmerged`. */
+/**
+ * Copies the state format version into the lock, because older builds check only the lock before `apply
+ * --allow-unmerged`.
+ */
 function withFormat(renewal: Renewal | null, format: number): Renewal | null {
   return renewal === null ? null : { ...renewal, record: { ...renewal.record, v: Math.max(renewal.record.v, format) } };
 }

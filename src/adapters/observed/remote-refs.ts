@@ -117,7 +117,7 @@ async function takeAlong(
 ): Promise<FetchAnswer | Raced | null> {
   const here = await tipsOf(directory, names);
   if (here.observed === null) return null;
-  // A run that was refused for lack of this state has left a lock ref on the remote.
+  // The remote may already have a lock ref, left by a run that was refused because this state was missing.
   const changes = OBSERVED_REFS.flatMap((ref) =>
     here[ref] === null ? [] : [{ ref, from: remote[ref], to: here[ref] }],
   );

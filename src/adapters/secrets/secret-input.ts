@@ -4,7 +4,9 @@ import { buffer } from "node:stream/consumers";
 import { Refused } from "../../kit/expected-error.ts";
 import { secretText } from "./secret-text.ts";
 
-/** Reads a secret from standard input. An argument would show in the shell's history and in the list of processes. */
+/**
+ * Reads a secret from standard input, because an argument would be visible in the shell history and the process list.
+ */
 export async function readSecretInput(): Promise<string> {
   const bytes = process.stdin.isTTY ? new TextEncoder().encode(await prompt()) : await buffer(process.stdin);
   const found = secretText(bytes, "the input");

@@ -12,7 +12,7 @@ export interface KnownHosts {
   readonly text: string;
   /** Lines with literal host names, indexed by lowercase name for fast lookup in large fleets. */
   readonly named: ReadonlyMap<string, readonly KnownHostsLine[]>;
-  /** Lines with wildcards or negations. */
+  /** The known_hosts lines whose names contain wildcards or negations. */
   readonly patterns: readonly KnownHostsLine[];
   readonly hashed: readonly KnownHostsLine[];
 }

@@ -8,7 +8,7 @@ export interface Conversation {
   /** The command for the login shell, as built by `loginCommand`. */
   readonly command: string;
   readonly script: string;
-  /** Sent on stdin after the script, once the script has started. */
+  /** A file to send on stdin once the script has started. */
   readonly upload?: FileContent;
   readonly boundary: string;
   readonly openTimeoutMs: number;

@@ -182,7 +182,7 @@ function pacedConfirmations(pool: ConnectionPool): Transport["confirm"] {
     const answer = await confirm(pool, target, visit);
     if (!visit.anew) return answer;
     if (answer.kind !== "failure") connected.set(target.name, [...recent, now]);
-    // The run's main connection counts too.
+    // The run's main connection also counts towards the firewall's rate limit.
     const mayBeLimited = recent.length + 1 >= RATE_LIMIT.connections;
     if (answer.kind !== "failure" || answer.outcome !== "unreachable" || !mayBeLimited) return answer;
     await setTimeout(RATE_LIMIT.windowMs);

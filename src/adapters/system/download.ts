@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Download } from "../../ports/download.ts";
 
-/** The download is held in memory until the run ends. */
+/** The maximum size of a download, which is held in memory until the run ends. */
 const MAX_BYTES = 150 * 1024 * 1024;
 const WITHIN_MS = 10 * 60_000;
 

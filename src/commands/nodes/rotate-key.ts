@@ -8,7 +8,8 @@ import { underLock } from "../under-lock.ts";
 import { type NodePorts, runOverNodes } from "./selected-fleet.ts";
 import { WHOLE_FLEET } from "./selectors.ts";
 
-export type RotateKeyPorts = NodePorts & Pick<Ports, "store"> & { /** Opens a run that uses the new key. */ readonly openNew: OpenRun };
+export type RotateKeyPorts = NodePorts &
+  Pick<Ports, "store"> & { /** Opens a run that uses the new key. */ readonly openNew: OpenRun };
 
 /**
  * Runs `key rotate`. It exits with 1 if the first node rejects the new key, 2 if refused, and 4 if a later node fails,

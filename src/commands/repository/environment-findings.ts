@@ -3,7 +3,10 @@ import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import type { Forge } from "../../ports/forge.ts";
 import { asked, ENVIRONMENT, finding, type Known } from "./repo-findings.ts";
 
-/** The second environment serves the jobs that write observed state without reaching a node. */
+/**
+ * The GitHub environments that hold rollcall's secrets. The second is for jobs that write observed state but contact no
+ * node.
+ */
 export const ENVIRONMENTS = [ENVIRONMENT, "rollcall-record"];
 export const PUSH_SECRET = "ROLLCALL_PUSH_KEY";
 

@@ -2,7 +2,7 @@ import type { BranchGuard, MergeRules } from "../../model/github/forge.ts";
 import type { RepoFinding } from "../../model/github/repo-finding.ts";
 import { asked, either, finding, type Known, REQUIRED_CHECK, RULES_PLACE } from "./repo-findings.ts";
 
-/** The highest number of approvals that a readable rule of the branch requires. */
+/** Returns the highest number of approvals that any readable rule of the branch requires. */
 export function requiredApprovals({ protection, rules }: BranchGuard): number {
   const counts = [protection, rules].map((answer) => (answer.kind === "ok" ? (answer.value?.reviews ?? 0) : 0));
   return Math.max(...counts);

@@ -11,7 +11,7 @@ import type { Ports } from "../ports.ts";
 
 type HistoryPorts = Pick<Ports, "repository" | "history">;
 
-/** Why `revert UNIT` cannot know what to restore, and the commits to choose from, newest first. */
+/** The reason why `revert UNIT` cannot tell what to restore, and the candidate commits, newest first. */
 export interface Ambiguity {
   readonly why: string;
   readonly commits: readonly string[];

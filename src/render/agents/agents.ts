@@ -8,7 +8,7 @@ import { visible } from "../text/printable.ts";
 
 export interface AgentsView {
   readonly agents: readonly AgentStatus[];
-  /** Nodes that could not be read. */
+  /** The outcomes of the nodes that could not be read. */
   readonly unread: readonly NodeOutcome[];
   /** True for `doctor`, which also explains each finding and suggests a fix. */
   readonly explains: boolean;

@@ -46,7 +46,7 @@ export interface ReconcileView {
   /** The progress of each rollout that this run worked on. */
   readonly courses: readonly UnitCourse[];
   readonly outcomes: readonly (NodeOutcome & { readonly unit: string })[];
-  /** Nodes that did not answer. */
+  /** The names of the nodes that were unreachable. */
   readonly silent: readonly string[];
   readonly stopped: StopView | null;
   readonly unrecorded: readonly string[];

@@ -1,8 +1,8 @@
 import { visible } from "./printable.ts";
 
 /**
- * GitHub would show the `:x:` of `root:x:0` as a picture. The minutes of a time are not an emoji, and a label such as
- * `role:web: …` stays intact because people copy the name from it.
+ * Matches a colon that GitHub would treat as the start of an emoji, as in `root:x:0`. Times and labels such as
+ * `role:web:` are excluded, so that they can be copied.
  */
 const EMOJI_START = /:(?!\d{1,2}:)(?!(?<=\w:)[\w-]+:(?: |$))(?=[a-z0-9_+-]+:)/g;
 

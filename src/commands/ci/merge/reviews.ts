@@ -109,8 +109,8 @@ async function plannedThen(
 }
 
 /**
- * Whether every change in `since..head` came from a pull request that incremented the generation. A squash or rebase drops the increment
- * when main already has the same number, so the pull request's own commits are read.
+ * Returns true if every change in `since..head` came from a pull request that incremented the generation. Their own
+ * commits are read, because a squash or rebase can drop the increment.
  */
 export async function incrementedInPullRequests(
   { forge, history, commits, repository }: ReviewPorts,

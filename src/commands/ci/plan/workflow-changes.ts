@@ -3,10 +3,14 @@ import { stableJson } from "../../../kit/stable-json.ts";
 import type { PlanFinding } from "../../../model/document/plan-document.ts";
 import type { ChangedFile, History } from "../../../ports/history.ts";
 
-/** No pull request starts these, so editing them cannot affect its own plan. */
+/**
+ * Matches the workflows that never run before a merge, so that editing them cannot affect a pull request's own plan.
+ */
 const RUN_AFTER_MERGE = /^\.github\/workflows\/(reconcile|audit|comment)\.yml$/;
 
-/** Whether a pull request changes something under .github/ that can run before the merge, and could therefore have written its plan. */
+/**
+ * Returns true if a pull request changes something under .github/ that runs before the merge and could forge its plan.
+ */
 export async function mayForgePlan(
   history: Pick<History, "changedFiles">,
   base: string,
